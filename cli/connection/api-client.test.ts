@@ -45,7 +45,7 @@ test("tells once of a skepd that is too old, and does not take its missing route
   });
 });
 
-test.each(["0.3.0", "0.4.0"])(
+test.each(["0.4.0", "0.5.0"])(
   "lets a command do without a route that %s lacks",
   async (version) => {
     const { client } = await clientOf(version);
@@ -55,7 +55,7 @@ test.each(["0.3.0", "0.4.0"])(
 );
 
 test("says nothing of a skepd of the previous release", async () => {
-  const { client, told } = await clientOf("0.4.0");
+  const { client, told } = await clientOf("0.5.0");
   await expect(client.call("/other")).rejects.toMatchObject({ exitCode: EXIT.notFound });
   expect(told).toEqual([]);
 });

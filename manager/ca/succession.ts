@@ -7,7 +7,6 @@ import type { Cluster, Node, Succession } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { RaftMember } from "../raft/consensus.ts";
-import { managersLevel } from "../store/managers-level.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 
@@ -51,10 +50,9 @@ export function recordForcedCluster(tx: WriteTx, founderId: NodeId, atMs: Instan
   const cluster = theCluster(tx);
   if (cluster === undefined) return;
   const succession = nextSuccession(cluster, tx.all("node"), { founderId, atMs, isRestore: false });
-  // This manager may have missed a removal. A former one of 0.4.0 could not return to level 5.
-  const waits = managersLevel(tx) >= WAITING_LEVEL;
-  tx.update("cluster", { ...(waits ? withWaitingTokens(cluster, atMs) : cluster), succession });
-  if (waits) for (const one of [...tx.all("access")]) tx.update("access", { ...one, waits });
+  // This manager may have missed a removal.
+  tx.update("cluster", { ...withWaitingTokens(cluster, atMs), succession });
+  for (const login of [...tx.all("access")]) tx.update("access", { ...login, waits: true });
 }
 
 export function withWaitingTokens(cluster: Cluster, now: Instant): Cluster {

@@ -14,7 +14,7 @@ import {
   type MountVerdict,
 } from "../volumes/mounts/check.ts";
 import { NO_LISTS, VOLUME_LISTS, type VolumeLists } from "../volumes/mounts/lists.ts";
-import { storesMounts, writeRecords } from "../volumes/mounts/records.ts";
+import { writeRecords } from "../volumes/mounts/records.ts";
 import { acceptCommand } from "../volumes/mounts/words.ts";
 
 export interface Guarding {
@@ -45,7 +45,7 @@ export function judgeMounts(
     if (weight !== "guard") return { service, text, kind: weight };
     if (guard === "refuse") return { service, text, kind: "doubt" };
     const next = `. To go on as it is: \`${acceptCommand(service)}\``;
-    const isProblem = guard === undefined && outcome !== "adds-writer" && storesMounts(tx);
+    const isProblem = guard === undefined && outcome !== "adds-writer";
     return { service, text: isProblem ? text + next : text, kind: "warning" };
   };
   return { ...check, remarks: check.verdicts.flatMap(remarkOf) };

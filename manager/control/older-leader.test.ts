@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
+import { LABELS_WITH_NEWEST } from "../../test/lib/newest-label.ts";
 import { node, service } from "../../test/lib/objects.ts";
-import { SERVICE_LABELS } from "../process/features.ts";
 import { State } from "../store/state.ts";
 import { checkLeaderKnows, explainRefusal } from "./older-leader.ts";
 
@@ -18,25 +18,23 @@ function ledBy(skepVersion: string): State {
   const state = new State();
   const { description = expect.unreachable(), ...rest } = node(LEADER);
   state.put("node", { ...rest, role: "manager", description: { ...description, skepVersion } });
-  state.put("service", service("db", { Labels: { "skep.http.auth.except": "10.0.0.0/8" } }));
+  state.put("service", service("db", { Labels: { "skep.newest": "off" } }));
   return state;
 }
 
 function forward(state: State, document: object, id?: string): () => void {
   const specJson = new TextEncoder().encode(JSON.stringify(document));
   const request = { kind: "service", specJson, ...(id !== undefined && { id }) };
-  return () => checkLeaderKnows(state, LEADER, "b" as NodeId, request, SERVICE_LABELS);
+  return () => checkLeaderKnows(state, LEADER, "b" as NodeId, request, LABELS_WITH_NEWEST);
 }
 
 test("a label that the leader does not know is not forwarded, however the spec is spelt", () => {
-  const document = { labels: { "skep.http.auth.except": "192.0.2.0/24" } };
-  expect(forward(ledBy("0.4.0"), document)).toThrow(
-    "the label skep.http.auth.except needs feature level 5 on every manager, but the manager host-a runs",
+  const document = { labels: { "skep.newest": "on" } };
+  expect(forward(ledBy("0.5.0"), document)).toThrow(
+    "the label skep.newest needs feature level 6 on every manager, but the manager host-a runs",
   );
-  const typed = { Labels: { "Skep.Http.Auth.Except": "192.0.2.0/24" } };
-  expect(forward(ledBy("0.4.0"), typed)).toThrow(
-    "the label skep.http.auth.except needs feature level 5",
-  );
+  const typed = { Labels: { "Skep.Newest": "on" } };
+  expect(forward(ledBy("0.5.0"), typed)).toThrow("the label skep.newest needs feature level 6");
   expect(forward(ledBy(SKEP_VERSION), document)).not.toThrow();
 });
 
@@ -44,37 +42,33 @@ test("a stack with such a label is not forwarded either", () => {
   const deploy = (Labels: object) => () => {
     const body = { Spec: { Services: [{ Name: "shop_db" }, { Name: "shop_web", Labels }] } };
     const request = { action: "deploy-stack", argumentsJson: Buffer.from(JSON.stringify(body)) };
-    checkLeaderKnows(ledBy("0.4.0"), LEADER, "b" as NodeId, request, SERVICE_LABELS);
+    checkLeaderKnows(ledBy("0.5.0"), LEADER, "b" as NodeId, request, LABELS_WITH_NEWEST);
   };
-  expect(deploy({ "skep.http.auth.except": "192.0.2.0/24" })).toThrow(
-    "skep.http.auth.except needs feature level 5",
-  );
+  expect(deploy({ "skep.newest": "on" })).toThrow("skep.newest needs feature level 6");
   expect(deploy({ "skep.http": "shop.test:80" })).not.toThrow();
 });
 
 test("other labels, and those that the service has already, are left to the leader", () => {
-  expect(forward(ledBy("0.4.0"), { Labels: { "skep.cron": "* * * * *" } })).not.toThrow();
-  expect(
-    forward(ledBy("0.4.0"), { Labels: { "skep.http.auth.except": "10.0.0.0/8" } }, "db"),
-  ).not.toThrow();
+  expect(forward(ledBy("0.5.0"), { Labels: { "skep.cron": "* * * * *" } })).not.toThrow();
+  expect(forward(ledBy("0.5.0"), { Labels: { "skep.newest": "off" } }, "db")).not.toThrow();
 });
 
 test("an unknown call names the older leader, and other errors stay as they are", () => {
-  expect(explainRefusal(ledBy("0.4.0"), LEADER, UNKNOWN_CALL)).toMatchObject({
+  expect(explainRefusal(ledBy("0.5.0"), LEADER, UNKNOWN_CALL)).toMatchObject({
     code: "FAILED_PRECONDITION",
-    message: expect.stringContaining("manager host-a runs Skep 0.4.0 (level 4) and does not know"),
+    message: expect.stringContaining("manager host-a runs Skep 0.5.0 (level 5) and does not know"),
   });
   expect(explainRefusal(ledBy(SKEP_VERSION), LEADER, UNKNOWN_CALL)).toBe(UNKNOWN_CALL);
   const other = new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");
-  expect(explainRefusal(ledBy("0.4.0"), LEADER, other)).toBe(other);
+  expect(explainRefusal(ledBy("0.5.0"), LEADER, other)).toBe(other);
 });
 
 test("an unknown action names the older leader", () => {
   const unknown = new ClusterError("NOT_FOUND", "action: use-copies: expected one of move-volume", {
     reason: { kind: "unknown-call" },
   });
-  expect(explainRefusal(ledBy("0.4.0"), LEADER, unknown).message).toContain(
-    "host-a runs Skep 0.4.0 (level 4) and does not know this command",
+  expect(explainRefusal(ledBy("0.5.0"), LEADER, unknown).message).toContain(
+    "host-a runs Skep 0.5.0 (level 5) and does not know this command",
   );
   expect(explainRefusal(ledBy(SKEP_VERSION), LEADER, unknown)).toBe(unknown);
 });

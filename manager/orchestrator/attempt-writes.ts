@@ -12,7 +12,6 @@ import { isWanted } from "../../shared/domain/task-state.ts";
 import { awaitedBy } from "../../shared/domain/verdict/facts.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { managersLevel } from "../store/managers-level.ts";
 import { nameKey } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { awaitedAttempts, CUT_SHORT, describeAttempts, hasBegun, isUnderWay } from "./attempts.ts";
@@ -20,9 +19,6 @@ import { compareSpecs } from "./dirty.ts";
 import { servesNothing, withHold, yieldPorts } from "./hold.ts";
 import { runsToAnEnd } from "./one-shot.ts";
 import { isOneOffJob } from "./policy.ts";
-
-/** The feature level of `Hold.attempts`. */
-const ATTEMPTS_LEVEL = 5;
 
 /** A stack before a write. */
 export interface Attempts {
@@ -46,7 +42,7 @@ export function attemptsAmong(tx: ReadTx, services: readonly Service[]): Attempt
   const earlier = services.flatMap((service) => awaitedAttempts(tx, service));
   const all = [...own.filter((task) => isUnderWay(tx, task)), ...earlier];
   const tasks = [...new Map(all.map((task) => [task.id, task])).values()];
-  return { services, tasks: tasks.length > 0 && managersLevel(tx) >= ATTEMPTS_LEVEL ? tasks : [] };
+  return { services, tasks };
 }
 
 /** True for a step whose attempt has begun, and for the services that this step depends on. */

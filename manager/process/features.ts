@@ -6,7 +6,6 @@
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
 import { labelsOf, type ManagerFeature } from "../api/feature.ts";
-import { checkNodesKnowCheck } from "../dispatcher/older-nodes.ts";
 import { ACCESS } from "../features/access/feature.ts";
 import { LOGINS } from "../features/access/logins/feature.ts";
 import { ADDRESSES } from "../features/addresses/feature.ts";
@@ -43,10 +42,7 @@ import { ORCHESTRATOR_LABELS } from "../orchestrator/labels.ts";
 /** The labels that the orchestrator and the nodes' networks read. */
 const CORE: ManagerFeature = {
   labels: [...NETWORK_LABELS, ...ORCHESTRATOR_LABELS],
-  check: (tx, spec, stored) => {
-    checkNodesKnowCheck(tx, spec, stored?.spec);
-    return noNodeWarnings(tx.all("node"), spec, stored?.spec);
-  },
+  check: (tx, spec, stored) => noNodeWarnings(tx.all("node"), spec, stored?.spec),
 };
 
 /** Checks run, and warnings appear, in this order. */

@@ -121,7 +121,10 @@ export class FirstStart {
     return clock.now() - this.#leaderAnswers.since >= LEADER_MS ? "earlier" : "unsure";
   }
 
-  /** Answers name no version. But this call changes nothing, and came with 0.4.0. */
+  /**
+   * Answers name no version, but releases before 0.4.0 lack this call, which changes nothing. A
+   * manager of 0.4.0 is found through its leader: that is an earlier one, or hears its agent.
+   */
   async #ask(address: string): Promise<"yes" | "too-old" | "no"> {
     const { identity, signal } = this.#base;
     const credentials = identity.tls.channelCredentials();

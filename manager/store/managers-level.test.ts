@@ -5,6 +5,7 @@ import { decodeMountRecord } from "../../shared/domain/gen/objects.ts";
 import type { Node, NodeRole, NodeState } from "../../shared/domain/objects.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import type { LogIndex, NodeId, ServiceId, Term } from "../../shared/util/ids.ts";
+import { LABELS_WITH_NEWEST, NEWEST_LABEL } from "../../test/lib/newest-label.ts";
 import { META, node, service, task } from "../../test/lib/objects.ts";
 import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { isStoreBatch, whyLater } from "./entry-form.ts";
@@ -30,7 +31,7 @@ function running(id: string, skepVersion: string | undefined, traits: Traits = {
 }
 
 async function clusterOf(...nodes: readonly Node[]): Promise<StoreForTest> {
-  const made = storeForTest();
+  const made = storeForTest({ labels: LABELS_WITH_NEWEST });
   await made.store.update((tx) => {
     for (const one of nodes) tx.create("node", one);
   });
@@ -48,16 +49,7 @@ const HOME = {
 };
 const labelled = (Labels: Record<string, string>) => service("db", { Labels });
 
-const EXCEPT = "skep.http.auth.except";
-const addException = (tx: WriteTx): void =>
-  tx.create("service", labelled({ [EXCEPT]: "192.0.4.0/24" }));
-const WRITES: readonly (readonly [string, (tx: WriteTx) => void])[] = [
-  [`the label ${EXCEPT}`, addException],
-  [
-    "the field Service.hasAuthExceptions",
-    (tx) => tx.create("service", { ...service("db"), hasAuthExceptions: true }),
-  ],
-];
+const addNewest = (tx: WriteTx): void => tx.create("service", labelled({ [NEWEST_LABEL]: "on" }));
 const addHome = (tx: WriteTx): void => tx.create("volumeHome", HOME);
 
 test("a task's reason raises no level, and is stored once the level in use is 5", async () => {
@@ -76,12 +68,12 @@ test("a task's reason raises no level, and is stored once the level in use is 5"
   expect(stored()).toEqual([5, { ...status, reason }]);
 });
 
-describe.each(WRITES)("%s", (name, write) => {
+describe("a label of this build's level", () => {
   test("is refused beside an older manager, and the rest of its batch is stored", async () => {
-    const { store, entries } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.4.0"));
+    const { store, entries } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.5.0"));
     const [before, refused, after] = await Promise.allSettled([
       store.update((tx) => tx.create("task", task("t1", "web"))),
-      store.update(write),
+      store.update(addNewest),
       store.update((tx) => tx.create("task", task("t2", "web"))),
     ]);
     expect([before.status, after.status]).toEqual(["fulfilled", "fulfilled"]);
@@ -89,8 +81,8 @@ describe.each(WRITES)("%s", (name, write) => {
       reason: {
         code: "FAILED_PRECONDITION",
         message:
-          `${name} needs feature level 5 on every manager, but the manager host-b runs ` +
-          "Skep 0.4.0 (level 4): upgrade it to Skep 0.5.0 or later, or demote it",
+          `the label ${NEWEST_LABEL} needs feature level 6 on every manager, but the manager host-b runs ` +
+          "Skep 0.5.0 (level 5): upgrade it to Skep 0.6.0 or later, or demote it",
       },
     });
     expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([2, 2]);
@@ -99,60 +91,60 @@ describe.each(WRITES)("%s", (name, write) => {
 
   test("raises the level in use, on followers and in snapshots too", async () => {
     const { store, entries } = await clusterOf(running("a", SKEP_VERSION));
-    await store.update(write);
+    await store.update(addNewest);
     const follower = storeForTest().store;
     follower.apply(entries);
     expect([...follower.image().chunks()]).toEqual([...store.image().chunks()]);
-    expect((await readImage(streamOf(follower.image().chunks()))).level).toBe(5);
+    expect((await readImage(streamOf(follower.image().chunks()))).level).toBe(6);
   });
 });
 
 test.each([
   [
     "a manager that is down",
-    running("b", "0.4.0", { state: "down" }),
-    "0.4.0 (level 4) and is down",
+    running("b", "0.5.0", { state: "down" }),
+    "0.5.0 (level 5) and is down",
   ],
   ["a manager without a description", running("b", undefined), "b has not reported its version"],
   ["a manager with any text for a version", running("b", "next"), "runs Skep next (level 2)"],
-  ["a promoted worker", running("b", "0.4.0", { role: "worker", wanted: "manager" }), "host-b"],
-  ["a demoted manager in Raft", running("b", "0.4.0", { wanted: "worker" }), "host-b"],
+  ["a promoted worker", running("b", "0.5.0", { role: "worker", wanted: "manager" }), "host-b"],
+  ["a demoted manager in Raft", running("b", "0.5.0", { wanted: "worker" }), "host-b"],
 ])("%s holds the level back", async (_what, other, words) => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), other);
-  expect(store.view(managersLevel)).toBe(4);
-  await expect(store.update(addException)).rejects.toThrow(words);
+  expect(store.view(managersLevel)).toBe(5);
+  await expect(store.update(addNewest)).rejects.toThrow(words);
 });
 
 test.each([
-  ["an older worker", running("b", "0.4.0", { role: "worker" })],
+  ["an older worker", running("b", "0.5.0", { role: "worker" })],
   ["a manager of a later release", running("b", "1.0.0")],
   ["a manager of a release candidate", running("b", "0.10.0-rc.1")],
 ])("%s does not hold the level back", async (_what, other) => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), other);
   expect(store.view(managersLevel)).toBe(FEATURE_LEVEL);
-  await store.update(addException);
+  await store.update(addNewest);
 });
 
-test("a manager that is stored as 0.3.0 counts as 0.4.0, with which it may come back", async () => {
-  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.3.0"));
+test("a manager that is stored as 0.4.0 counts as 0.5.0, with which it may come back", async () => {
+  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.4.0"));
   await store.update(addHome);
-  expect(store.view((tx) => [tx.level, managersLevel(tx)])).toEqual([3, 4]);
-  await expect(store.update(addException)).rejects.toThrow("host-b runs Skep 0.3.0");
+  expect(store.view((tx) => [tx.level, managersLevel(tx)])).toEqual([3, 5]);
+  await expect(store.update(addNewest)).rejects.toThrow("host-b runs Skep 0.4.0");
 });
 
 test("the leader's own outdated description refuses nothing", async () => {
-  const { store } = await clusterOf(running("loopback", "0.4.0"));
-  await store.update(addException);
-  expect(store.view(managersLevel)).toBe(5);
+  const { store } = await clusterOf(running("loopback", "0.5.0"));
+  await store.update(addNewest);
+  expect(store.view(managersLevel)).toBe(6);
 });
 
 test("the level stays in use after the last such object has gone", async () => {
   const { store, entries } = await clusterOf(running("a", SKEP_VERSION));
-  await store.update(addException);
+  await store.update(addNewest);
   await store.update((tx) => tx.remove("service", "db"));
   await store.update((tx) => tx.create("node", running("joining", undefined)));
-  expect(store.view(managersLevel)).toBe(5);
-  await store.update(addException);
+  expect(store.view(managersLevel)).toBe(6);
+  await store.update(addNewest);
   expect(entries.filter(({ data }) => raisedLevel(data) > 0)).toHaveLength(1);
 });
 
@@ -160,14 +152,14 @@ test("only a node of the level in use may manage, and `docker info` names one be
   const { store } = await clusterOf(running("a", SKEP_VERSION));
   const admit = (version: string) => () =>
     store.view((tx) => checkMayManage(tx, "node b", version));
-  expect(admit("0.4.0")).not.toThrow();
-  await store.update(addException);
-  expect(admit("0.5.1")).not.toThrow();
-  expect(admit("0.4.0")).toThrow("node b runs Skep 0.4.0 (level 4) and cannot be a manager");
+  expect(admit("0.5.0")).not.toThrow();
+  await store.update(addNewest);
+  expect(admit("0.6.1")).not.toThrow();
+  expect(admit("0.5.0")).toThrow("node b runs Skep 0.5.0 (level 5) and cannot be a manager");
   expect(admit("")).toThrow("node b has not reported its version");
   expect(store.view(levelWarnings)).toEqual([]);
-  await store.update((tx) => tx.create("node", running("b", "0.4.0")));
-  expect(store.view(levelWarnings)).toEqual([expect.stringContaining("host-b runs Skep 0.4.0")]);
+  await store.update((tx) => tx.create("node", running("b", "0.5.0")));
+  expect(store.view(levelWarnings)).toEqual([expect.stringContaining("host-b runs Skep 0.5.0")]);
 });
 
 test("a closure that throws raises no level", async () => {
@@ -180,8 +172,14 @@ test("a closure that throws raises no level", async () => {
   expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([1, 2]);
 });
 
+test("a field raises the level in use to its own", async () => {
+  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.5.0"));
+  await store.update((tx) => tx.create("service", { ...service("db"), hasAuthExceptions: true }));
+  expect(store.view((tx) => tx.level)).toBe(5);
+});
+
 test("fields without a value need no level", async () => {
-  const { store } = await clusterOf(running("b", "0.4.0"));
+  const { store } = await clusterOf(running("b", "0.5.0"));
   const cluster = { ...clusterForTest(), waitsForVolumes: false, maxTasks: 0 };
   await store.update((tx) => tx.create("cluster", cluster));
   expect(store.view((tx) => tx.level)).toBe(2);
@@ -189,19 +187,21 @@ test("fields without a value need no level", async () => {
 
 test("a label that 0.1.0 stored keeps its service changeable, but gets no new value", async () => {
   const state = new State();
-  state.put("node", running("b", "0.4.0"));
-  state.put("service", labelled({ [EXCEPT]: "ssd" }));
-  const { store } = storeForTest();
+  state.put("node", running("b", "0.5.0"));
+  state.put("service", labelled({ [NEWEST_LABEL]: "ssd" }));
+  const { store } = storeForTest({ labels: LABELS_WITH_NEWEST });
   await store.restore(0 as LogIndex, streamOf(imageChunks(state.freeze())));
   const relabel = (Labels: Record<string, string>): Promise<void> =>
     store.update((tx) => {
       const db = tx.get("service", "db" as ServiceId) ?? expect.unreachable();
       tx.update("service", { ...db, spec: { ...db.spec, Labels } });
     });
-  await relabel({ [EXCEPT]: "ssd", tier: "1" });
+  await relabel({ [NEWEST_LABEL]: "ssd", tier: "1" });
   await relabel({});
-  await relabel({ [EXCEPT]: "ssd" }); // as a rollback does
-  await expect(relabel({ [EXCEPT]: "192.0.2.0/24" })).rejects.toThrow(`the label ${EXCEPT} needs`);
+  await relabel({ [NEWEST_LABEL]: "ssd" }); // as a rollback does
+  await expect(relabel({ [NEWEST_LABEL]: "on" })).rejects.toThrow(
+    `the label ${NEWEST_LABEL} needs`,
+  );
 });
 
 describe("what a later release wrote", () => {

@@ -1,5 +1,6 @@
 /** A RaftStore on a single-member consensus, for tests and benchmarks. */
 
+import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { SERVICE_LABELS } from "../process/features.ts";
 import type { CommittedEntry } from "../raft/consensus.ts";
@@ -17,13 +18,17 @@ export interface StoreForTestOptions {
   readonly clock?: Clock;
   /** False drops `entries`, for benchmarks. */
   readonly keepEntries?: boolean;
+  readonly labels?: readonly Label[];
   readonly consensus?: LoopbackOptions;
 }
 
 const stillClock: Clock = { now: () => 0, after: () => ({ cancel: () => {} }) };
 
 export function storeForTest(options: StoreForTestOptions = {}): StoreForTest {
-  const store = new RaftStore({ labels: SERVICE_LABELS, clock: options.clock ?? stillClock });
+  const store = new RaftStore({
+    labels: options.labels ?? SERVICE_LABELS,
+    clock: options.clock ?? stillClock,
+  });
   const entries: CommittedEntry[] = [];
   const keep = options.keepEntries ?? true;
   const consensus = new LoopbackConsensus(

@@ -23,14 +23,13 @@ import {
   type VolumeOwner,
 } from "../../shared/domain/volumes/volume-identity.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
-import { managersLevel } from "../store/managers-level.ts";
 import { ownerOfVolume, stackOfOwner } from "../store/owners.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { mayBeSame, patternOf, recordOfVolume } from "../store/volume-patterns.ts";
 import { binds } from "./home.ts";
 import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
 
-export const OWNER_LEVEL = 5;
+const OWNER_LEVEL = 5;
 const MAX_IDENTITIES = 100;
 const SLOT = /\{\{\s*\.Task\.Slot\s*\}\}/g;
 
@@ -68,7 +67,6 @@ export function volumeOwnerOn(tx: ReadTx, name: string, nodeId: NodeId): VolumeO
 
 /** Returns the fields of the record for a name that a login claims. */
 export function newClaim(tx: ReadTx): Pick<OwnedVolume, "isNew" | "identities" | "olderNodeIds"> {
-  if (managersLevel(tx) < OWNER_LEVEL) return { isNew: true };
   const older = [...tx.all("node")].flatMap((node) => (levelOf(node) < OWNER_LEVEL ? node.id : []));
   return { isNew: true, identities: [NO_VOLUME], ...(older.length > 0 && { olderNodeIds: older }) };
 }
@@ -81,9 +79,7 @@ export function vouchedNodes(tx: ReadTx, name: string): Pick<OwnedVolume, "older
   const home = tx.get("volumeHome", name);
   const isLost = home !== undefined && (!binds(home) || home.fault !== undefined);
   const others = [...tx.all("node")].flatMap(({ id }) => (id === home?.nodeId ? [] : id));
-  return isLost || others.length === 0 || managersLevel(tx) < OWNER_LEVEL
-    ? {}
-    : { olderNodeIds: others };
+  return isLost || others.length === 0 ? {} : { olderNodeIds: others };
 }
 
 /**

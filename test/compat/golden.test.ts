@@ -31,6 +31,7 @@ import { systemClock as clock, systemRng } from "../../shared/node/clock.ts";
 import type { LogIndex, NodeId, Term } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { releasedObjects } from "./every-field.ts";
+import { CHECKOUT } from "./level-5-objects.ts";
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
 const VERSIONS = ["0.2.0", "0.3.0", "0.4.0"];
@@ -199,6 +200,30 @@ function expectLevel4(tx: ReadTx, name: string): void {
   expect([...tx.all("backupRepository")].map(({ volume }) => volume)).toContain(name);
 }
 
+/** What `storeLevel5` has made. */
+function expectLevel5(tx: ReadTx, name: string): void {
+  const stack = `${name}-git`;
+  const { Commit: commit, Root: root, Remotes: remotes } = CHECKOUT;
+  expect(tx.get("stackOrigin", stack)?.repository).toEqual({ commit, root, remotes });
+  expect(tx.by("stackVersion", "stack", stack)).toMatchObject([{ commit, isDirty: true }]);
+  expect([...tx.all("stackCommand")].map((command) => command.stack)).toContain(stack);
+  const [service] = tx.by("service", "name", `${stack}_db`);
+  expect(service).toMatchObject({ hasAuthExceptions: true, files: ["shop/compose.yaml"] });
+  expect(service.spec.TaskTemplate.ContainerSpec.FromLabels.Check).toEqual({
+    Port: 8008,
+    Path: "/primary",
+    IntervalMs: 5_000,
+    Standby: { Port: 8008, Path: "/replica" },
+  });
+  expect([...tx.all("mountRecord")]).toContainEqual(
+    expect.objectContaining({
+      writer: `${name}-left_db`,
+      name: `${name}-left_data`,
+      target: "/data",
+    }),
+  );
+}
+
 const contentOf = (store: RaftStore): unknown =>
   store.view((tx) => TABLE_NAMES.map((table) => [...tx.all(table)]));
 
@@ -216,6 +241,7 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
     expect(tx.level).toBe(level);
     if (level >= 3) expectVolume(tx, name);
     if (level >= 4) expectLevel4(tx, name);
+    if (level >= 5) expectLevel5(tx, name);
   }
 
   function expectAll(tx: ReadTx): void {

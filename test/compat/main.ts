@@ -4,6 +4,7 @@
  *
  *     npm run inside -- node --import tsx test/compat/main.ts VERSION
  */
+
 import { execFileSync } from "node:child_process";
 import { copyFileSync, readdirSync } from "node:fs";
 import { join } from "node:path";
@@ -14,6 +15,7 @@ import { outputOf } from "../lib/hosts/lan.ts";
 import { buildRelease, RELEASES, releaseProgram } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 import { storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
+import { storeLevel5 } from "./level-5-objects.ts";
 
 const WAIT_MS = 30_000;
 
@@ -99,6 +101,7 @@ try {
   await createObjects(manager, "early");
   if (level >= 3) await createVolume(cluster, "early");
   if (level >= 4) await createLevel4(cluster, "early");
+  if (level >= 5) await storeLevel5(manager, "early");
   await setSnapshotInterval(manager, 10);
   await eventually("there is a snapshot", WAIT_MS, () =>
     readdirSync(join(state, "raft/snapshots")).some((name) => name.endsWith(".snap")),
@@ -107,6 +110,7 @@ try {
   await createObjects(manager, "late");
   if (level >= 3) await createVolume(cluster, "late");
   if (level >= 4) await createLevel4(cluster, "late");
+  if (level >= 5) await storeLevel5(manager, "late");
   await skepOf(manager, "backup", "create", join(state, "backup"));
   await manager.stop();
   copyFileSync(join(await buildRelease(version), "proto/types.proto"), join(state, "types.proto"));

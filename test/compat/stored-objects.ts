@@ -1,4 +1,5 @@
 /** Makes a cluster of a release store objects of every kind that it can, and reads them back. */
+
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { levelOfVersion } from "../../shared/domain/feature-level.ts";
@@ -9,6 +10,7 @@ import type { Host } from "../lib/hosts.ts";
 import { buildRelease, type Release } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 import { readLevel4, storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
+import { readLevel5, storeLevel5 } from "./level-5-objects.ts";
 
 export const BOUND_MS = 20_000;
 
@@ -97,6 +99,7 @@ async function storeReceiver(manager: Host): Promise<void> {
 
 export const hasLevel3 = (release: Release): boolean => levelOfVersion(release) >= 3;
 const hasLevel4 = (release: Release): boolean => levelOfVersion(release) >= 4;
+const hasLevel5 = (release: Release): boolean => levelOfVersion(release) >= 5;
 
 /** Half of the objects are in a snapshot afterwards, and the others only in the log. */
 export async function storeObjects(release: Release, manager: Host): Promise<void> {
@@ -161,6 +164,7 @@ async function storeEarly(release: Release, manager: Host): Promise<void> {
   );
   if (release !== "0.1.0") await storeSince020(release, manager, "early");
   if (hasLevel4(release)) await storeLevel4(release, manager, "early");
+  if (hasLevel5(release)) await storeLevel5(manager, "early");
 }
 
 async function storeLate(release: Release, manager: Host): Promise<void> {
@@ -177,6 +181,7 @@ async function storeLate(release: Release, manager: Host): Promise<void> {
   if (release !== "0.1.0") await storeSince020(release, manager, "late");
   if (hasLevel3(release)) await Promise.all([storeStackVersions(manager), storeReceiver(manager)]);
   if (hasLevel4(release)) await storeLevel4(release, manager, "late");
+  if (hasLevel5(release)) await storeLevel5(manager, "late");
 }
 
 async function storeLevel4(release: Release, manager: Host, name: string): Promise<void> {
@@ -264,7 +269,11 @@ export async function readObjects(
   objects["receivers"] = (await manager.api<Stored[]>("/skep/v1/receivers")).map((one) =>
     ["Name", "Format", "Severity", "Deploys", "CreatedAt"].map((field) => one[field]),
   );
-  return hasLevel4(release) ? { ...objects, ...(await readLevel4(manager)) } : objects;
+  return {
+    ...objects,
+    ...(hasLevel4(release) && (await readLevel4(manager))),
+    ...(hasLevel5(release) && (await readLevel5(manager))),
+  };
 }
 
 function byId(list: readonly Stored[]): object {

@@ -75,10 +75,10 @@ describe.skipIf(isSkipped)("a login", { ...LONG, timeout: 600_000 }, () => {
     const { hosts, root } = await startManagers(3, await releaseProgram("0.4.0"));
     const lost = hosts.node(2);
     const ops = await new Person(hosts, "ops").logIn(lost, ["--role", "admin"]);
-    expect.soft(await shown(ops, "skep status")).not.toMatch(/Failover|warning/);
+    expect.soft(await shown(ops, "skep status")).not.toContain("Failover");
     expect
       .soft(await shown(root, `! skep status --without ${lost.name}`))
-      .toContain("older than skep");
+      .toContain("too old for this command");
     lost.cut();
     await eventually("a leader is there", WAIT_MS, () => root.ok("skep node ls"));
     const line = await shown(ops, "echo x | skep secret create key -");

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
-import { addressFlags, SKEPD, TestCluster, type TestNode } from "../lib/cluster.ts";
+import { addressFlags, SKEPD, TestCluster, type TestNode, wipe } from "../lib/cluster.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
@@ -19,11 +19,9 @@ const LABELS = {
 };
 const LABELLED = [...CREATE, ...Object.entries(LABELS).map((pair) => `--label=${pair.join("=")}`)];
 const IDLE = ["--replicas=0", "busybox"];
-const NO_MANAGER =
-  "runs Skep 0.4.0 (level 4) and cannot be a manager of this swarm, which uses feature level 5";
 const NEEDS_NEW = "uses feature level 5";
 
-const skipped = unavailable("docker") || releaseUnavailable("0.4.0");
+const skipped = unavailable("docker") || releaseUnavailable("0.4.0", "0.5.0");
 
 async function restart(node: TestNode, program: string): Promise<void> {
   await node.stop();
@@ -37,11 +35,14 @@ const logs = (node: TestNode, words: string): Promise<boolean> =>
 describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   let cluster: TestCluster;
   let release: string;
+  /** Lacks the level that this cluster uses. */
+  let older: string;
   const manager = (number: number): TestNode => cluster.named(`manager-${number}`);
   const worker = (): TestNode => cluster.named("worker-1");
 
   beforeAll(async () => {
-    release = await releaseProgram("0.4.0");
+    release = await releaseProgram("0.5.0");
+    older = await releaseProgram("0.4.0");
     cluster = await TestCluster.start({ managers: 3, workers: 1, program: release });
     const users = { Name: "users", Data: btoa("ada:a long password of hers\n") };
     await cluster.first.api("/secrets/create", { method: "POST", body: users });
@@ -61,94 +62,62 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     });
   }
 
-  test("a new follower refuses a new label for an old leader, and names the old managers", async () => {
+  const labelsAt = async (node: TestNode): Promise<unknown> =>
+    JSON.parse(await node.dockerOk("service", "inspect", "--format={{json .Spec.Labels}}", "db"));
+
+  test("a new follower forwards a label of the old leader's level", async () => {
     await upgrade(manager(2));
     expect(await cluster.leader()).not.toBe(manager(2));
-    expect(await levels()).toContain("manager-1 Ready 0.4.0 4");
-    const { stderr } = await manager(2).docker(...LABELLED, ...IDLE);
-    expect(stderr).toContain(
-      "the label skep.http.auth.except needs feature level 5 on every manager",
-    );
-    expect(stderr).toContain("the manager manager-1 runs Skep 0.4.0 (level 4)");
-    expect(stderr).toContain("the manager manager-3 runs Skep 0.4.0 (level 4)");
-  });
-
-  test("a new leader refuses it while an old manager is down", async () => {
-    await upgrade(manager(1));
-    await manager(3).stop();
-    await cluster.leader();
-    const { stderr } = await manager(2).docker(...LABELLED, ...IDLE);
-    expect(stderr).toContain("but the manager manager-3 runs Skep 0.4.0 (level 4)");
-    expect(await manager(2).dockerOk("service", "ls", "--quiet")).toBe("");
-  });
-
-  test("a manager that was downgraded unseen takes no entry of the new level", async () => {
-    await upgrade(manager(3));
-    await manager(3).stop();
-    await cluster.leader();
+    expect(await levels()).toContain("manager-1 Ready 0.5.0 5");
     await manager(2).dockerOk(...LABELLED, ...IDLE);
-    await restart(manager(3), release);
-    await logs(manager(3), "needs feature level 5");
-    await manager(2).dockerOk("service", "update", "--detach", "--label-add", "a=b", "db");
-    expect(manager(3).log()).not.toContain("every manager skips it");
-    await eventually("docker info warns", WAIT_MS, async () => {
-      const warnings = await manager(2).dockerOk("info", "--format", "{{.Swarm.Warnings}}");
-      return warnings.includes("WARNING: The manager manager-3 runs Skep 0.4.0");
-    });
-    await upgrade(manager(3));
-    const labels = ["service", "inspect", "--format", "{{json .Spec.Labels}}", "db"];
-    expect(JSON.parse(await manager(3).dockerOk(...labels))).toEqual({
-      a: "b",
-      ...LABELS,
-    });
+    expect(await labelsAt(manager(1))).toEqual(LABELS);
   });
 
-  test("an old worker is not promoted", async () => {
+  test("a manager that was downgraded unseen takes what the new ones have stored", async () => {
+    await upgrade(manager(1));
+    await upgrade(manager(3));
+    await manager(3).stop();
+    await cluster.leader();
+    await manager(2).dockerOk("service", "update", "--detach", "--label-add", "a=b", "db");
     expect(await manager(2).skepOk("info")).toMatch(/^Level: +5$/m);
-    const { stderr } = await manager(2).docker("node", "promote", "worker-1");
-    expect(stderr).toContain(`node worker-1 ${NO_MANAGER}`);
+    await restart(manager(3), release);
+    await expect
+      .poll(() => labelsAt(manager(3)), { timeout: WAIT_MS })
+      .toEqual({ a: "b", ...LABELS });
+    expect(manager(3).log()).not.toContain("every manager skips it");
   });
 
   test("0.4.0 refuses a manager's data, says why, and changes nothing", async () => {
     const node = manager(1);
     await node.stop();
     const before = digests(join(node.plan.dataRoot, "swarm", "raft"));
-    await restart(node, release);
+    await restart(node, older);
     await logs(node, NEEDS_NEW);
     await node.stop();
     expect(digests(join(node.plan.dataRoot, "swarm", "raft"))).toEqual(before);
     await upgrade(node);
   });
 
-  test("Raft does not admit an old node whose stored version is the new one", async () => {
-    await upgrade(worker());
-    await worker().stop();
+  test("a worker of the previous release becomes a manager", async () => {
     await manager(2).dockerOk("node", "promote", "worker-1");
-    await restart(worker(), release);
-    await logs(worker(), `this node ${NO_MANAGER}`);
-    const { Members } = await manager(2).api<{ Members: unknown[] }>("/skep/v1/raft/status");
-    expect(Members).toHaveLength(3);
-    await worker().dockerOk("swarm", "leave", "--force");
+    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
   });
 
-  test("an old node does not join as a manager", async () => {
-    const token = await manager(2).dockerOk("swarm", "join-token", "--quiet", "manager");
-    const flags = ["--token", token, ...addressFlags(worker())];
-    const { stderr } = await worker().docker("swarm", "join", ...flags, manager(2).controlAddr);
-    expect(stderr).toContain(`this node ${NO_MANAGER}`);
-    expect(await levels()).toHaveLength(4);
-  });
-
-  test("0.4.0 refuses the backup, and the data that this build restores from it", async () => {
+  test("0.4.0 refuses the backup and its restored data, which 0.5.0 opens", async () => {
     const file = join(cluster.folder, "level-5.backup");
     await manager(2).skepOk("backup", "create", file);
+    await worker().stop();
+    wipe(worker());
+    await restart(worker(), older);
     const restore = ["backup", "restore", file, ...addressFlags(worker())];
     const { stderr } = await worker().skep(...restore);
     expect(stderr).toContain("this state needs feature level 5");
     await restart(worker(), SKEPD);
     await worker().skepOk(...restore);
-    await restart(worker(), release);
+    await restart(worker(), older);
     await logs(worker(), NEEDS_NEW);
+    await restart(worker(), release);
+    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
   });
 });
 

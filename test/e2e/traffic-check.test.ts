@@ -1,17 +1,17 @@
-/** Only the tasks that pass their traffic check get connections, also through a node of 0.4.0. */
+/** Only the tasks that pass their traffic check get connections, also through a node of 0.5.0. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
-import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 60_000;
 const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--stop-signal", "SIGKILL"];
+const ON_MANAGER = "--constraint=node.role==manager";
 /** Answers `/` with its host name, and `/primary` while that file exists. */
 const SERVER = "mkdir /w; hostname > /w/index.html; exec busybox httpd -f -p 80 -h /w";
-const isSkipped = unavailable(...HOSTS_NEED) || releaseUnavailable("0.4.0");
+const isSkipped = unavailable(...HOSTS_NEED) || releaseUnavailable("0.5.0");
 
 describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS }, () => {
   let hosts: Hosts;
@@ -22,7 +22,7 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
     hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "none"] });
     [manager, old] = [hosts.first, hosts.node(1)];
     await old.stop();
-    old.program = await releaseProgram("0.4.0");
+    old.program = await releaseProgram("0.5.0");
     await old.start();
     for (const { engineAddress } of [manager, old]) buildTestImages(engineAddress);
     await hosts.init();
@@ -61,9 +61,9 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
     await manager.dockerOk(
       ...[...CREATE, "--name", "db", "--replicas", "3", "--hostname", "db{{.Task.Slot}}"],
       ...["--network", "back", "-p", "8000:80", ...labels.flatMap((one) => ["--label", one])],
-      ...[BUSYBOX_IMAGE, "sh", "-c", SERVER],
+      ...[ON_MANAGER, BUSYBOX_IMAGE, "sh", "-c", SERVER],
     );
-    const client = ["--name", "client", "--network", "back", "--constraint", "node.role==manager"];
+    const client = ["--name", "client", "--network", "back", ON_MANAGER];
     await manager.dockerOk(...CREATE, ...client, BUSYBOX_IMAGE, "sleep", "1000");
     await becomes(() => states("db"), /^(not serving \(.*?\)(; )?){3}$/);
     await inTask("db.2", "touch /w/primary");
@@ -121,7 +121,7 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
       ["alone", "80/primary"],
       ["asked", "cmd:test -e /w/primary"],
     ]) {
-      const flags = ["--name", name, "--label", `skep.lb.check=${check}`];
+      const flags = ["--name", name, ON_MANAGER, "--label", `skep.lb.check=${check}`];
       await manager.dockerOk(...CREATE, ...flags, BUSYBOX_IMAGE, "sh", "-c", SERVER);
       await becomes(() => states(name), /^not serving \((status|exit code|no connection)/);
       await inTask(`${name}.1`, "touch /w/primary");
@@ -140,15 +140,5 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
       await manager.dockerOk(...CREATE, ...flags, "host", process.execPath, "-e", server);
       await becomes(() => states(name), /^serving$/);
     }
-  });
-
-  test("is refused on a network of a node of 0.4.0", async () => {
-    await manager.dockerOk("network", "create", "-d", "overlay", "mixed");
-    const place = ["--network", "mixed", "--constraint", `node.hostname==${old.name}`];
-    await manager.dockerOk(...CREATE, "--name", "older", ...place, BUSYBOX_IMAGE, "sleep", "1000");
-    await eventually("its task runs", WAIT_MS, async () => /Running/.test(await states("older")));
-    const flags = ["--network", "mixed", "--label", "skep.lb.check=80/"];
-    const { stderr } = await manager.docker(...CREATE, ...flags, BUSYBOX_IMAGE);
-    expect(stderr).toContain(`upgrade or drain ${old.name}`);
   });
 });

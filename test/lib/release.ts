@@ -12,6 +12,7 @@ const COMMITS = {
   "0.2.0": "93f5690d1b68f35c40a037babb4f3956427445f6",
   "0.3.0": "8393299572149f066ae5c04a0b203aad0acf0de8",
   "0.4.0": "b4083ef7d671447d1fb68f30dc9442d84dd5a2dc",
+  "0.5.0": "1e2baa7f993c4ff30180893855aa1a7151128a01",
 } as const;
 
 export type Release = keyof typeof COMMITS;

@@ -1,4 +1,5 @@
 /** How a simulated manager reads the log: as this build does, or as a release did. */
+
 import type { StateFormat } from "../../manager/raft/log/state-format.ts";
 import { batchOf, raisedLevel, raisingEntry } from "../../manager/store/entry-level.ts";
 import { STORE_FORMAT } from "../../manager/store/format.ts";
@@ -11,8 +12,11 @@ import {
   TABLE_NAMES,
 } from "../../manager/store/schema.ts";
 import { skep } from "../../proto/messages.ts";
+import { PEER_LEVEL } from "../../shared/domain/feature-level.ts";
 import { FIELD_FEATURES } from "../../shared/domain/gen/levels.ts";
+import { PREVIOUS_RELEASE } from "../../shared/domain/live-peers.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { NEWEST_LABEL } from "../lib/newest-label.ts";
 
 export interface Build {
   readonly version: string;
@@ -29,7 +33,7 @@ export const THIS_BUILD: Build = {
   readSnapshot: (chunks) => chunks,
 };
 
-export const LEVEL_4: Build = releaseAt(4, "0.4.0");
+export const PREVIOUS_BUILD: Build = releaseAt(PEER_LEVEL, PREVIOUS_RELEASE);
 
 /** Knows the mark on the entry that raises the level, and refuses that entry. */
 function releaseAt(level: number, version: string): Build {
@@ -102,6 +106,8 @@ function knownPart({ table, object }: Row, level: number): Row["object"] {
   const paths = (FIELD_FEATURES[table] ?? [])
     .filter((one) => one.level > level)
     .map(({ path }) => path);
+  // The made-up label stands for a new field, which the release would drop.
+  if (table === "service") paths.push(["spec", "Labels", NEWEST_LABEL]);
   return paths.reduce(without, object) as Row["object"];
 }
 

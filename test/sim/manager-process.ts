@@ -1,6 +1,6 @@
 /** A manager's consensus and store in simulated threads, as in a real process. */
+
 import type { KeptProblems, LedgerCopy } from "../../manager/features/problems/source.ts";
-import { SERVICE_LABELS } from "../../manager/process/features.ts";
 import type { CommittedEntry, StateMachine } from "../../manager/raft/consensus.ts";
 import { HostConsensus } from "../../manager/raft/host/host-consensus.ts";
 import type { FromLoop, ToLoop } from "../../manager/raft/loop-protocol.ts";
@@ -10,6 +10,7 @@ import { DEFAULT_TIMING, type LogPolicy, type StartMode } from "../../manager/ra
 import { RaftStore } from "../../manager/store/store.ts";
 import type { ChangeBatch } from "../../manager/store/types.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
+import { LABELS_WITH_NEWEST } from "../lib/newest-label.ts";
 import type { Build } from "./builds.ts";
 import type { RaftWitness } from "./checkers/raft.ts";
 import { type Report, Violation } from "./checkers/violation.ts";
@@ -70,7 +71,7 @@ export class ManagerProcess {
     this.name = machine.name;
     this.life = new Life(world, machine.name);
     this.store = new RaftStore({
-      labels: SERVICE_LABELS,
+      labels: LABELS_WITH_NEWEST,
       clock: this.life.wallClock(() => machine.clockOffsetMs),
       giveWay: () => new Promise((resolve) => this.life.after(0, resolve)),
     });

@@ -2,7 +2,7 @@
 import { describe, expect, test, vi } from "vitest";
 import { OverlayTx } from "../../manager/store/overlay.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
-import { LEVEL_4 } from "./builds.ts";
+import { PREVIOUS_BUILD } from "./builds.ts";
 import { Upgrader } from "./mixed-levels.ts";
 import { testSeeds } from "./seeds.ts";
 import { type Outcome, simulate } from "./simulation.ts";
@@ -22,14 +22,14 @@ async function upgrade(seed: number): Promise<Outcome & Pick<Upgrader, "counts">
     managers: seed % 4 === 0 ? 5 : 3,
     workers: 0,
     plant: (simulation) => {
-      upgrader = new Upgrader(simulation, LEVEL_4);
+      upgrader = new Upgrader(simulation, PREVIOUS_BUILD);
       upgrader.start(FAULTS_MS);
     },
   });
   return { ...outcome, counts: upgrader?.counts ?? expect.unreachable() };
 }
 
-describe(`beside ${LEVEL_4.version}`, () => {
+describe(`beside ${PREVIOUS_BUILD.version}`, () => {
   testSeeds(
     "upgrades and downgrades amid faults split no state and lose no write, four seeds from %i",
     { early: [1], later: [5] },

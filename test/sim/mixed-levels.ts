@@ -2,12 +2,14 @@
  * An operator who upgrades and downgrades managers in any order, and who keeps asking for features
  * of the new level. Nodes report their version late, so the leader often decides on an outdated one.
  */
+
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
+import { NEWEST_LABEL } from "../lib/newest-label.ts";
 import { META, node, service } from "../lib/objects.ts";
 import { type Build, THIS_BUILD } from "./builds.ts";
 import type { ManagerProcess } from "./manager-process.ts";
@@ -16,7 +18,7 @@ import type { Simulation } from "./simulation.ts";
 
 const CLUSTER = clusterForTest();
 
-/** Kinds, fields and labels of the levels 3 to 5. */
+/** Kinds, fields and labels of each level above the base. */
 const FEATURES: readonly ((tx: WriteTx, count: number) => void)[] = [
   (tx, count) =>
     tx.create("volumeHome", {
@@ -54,7 +56,7 @@ const FEATURES: readonly ((tx: WriteTx, count: number) => void)[] = [
     }),
   (tx, count) => tx.create("service", { ...service(`f${count}`), hasAuthExceptions: true }),
   (tx, count) => {
-    const Labels = { "skep.http.auth.except": "10.0.0.0/8" };
+    const Labels = { [NEWEST_LABEL]: "on" };
     tx.create("service", service(`e${count}`, { Labels }));
   },
 ];

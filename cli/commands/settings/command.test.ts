@@ -4,7 +4,7 @@ import { programFor } from "../../program/program.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** A manager's routes for settings, and a `skep` that talks to them. */
-function openCluster({ SkepVersion = "0.4.0" } = {}) {
+function openCluster({ SkepVersion = "0.5.0" } = {}) {
   const state = {
     spec: {
       Labels: { own: "label" },

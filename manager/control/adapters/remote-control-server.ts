@@ -2,8 +2,6 @@
 
 import { controlService } from "../../../proto/gen/services.ts";
 import type { Method } from "../../../proto/method.ts";
-import { formatApiCaller, parseApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
-import { levelOfVersion } from "../../../shared/domain/feature-level.ts";
 import type { CallContext, GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
@@ -14,7 +12,6 @@ import {
   checkRemove,
   checkUpdate,
   type DecodedRequest,
-  type Signed,
 } from "../../api/requests.ts";
 import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
 import type { Consensus } from "../../raft/consensus.ts";
@@ -41,21 +38,11 @@ export function serveControl(
       return answer(request as DecodedRequest<Request>, signal, context);
     });
   const { writes } = control;
-  serve(controlService.create, (request, signal, from) =>
-    writes.create(checkCreate(signed(request, from)), signal),
-  );
-  serve(controlService.update, (request, signal, from) =>
-    writes.update(checkUpdate(signed(request, from)), signal),
-  );
-  serve(controlService.remove, (request, signal, from) =>
-    writes.remove(checkRemove(signed(request, from)), signal),
-  );
-  serve(controlService.actOnService, (request, signal, from) =>
-    writes.actOnService(signed(request, from), signal),
-  );
-  serve(controlService.actOnCluster, (request, signal, from) =>
-    writes.actOnCluster(signed(request, from), signal),
-  );
+  serve(controlService.create, (request, signal) => writes.create(checkCreate(request), signal));
+  serve(controlService.update, (request, signal) => writes.update(checkUpdate(request), signal));
+  serve(controlService.remove, (request, signal) => writes.remove(checkRemove(request), signal));
+  serve(controlService.actOnService, (request, signal) => writes.actOnService(request, signal));
+  serve(controlService.actOnCluster, (request, signal) => writes.actOnCluster(request, signal));
   serve(controlService.queryUsage, (request, signal) => control.usageHere(request, signal));
   serve(controlService.queryLiveUsage, (request, signal) =>
     control.liveUsageHere(checkLiveUsage(request), signal),
@@ -66,14 +53,6 @@ export function serveControl(
   serve(controlService.leave, (request, signal, from) =>
     writes.leave(nodeOf(request, from), signal),
   );
-}
-
-/** A follower of 0.4.0 names no caller in its own writes, and no kind in its clients'. */
-function signed<Request extends Signed>(request: Request, { skepVersion }: CallContext): Request {
-  if (levelOfVersion(skepVersion) >= 5) return request;
-  const caller = request.caller === "" ? SKEPD : parseApiCaller(request.caller, true);
-  // A copy would lack the defaults, which a decoded message has in its prototype.
-  return Object.assign(request, { caller: formatApiCaller(caller) });
 }
 
 /** A worker speaks for itself; a manager may forward a worker's request. */

@@ -77,7 +77,7 @@ test.each([
   await expect(read(keyOf(gone))).rejects.toThrow("the unlock key is wrong");
 });
 
-test.each(["0.4.0", "0.3.0"])(
+test.each(["0.5.0", "0.4.0"])(
   "the backup from before an upgrade from %s lacks what the new version writes next",
   async (from) => {
     const { store, files, backups, read } = await managerForTest();
@@ -109,7 +109,7 @@ test("a second restore, of an earlier backup, goes on after the backups of the f
 test("the newest backups stay, one of each of three earlier days, and those of upgrades", () => {
   const hourly = Array.from({ length: 6 * 24 }, (_, hour) => ({
     Time: new Date(Date.UTC(2026, 0, 1, hour)).toISOString(),
-    ...(hour === 0 && { UpgradeFrom: "0.3.0" }),
+    ...(hour === 0 && { UpgradeFrom: "0.4.0" }),
   }));
   let kept = [];
   for (const next of hourly) {

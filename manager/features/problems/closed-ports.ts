@@ -9,7 +9,6 @@ import { type ClosedPorts, tcpPortsIn } from "../../../shared/features/problems/
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import { type Finding, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 import { specOfTask } from "./service-tasks.ts";
@@ -26,8 +25,6 @@ export const CLOSED_PORTS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, Clos
  * says nothing of that time, because a deploy sets it on every service.
  */
 const START_MS = 60_000;
-/** An older manager would show a problem of this kind to every team. */
-const LEVEL = 5;
 
 export function closedPortFindings(scene: Scene, verdicts: Verdicts): readonly Finding[] {
   const { tx, views } = scene;
@@ -37,7 +34,6 @@ export function closedPortFindings(scene: Scene, verdicts: Verdicts): readonly F
       return task?.nodeId === nodeId && isClosed(scene, task, report) ? { task, ...report } : [];
     }),
   );
-  if (closed.length === 0 || managersLevel(tx) < LEVEL) return [];
   return [...groupBy(closed, ({ task }) => task.serviceId)].flatMap(([id, alike]) => {
     const service = tx.get("service", id);
     const isServer = service && verdicts.standingOf(tx, service).facts.role === "server";

@@ -240,7 +240,7 @@ test("mixed versions are a problem after a minute", async () => {
     cluster.changeNode("d", ({ description }) => ({
       description: { ...description, skepVersion },
     }));
-  await run("0.4.0");
+  await run("0.5.0");
   await cluster.run(50);
   expect(cluster.news).toEqual([]);
   await cluster.run(20);

@@ -2,7 +2,6 @@
 
 import { sh } from "../../../shared/util/command-line.ts";
 import type { LastComparison } from "../../consistency/messages.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { Finding, Scene } from "./finding.ts";
 import { counted } from "./wording.ts";
@@ -19,8 +18,7 @@ export function differingStateFindings(scene: Scene): readonly Finding[] {
   // Only a comparison of all managers ends the problem, since the one that differs may be away.
   const isUnknown = last === undefined || last.report.skipped.length > 0;
   const differs = count > 0 || (isUnknown && scene.hasLasted(KIND, KIND, Number.POSITIVE_INFINITY));
-  // A manager of 0.4.0 does not know this kind.
-  if (!differs || managersLevel(scene.tx) < 5) return [];
+  if (!differs) return [];
   const finding: Finding = {
     key: KIND,
     aliases: [KIND],

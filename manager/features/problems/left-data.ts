@@ -1,7 +1,6 @@
 /** Finds the services that run on new data, while their earlier data are elsewhere. */
 import type { Service } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
-import { storesMounts } from "../../volumes/mounts/records.ts";
 import { leftDataOf, splitsOf } from "../../volumes/mounts/separated.ts";
 import {
   acceptCommand,
@@ -17,8 +16,6 @@ import { namesOf, sentence } from "./wording.ts";
 const MAX_CAUSES = 3;
 
 export function leftDataFindings(scene: Scene): readonly Finding[] {
-  // `accept-data` is refused while a manager is below level 5, so nobody could accept the problem.
-  if (!storesMounts(scene.tx)) return [];
   const findings: Finding[] = [];
   scene.tx.each("service", (service) => {
     const finding = findingOf(scene, service);

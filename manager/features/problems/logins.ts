@@ -2,7 +2,6 @@
 import { TRIM_ACTION } from "../../../shared/features/audit/api.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Finding, Scene } from "./finding.ts";
 import { namesOf } from "./wording.ts";
@@ -33,8 +32,7 @@ export function fullAuditFindings({ tx, now }: Scene): readonly Finding[] {
   const losses = [...tx.all("auditRecord")].filter(
     ({ action, atMs }) => action === TRIM_ACTION && atMs > now - DAY_MS,
   );
-  // A manager of 0.4.0 does not know this kind.
-  if (losses[0] === undefined || managersLevel(tx) < 5) return [];
+  if (losses[0] === undefined) return [];
   const names = [...new Set(losses.map(({ subject = "" }) => subject))];
   const [kind, startedMs] = ["full-audit", losses[0].atMs] as const;
   const title = "The audit is full, and has cut records before their time";

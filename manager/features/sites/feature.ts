@@ -21,7 +21,7 @@ export const SITES: ManagerFeature = {
   check: checkSite,
   checkSecret: checkUsersSecret,
   checkCluster: checkIngressMayOpen,
-  admit: (tx, write) => grantExceptions(tx, grantPlaces(tx, write)),
+  admit: (tx, write) => grantExceptions(grantPlaces(tx, write)),
   checkWritten: checkFirstSite,
   actingDuty: startSites,
   routes: HTTP_ROUTES,

@@ -8,7 +8,7 @@ import { judgeMounts, storeMounts } from "../../control/mount-writes.ts";
 import { KINDS, nameKey } from "../../store/schema.ts";
 import type { MountRequest } from "../../volumes/mounts/check.ts";
 import type { MountChange } from "../../volumes/mounts/leaving.ts";
-import { storesMounts, writeRecords } from "../../volumes/mounts/records.ts";
+import { writeRecords } from "../../volumes/mounts/records.ts";
 import { writtenBy } from "../../volumes/mounts/storage.ts";
 import { baseName, type Files } from "../../volumes/mounts/writers.ts";
 import { membersOf, nameOf } from "./members.ts";
@@ -86,7 +86,7 @@ export function noteDeploy(
   deploy: Deploy,
 ): void {
   const { files = [] } = deploy;
-  if (files.length + deploy.seen.size === 0 || !storesMounts(tx)) return;
+  if (files.length + deploy.seen.size === 0) return;
   const isInUse = tx.level >= KINDS.mountRecord.level || tx.count("mountRecord") > 0;
   for (const { spec, stored } of wanted) {
     const [service] = tx.by("service", "name", spec.Name ?? "");

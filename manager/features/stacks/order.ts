@@ -9,7 +9,6 @@ import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ClusterAction } from "../../api/action.ts";
 import { clientName } from "../../control/service-writes.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -144,7 +143,7 @@ export function noteCommand(write: StackWrite, asked: Asked): void {
   const { began = { Index: tx.index, Count: Number.MAX_SAFE_INTEGER }, prunes, kept = [] } = asked;
   // A command that changes nothing must not end an upgraded cluster's way back.
   const changes = asked.kind === "removal" ? hasMembers(tx, stack) : outcome.isChanged;
-  if ((changes ? managersLevel(tx) : tx.level) < ORDER_LEVEL) return;
+  if (!changes && tx.level < ORDER_LEVEL) return;
   const command: StackCommand = {
     id: write.newId(),
     meta: newMeta(),

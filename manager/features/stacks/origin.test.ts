@@ -1,7 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { openShop } from "../../../test/features/volumes/shop.ts";
-import { NODE_ID } from "../../gateway/testing/gateway.ts";
 import { forgotten } from "../../volumes/home.ts";
 import { endRecords } from "../../volumes/mounts/records.ts";
 import { claimStacks } from "../access/writes/owned-stacks.ts";
@@ -13,18 +11,9 @@ const checkout = (digit: string, rest: object = {}) => ({
 });
 const web = (version: number) => ({ Services: [app("web", { Env: [`V=${version}`] })] });
 
-async function shopOf(skepVersion = SKEP_VERSION) {
-  const shop = await shopForTest();
-  await shop.store.update((tx) => {
-    const node = tx.get("node", NODE_ID);
-    tx.update("node", { ...node, description: { ...node.description, skepVersion } });
-  });
-  return shop;
-}
-
 describe("a version's commit", () => {
   test("is that of its deploy, or of a rollback's target", async () => {
-    const shop = await shopOf();
+    const shop = await shopForTest();
     await shop.deploy(web(1), checkout("a", { IsDirty: true }));
     await shop.deploy(web(2), checkout("b", { IsDirty: false }));
     await shop.deploy(web(3));
@@ -38,16 +27,10 @@ describe("a version's commit", () => {
   });
 
   test("makes no version and changes no service by itself", async () => {
-    const shop = await shopOf();
+    const shop = await shopForTest();
     await shop.deploy(web(1), checkout("a"));
     expect(changesOf(await shop.deploy(web(1), checkout("b")))).toEqual([]);
     expect(await shop.history()).toMatchObject([{ Commit: "a".repeat(40) }]);
-  });
-
-  test("is left out while a manager runs 0.4.0", async () => {
-    const shop = await shopOf("0.4.0");
-    await shop.deploy(web(1), checkout("a", { IsDirty: true }));
-    expect((await shop.history())[0]).not.toHaveProperty("Commit");
   });
 
   test.each([
@@ -55,7 +38,9 @@ describe("a version's commit", () => {
     [{ Root: "" }, /^Checkout.Root: /],
     [{ Remotes: ["https://ada:SECRET@git.example/a"] }, /^Checkout.Remotes: (?!.*SECRET)/],
   ])("refuses %j", async (wrong, message) => {
-    await expect((await shopOf()).deploy(web(1), checkout("a", wrong))).rejects.toThrow(message);
+    await expect((await shopForTest()).deploy(web(1), checkout("a", wrong))).rejects.toThrow(
+      message,
+    );
   });
 });
 
@@ -63,7 +48,7 @@ describe("a stack's repository", () => {
   const repositoryOf = async (shop) => (await shop.deploy(web(1), { Check: true })).Repository;
 
   test("is that of the last deploy from git, also of one that changed nothing", async () => {
-    const shop = await shopOf();
+    const shop = await shopForTest();
     await shop.deploy(web(1), checkout("a"));
     await shop.deploy(web(2));
     await shop.deploy(web(2), { ...checkout("c"), IsPart: true });
@@ -73,19 +58,16 @@ describe("a stack's repository", () => {
   });
 
   test("keeps its root commit when a shallow clone deploys", async () => {
-    const shop = await shopOf();
+    const shop = await shopForTest();
     await shop.deploy(web(1), checkout("a", { Root: "1".repeat(40) }));
     await shop.deploy(web(2), checkout("a"));
     expect(await repositoryOf(shop)).toMatchObject({ Root: "1".repeat(40) });
   });
 
-  test.each([
-    ["a manager runs 0.4.0", "0.4.0", 2],
-    ["an unchanged deploy would raise the level in use", SKEP_VERSION, 1],
-  ])("is not stored if %s", async (_why, version, next) => {
-    const shop = await shopOf(version);
+  test("is not stored if an unchanged deploy would raise the level in use", async () => {
+    const shop = await shopForTest();
     await shop.deploy(web(1));
-    await shop.deploy(web(next), checkout("a"));
+    await shop.deploy(web(1), checkout("a"));
     expect(await repositoryOf(shop)).toBeUndefined();
   });
 });

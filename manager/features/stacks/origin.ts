@@ -9,7 +9,6 @@ import type { Repository, StackOrigin } from "../../../shared/domain/objects.ts"
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -31,7 +30,7 @@ export function noteOrigin(
   const { level } = KINDS.stackOrigin;
   const stored = tx.get("stackOrigin", stack);
   // A deploy that changes nothing does not raise the level in use.
-  const mayStore = changed.length > 0 ? managersLevel(tx) >= level : tx.level >= level;
+  const mayStore = changed.length > 0 || tx.level >= level;
   if (stored === undefined && !mayStore) return;
   const last = lastOf(stored);
   const own = checkout && repositoryOf(checkout, last);

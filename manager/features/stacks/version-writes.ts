@@ -1,7 +1,6 @@
 /** Stores and forgets the versions of stacks. */
 import type { StackFile, StackVersion } from "../../../shared/domain/objects.ts";
 import { clientName } from "../../control/service-writes.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { collectConfigs, endNeedlessRollouts } from "./file-writes.ts";
 import { hasMembers, membersOf } from "./members.ts";
@@ -10,8 +9,6 @@ import { versionBefore } from "./rollback-target.ts";
 import { type StackHistory, versionAfter } from "./versions.ts";
 
 const KEPT_VERSIONS = 10;
-/** This feature level brought `StackVersion.commit`. */
-const COMMIT_LEVEL = 5;
 
 /**
  * Ends a deploy or a rollback. If that has changed anything, it stores what ran before and what
@@ -28,8 +25,7 @@ export function finishWrite(
 ): number | undefined {
   const { tx, stack, outcome, now, client } = write;
   const last = history.versions.at(-1);
-  const hasCommit = commit !== undefined && managersLevel(tx) >= COMMIT_LEVEL;
-  const git = hasCommit && { commit, ...(isDirty !== undefined && { isDirty }) };
+  const git = commit !== undefined && { commit, ...(isDirty !== undefined && { isDirty }) };
   const origin = { cause, client: clientName(client), sinceMs: now, ...git };
   if (!outcome.isChanged || outcome.refusals.length > 0) {
     // The history shows that Skep has taken the stack over, so `skep diff` reads its file as Skep does.

@@ -1,7 +1,6 @@
 /** `skep volume extract`: the leader checks the request, and this manager passes a node's answer on. */
 
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
-import { levelOf, releasesWith, runsVersion } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { SECRET_ROLES } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
@@ -9,7 +8,6 @@ import {
   EXTRACT_PATH,
   type ExtractOrder,
   namesIn,
-  READING_LEVEL,
 } from "../../../shared/features/volume-backups/extract.ts";
 import { readRefusal } from "../../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../../shared/node/docker-client/docker-client.ts";
@@ -43,11 +41,6 @@ export const planExtraction: ClusterAction = (document) => {
     const access = accessOf(tx, secretsOf(tx, name, Secrets), name);
     const node = readerOf(tx, name, Node);
     const hostname = hostnameOf(node);
-    if (levelOf(node) < READING_LEVEL) {
-      const runs = `${hostname} ${runsVersion(node.description?.skepVersion)}`;
-      const remedy = `Name a node with ${releasesWith(READING_LEVEL)} with --node`;
-      refuse("", `${runs}, which can't extract files. ${remedy}`, "FAILED_PRECONDITION");
-    }
     const order = { access, snapshot: ID, names };
     return { answer: { nodeId: node.id, hostname, order } satisfies Extraction };
   };

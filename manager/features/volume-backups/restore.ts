@@ -5,7 +5,6 @@ import type { MoveSnapshot, Service } from "../../../shared/domain/objects.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { ownSourceText } from "../../../shared/features/volume-backups/backup-words.ts";
 import { isSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
-import { READING_LEVEL } from "../../../shared/features/volume-backups/extract.ts";
 import {
   isBoundSeries,
   repositoryName,
@@ -22,7 +21,6 @@ import {
 } from "../../../shared/util/document.ts";
 import type { ClusterAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
@@ -51,7 +49,6 @@ const RESTORE = object({
   DryRun: boolean,
 });
 const MAX_VOLUMES = 100;
-const OTHER_VOLUME = { name: "restoring another volume's snapshot", level: READING_LEVEL };
 
 export const restoreVolumes: ClusterAction = (document) => {
   const { Volumes = [], Node, Secrets, HomeIsOff, DryRun = false } = conform(document, RESTORE, "");
@@ -65,7 +62,6 @@ export const restoreVolumes: ClusterAction = (document) => {
       const name = homeNamed(tx, Name);
       const source = From === undefined ? name : homeNamed(tx, From);
       if (From !== undefined && source === name) refuse("", ownSourceText(name));
-      if (source !== name) checkManagersKnow(tx, OTHER_VOLUME);
       if (snapshots.has(name))
         refuse(`Volumes[${index}]`, `${show(name)}: expected each name once`);
       if (!isSnapshotId(id))

@@ -18,8 +18,6 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import { type ClusterAction, type ServiceAction, serviceAction } from "../../api/action.ts";
-import { checkManagersKnow } from "../../store/managers-level.ts";
-import { KINDS } from "../../store/schema.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isHeld, stopAwaiting } from "../../volumes/awaited.ts";
@@ -67,7 +65,6 @@ export const forgetVolumes: ClusterAction = (document) => {
 
 /** `skep service accept-data`. */
 export const acceptNewData: ServiceAction = serviceAction(object({}), (tx, service) => {
-  checkManagersKnow(tx, { name: "accept-data", level: KINDS.mountRecord.level });
   const records = acceptData(tx, service);
   if (records.length === 0) return [`${service.spec.Name} has no earlier data elsewhere`];
   return records.map((one) => `nothing was deleted: ${whereText(tx, one)} stays`);

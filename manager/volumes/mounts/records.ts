@@ -14,9 +14,7 @@ import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { covers } from "../../../shared/domain/volumes/image-volumes.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { binds, hasRun, isAt, isOnEveryNode } from "../home.ts";
 import type { VolumeLists } from "./lists.ts";
@@ -30,10 +28,6 @@ import {
   storagesOf,
   writtenBy,
 } from "./storage.ts";
-
-export function storesMounts(tx: ReadTx): boolean {
-  return managersLevel(tx) >= KINDS.mountRecord.level;
-}
 
 /** Runs and steps use the data of another service. A Swarm answers for a service that it still runs. */
 export function hasOwnData(service: Service): boolean {
@@ -194,7 +188,7 @@ export function writeRecords(
   before: readonly MountRecord[],
   after: readonly MountRecord[],
 ): void {
-  if (before.length + after.length === 0 || !storesMounts(tx)) return;
+  if (before.length + after.length === 0) return;
   for (const { id } of before.filter((one) => !after.includes(one))) {
     if (tx.get("mountRecord", id) !== undefined) tx.remove("mountRecord", id);
   }

@@ -96,8 +96,8 @@ export function rules(use: () => World): void {
     );
   });
 
-  test.skipIf(releaseUnavailable("0.4.0"))(
-    "a password's exceptions hold on both edges, and no rollback or older edge opens the site",
+  test.skipIf(releaseUnavailable("0.5.0"))(
+    "a password's exceptions hold on both edges, also an older one, and no rollback opens the site",
     { ...LONG, timeout: 300_000 },
     async () => {
       const world = use();
@@ -126,10 +126,8 @@ export function rules(use: () => World): void {
 
       const { program } = edge;
       try {
-        await restart(edge, await releaseProgram("0.4.0"));
-        await world.listed(/the edge host-2 asks every request for the password/);
-        const isClosed = async () => (await statuses(proved)) === "200,401";
-        await eventually("the older edge makes no exception", 4 * WAIT_MS, isClosed);
+        await restart(edge, await releaseProgram("0.5.0"));
+        await answer(200, token);
         await answer(200, password);
       } finally {
         await restart(edge, program);

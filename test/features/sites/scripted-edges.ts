@@ -19,7 +19,7 @@ export const site = (
 export async function world() {
   const cluster = await OrderCluster.start();
   const { store, clock } = cluster;
-  const change = (id: string, Labels: object, skepVersion = "0.4.0") => {
+  const change = (id: string, Labels: object, skepVersion = "0.5.0") => {
     const { spec, description } = store.view((tx) => tx.get("node", id));
     const plugins = [{ type: "Network", name: "overlay" }];
     return cluster.changeNode(id, {

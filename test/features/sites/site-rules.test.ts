@@ -15,7 +15,7 @@ describe("a site's rules", () => {
   async function upgraded() {
     const all = await world();
     for (const id of ["a", "b", "c"])
-      await all.change(id, id === "a" ? { "skep.edge": "on" } : {}, "0.4.0");
+      await all.change(id, id === "a" ? { "skep.edge": "on" } : {}, "0.5.0");
     return all;
   }
 
@@ -181,15 +181,5 @@ describe("the exceptions to a password", () => {
     await cluster.send(locked(1, EXCEPT));
     await cluster.run(1);
     expect(orderOf().rules.except).toEqual(["192.0.2.0/24"]);
-  });
-
-  test("are refused beside a manager of 0.4.0, and come with a warning of such an edge", async () => {
-    const { cluster, change, list } = await serving(locked(1));
-    await change("a", { "skep.edge": "on" }, "0.4.0");
-    await cluster.changeNode("a", { role: "manager" });
-    await expect(cluster.send(locked(1, EXCEPT))).rejects.toThrow("needs feature level 5");
-    await cluster.changeNode("a", { role: "worker" });
-    await cluster.send(locked(1, EXCEPT));
-    expect(list().Warnings.join()).toContain("the edge host-a asks every request for the password");
   });
 });

@@ -9,11 +9,6 @@ beforeEach(startLeader);
 
 describe("another volume's snapshot", () => {
   const Volumes = [{ Name: "staging", From: "data", ID: SNAPSHOT }];
-  const olden = (id: string, more = {}) =>
-    cluster.changeNode(id, ({ description }) => ({
-      ...more,
-      description: { ...description, skepVersion: "0.4.0" },
-    }));
 
   test("is read with that volume's secrets, and only such a restore stores level 5", async () => {
     await deploy();
@@ -54,13 +49,5 @@ describe("another volume's snapshot", () => {
     const other = { id: "7".repeat(64), takenMs: 1, bytes: 1, fromVolume: "other" };
     await cluster.store.update((tx) => noteRestore(tx, "data", other));
     expect(summary().Last.Snapshot).toBe(SNAPSHOT);
-  });
-
-  test("is refused beside a manager of 0.4.0, and such a node extracts nothing", async () => {
-    await olden(await deploy(), { role: "manager" });
-    await expect(act("restore-volumes", { Volumes })).rejects.toThrow("needs feature level 5");
-    await expect(act("plan-extraction", { Name: "data", ID: SNAPSHOT, Path: "a" })).rejects.toThrow(
-      /runs Skep 0.4.0 .* --node/,
-    );
   });
 });

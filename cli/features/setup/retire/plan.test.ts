@@ -203,9 +203,9 @@ test("a node that is down is refused, with its volumes and the tasks that must n
   expect(obstaclesToAsking(down).join()).toMatch(/home of data.*second task of db.*node rm old/);
 });
 
-test("a manager of 0.3.0 can't say what a node has", () => {
-  const mixed = facts({ others: [manager("a", { SkepVersion: "0.3.0" })] });
-  expect(obstaclesToAsking(mixed).join()).toContain("Upgrade every node to 0.4.0 first");
+test("a manager of 0.4.0 can't say what a node has", () => {
+  const mixed = facts({ others: [manager("a", { SkepVersion: "0.4.0" })] });
+  expect(obstaclesToAsking(mixed).join()).toContain("Upgrade every node to 0.5.0 first");
 });
 
 describe("after the drain", () => {

@@ -19,7 +19,7 @@ import {
 } from "../../../../test/features/access/oidc-server.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { recordForcedCluster } from "../../../ca/succession.ts";
-import { gatewayForTest, NODE_ID, nodeForTest } from "../../../gateway/testing/gateway.ts";
+import { gatewayForTest, NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { listen } from "../../../gateway/testing/http-client.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import { waitingLoginFindings } from "../../problems/logins.ts";
@@ -134,16 +134,6 @@ describe("after --force-new-cluster", () => {
     await ask("POST", CONFIRM_PATH);
     expect((await read()).status).toBe(200);
     expect(problems()).toEqual([]);
-  });
-
-  test("nothing of level 5 is stored while a manager has 0.4.0", async () => {
-    const { create, store } = await start();
-    await create({ CSR });
-    const old = nodeForTest("old", { role: "manager", spec: { Role: "manager" } });
-    const description = { ...old.description, skepVersion: "0.4.0" };
-    await store.update((tx) => tx.create("node", { ...old, description }));
-    await force(store);
-    expect(store.view((tx) => tx.level)).toBe(4);
   });
 });
 

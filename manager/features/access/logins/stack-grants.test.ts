@@ -76,19 +76,6 @@ test.each([
   expect((await ok(grant({}))).Grants).toEqual(["path=/srv/shop"]);
 });
 
-test("a stack gets no grant beside a manager of 0.4.0", async () => {
-  const { admin, store } = await teamsForTest();
-  await store.update((tx) => {
-    const [node] = tx.all("node");
-    tx.create("node", {
-      ...node,
-      id: "old",
-      description: { ...node.description, skepVersion: "0.4.0" },
-    });
-  });
-  expect((await admin.post(pathOf("shop"), { Grants: ["port=80"] })).message).toContain("level 5");
-});
-
 test("a refusal names those of its grants that are root", async () => {
   const { jane } = await teamsForTest();
   const Mounts = [bind("/srv/shop"), bind("/etc", { Target: "/b" })];

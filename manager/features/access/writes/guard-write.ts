@@ -12,9 +12,7 @@ import type {
 } from "../../../../shared/domain/objects.ts";
 import { object } from "../../../../shared/util/document.ts";
 import type { ClientWrite, ServiceCheck } from "../../../api/feature.ts";
-import { managersLevel } from "../../../store/managers-level.ts";
 import type { IdOf, ReadTx, TableName, Tables, WriteTx } from "../../../store/types.ts";
-import { OWNER_LEVEL } from "../../../volumes/owner.ts";
 import { stackOf } from "../../stacks/members.ts";
 import { parseDeploy } from "../../stacks/parse-deploy.ts";
 import { deny, refuseLacking, sceneOf, ungranted } from "../needs/lacking.ts";
@@ -58,7 +56,6 @@ export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Write
     rights: { ...rights, typedNetworks: checkWritten(tx, rights, asked) },
     mayRun,
     isCheck,
-    isUnconfirmed: asked.name === "keep-volumes" && managersLevel(tx) < OWNER_LEVEL,
     originals: new Map(Array.from(tx.all("service"), (one) => [one.id, one])),
     claimed: new Set(),
   };

@@ -19,8 +19,6 @@ export interface Guard {
   readonly mayRun: (image: string) => boolean;
   /** A deploy's check stores nothing, and its images have no digests yet. */
   readonly isCheck: boolean;
-  /** True if the client names a task's anonymous volumes, and a skepd of 0.4.0 may have passed that on unchecked. */
-  readonly isUnconfirmed: boolean;
   /** The services as they were before this write, which may store one several times. By id. */
   readonly originals: ReadonlyMap<string, Service>;
   /** The volumes that had no record before this write. */

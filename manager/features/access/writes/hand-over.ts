@@ -32,7 +32,6 @@ import { hasOptions, knownVolumes, reachedVolumes, volumesOf } from "../needs/vo
 type Given = HandOverReport["Given"];
 type Stack = Pick<OwnedStack, "id" | "owner">;
 
-const STACK_GRANTS_LEVEL = 5;
 const REQUEST = object({ Volumes: list(string) });
 
 export const HAND_OVER_ACTION = "hand-over-stack";
@@ -70,8 +69,7 @@ export const handOver: ClusterAction = (document) => {
         Name: name,
         Lacks: Lacks.filter((grant) => !isGranted(grants, grant)),
       }));
-    const ofStack = managersLevel(tx) >= STACK_GRANTS_LEVEL && { Lacks };
-    return { answer: { Given, Needs, Logins, ...ofStack } satisfies HandOverReport };
+    return { answer: { Given, Needs, Logins, Lacks } satisfies HandOverReport };
   };
 };
 

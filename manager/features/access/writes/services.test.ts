@@ -28,13 +28,6 @@ function startTask(store, { id: serviceId, spec }) {
   return store.update((tx) => tx.create("task", task));
 }
 
-function setVersion(store, skepVersion) {
-  return store.update((tx) => {
-    const node = tx.get("node", NODE_ID);
-    tx.update("node", { ...node, description: { ...node.description, skepVersion } });
-  });
-}
-
 test.for([
   ["stays sealed", [], false],
   ["is free with the stack's grant", ["socket=full"], true],
@@ -75,9 +68,8 @@ test("a volume stays sealed while a task stops that an ended update has not wait
 describe("an anonymous volume of a service that the caller may not change", () => {
   const container = { TaskID: "t", Volumes: { "/var/lib/db": ANONYMOUS } };
 
-  async function running(spec, version = "0.5.0") {
+  async function running(spec) {
     const { admin, jane, named, store } = await teamsForTest();
-    await setVersion(store, version);
     await ok(admin.deploy({ Services: [spec] }));
     await startTask(store, named("service", "shop_web"));
     return {
@@ -96,20 +88,6 @@ describe("an anonymous volume of a service that the caller may not change", () =
   test("is kept by a stop if the service reaches its node, since each skepd checks the request", async () => {
     const { keep, owner } = await running(app("web", { Mounts: [SOCKET] }));
     await ok(keep());
-    expect(owner()).toBe("owner1");
-  });
-
-  test("is kept only by a deploy if the service reaches its node, and a manager runs 0.4.0", async () => {
-    const spec = app("web", { Mounts: [SOCKET] });
-    const { jane, keep, owner } = await running(spec, "0.4.0");
-    expect(await denied(keep())).toContain("--socket full");
-    const brought = app("web", { Mounts: [SOCKET, lasting(ANONYMOUS)] });
-    await denied(jane.update(brought));
-    const ofOther = { shop_other: { Container: { TaskID: "u", Volumes: { "/bin": ANONYMOUS } } } };
-    await denied(jane.deploy({ Services: [brought] }, { SeenVolumes: ofOther }));
-    expect(owner()).toBeUndefined();
-    const SeenVolumes = { shop_web: { Paths: ["/var/lib/db"], Container: container } };
-    await ok(jane.deploy({ Services: [spec] }, { AnonymousVolumes: "keep", SeenVolumes }));
     expect(owner()).toBe("owner1");
   });
 });

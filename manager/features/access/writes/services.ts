@@ -71,9 +71,8 @@ function withStoredDigest({ isCheck }: Guard, original: Service, spec: ServiceSp
  * had. The client's word for a volume is enough only if the client may write the volumes.
  */
 function withoutKept(guard: Guard, original: Service, spec: ServiceSpec): ServiceSpec {
-  const { tx, rights, claimed, isUnconfirmed } = guard;
+  const { tx, rights, claimed } = guard;
   const lacked = (one: ServiceSpec) => lackedFor(tx, rights, one, original.owner);
-  if (isUnconfirmed && specsInEffect(tx, original).flatMap(lacked).some(isPower)) return spec;
   const kept = volumesOf(spec).filter(
     ({ name, mount }) =>
       volumeOriginOf(mount) === "image" &&

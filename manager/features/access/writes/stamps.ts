@@ -9,12 +9,11 @@ import { isKept, targetOf } from "../../../../shared/domain/volumes/kept-mounts.
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import { managersLevel } from "../../../store/managers-level.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import { ownerOfVolume, stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
-import { newClaim, OWNER_LEVEL } from "../../../volumes/owner.ts";
+import { newClaim } from "../../../volumes/owner.ts";
 import { policyOf } from "../../autoscale/policy.ts";
 import { signalOf } from "../../autoscale/reporter.ts";
 import { stackOf } from "../../stacks/members.ts";
@@ -76,7 +75,7 @@ export function withConfined(
   const [before, after] = [setUpBy(old), setUpBy(service.spec)];
   const isAnew = !isSame(before.labels, after.labels);
   let confined = isAnew ? had.filter((one) => one.startsWith(signalOf(""))) : had;
-  if (rights !== undefined && managersLevel(tx) >= OWNER_LEVEL) {
+  if (rights !== undefined) {
     const volumes = after.volumes.filter((name) => {
       const owner = ownerOfVolume(tx, name);
       const isOfOtherOwnStack = owner !== service.owner && owns(rights, owner);

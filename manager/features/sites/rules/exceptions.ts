@@ -7,11 +7,9 @@ import {
   COOKIE_LABEL,
   EXCEPT_LABEL,
   EXCEPTION_LABELS,
-  EXCEPTIONS_LEVEL,
   ORIGINS_LABEL,
 } from "../../../../shared/features/sites/exception-labels.ts";
 import type { EntryRules } from "../../../../shared/features/sites/sites-topic.ts";
-import { managersLevel } from "../../../store/managers-level.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { cookiesOf, type Passwords } from "./password-file.ts";
@@ -21,11 +19,9 @@ export function exceptionLabelsOf(spec: ServiceSpec | undefined): readonly Label
 }
 
 /** Records that a client has asked a leader that knows the exceptions, so no upgrade opens a site. */
-export function grantExceptions(tx: ReadTx, service: Service): Service {
+export function grantExceptions(service: Service): Service {
   const isAsked = exceptionLabelsOf(service.spec).length > 0;
-  return isAsked && managersLevel(tx) >= EXCEPTIONS_LEVEL
-    ? { ...service, hasAuthExceptions: true }
-    : service;
+  return isAsked ? { ...service, hasAuthExceptions: true } : service;
 }
 
 /** @param spec is the one whose `skep.http.auth` is in force */

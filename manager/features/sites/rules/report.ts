@@ -1,5 +1,3 @@
-/** Says which rules a site has, and what keeps them from working. */
-import { levelOf, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { labelOf, labelProblems } from "../../../../shared/domain/labels/label-values.ts";
 import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
@@ -9,7 +7,6 @@ import { servedSpec } from "../../../../shared/domain/specs/served-spec.ts";
 import {
   EXCEPT_LABEL,
   EXCEPTION_LABELS,
-  EXCEPTIONS_LEVEL,
 } from "../../../../shared/features/sites/exception-labels.ts";
 import type { EdgeStatus } from "../../../../shared/features/sites/http-report.ts";
 import { HTTP_LABELS } from "../../../../shared/features/sites/labels.ts";
@@ -21,7 +18,6 @@ import {
 import type { TrustReport } from "../../../../shared/features/sites/trust.ts";
 import { contains, overlap, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
 import { bareAddress } from "../../../api/json.ts";
-import { edgesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { openWays, taskNetworkWarnings } from "./checks.ts";
@@ -91,7 +87,6 @@ export function exceptionWarnings(tx: ReadTx, spec: ServiceSpec): readonly strin
     ...(node ? [`the node ${hostnameOf(node)}, so its tasks`] : []),
   ];
   return [
-    ...olderEdges(tx, EXCEPTIONS_LEVEL, "asks every request for the password"),
     ...others.map((who) => `${EXCEPT_LABEL.name} includes ${who} need no password`),
     ...taskNetworkWarnings(tx, EXCEPT_LABEL.name, except),
   ];
@@ -126,10 +121,4 @@ export function trustedNodeWarnings(tx: ReadTx): readonly string[] {
   if (node === undefined) return taskNetworkWarnings(tx, "this list", trustOf(tx)?.Networks ?? []);
   const claim = "so its tasks can claim any visitor's address. Name only the proxies, if you can";
   return [`these networks include the node ${hostnameOf(node)}, ${claim}`];
-}
-
-function olderEdges(tx: ReadTx, level: number, effect: string): readonly string[] {
-  return edgesIn(tx)
-    .filter((node) => levelOf(node) < level)
-    .map((node) => `the edge ${hostnameOf(node)} ${effect}: upgrade it to ${releasesWith(level)}`);
 }

@@ -148,7 +148,7 @@ async function buildFlags(stage: Stage): Promise<void> {
 async function afterUpgrade(stage: Stage): Promise<void> {
   const compose = { services: { web: BUILT, worker: { ...IDLE, image: "kept-web" } } };
   const folder = builtProject(stage, "kept", "one", { compose });
-  await ok(stage.releasedSkep("0.4.0", folder, "up"));
+  await ok(stage.releasedSkep("0.5.0", folder, "up"));
   assert.doesNotMatch(await ok(stage.skepIn(folder, "up")), /Updating/);
   await stage.upgradeAll();
   assert.doesNotMatch(await ok(stage.skepIn(folder, "up")), /Updating/);
@@ -186,7 +186,7 @@ export const IMAGES: Sequences = {
   },
   "containerd-builds": {
     title: "with the containerd store, the upgrade keeps a build, and a name is shared",
-    hosts: { engine: "docker-28-containerd", release: "0.4.0" },
+    hosts: { engine: "docker-28-containerd", release: "0.5.0" },
     async play(stage) {
       await afterUpgrade(stage);
       await race(stage, "admins");

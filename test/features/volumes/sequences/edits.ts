@@ -240,13 +240,13 @@ export const EDITS: Sequences = {
       await ok(stage.releasedSkep("0.4.0", file("db", "data"), "up"));
       const careful = () => refused(stage.skepIn(file("db", "other"), "up", "--careful"));
       assert.match(await careful(), /needs Skep 0\.5\.0 on all managers/);
-      await stage.upgrade(stage.manager);
+      await stage.upgradeAll();
       assert.match(await careful(), /They stay in the volume earlier_data/);
       assert.match(await refused(stage.skepIn(file("pg", "data"), "up")), /--prune/);
       // A deploy by the new skep would store its place in the order, which has level 5.
       await ok(stage.releasedSkep("0.4.0", file("db", "data", { A: "1" }), "up"));
-      await stage.upgrade(stage.manager, "0.4.0");
-      await stage.upgrade(stage.manager);
+      await stage.upgradeAll("0.4.0");
+      await stage.upgradeAll();
       const said = await ok(stage.releasedSkep("0.4.0", file("db", "other"), "up"));
       assert.match(said, /They stay in the volume earlier_data/);
       await isRed(stage, /volume earlier_data/);

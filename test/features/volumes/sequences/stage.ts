@@ -158,11 +158,12 @@ export class Stage {
     await this.ready();
   }
 
-  /** Stops every skepd, and starts the current build. Only so can a cluster skip a release. */
-  async upgradeAll(): Promise<void> {
+  /** Stops every skepd, and starts the current build or a release. Only so can a cluster skip one. */
+  async upgradeAll(release?: Release): Promise<void> {
+    const program = release === undefined ? SKEPD : await releaseProgram(release);
     const { nodes } = this.hosts;
     await Promise.all(nodes.map((host) => host.stop()));
-    for (const host of nodes) host.program = SKEPD;
+    for (const host of nodes) host.program = program;
     await Promise.all(nodes.map((host) => host.start()));
     await this.ready();
   }
