@@ -3,6 +3,7 @@
  */
 import { formSwarm, leaderOf } from "./cluster.ts";
 import { buildTestImages } from "./engine.ts";
+import type { DiskLayout } from "./hosts/disk.ts";
 import type { EngineName } from "./hosts/engines.ts";
 import { Host, type Orchestrator } from "./hosts/host.ts";
 import { Lan, Station } from "./hosts/lan.ts";
@@ -23,6 +24,8 @@ export interface HostsOptions {
   readonly program?: string;
   /** "skep" by default. */
   readonly orchestrator?: Orchestrator;
+  /** Puts the data roots on disks that can fail, and that lose unsynced data in a power cut. */
+  readonly disks?: DiskLayout;
 }
 
 /** `describe.skipIf(unavailable(...HOSTS_NEED))` */
@@ -63,7 +66,8 @@ export class Hosts {
         const { engine: kinds = "docker-28", flags = [], orchestrator = "skep" } = options;
         const engine = typeof kinds === "string" ? kinds : (kinds[index] ?? "docker-28");
         const number = index + 1;
-        const host = new Host(sandbox, lan, { number, role, engine, flags, orchestrator });
+        const { disks } = options;
+        const host = new Host(sandbox, lan, { number, role, engine, flags, orchestrator, disks });
         host.program = options.program ?? host.program;
         return host;
       });
@@ -97,7 +101,10 @@ export class Hosts {
   image(): void {
     // A host's own is the second choice, because `wget -T` fails in Debian 12's.
     const busybox = findCommand("busybox") ?? this.first.file("/bin/busybox");
-    for (const host of this.nodes) buildTestImages(host.engineAddress, busybox);
+    for (const host of this.nodes) {
+      buildTestImages(host.engineAddress, busybox);
+      host.syncDisks();
+    }
   }
 
   init(): Promise<void> {

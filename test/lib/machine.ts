@@ -117,8 +117,7 @@ export function sayWhatIsMissing(print: (line: string) => void): void {
   }
 }
 
-export function install(name: ToolName): void {
-  const { command, debianPackage } = TOOLS[name];
+export function install(command: string, debianPackage: string = command): void {
   if (findCommand(command) !== undefined) return;
   // Keeps Debian's scripts from starting services.
   const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive", RUNLEVEL: "1" };

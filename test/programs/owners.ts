@@ -211,6 +211,6 @@ export const AREAS: Readonly<Record<string, Owner>> = {
   soaks: { scenarios: ["soak", "raft-soak"] },
   start: {
     paths: ["cli/local/", "README.md", "docs/start/cluster.md", "docs/start/production.md"],
-    tests: e2e("quickstart", "hosts"),
+    tests: e2e("quickstart", "hosts", "host-disks"),
   },
 };

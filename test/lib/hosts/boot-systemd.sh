@@ -21,8 +21,18 @@ if [ -z "${JOINED:-}" ]; then
 fi
 root=$disk/root
 mkdir -p "$root" "$disk/upper" "$disk/work"
+store=$disk
+# A disk of disk.ts takes over the files that a test has written while the system was off.
+if [ -e "${disk%/*}/system-disk.ext4" ]; then
+  store=${disk%/*}/system-disk
+  mkdir -p "$store"
+  mount -t ext4 -o loop,noinit_itable "$store.ext4" "$store"
+  cp -a "$disk/upper" "$disk/work" "$store"
+  sync -f "$store"
+  rm -r "$disk/upper"
+fi
 hostname "$name"
-mount -t overlay overlay -o "lowerdir=$base,upperdir=$disk/upper,workdir=$disk/work" "$root"
+mount -t overlay overlay -o "lowerdir=$base,upperdir=$store/upper,workdir=$store/work" "$root"
 mount -t proc proc "$root/proc"
 mount -t sysfs -o ro sysfs "$root/sys" # so systemd leaves devices and kernel settings alone
 mount -t cgroup2 cgroup2 "$root/sys/fs/cgroup"
@@ -39,8 +49,8 @@ for device in null zero full random urandom tty net/tun; do
 done
 # Images cannot be layers on top of the overlay.
 for data in docker containerd containers; do
-  mkdir -p "$disk/$data" "$root/var/lib/$data"
-  mount --bind "$disk/$data" "$root/var/lib/$data"
+  mkdir -p "$store/$data" "$root/var/lib/$data"
+  mount --bind "$store/$data" "$root/var/lib/$data"
 done
 ln -sf /dev/null "$root/etc/systemd/system/tmp.mount" # it would hide the folder
 for unit in modules-load sysctl binfmt; do

@@ -9,6 +9,7 @@ import { commandPid } from "../command-pid.ts";
 import { launchDaemon, terminate } from "../engine.ts";
 import { RELEASES_FOLDER } from "../release.ts";
 import { CACHE, debianRoot } from "./debian.ts";
+import { type Disk, type DiskLayout, type DiskUser, planDisks } from "./disk.ts";
 import { ENGINES, type EngineName } from "./engines.ts";
 import { type Lan, outputOf, ROUTER_ADDRESS, Station } from "./lan.ts";
 import { powerOff, type Sandbox } from "./sandbox.ts";
@@ -23,6 +24,7 @@ export interface HostOptions {
   readonly engine: EngineName;
   readonly flags: readonly string[];
   readonly orchestrator: Orchestrator;
+  readonly disks?: DiskLayout | undefined;
 }
 
 /** With "swarm" no skepd runs, and `docker` talks to the engine's own swarm mode. */
@@ -36,6 +38,7 @@ export class Host extends TestNode {
   readonly #lan: Lan;
   readonly #engine: EngineName;
   readonly #orchestrator: Orchestrator;
+  readonly #disks: Readonly<Partial<Record<DiskUser, Disk>>>;
   #system: System | undefined;
   #daemon: ChildProcess | undefined;
 
@@ -49,6 +52,8 @@ export class Host extends TestNode {
     this.#lan = lan;
     this.#engine = options.engine;
     this.#orchestrator = options.orchestrator;
+    const roots = { skepd: this.plan.dataRoot, engine: this.engineRoot };
+    this.#disks = options.disks === undefined ? {} : planDisks(folder, options.disks, roots);
   }
 
   get address(): string {
@@ -86,14 +91,43 @@ export class Host extends TestNode {
     return join(this.folder, "engine");
   }
 
+  /** The engine's data root. */
+  get engineRoot(): string {
+    return join(this.#engineFolder, "data");
+  }
+
+  get #allDisks(): ReadonlySet<Disk> {
+    return new Set(Object.values(this.#disks));
+  }
+
+  /** The disk with that data root. Its files are visible only in the host, and through `file`. */
+  disk(user: DiskUser): Disk {
+    const disk = this.#disks[user];
+    if (disk === undefined) throw new Error(`${this.name} was started without the option "disks"`);
+    return disk;
+  }
+
+  /** What has been written so far survives a power cut. */
+  syncDisks(): void {
+    for (const disk of this.#allDisks) disk.sync();
+  }
+
   /** Bypasses skepd. */
   get engineAddress(): string {
     return `unix://${engineSocket(this.folder)}`;
   }
 
   async powerOn(): Promise<void> {
+    await this.boot();
+    await this.startEngine();
+    if (this.#orchestrator === "skep") await this.start();
+  }
+
+  /** Starts neither the engine nor skepd. */
+  async boot(): Promise<void> {
     const base = await debianRoot(ENGINES[this.#engine].release);
     mkdirSync(RELEASES_FOLDER, { recursive: true }); // a release may be built after the boot
+    for (const disk of this.#allDisks) await disk.prepare();
     this.#lan.attach(this.station);
     this.#system = await System.boot({
       name: this.name,
@@ -103,13 +137,13 @@ export class Host extends TestNode {
       network: this.station.enter,
       resolver: `nameserver ${ROUTER_ADDRESS}\n`, // refuses at once
     });
-    await this.startEngine();
-    if (this.#orchestrator === "skep") await this.start();
+    for (const disk of this.#allDisks) disk.mount(this.#system);
   }
 
-  /** Devices, firewall rules and /run are lost; the disk stays. */
+  /** Devices, firewall rules and /run are lost. With `disks`, so is all that was not synced. */
   powerOff(): void {
     this.#lan.detach(this.station);
+    for (const disk of this.#allDisks) disk.powerOff();
     powerOff(this.folder, [this.namespace]);
     this.#system = undefined;
     this.#daemon = undefined;

@@ -11,6 +11,7 @@ import { cannotInstall, findCommand, install } from "../machine.ts";
 import { prepareReleases } from "../release.ts";
 import { installCondaPackages } from "./conda.ts";
 import { CACHE, debianRoot } from "./debian.ts";
+import { ensureBlankImage } from "./disk.ts";
 import { CLI_28, ENGINES, FORKY, SERVERS, TRIXIE } from "./engines.ts";
 import { Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
@@ -23,6 +24,8 @@ export async function prepareInside(): Promise<string | undefined> {
   const reason = cannotInstall();
   if (reason !== undefined) return reason;
   install("mmdebstrap");
+  install("mkfs.ext4", "e2fsprogs");
+  ensureBlankImage();
   const releases = [...Object.values(ENGINES).map(({ release }) => release), TRIXIE, SERVERS];
   await Promise.all([...releases.map(debianRoot), installCondaPackages(), prepareReleases()]);
   return undefined;

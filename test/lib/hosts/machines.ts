@@ -46,6 +46,8 @@ export interface MachinesOptions {
   readonly machines: readonly MachineOptions[];
   /** Each machine also gets an address in 10.0.0.0/24. */
   readonly privateNetwork?: boolean;
+  /** A power cut loses what a machine has not synced, in all of its files. */
+  readonly realDisks?: boolean;
   /** More folders of `aptRepository` to serve, by the name for `aptSources`. */
   readonly repositories?: ReadonlyMap<string, string>;
 }
@@ -123,6 +125,7 @@ export async function startMachines(options: MachinesOptions): Promise<Machines>
         number: at + 1,
         base: systems[at][0],
         hasPrivateCable: options.privateNetwork,
+        hasRealDisk: options.realDisks,
       };
       const machine = new Machine(sandbox, lan, { ...given, hostname, ...place });
       // The machines of one root would share its host keys.

@@ -10,6 +10,7 @@ import { basename, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { kill } from "../../../cli/local/processes.ts";
 import { findCommand } from "../machine.ts";
+import { IMAGE_SUFFIX, thawImage } from "./loop-mount.ts";
 
 const PREFIX = "skep-box-";
 const NAMESPACES = "/run/netns";
@@ -95,9 +96,32 @@ function changedAt(folder: string): number {
 
 /** Safe to repeat. */
 export function sweep(folder: string): void {
+  thawDisks(folder);
   powerOff(folder, namespacesOf(folder));
   unmount((path) => path === folder);
   rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+}
+
+function thawDisks(folder: string): void {
+  for (const image of diskImagesOf(folder)) {
+    try {
+      thawImage(image);
+    } catch (error) {
+      console.warn(`${image} may still be frozen: ${error}`);
+    }
+  }
+}
+
+/** Includes the sandboxes in the tests' Debian, whose reapers end with that system. */
+function diskImagesOf(folder: string): readonly string[] {
+  const below = (parent: string): string[] => list(parent).map((name) => join(parent, name));
+  const own = below(folder)
+    .flatMap(below)
+    .filter((path) => path.endsWith(IMAGE_SUFFIX));
+  const inner = below(join(folder, "disk", "tmp")).filter((path) =>
+    basename(path).startsWith(PREFIX),
+  );
+  return [...own, ...inner.flatMap(diskImagesOf)];
 }
 
 /** Kills processes and removes namespaces, but keeps the disk. */
@@ -180,10 +204,13 @@ function ancestors(): readonly string[] {
 function containersBelow(folder: string): readonly string[] {
   const hosts = [folder, ...list(folder).map((name) => join(folder, name))];
   return hosts
-    .map((host) => join(host, "engine", "data"))
-    .flatMap((data) => [
-      ...list(join(data, "containers")), // Docker
-      ...list(join(data, "overlay-containers")), // Podman
+    .map((host) => join(host, "engine"))
+    .flatMap((engine) => [
+      ...list(join(engine, "data", "containers")), // Docker
+      ...list(join(engine, "data", "overlay-containers")), // Podman
+      // A data root on a host's own disk is not visible here.
+      ...list(join(engine, "exec", "containerd")),
+      ...list(join(engine, "exec", "overlay-containers")),
     ])
     .filter((name) => /^[0-9a-f]{64}$/.test(name));
 }

@@ -4,6 +4,7 @@ import { dirname, join } from "node:path";
 import { type CommandResult, runCommand } from "../cluster.ts";
 import { eventually } from "../wait.ts";
 import { debianRoot } from "./debian.ts";
+import { Disk } from "./disk.ts";
 import { type DebianRelease, TRIXIE } from "./engines.ts";
 import { Lan, outputOf, ROUTER_ADDRESS, Station } from "./lan.ts";
 import { powerOff, Sandbox } from "./sandbox.ts";
@@ -27,6 +28,7 @@ export interface StockPlan {
   /** `name` by default. */
   readonly hostname?: string | undefined;
   readonly hasPrivateCable?: boolean | undefined;
+  readonly hasRealDisk?: boolean | undefined;
 }
 
 export class StockMachine {
@@ -34,6 +36,8 @@ export class StockMachine {
   /** Has the same path inside and outside, and on the sandbox's other machines. */
   readonly folder: string;
   readonly station: Station;
+  /** Holds all files that the machine has written. Undefined without `hasRealDisk`. */
+  readonly realDisk: Disk | undefined;
   readonly #plan: StockPlan;
   readonly #disk: string;
   readonly #sandbox: Sandbox;
@@ -47,6 +51,7 @@ export class StockMachine {
     this.station = new Station(sandbox, plan.name, plan.number);
     this.#plan = plan;
     this.#disk = join(sandbox.folder, plan.name, "disk");
+    if (plan.hasRealDisk) this.realDisk = new Disk(join(sandbox.folder, plan.name, "system-disk"));
     this.#sandbox = sandbox;
     this.#lan = lan;
   }
@@ -72,6 +77,7 @@ export class StockMachine {
 
   async powerOn(): Promise<void> {
     const { name, hostname = name, base, hasPrivateCable } = this.#plan;
+    await this.realDisk?.prepare();
     this.#lan.attach(this.station, hasPrivateCable);
     this.#system = await System.boot({
       name: hostname,
@@ -82,7 +88,11 @@ export class StockMachine {
       resolver: `nameserver ${ROUTER_ADDRESS}\n`,
       systemd: true,
     });
-    this.#nextBoot = this.#system.reboots.then(() => this.reboot());
+    this.realDisk?.mountedIn(this.#system);
+    this.#nextBoot = this.#system.reboots.then(() => {
+      this.realDisk?.mountedIn(undefined);
+      return this.reboot();
+    });
     const state = await eventually("systemd has started everything", BOOT_MS, async () => {
       const { stdout } = await this.run("systemctl", "is-system-running", "--wait");
       return ["running", "degraded"].find((word) => word === stdout.trim());
@@ -91,9 +101,10 @@ export class StockMachine {
     throw new Error(`units failed: ${await this.runOk("systemctl", "--failed", "--no-pager")}`);
   }
 
-  /** Like a power cut. The disk stays. */
+  /** A power cut. A real disk loses what was not synced. */
   powerOff(): void {
     this.#lan.detach(this.station);
+    this.realDisk?.powerOff();
     powerOff(this.#disk, [this.station.namespace]);
     this.#system = undefined;
   }
