@@ -1,6 +1,8 @@
 /** Starts a list of capabilities, passes each call on to all of them, and stops them in reverse. */
 
 import type { Finding } from "../../shared/domain/api/node-reports.ts";
+import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
+import { clearFailures, noteFailure, noteLeftOut } from "../../shared/node/loop-health.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -59,7 +61,14 @@ export class CapabilityRunner {
   }
 
   run(): void {
-    void this.#callAll("a capability's work has failed", (running) => running.run?.());
+    void this.#callAll("a capability's work has failed", async (running, name) => {
+      try {
+        await running.run?.();
+      } catch (error) {
+        if (this.#started.length > 0) noteLeftOut(workOf(name), error);
+        throw error;
+      }
+    });
   }
 
   beforeApply(change: NetworkChange): void {
@@ -68,7 +77,17 @@ export class CapabilityRunner {
 
   /** Never rejects: the whole cluster's updates wait for this node's acknowledgement. */
   apply(change: NetworkChange): Promise<void> {
-    return this.#callAll(NOT_APPLIED, (running) => running.apply?.(change));
+    return this.#callAll(NOT_APPLIED, async (running, name) => {
+      if (running.apply === undefined) return;
+      const loop: Loop = { name: `passing network changes to ${name}`, neededBy: "node" };
+      try {
+        await running.apply(change);
+        clearFailures(loop);
+      } catch (error) {
+        noteFailure(loop, error);
+        throw error;
+      }
+    });
   }
 
   async diagnose(facts: DoctorFacts): Promise<readonly Finding[]> {
@@ -98,6 +117,7 @@ export class CapabilityRunner {
     const started = this.#started.toReversed();
     this.#started = [];
     for (const one of started) {
+      clearFailures(workOf(one.capability.name));
       await logFailure(one, "a capability did not stop cleanly", (running) => {
         const stopped = Promise.resolve(running.stop?.(why));
         // A node that leaves must finish its cleaning. Otherwise the process ends, and its work with it.
@@ -124,15 +144,19 @@ const tooSlow = (): Error => new Error(`its work has not ended within ${STOP_MS 
 
 const NOT_APPLIED = "a capability could not apply the managers' network state";
 
-type Call = (running: RunningCapability) => void | Promise<void>;
+type Call = (running: RunningCapability, name: string) => void | Promise<void>;
+
+function workOf(capability: string): Loop {
+  return { name: `the part "${capability}" has ended until skepd restarts` };
+}
 
 async function logFailure(
-  { running, logger }: Started,
+  { capability, running, logger }: Started,
   message: string,
   call: Call,
 ): Promise<void> {
   try {
-    await call(running);
+    await call(running, capability.name);
   } catch (error) {
     logger.error({ err: messageOf(error) }, message);
   }

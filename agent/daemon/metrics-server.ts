@@ -15,6 +15,7 @@ import type { AddressInfo } from "node:net";
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
+import { clearFailures, noteLeftOut } from "../../shared/node/loop-health.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { mergeExpositions } from "../../shared/util/metrics.ts";
@@ -86,6 +87,9 @@ export async function serveMetrics(
     }
     options.logger.warn({}, `${message}; trying again until a device has that address`);
     const listen = (): void => void (signal.aborted || server.listen(port, host));
+    const loop = { name: "opening the port for metrics" };
+    noteLeftOut(loop, message);
+    server.once("listening", () => clearFailures(loop));
     server.on("error", () => server.listening || setTimeout(listen, LISTEN_AGAIN_MS).unref());
     listen();
   }

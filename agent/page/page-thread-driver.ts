@@ -4,6 +4,7 @@
  */
 import { Worker } from "node:worker_threads";
 import { systemClock } from "../../shared/node/clock.ts";
+import { noteFailure } from "../../shared/node/loop-health.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { type Child, Supervisor } from "../supervisor/supervisor-loop.ts";
 import type { FromPage, PageThreadOptions, ToPage } from "./page-messages.ts";
@@ -24,8 +25,10 @@ export class PageThread {
 
   /** @param options is called at each start, so that a new thread gets the present state */
   constructor(module: string, options: () => PageThreadOptions, logger: Logger) {
-    const onFailure = (error: unknown): void =>
+    const onFailure = (error: unknown): void => {
+      noteFailure({ name: "serving the web page" }, error);
       logger.error({ error }, "the web page's thread failed");
+    };
     this.listening = new Promise((resolve, reject) => {
       // A launch fails if the system has no thread left.
       this.#supervisor.keep((events) => {

@@ -1,12 +1,16 @@
 /** Tells the managers what this machine is and has, and tells them again when that changes. */
 
 import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
+import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
 import type { NodeDescription } from "../../shared/domain/objects.ts";
+import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { SessionStream } from "./session-stream-loop.ts";
+
+const LOOP: Loop = { name: "describing the machine" };
 
 export interface DescriptionOptions {
   /** The session calls this before it connects, and every 20 s. */
@@ -37,7 +41,9 @@ export class DescriptionLoop {
     try {
       const described = await bounded(clock, DESCRIBE_TIMEOUT_MS, signal, describe);
       this.#latest = metricsAddr === "" ? described : { ...described, metricsAddr };
+      clearFailures(LOOP);
     } catch (error) {
+      noteFailure(LOOP, error);
       if (!signal.aborted) logger.warn({ err: messageOf(error) }, "cannot describe this machine");
     }
     return this.#latest;

@@ -3,6 +3,8 @@
  * slow engine gets fewer requests.
  */
 import type { skep } from "../../proto/messages.ts";
+import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
+import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
@@ -20,6 +22,8 @@ import {
   type NodeUsage,
   nodeFamilies,
 } from "./container-metrics.ts";
+
+const LOOP: Loop = { name: "measuring the usage of tasks" };
 
 export interface UsageLoopOptions {
   readonly runtime: Pick<Runtime, "usage" | "list">;
@@ -74,8 +78,10 @@ export class UsageLoop {
       this.#sampledMs = clock.now();
       send(this.#batch(samples, node, this.#sampledMs));
       this.#failures = 0;
+      clearFailures(LOOP);
     } catch (error) {
       if (signal.aborted) return;
+      noteFailure(LOOP, error);
       // An engine that starts many containers at once may miss one sample.
       const level = ++this.#failures === 2 ? "warn" : "debug";
       logger[level]({ error: messageOf(error) }, "usage cannot be sampled");

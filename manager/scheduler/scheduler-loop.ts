@@ -3,8 +3,10 @@
  * the next ones.
  */
 
+import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
+import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
@@ -17,6 +19,8 @@ import { type Decision, explanation, Placer } from "./placer.ts";
 import type { PendingGroup } from "./records.ts";
 import { Refuges } from "./refuges.ts";
 import { SchedulerView } from "./scheduler-view.ts";
+
+const COMMITS: Loop = { name: "storing the placements of tasks", neededBy: "cluster" };
 
 /** More would only lengthen the log's queue. */
 const MAX_IN_FLIGHT = 2;
@@ -267,6 +271,7 @@ export class SchedulerLoop implements NewTaskPlacer {
       some.reduce((sum, { kind }) => sum + (kind === "placement" ? 1 : 0), 0);
     this.#placed += placements(decisions) - placements(refused);
     this.#conflicts += refused.length;
+    clearFailures(COMMITS);
     this.#undo(refused);
   }
 
@@ -277,6 +282,7 @@ export class SchedulerLoop implements NewTaskPlacer {
       { error: messageOf(error), decisions: decisions.length },
       "Placements were not committed; deciding again",
     );
+    noteFailure(COMMITS, error, 20_000);
     this.#undo(decisions);
     // The store may refuse at once.
     this.#pausedUntil = clock.now() + RETRY_MS;

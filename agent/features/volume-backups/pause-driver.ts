@@ -7,8 +7,10 @@
 
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
+import type { Loop } from "../../../shared/domain/nodes/failing-loop.ts";
 import { abortWith, duringAll } from "../../../shared/node/abort-with.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
+import { clearFailures, noteFailure } from "../../../shared/node/loop-health.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
@@ -21,6 +23,8 @@ import { thaw } from "../../runtime/pause/freeze-driver.ts";
 import { GUARD_EXIT } from "../../runtime/pause/guard-exit.ts";
 import type { PausableTask, PauseTarget } from "../../runtime/pause/pauses.ts";
 import { mayWrite } from "./decisions.ts";
+
+const THAWING: Loop = { name: "resuming a task after its backup", neededBy: "node" };
 
 export type PauseHost = Pick<
   CapabilityNode,
@@ -203,8 +207,10 @@ export class Pauser {
     for (let tries = 0; ; tries++) {
       try {
         await Promise.all(targets.map(thaw));
+        if (tries > 0) clearFailures(THAWING);
         return;
       } catch (error) {
+        noteFailure(THAWING, error);
         if (tries === 0) logger.warn({ error: messageOf(error) }, "cannot resume a task yet");
         await sleep(clock, THAW_RETRY_MS, signal);
         signal.throwIfAborted();

@@ -6,6 +6,7 @@ import {
   type TransferReport,
   transferKey,
 } from "../../../shared/features/volume-moves/transfer-topic.ts";
+import { noteFailure } from "../../../shared/node/loop-health.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
@@ -138,6 +139,7 @@ export class Transfers {
       try {
         return await store?.tidy(transferId, signal);
       } catch (error) {
+        noteFailure({ name: `closing the transfer ${transferId}` }, error);
         if (failures === 1 && !signal.aborted) {
           logger.warn({ transferId, err: messageOf(error) }, "cannot close a transfer yet");
         }

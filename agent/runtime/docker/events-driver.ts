@@ -3,7 +3,9 @@
  * are lost. It sends "engine-ended" while no engine listens and no container runs.
  */
 
+import type { Loop } from "../../../shared/domain/nodes/failing-loop.ts";
 import { abortWith } from "../../../shared/node/abort-with.ts";
+import { clearFailures, noteFailure } from "../../../shared/node/loop-health.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
@@ -15,6 +17,8 @@ import type { EngineEvent } from "../../engine/engine-types.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import type { RuntimeEvent } from "../runtime.ts";
 import { healthFrom, taskOfLabels } from "./observed.ts";
+
+const LOOP: Loop = { name: "following the engine's events", neededBy: "node" };
 
 const ACTIONS = ["start", "kill", "die", "oom", "health_status", "destroy", "pause", "unpause"];
 /** The pauses are short, because the node is down until the stream is back. */
@@ -62,6 +66,7 @@ async function follow(
   const onOpen = (): void => {
     failures = 0;
     logged = "";
+    clearFailures(LOOP);
     onEvent({ kind: "resync" });
   };
   while (!signal.aborted) {
@@ -70,6 +75,7 @@ async function follow(
       wasSilent = await readStream(options, { onOpen, onEvent }, signal);
     } catch (error) {
       if (signal.aborted) return;
+      noteFailure(LOOP, error);
       const reason = messageOf(error);
       if (reason !== logged) {
         options.logger.warn({ reason }, "lost the stream of the container engine's events");

@@ -1,6 +1,7 @@
 /** Starts the live thread, and starts it again if it fails: the manager works without it. */
 import { rmSync } from "node:fs";
 import { Worker } from "node:worker_threads";
+import { noteFailure } from "../../../shared/node/loop-health.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
@@ -80,6 +81,7 @@ export class LiveThread {
   }
 
   #onFailure(error: unknown): void {
+    noteFailure({ name: "keeping the live state for the web page" }, error);
     this.#ports.logger.error({ error }, "the live state's thread failed, starting another");
   }
 

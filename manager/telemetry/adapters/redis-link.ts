@@ -4,12 +4,16 @@
  */
 import { once } from "node:events";
 import { Redis } from "ioredis";
+import type { Loop } from "../../../shared/domain/nodes/failing-loop.ts";
+import { clearFailures, noteFailure } from "../../../shared/node/loop-health.ts";
 import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { decideOutcome, explainRefusal, isReply, type RedisWrite } from "../redis-write.ts";
 import type { TelemetryState } from "../telemetry-store.ts";
 import { WriteBuffer } from "../write-buffer.ts";
+
+const LOOP: Loop = { name: "recording the history in Redis" };
 
 export interface RedisLinkOptions {
   readonly url: string;
@@ -190,6 +194,7 @@ export class RedisLink {
 
   #beginOutage(error: unknown): void {
     this.#isWritable = false;
+    noteFailure(LOOP, explainRefusal(messageOf(error)));
     if (this.#isInOutage) return;
     this.#isInOutage = true;
     this.#logger.warn(
@@ -202,6 +207,7 @@ export class RedisLink {
     this.#isWritable = true;
     if (!this.#isInOutage) return;
     this.#isInOutage = false;
+    clearFailures(LOOP);
     const { dropped } = this.#buffer;
     this.#logger.info({ dropped }, "Redis is back and records history again");
   }
