@@ -17,7 +17,7 @@ import { problems, problemsOfNode } from "../problems.ts";
 import { markOf } from "../task-marks.ts";
 import { NoCluster } from "./no-cluster.tsx";
 import { NodeActions } from "./node/node-actions.tsx";
-import { DiskStats, NetworkCard } from "./node/node-cards.tsx";
+import { DiskStats, EvidenceCard, NetworkCard } from "./node/node-cards.tsx";
 import { MachineFacts } from "./node/node-facts.tsx";
 import { NodeTasks } from "./node/node-tasks.tsx";
 import { NodeCharts } from "./usage/history.tsx";
@@ -57,6 +57,7 @@ function NodePage({ node }: { readonly node: LiveNode }): JSX.Element {
           <NodeTasks node={node} />
         </Card>
         <div class="stack">
+          <EvidenceCard node={node} />
           <Card title="Machine">
             <MachineFacts node={node} />
           </Card>

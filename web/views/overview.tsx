@@ -54,6 +54,7 @@ export function OverviewView(): JSX.Element {
       <Totals summary={shown} />
       <FailoverNotice />
       <BackupNotice />
+      <OtherNotices />
       <div class="columns with-side">
         <div class="stack">
           <StacksCard stacks={shown.stacks} />
@@ -94,6 +95,20 @@ function BackupNotice(): JSX.Element | null {
   if (backups === undefined || moment.value !== undefined) return null;
   const text = coverageText(backups, shownAt.value).replaceAll("`", "");
   return <p class="muted">Backups: {text}.</p>;
+}
+
+function OtherNotices(): JSX.Element | null {
+  const { notices = [] } = problemList.value ?? {};
+  if (moment.value !== undefined || isStale.value) return null;
+  return (
+    <>
+      {notices.map(({ text }) => (
+        <p key={text} class="muted">
+          Notice: {text.replaceAll("`", "")}
+        </p>
+      ))}
+    </>
+  );
 }
 
 const isWell = (row: ServiceRow): boolean => row.verdict.isOk && !isTrouble(row);

@@ -6,12 +6,14 @@ import { CliError, EXIT } from "../../base/exit.ts";
 import { joinLines, renderObject } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
 import type { CliContext } from "../../context/context.ts";
-import { type ClusterStatus, isUndecided, readStatus } from "./read-driver.ts";
+import { evidenceTable } from "./evidence-text.ts";
+import { type ClusterStatus, isUndecided, readEvidence, readStatus } from "./read-driver.ts";
 import { lossLines, statusLines } from "./status-text.ts";
 import { styleOf, watchStatus } from "./watch-driver.ts";
 
 interface StatusOptions {
   readonly json?: boolean;
+  readonly verbose?: boolean;
   readonly watch?: boolean;
   readonly without?: string;
   readonly failOn: Severity;
@@ -24,11 +26,16 @@ const POLL_MS = 500;
 export function registerStatus(program: Command, context: CliContext): void {
   const failOn = new Option("--fail-on <severity>", "The least severity that exits with 5");
   const without = new Option("--without <node>", "Say what the loss of this node would cost");
+  const verbose = new Option(
+    "-v, --verbose",
+    "Also show the evidence: what was seen to work, and when",
+  );
   program
     .command("status")
     .description("Say whether all is well; if not, what is wrong, why, and the next step")
     .option("-w, --watch", "Go on until Ctrl-C; a pipe gets only the changes")
     .option("--json", "Print the API's list of problems; with --watch, one line for each change")
+    .addOption(verbose.conflicts(["watch", "without"]))
     .addOption(failOn.choices(SEVERITIES).default("warning"))
     .addOption(without.conflicts(["watch", "failOn"]))
     .addHelpText(
@@ -50,10 +57,13 @@ async function showLoss(context: CliContext, node: string, json: boolean): Promi
   else context.raw(joinLines(lossLines(report, styleOf(context))));
 }
 
-async function showStatus(context: CliContext, { json, failOn }: StatusOptions): Promise<void> {
+async function showStatus(context: CliContext, options: StatusOptions): Promise<void> {
+  const { json, verbose, failOn } = options;
   const status = await awaitVerdict(context);
-  if (json === true) context.write(renderObject(status.list, { json }, () => ""));
-  else context.raw(joinLines(statusLines(status, styleOf(context))));
+  if (json !== true) context.raw(joinLines(statusLines(status, styleOf(context))));
+  const seen = verbose === true ? await readEvidence(context) : undefined;
+  if (json === true) context.write(renderObject({ ...status.list, ...seen }, { json }, () => ""));
+  else if (seen !== undefined) context.write(`\n${evidenceTable(seen.evidence)}`);
   if (isUndecided(status.list)) {
     const next = "Try again. `skep raft status` shows whether they keep a leader.";
     throw new CliError(EXIT.unavailable, `the managers have not settled. ${next}`);

@@ -1,6 +1,7 @@
 /** Asks a manager how its cluster is. */
 
 import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
+import type { EvidenceList } from "../../../shared/domain/verdict/evidence.ts";
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { verdictsOf } from "../../api/api-verdict.ts";
@@ -79,6 +80,17 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
       `${context.api().target.name} keeps no list of problems: it is no skepd. ` +
         `\`skep version\` shows what it is. ${NO_CLUSTER_YET}.`,
     );
+  }
+}
+
+/** Only a leader of 0.6.0 or later has evidence. Without one, the status keeps its exit code. */
+export async function readEvidence(context: CliContext): Promise<EvidenceList | undefined> {
+  try {
+    return await ask<EvidenceList>(context, "/skep/v1/evidence");
+  } catch (error) {
+    if (!(error instanceof CliError) || context.signal.aborted) throw error;
+    context.note(`warning: cannot get the evidence from the leader: ${error.message}\n`);
+    return undefined;
   }
 }
 

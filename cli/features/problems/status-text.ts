@@ -55,6 +55,7 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
     ...resting,
     ...notice,
     ...problems,
+    ...(style.isBrief === true ? [] : otherNoticeLines(list, style)),
   ];
 }
 
@@ -109,6 +110,12 @@ function noticeLines(
     ...labelled("Failover", indispensable ? wrapped(indispensable.text + more, style) : []),
     ...labelled("Backups", backups ? wrapped(coverageText(backups, atMs), style) : []),
   ];
+}
+
+function otherNoticeLines({ notices = [] }: ProblemList, style: Style): readonly string[] {
+  const texts = fewOf(notices.map(({ text }) => text));
+  const lines = texts.flatMap((text) => labelled("Notice", wrapped(text, style)));
+  return lines.length > 0 ? ["", ...lines] : [];
 }
 
 export function lossLines({ headline, costs }: LossReport, style: Style): readonly string[] {

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { changesBetween, noticesBetween } from "./changes.ts";
+import { evidenceTable } from "./evidence-text.ts";
 import { lossLines, statusLines } from "./status-text.ts";
 
 const NOW = Date.parse("2026-01-02T03:04:05Z");
@@ -270,5 +271,27 @@ test("lists the costs of a loss by kind, the gravest first, as plain text", () =
     "  Down:     db would run 0 of 1 replica",
     expect.not.stringContaining("\u001b"),
     "  Volumes:  volume data has no backup",
+  ]);
+});
+
+test("a notice leaves the verdict green, and stands below the problems", () => {
+  const linesOf = (problems) =>
+    statusLines({ list: { ...statusOf(problems).list, notices: [{ text: "A\nB." }] } }, PIPE);
+  expect(linesOf([])).toEqual(["✔ All is well in cluster prod.", "", "  Notice:   A B."]);
+  expect(linesOf([disk]).at(-1)).toBe("  Notice:   A B.");
+});
+
+test("the evidence has one line for equal results, with the greatest age", () => {
+  const path = { kind: "path", node: { id: "a", name: "a" }, state: "ok" };
+  const text = evidenceTable([
+    { ...path, subject: "b", ageMs: 2_000 },
+    { ...path, subject: "c", ageMs: 9_000 },
+    { ...path, subject: "d", state: "failing", detail: "no answer" },
+  ]);
+  expect(text.split("\n")).toEqual([
+    "NODE   EVIDENCE      STATE     LAST WORKED     DETAIL",
+    "a      paths: b, c   ok        9 seconds ago",
+    "a      paths: d      failing   -               no answer",
+    "",
   ]);
 });

@@ -44,6 +44,9 @@ import type { ViewReader } from "../../topics/duty-views.ts";
 import { CLOSED_PORTS } from "./closed-ports.ts";
 import { ENGINE_FAULTS } from "./engine-faults.ts";
 import { followProbes } from "./evidence/board-loop.ts";
+import { evidenceOf } from "./evidence/items.ts";
+import { evidenceFamilies } from "./evidence/metrics.ts";
+import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
 import { NEEDS_REBOOT } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
@@ -207,7 +210,11 @@ function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
 
 export const PROBLEMS: ManagerFeature = {
   actingDuty: followNodes,
-  clusterActions: { [COPY_PROBLEMS]: copyProblems, "list-disks": listDisks },
+  clusterActions: {
+    [COPY_PROBLEMS]: copyProblems,
+    "list-disks": listDisks,
+    "list-evidence": listEvidence,
+  },
   routes: [
     {
       method: "GET",
@@ -231,12 +238,14 @@ export const PROBLEMS: ManagerFeature = {
       page: "read-only",
       about: "Says how full each node's disks are.",
     },
+    ...EVIDENCE_ROUTES,
   ],
   metrics: () => ({
-    families(_tx, _isLeader, _now, views) {
+    families(tx, _isLeader, _now, views) {
       const keeper = views.read(PROBLEMS_VIEW);
       const problems = problemsFamily(keeper?.list().problems ?? []);
-      return [problems, ...verdictFamilies(keeper?.verdicts() ?? [])];
+      const evidence = evidenceFamilies(evidenceOf(tx, views, tx.all("node")));
+      return [problems, ...evidence, ...verdictFamilies(keeper?.verdicts() ?? [])];
     },
   }),
 };

@@ -1,5 +1,6 @@
 /** What Skep has recently seen to work. Every text may come from a node, so show it as text. */
 
+import { groupBy } from "../../util/group-by.ts";
 import type { Subject } from "./problem.ts";
 
 /** The evidence that nodes gather. */
@@ -27,4 +28,34 @@ export interface EvidenceItem {
 /** `GET /skep/v1/evidence`. */
 export interface EvidenceList {
   readonly evidence: readonly EvidenceItem[];
+}
+
+/** One line of the evidence, as the CLI and the page show it. */
+export interface EvidenceLine extends EvidenceItem {
+  /** Like "disks: engine, skepd". */
+  readonly what: string;
+}
+
+const WHAT: Readonly<Record<EvidenceKind, string>> = {
+  commit: "commits",
+  disk: "disks",
+  path: "paths",
+  network: "networks",
+  site: "sites",
+  loop: "loops",
+};
+const MAX_NAMED = 4;
+
+/** Joins the items that differ only in their subject. The line has the greatest of their ages. */
+export function evidenceLines(items: readonly EvidenceItem[]): readonly EvidenceLine[] {
+  const groups = groupBy(items, ({ node, kind, state, detail, ageMs }) =>
+    [node?.id, kind, state, ageMs === undefined, detail].join(" "),
+  );
+  return [...groups.values()].map((alike) => {
+    const oldest = alike.reduce((a, b) => ((b.ageMs ?? 0) > (a.ageMs ?? 0) ? b : a));
+    const subjects = alike.flatMap(({ subject }) => subject ?? []);
+    const more = subjects.length > MAX_NAMED ? ` and ${subjects.length - MAX_NAMED} more` : "";
+    const named = subjects.length > 0 ? `: ${subjects.slice(0, MAX_NAMED).join(", ")}${more}` : "";
+    return { ...oldest, what: WHAT[oldest.kind] + named };
+  });
 }

@@ -26,6 +26,8 @@ const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[
   ["GET", "/skep/v1/live/activity?service=s1", READ],
   ["GET", "/skep/v1/problems", READ],
   ["GET", "/skep/v1/disks", READ],
+  ["GET", "/skep/v1/evidence", READ],
+  ["GET", "/skep/v1/nodes/worker-1/evidence", READ],
   ["GET", "/skep/v1/logs?name=web&grep=error", READ],
   ["GET", "/services?status=true", READ],
   ["GET", "/services/web", READ],

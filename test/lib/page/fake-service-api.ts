@@ -22,6 +22,15 @@ export function answerSkepGet(
     };
   }
   if (path === "/skep/v1/top") return { status: 200, body: topTasks(cluster) };
+  if (path.endsWith("/evidence")) {
+    const evidence = [
+      { kind: "commit", state: "ok", ageMs: 1_000 },
+      { kind: "disk", subject: "engine", state: "ok", ageMs: 4_000 },
+      { kind: "disk", subject: "skepd", state: "ok", ageMs: 3_000 },
+      { kind: "site", subject: "shop_web", state: "not-checked", detail: "no visitors" },
+    ];
+    return { status: 200, body: { evidence } };
+  }
   if (path === "/skep/v1/disks") {
     const disk = {
       use: "engine",

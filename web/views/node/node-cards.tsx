@@ -1,18 +1,26 @@
-/** Shows a node's disks and network. The live state has neither, so the page asks for them. */
+/** Shows a node's disks, network and evidence. The live state lacks them, so the page asks. */
 import type { JSX } from "preact";
 import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 import type { TopEntry } from "../../../shared/domain/api/node-reports.ts";
+import {
+  type EvidenceList,
+  type EvidenceState,
+  evidenceLines,
+} from "../../../shared/domain/verdict/evidence.ts";
 import type { LiveNode } from "../../../shared/features/live/protocol.ts";
 import {
   type DiskList,
   type NodeDisk,
   percentUsed,
 } from "../../../shared/features/problems/disks-topic.ts";
+import { formatAge } from "../../../shared/util/duration.ts";
 import { formatShortBytes } from "../../../shared/util/size.ts";
 import { moment } from "../../address-client.ts";
+import { Badge } from "../../parts/badge.tsx";
 import { Card } from "../../parts/card.tsx";
 import { Fact, Facts, Stat } from "../../parts/facts.tsx";
 import { Meter } from "../../parts/meter.tsx";
+import type { Tone } from "../../service-state.ts";
 import { type Answer, useAnswer } from "../answer-client.ts";
 
 interface NodeProps {
@@ -62,6 +70,34 @@ function Disk({ disk, name }: { readonly disk: NodeDisk; readonly name: string }
       </span>
       <Meter used={usedBytes} whole={usedBytes + freeBytes} />
     </Stat>
+  );
+}
+
+const EVIDENCE_TONES: Readonly<Record<EvidenceState, Tone>> = {
+  ok: "good",
+  failing: "critical",
+  overdue: "warning",
+  "not-checked": "idle",
+};
+
+export function EvidenceCard({ node }: NodeProps): JSX.Element | null {
+  const { value, problem } = usePresent<EvidenceList>(`/skep/v1/nodes/${node.id}/evidence`);
+  if (moment.value !== undefined) return null;
+  // An earlier answer would show as green what nobody sees now.
+  const lines = evidenceLines(problem === undefined ? (value?.evidence ?? []) : []);
+  return (
+    <Card title="Evidence">
+      {problem !== undefined && <p class="muted">Not known: {problem}</p>}
+      <Facts>
+        {lines.map(({ what, state, ageMs, detail }) => (
+          <Fact key={what} name={what}>
+            <Badge tone={EVIDENCE_TONES[state]}>{state.replace("-", " ")}</Badge>{" "}
+            {ageMs !== undefined && <span class="muted">worked {formatAge(ageMs)} ago</span>}
+            {detail !== undefined && <div class="muted">{detail}</div>}
+          </Fact>
+        ))}
+      </Facts>
+    </Card>
   );
 }
 

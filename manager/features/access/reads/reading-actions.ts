@@ -4,6 +4,7 @@
  */
 
 import type { StackVolume, StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
+import type { EvidenceList } from "../../../../shared/domain/verdict/evidence.ts";
 import { shownName } from "../../../../shared/domain/volumes/folders.ts";
 import type { DiskList } from "../../../../shared/features/problems/disks-topic.ts";
 import type { HttpReport, RouteReport } from "../../../../shared/features/sites/http-report.ts";
@@ -43,6 +44,7 @@ const READING_ACTIONS: Readonly<Record<string, (asked: Asked) => object>> = {
   "list-floating-addresses": ({ answerOn, whole }) => answerOn(whole),
   "show-access-port": ({ answerOn, whole }) => answerOn(whole),
   "list-disks": listDisks,
+  "list-evidence": listEvidence,
   "list-http-routes": listSites,
   "survey-copies": surveyCopies,
   "list-stack-volumes": listStackVolumes,
@@ -88,6 +90,13 @@ function listDisks({ answerOn, visible }: Asked): DiskList {
     ([id, disks]) => [id, disks.map(({ users: _, ...disk }) => disk)] as const,
   );
   return { nodes: Object.fromEntries(nodes) };
+}
+
+/** The names of networks and loops, and any error's text, may tell of other stacks. */
+function listEvidence({ answerOn, visible }: Asked): EvidenceList {
+  const { evidence } = answerOn(visible) as EvidenceList;
+  const shown = evidence.filter(({ kind }) => kind !== "network" && kind !== "loop");
+  return { evidence: shown.map(({ detail: _, ...item }) => item) };
 }
 
 function listSites({ answerOn, whole, visible }: Asked): HttpReport {

@@ -39,6 +39,7 @@ const REQUESTS = {
   "/skep/v1/secrets/:id/history": ({ stack }) => [`${stack}_key`],
   "/skep/v1/command-start": () => [""],
   "/skep/v1/disks": () => [""],
+  "/skep/v1/evidence": () => [""],
   "/skep/v1/http": () => [""],
   "/skep/v1/http/addresses": () => [""],
   "/skep/v1/indispensable-nodes": () => [""],
@@ -49,6 +50,7 @@ const REQUESTS = {
   "/skep/v1/live/usage": ({ web }) =>
     ["by=service", `service=${web}`, `tasks=${web}`, "tasks="].map((of) => `?${of}&${RANGE}`),
   "/skep/v1/logs": ({ stack, web }) => [`?name=${stack}`, `?name=${stack}_web`, `?name=${web}`],
+  "/skep/v1/nodes/:id/evidence": () => [NODE_ID],
   "/skep/v1/nodes/:id/loss": () => [NODE_ID],
   "/skep/v1/managers": () => [""],
   "/skep/v1/page/:file": () => ["index.html"],
