@@ -107,7 +107,8 @@ function knownPart({ table, object }: Row, level: number): Row["object"] {
     .filter((one) => one.level > level)
     .map(({ path }) => path);
   // The made-up label stands for a new field, which the release would drop.
-  if (table === "service") paths.push(["spec", "Labels", NEWEST_LABEL]);
+  if (table === "service" && object.spec.Labels?.[NEWEST_LABEL])
+    paths.push(["spec", "Labels", NEWEST_LABEL]);
   return paths.reduce(without, object) as Row["object"];
 }
 
