@@ -4,8 +4,9 @@ import { expect, test } from "vitest";
 import { programFor } from "../../cli/program/program.ts";
 import { CONTEXT } from "../generate/skep-reference.ts";
 
-const ROWS = readFileSync(new URL("testdata/0.4.0-commands.txt", import.meta.url), "utf8")
-  .split("\n")
+const ROWS = ["0.4.0", "0.5.0"]
+  .map((release) => new URL(`testdata/${release}-commands.txt`, import.meta.url))
+  .flatMap((file) => readFileSync(file, "utf8").split("\n"))
   .filter((line) => /^[^#]/.test(line))
   .map((line) => line.split("|").map((part) => part.trim()));
 
@@ -28,7 +29,7 @@ function newParser(): (line: string) => readonly string[] {
 const parse = newParser();
 
 test("the list has the whole release", () => {
-  expect(ROWS).toHaveLength(182);
+  expect(ROWS).toHaveLength(226);
 });
 
 test.for(ROWS)("skep %s takes its operands and flags", ([command, operands, flags]) => {
