@@ -143,6 +143,8 @@ export interface UsageSample {
   readonly ioReadBytes: number;
   readonly ioWriteBytes: number;
   readonly pids: number;
+  /** How many of its processes the kernel has killed for lack of memory. Only a cgroup tells. */
+  readonly oomKills?: number;
 }
 
 export interface LogChunk {

@@ -1,4 +1,6 @@
 /** Samples the usage of the tasks and the machine, for the managers and for /metrics. */
+
+import { OOM_KILLS_TOPIC } from "../../shared/features/problems/oom-topic.ts";
 import type { Capability } from "../capability/capability.ts";
 import { NodeUsageReader } from "./node-usage-driver.ts";
 import { UsageLoop } from "./stats-loop.ts";
@@ -18,6 +20,7 @@ export const usage: Capability = {
       node: { nodeId: membership.nodeId, hostname },
       readNode: () => reader.read(),
       send: (batch) => session.sendUsage(batch),
+      reportOomKills: session.topics.follow(OOM_KILLS_TOPIC, () => {}).report,
       clock,
       logger,
       intervalMs: config.usageInterval,

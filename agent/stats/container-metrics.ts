@@ -85,6 +85,11 @@ const USAGE: readonly (readonly [name: string, help: string, measure: Measure])[
   ["container_fs_reads_bytes_total", "Cumulative count of bytes read.", "ioReadBytes"],
   ["container_fs_writes_bytes_total", "Cumulative count of bytes written.", "ioWriteBytes"],
   ["container_processes", "Number of processes.", "pids"],
+  [
+    "container_oom_events_total",
+    "Processes that the kernel has killed for lack of memory.",
+    "oomKills",
+  ],
 ];
 
 /** cAdvisor's further labels. */
@@ -102,10 +107,10 @@ export function containerFamilies(
   const rows = measured.map((one) => ({ ...one, labels: containerLabels(one.of, node) }));
   return [
     ...USAGE.map(([name, help, measure]) => {
-      const samples = rows.map(({ usage, labels }) => ({
-        labels: { ...labels, ...LABELS[measure] },
-        value: usage[measure],
-      }));
+      const samples = rows.flatMap(({ usage, labels }) => {
+        const value = usage[measure];
+        return value === undefined ? [] : [{ labels: { ...labels, ...LABELS[measure] }, value }];
+      });
       return (name.endsWith("_total") ? counter : gauge)(name, help, samples);
     }),
     gauge(

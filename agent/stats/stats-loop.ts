@@ -4,6 +4,7 @@
  */
 import type { skep } from "../../proto/messages.ts";
 import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
+import type { OomKills } from "../../shared/features/problems/oom-topic.ts";
 import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
@@ -22,6 +23,7 @@ import {
   type NodeUsage,
   nodeFamilies,
 } from "./container-metrics.ts";
+import { RecentOomKills } from "./recent-oom-kills.ts";
 
 const LOOP: Loop = { name: "measuring the usage of tasks" };
 
@@ -33,6 +35,7 @@ export interface UsageLoopOptions {
   readonly node: NodeNames & { readonly nodeId: NodeId };
   readonly readNode: () => Promise<NodeUsage>;
   readonly send: (batch: skep.v1.UsageBatch.$Properties) => void;
+  readonly reportOomKills: (id: TaskId, kills: OomKills | undefined) => void;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly intervalMs?: number;
@@ -49,6 +52,7 @@ interface Previous {
 export class UsageLoop {
   readonly #options: UsageLoopOptions;
   readonly #previous = new Map<TaskId, Previous>();
+  readonly #oomKills = new RecentOomKills();
   #samples: readonly UsageSample[] = [];
   #sampledMs: Instant = 0;
   #node: NodeUsage = { cpuRatio: 0, cpus: 0, memoryBytes: 0, memoryTotalBytes: 0 };
@@ -68,7 +72,7 @@ export class UsageLoop {
   }
 
   async sample(signal: AbortSignal): Promise<void> {
-    const { clock, send, logger } = this.#options;
+    const { clock, send, reportOomKills, logger } = this.#options;
     try {
       const [samples, node] = await bounded(clock, SAMPLE_TIMEOUT_MS, signal, (inTime) =>
         Promise.all([this.#usage(inTime), this.#options.readNode()]),
@@ -77,6 +81,8 @@ export class UsageLoop {
       this.#node = node;
       this.#sampledMs = clock.now();
       send(this.#batch(samples, node, this.#sampledMs));
+      for (const [id, kills] of this.#oomKills.update(samples, this.#sampledMs))
+        reportOomKills(id, kills);
       this.#failures = 0;
       clearFailures(LOOP);
     } catch (error) {

@@ -40,6 +40,7 @@ function sample(cpuSeconds: number): UsageSample {
 
 function loopOf(usage: () => Promise<readonly UsageSample[]>) {
   const sent: skep.v1.UsageBatch.$Properties[] = [];
+  const reported = new Map();
   const warnings: string[] = [];
   const clock = new HandClock();
   const loop = new UsageLoop({
@@ -50,10 +51,11 @@ function loopOf(usage: () => Promise<readonly UsageSample[]>) {
     node: { nodeId: "n1" as NodeId, hostname: "alpha" },
     readNode: async () => ({ cpuRatio: 0.5, cpus: 2, memoryBytes: 10, memoryTotalBytes: 20 }),
     send: (batch) => void sent.push(batch),
+    reportOomKills: (id, kills) => void reported.set(id, kills),
     clock,
     logger: { ...silentLogger, warn: (_fields, message) => void warnings.push(message) },
   });
-  return { loop, sent, clock, warnings };
+  return { loop, sent, reported, clock, warnings };
 }
 
 const never = new AbortController().signal;
@@ -70,6 +72,16 @@ describe("UsageLoop", () => {
     // 5 s of CPU in 10 s; then the container restarts.
     expect(sent.map((batch) => batch.tasks?.[0]?.cpuRatio)).toEqual([0, 0.5, 0]);
     expect(sent[0]).toMatchObject({ nodeCpuRatio: 0.5, nodeMemoryTotalBytes: 20 });
+  });
+
+  test("reports and exports OOM kills, but no count that the runtime does not know", async () => {
+    const samples = [sample(1), { ...sample(2), oomKills: 4 }];
+    const { loop, reported } = loopOf(async () => [samples.shift()]);
+    await loop.sample(never);
+    expect(renderFamilies(loop.families())).not.toContain("container_oom_events_total{");
+    await loop.sample(never);
+    expect(renderFamilies(loop.families())).toMatch(/^container_oom_events_total\{.*\} 4$/m);
+    expect([...reported]).toEqual([["t1", { count: 4 }]]);
   });
 
   test("exports cAdvisor's metric names and labels, plus short labels", async () => {

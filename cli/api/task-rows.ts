@@ -5,12 +5,14 @@ import type { ApiNode, ApiPort, ApiService, ApiTask } from "../../shared/domain/
 import type { VolumeReport } from "../../shared/domain/api/volume-report.ts";
 import { servicePortTexts } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import { shortened } from "../../shared/util/plain-text.ts";
 import { choicesOf, choiceText } from "../base/advice-text.ts";
 import { CliError } from "../base/exit.ts";
 import { capital, type OutputRow, renderRows } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
+import { withoutRoute } from "../connection/api-client.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
 import { filtersQuery, warn, withFilter, withOutput } from "../context/context.ts";
 
@@ -52,7 +54,9 @@ export function addTasks<Named>(
       const rows = taskRows(tasks, { nodes, services, now, trunc: options.trunc });
       context.write(renderRows(rows, COLUMNS, tasks, options));
       const isTable = !options.json && !options.quiet && options.format === undefined;
-      if (isTable) await noteChoices(context, tasks, services);
+      if (!isTable) return;
+      await noteChoices(context, tasks, services);
+      await noteOomKills(context, tasks);
     });
 }
 
@@ -78,6 +82,21 @@ async function noteChoices(
   });
   const own = volumes?.filter(({ Services }) => Services.some((name) => names.includes(name)));
   for (const choice of choicesOf(own ?? [])) context.note(choiceText("warning: ", choice));
+}
+
+/** A task that has lost a child process still shows as running, and has no error. */
+async function noteOomKills(context: CliContext, tasks: readonly ApiTask[]): Promise<void> {
+  const running = tasks.filter(({ Status }) => Status.State === "running");
+  const ids = new Set(running.map(({ ServiceID }) => ServiceID));
+  if (ids.size === 0) return;
+  const asked = context.api().call<ProblemList>("/skep/v1/problems").catch(withoutRoute);
+  const list = await asked.catch((error: unknown) => {
+    if (!(error instanceof CliError)) throw error;
+    warn(context, `the notices about these tasks are missing: ${error.message}`);
+  });
+  for (const { kind, services, text } of list?.notices ?? []) {
+    if (kind === "oom-kills" && services.some(({ id }) => ids.has(id))) warn(context, text);
+  }
 }
 
 /** Sorts each slot's tasks newest first. */

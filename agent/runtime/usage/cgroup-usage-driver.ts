@@ -3,13 +3,14 @@ import type { TaskId } from "../../../shared/util/ids.ts";
 import type { UsageSample } from "../runtime.ts";
 import {
   type CgroupPaths,
-  containerPaths,
+  containerFiles,
   number,
   parseCpuSeconds,
   parseIo,
   parseMemoryBytes,
   parseMemoryLimit,
   parseNetworkBytes,
+  parseOomKills,
   parseProcCgroup,
   type UsageFiles,
   usageFiles,
@@ -27,7 +28,7 @@ const MAY_WAIT = /(\.stat|\/cgroup)$/;
 export async function findUsageFiles(pid: number, marker: string): Promise<UsageFiles | null> {
   const own = await readOptional(`/proc/${pid}/cgroup`);
   if (!own.includes(marker)) return null;
-  return usageFiles(CGROUP_ROOT, containerPaths(parseProcCgroup(own), marker));
+  return containerFiles(CGROUP_ROOT, parseProcCgroup(own), marker);
 }
 
 /** Adds the traffic of the process's network. Returns null if the process or the cgroup is gone. */
@@ -61,6 +62,7 @@ async function readFiles(
   if (memory === "") return null; // the cgroup is gone
   const { read, write } = parseIo(io ?? "");
   const { rx, tx } = parseNetworkBytes(network);
+  const oomKills = parseOomKills(readCounter(files.memoryEvents));
   return {
     taskId,
     cpuSeconds: parseCpuSeconds(cpu ?? ""),
@@ -71,6 +73,7 @@ async function readFiles(
     ioReadBytes: read,
     ioWriteBytes: write,
     pids: number(pids ?? ""),
+    ...(oomKills !== undefined && { oomKills }),
   };
 }
 

@@ -1,11 +1,13 @@
 import { expect, test } from "vitest";
 import {
+  containerFiles,
   containerPaths,
   parseCpuSeconds,
   parseIo,
   parseMemoryBytes,
   parseMemoryLimit,
   parseNetworkBytes,
+  parseOomKills,
   parseProcCgroup,
   usageFiles,
 } from "./cgroup.ts";
@@ -30,6 +32,22 @@ test.each([
 ])("measures the whole container: %s", (_name, text, expected) => {
   expect(containerPaths(parseProcCgroup(text), "c1").v2).toBe(expected);
 });
+
+test.each([
+  ["0::/libpod-c1.scope/container", "/cg/libpod-c1.scope/memory.events"],
+  [
+    "5:memory:/libpod-c1.scope/container",
+    "/cg/memory/libpod-c1.scope/container/memory.oom_control",
+  ],
+])("counts the OOM kills of a process in %s where the kernel does", (text, file) => {
+  expect(containerFiles("/cg", parseProcCgroup(text), "c1").memoryEvents).toBe(file);
+});
+
+test.each([
+  ["version 1", "oom_kill_disable 0\nunder_oom 0\noom_kill 12\n", 12],
+  ["version 2", "low 0\nhigh 0\nmax 90\noom 14\noom_kill 12\noom_group_kill 0\n", 12],
+  ["a kernel without the count", "oom_kill_disable 1\nunder_oom 0\n", undefined],
+])("reads the OOM kills of %s", (_name, text, count) => expect(parseOomKills(text)).toBe(count));
 
 test("a process without cgroups has no files", () => {
   expect(usageFiles("/cg", parseProcCgroup(""))).toBeNull();

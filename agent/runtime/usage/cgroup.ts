@@ -45,6 +45,7 @@ const FILES = {
   memory: { controller: "memory", v1: "memory.usage_in_bytes", v2: "memory.current" },
   memoryStat: { controller: "memory", v1: "memory.stat", v2: "memory.stat" },
   memoryLimit: { controller: "memory", v1: "memory.limit_in_bytes", v2: "memory.max" },
+  memoryEvents: { controller: "memory", v1: "memory.oom_control", v2: "memory.events" },
   io: { controller: "blkio", v1: "blkio.throttle.io_service_bytes_recursive", v2: "io.stat" },
   pids: { controller: "pids", v1: "pids.current", v2: "pids.current" },
 } as const;
@@ -61,6 +62,23 @@ export function usageFiles(root: string, paths: CgroupPaths): UsageFiles | null 
       : `${root}/${controller}${paths.v1.get(controller) ?? memory}/${v1}`,
   ]);
   return Object.fromEntries(files) as UsageFiles;
+}
+
+/** @param paths of the container's first process */
+export function containerFiles(
+  root: string,
+  paths: CgroupPaths,
+  containerId: string,
+): UsageFiles | null {
+  const files = usageFiles(root, containerPaths(paths, containerId));
+  // Version 1 counts a kill only in the cgroup of the killed process, and not in those above it.
+  const innermost = paths.v1.has("memory") ? usageFiles(root, paths) : null;
+  return files && innermost ? { ...files, memoryEvents: innermost.memoryEvents } : files;
+}
+
+/** Parses `memory.events` or `memory.oom_control`. Returns undefined if the kernel has no count. */
+export function parseOomKills(text: string): number | undefined {
+  return field(text, "oom_kill");
 }
 
 /** Parses `cpu.stat`, which counts microseconds, or `cpuacct.usage`, which counts nanoseconds. */

@@ -1,6 +1,6 @@
 /**
  * Reads a small file of /proc or /sys. `readFile` would wake the thread pool five times and allocate
- * 64 KiB, for each of a task's seven files in every sample.
+ * 64 KiB, for each of a task's eight files in every sample.
  */
 import { closeSync, openSync, read, readSync } from "node:fs";
 import { promisify } from "node:util";

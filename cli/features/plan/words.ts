@@ -202,6 +202,7 @@ export function whyText(given: WhyReport, now: number): string {
     text.push(`${stoppedText(Kind === "service" ? Name : Name.replace(/\.[^.]*$/, ""))}.\n`);
   else if (why.Limit !== undefined) text.push(`${capital(why.Limit)}.\n`);
   else if (Kind === "service" && Waiting.length === 0) text.push("It waits for nothing.\n");
+  for (const notice of why.Notices ?? []) text.push(`${notice}\n`);
   if (why.Scale !== undefined) text.push(scaleText(why.Scale, now));
   text.push(
     someLines(

@@ -1,5 +1,6 @@
 /** Offers the list of problems and the nodes' disks. README.md has the picture. */
 
+import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes/shutdown-topic.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
@@ -25,6 +26,7 @@ import {
   SILENT_MOUNTS_TOPIC,
   type SilentMount,
 } from "../../../shared/features/problems/mounts-topic.ts";
+import { OOM_KILLS_TOPIC, type OomKills } from "../../../shared/features/problems/oom-topic.ts";
 import {
   CLOSED_PORTS_TOPIC,
   type ClosedPorts,
@@ -48,6 +50,7 @@ import { evidenceOf } from "./evidence/items.ts";
 import { evidenceFamilies } from "./evidence/metrics.ts";
 import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
+import { OOM_KILLS } from "./oom-kills.ts";
 import { NEEDS_REBOOT } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
 import type { Symptoms } from "./sickness.ts";
@@ -116,6 +119,13 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     else if (reports !== undefined) closedPorts.set(nodeId, new Map(reports));
   });
   views.publish(CLOSED_PORTS, closedPorts, signal);
+  const oomKills = new Map<NodeId, Rows<OomKills>>();
+  const kills = topics.open(OOM_KILLS_TOPIC, (nodeId) => {
+    const reports = kills.reportsOf(nodeId);
+    if (reports?.size === 0) oomKills.delete(nodeId);
+    else if (reports !== undefined) oomKills.set(nodeId, new Map(reports));
+  });
+  views.publish(OOM_KILLS, oomKills, signal);
   const shuttingDown = new Map<NodeId, Rows<ShutdownOrder>>();
   const shutdowns = topics.open(SHUTDOWN_TOPIC, (nodeId) => {
     const reports = shutdowns.reportsOf(nodeId);
@@ -152,7 +162,15 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
   };
   const examine = followSickness(ports, symptomsOf, signal);
   const { disks, silentEngines } = keeper;
-  const byNode = [disks, silentEngines, engineFaults, silentMounts, closedPorts, shuttingDown];
+  const byNode = [
+    disks,
+    silentEngines,
+    engineFaults,
+    silentMounts,
+    closedPorts,
+    oomKills,
+    shuttingDown,
+  ];
   const forgetRemoved = (): void =>
     ports.store.view((tx) => {
       board.forgetNodes((id) => tx.get("node", id) === undefined);
@@ -208,6 +226,13 @@ function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
   return { ...list, problems: list.problems.filter((one) => !isRemoved(one)), services };
 }
 
+function noticesFor({ Kind, Name }: WhyReport, views: ViewReader | undefined): Partial<WhyReport> {
+  const service = Kind === "service" ? Name : Name.slice(0, Name.lastIndexOf("."));
+  const all = views?.read(PROBLEMS_VIEW)?.list().notices ?? [];
+  const own = all.filter(({ services }) => services.some(({ name }) => name === service));
+  return own.length === 0 ? {} : { Notices: own.map(({ text }) => text) };
+}
+
 export const PROBLEMS: ManagerFeature = {
   actingDuty: followNodes,
   clusterActions: {
@@ -215,6 +240,7 @@ export const PROBLEMS: ManagerFeature = {
     "list-disks": listDisks,
     "list-evidence": listEvidence,
   },
+  explain: async (report, { views }) => noticesFor(report, views),
   routes: [
     {
       method: "GET",

@@ -42,6 +42,7 @@ import { localBackupFindings } from "./local-backups.ts";
 import { fullAuditFindings, waitingLoginFindings } from "./logins.ts";
 import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
+import { oomKillNotices } from "./oom-kills.ts";
 import { Patience } from "./patience.ts";
 import { unreachableFindings } from "./quorum.ts";
 import { nodesNeedingReboot, withReboots } from "./reboots.ts";
@@ -180,7 +181,10 @@ export class Judge {
     const disks = Object.fromEntries([...this.#disks].slice(0, MAX_INHERITED));
     // A new leader keeps the last one's notices until the nodes have reported.
     const { needReboot = [], notices = [] } = this.#isSettled
-      ? { needReboot: nodesNeedingReboot(scene), notices: fewNotices(observed.notices) }
+      ? {
+          needReboot: nodesNeedingReboot(scene),
+          notices: fewNotices([...observed.notices, ...oomKillNotices(scene)]),
+        }
       : this.#ledger;
     this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled), needReboot, notices };
     return this.#ledger;

@@ -125,6 +125,8 @@ export interface WhyReport {
   readonly Update?: string;
   /** Why the service has fewer tasks than it asks for, if the limit on tasks is the reason. */
   readonly Limit?: string;
+  /** The notices of `skep status` that name the service. */
+  readonly Notices?: readonly string[];
   /** Of a service with `skep.scale`. */
   readonly Scale?: ScaleReport;
   readonly Running: number;

@@ -145,6 +145,7 @@ async function agentText(): Promise<string> {
           ioReadBytes: 1,
           ioWriteBytes: 1,
           pids: 1,
+          oomKills: 1,
         },
       ],
     },
@@ -159,6 +160,7 @@ async function agentText(): Promise<string> {
     node: { nodeId: "n1" as NodeId, hostname: "h1" },
     readNode: async () => ({ cpuRatio: 1, cpus: 2, memoryBytes: 1, memoryTotalBytes: 2 }),
     send: () => {},
+    reportOomKills: () => {},
     clock: new HandClock(),
     logger: silentLogger,
   });
