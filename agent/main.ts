@@ -7,6 +7,7 @@ import { closeInheritedFiles } from "../shared/node/inherited-files.ts";
 import { createLogger } from "../shared/node/logger.ts";
 import { compactHeapAtRest } from "../shared/node/resting-heap.ts";
 import { sourceStack } from "../shared/node/source-stack.ts";
+import { enlargeThreadPool } from "../shared/node/thread-pool.ts";
 import { raiseThreadPriority } from "../shared/node/thread-priority.ts";
 import { messageOf } from "../shared/util/errors.ts";
 import type { Logger } from "../shared/util/logger.ts";
@@ -103,6 +104,7 @@ async function main(): Promise<void> {
   // Otherwise busy tasks would delay heartbeats and the node's networks.
   const refusal = raiseThreadPriority("above-normal");
   if (refusal !== undefined) logger.info({ reason: refusal }, "cannot raise skepd's priority");
+  await enlargeThreadPool();
   compactHeapAtRest(logger);
   waitForFarServers();
   try {

@@ -8,7 +8,7 @@ import type {
 import type { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
 import { type StartedProgram, startProgram } from "../../../shared/node/programs/start.ts";
-import { ClusterError, isErrorCode } from "../../../shared/util/errors.ts";
+import { ClusterError, isErrorCode, messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { Child, ChildEvents } from "../../supervisor/supervisor-loop.ts";
 import { notePid } from "./orphan.ts";
@@ -53,6 +53,8 @@ export interface ManagerProcessOptions {
 export class ManagerProcess implements Child {
   readonly #child: StartedProgram;
   readonly #log: Logger;
+  /** All messages wait for this, so that no manager runs without a pid file. */
+  readonly #hasPidFile: Promise<boolean>;
   /** Rejects if the process exits first. */
   readonly ready: Promise<ManagerReady>;
 
@@ -69,9 +71,17 @@ export class ManagerProcess implements Child {
       serialization: "json",
       isOwned: true,
     });
-    if (this.#child.pid !== undefined) notePid(options.start.stateDir, this.#child.pid);
     let failure: ManagerExit["failure"];
     let isFinal = false;
+    this.#hasPidFile = notePid(start.stateDir, this.#child.pid ?? 0).then(
+      () => true,
+      (error: unknown) => {
+        const message = `cannot write the manager's pid file: ${messageOf(error)}`;
+        failure = { kind: "failed", code: "UNAVAILABLE", message, locked: false };
+        this.#child.kill("SIGKILL");
+        return false;
+      },
+    );
     this.ready = new Promise((resolve, reject) => {
       const exited = (reason: string): void => {
         const exit = { failure, isFinal, reason, signal: this.#child.signalCode };
@@ -112,9 +122,12 @@ export class ManagerProcess implements Child {
   }
 
   send(message: ToManager): void {
-    if (!this.#child.connected) return;
-    this.#child.send(message, (error) => {
-      if (error !== null) this.#log.debug({ error: error.message }, "message to skep-manager lost");
+    void this.#hasPidFile.then((hasPidFile) => {
+      if (!hasPidFile || !this.#child.connected) return;
+      this.#child.send(message, (error) => {
+        if (error !== null)
+          this.#log.debug({ error: error.message }, "message to skep-manager lost");
+      });
     });
   }
 

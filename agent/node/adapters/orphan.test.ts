@@ -24,7 +24,7 @@ async function run(code: string, argument: string): Promise<ChildProcess> {
   const child = spawn(process.execPath, ["-e", script, argument], { stdio: "pipe" });
   children.push(child);
   await once(child.stdout, "data");
-  notePid(dir, child.pid ?? 0);
+  await notePid(dir, child.pid ?? 0);
   return child;
 }
 

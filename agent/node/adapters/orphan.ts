@@ -2,8 +2,7 @@
  * Ends the manager of a killed skepd. Two managers must never share a Raft state, so the next skepd
  * waits for it to exit, and kills it after a while.
  */
-import { writeFileSync } from "node:fs";
-import { rm } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
@@ -14,9 +13,9 @@ const POLL_MS = 50;
 
 const pidFileIn = (stateDir: string): string => join(stateDir, "manager.pid");
 
-/** Synchronous, so that no manager runs without a pid file. */
-export function notePid(stateDir: string, pid: number): void {
-  writeFileSync(pidFileIn(stateDir), `${pid}\n`);
+/** The manager must not open its state before this has resolved. */
+export function notePid(stateDir: string, pid: number): Promise<void> {
+  return writeFile(pidFileIn(stateDir), `${pid}\n`);
 }
 
 export async function endOrphan(stateDir: string, graceMs: number, log: Logger): Promise<void> {
