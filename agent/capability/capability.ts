@@ -62,6 +62,7 @@ export interface CapabilityNode {
     | "unknownTasks"
     | "mountsOf"
     | "pidOf"
+    | "lastSeenOf"
   >;
   readonly session: Pick<
     AgentSession,

@@ -9,6 +9,7 @@ interface EngineProbe {
 
 export interface EngineContainer {
   readonly Id: string;
+  readonly Mounts?: readonly { readonly Type?: string; readonly RW?: boolean }[] | null;
   readonly Name?: string;
   /** The image's id. */
   readonly Image?: string;

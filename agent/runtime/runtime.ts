@@ -103,6 +103,8 @@ export interface Observed {
   readonly isUnusable?: boolean;
   /** The engine's id of the image. It may be absent if the spec's name allows only one image. */
   readonly imageId?: string;
+  /** The container may write a volume. Only this tells of the volumes that its image asks for. */
+  readonly writesVolume?: boolean;
   readonly error: string;
   readonly startedMs: Instant | null;
   readonly finishedMs: Instant | null;
@@ -194,6 +196,11 @@ export class StepFailed extends Error {
     super(typeof error === "string" ? error : error.err, options);
     this.reason = typeof error === "string" ? undefined : error.reason;
   }
+}
+
+/** The engine answers, but can't describe the container, as when its disk fails. */
+export class Unreadable extends Error {
+  override readonly name = "Unreadable";
 }
 
 /** A retry is useless, so the task is rejected. */

@@ -3,13 +3,16 @@
 import type { Socket } from "node:net";
 import { ownDevicesOf } from "../../shared/domain/devices/node-devices.ts";
 import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
+import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerHook, ContainerSpec } from "../../shared/domain/spec.ts";
 import type { PullReason } from "../../shared/domain/task-reasons/container.ts";
 import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
+import { isTerminal } from "../../shared/domain/task-state.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { abortWith, duringAll } from "../../shared/node/abort-with.ts";
 import type { LeasedSlots } from "../../shared/node/leased-slots.ts";
+import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
@@ -80,6 +83,7 @@ export class TaskSteps {
   readonly #host: TaskHost;
   readonly #id: TaskId;
   readonly #loop: StepsLoop;
+  #failing: Loop | undefined;
   #networking: Networking;
   /** Undefined until this agent has attached the task. */
   #attached: ContainerNetworking | undefined;
@@ -175,6 +179,20 @@ export class TaskSteps {
         break;
     }
     return slots[step.kind].run(() => this.#execute(step, signal), signal);
+  }
+
+  /** For a step that is tried again. `skep status` reports failures that last. */
+  noteFailure({ kind }: EngineStep, err: string): void {
+    this.#host.logger.warn({ task: this.#id, step: kind, err }, "engine operation failed");
+    const task = this.#host.attachable(this.#id)?.task;
+    const neededBy = task && !isTerminal(this.#loop.status().state) ? [task.serviceId] : undefined;
+    this.#failing = { name: `managing the container of task ${this.#id}`, neededBy };
+    noteFailure(this.#failing, err);
+  }
+
+  clearFailures(): void {
+    if (this.#failing !== undefined) clearFailures(this.#failing);
+    this.#failing = undefined;
   }
 
   /** For a task that is no longer wanted. */

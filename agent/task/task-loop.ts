@@ -23,6 +23,7 @@ import {
   PartRemoved,
   StepFailed,
   TaskRejected,
+  Unreadable,
 } from "../runtime/runtime.ts";
 import {
   type EngineStep,
@@ -61,6 +62,7 @@ export class TaskLoop {
   /** What the engine's event has said of the container's end. */
   #exit: Exit | undefined;
   #unhealthy: boolean;
+  #wasStopped = false;
   #gone = false;
   #shutdown: Shutdown | undefined;
   #stale = false;
@@ -106,6 +108,7 @@ export class TaskLoop {
       onStopped: () => {
         // The inspection that follows is newer than all events so far.
         this.#stale = false;
+        this.#wasStopped = true;
       },
     });
   }
@@ -116,6 +119,10 @@ export class TaskLoop {
 
   get observed(): Observed | undefined {
     return this.#observed === "unasked" ? undefined : this.#observed;
+  }
+
+  get lastSeen(): Observed | undefined {
+    return this.#lastSeen;
   }
 
   /** The engine is starting the container, or the task waits for its turn. */
@@ -193,6 +200,14 @@ export class TaskLoop {
     if (this.#gone || (state !== "starting" && state !== "running")) return undefined;
     if (this.#exit === undefined || this.#lastSeen === undefined) return undefined;
     return { ...this.#lastSeen, ...this.#exit, state: "exited", pid: 0, ports: [] };
+  }
+
+  /** Stands in for inspections that keep failing, so that the task can still stop and end. */
+  get #presumed(): Observed | "unasked" {
+    const last = this.#lastSeen;
+    if (last === undefined || (last.state === "created" && this.#mayHaveRun)) return "unasked";
+    if (this.#exit === undefined && !this.#wasStopped) return this.#ends ? last : "unasked";
+    return { ...last, ...this.#exit, state: "exited", pid: 0, ports: [] };
   }
 
   #see(found: Observed | undefined): void {
@@ -277,6 +292,7 @@ export class TaskLoop {
         shutdown: this.#shutdown,
         isInterrupted: this.#isInterrupted,
       });
+      if (["wait", "await-health", "forget"].includes(step.kind)) this.#steps.clearFailures();
       if (step.kind === "wait") {
         if (this.#isInterrupted) return;
         this.#beginTrafficCheck();
@@ -443,7 +459,9 @@ export class TaskLoop {
       this.#become(verdictOfError(this.#status, err, reason));
       return;
     }
-    this.#host.logger.warn({ task: this.id, step: step.kind, err }, "engine operation failed");
+    if (error instanceof Unreadable && this.#failures >= MAX_ATTEMPTS)
+      this.#observed = this.#presumed;
+    this.#steps.noteFailure(step, err);
     this.#retryAfter(backoffMs(RETRY, this.#failures, this.#host.rng));
   }
 
@@ -461,6 +479,7 @@ export class TaskLoop {
 
   /** Keeps the container. */
   close(): void {
+    this.#steps.clearFailures();
     this.#trafficCheck?.abort();
     this.#unstartedStop?.cancel();
     this.#slowStart?.cancel();

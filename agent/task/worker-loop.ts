@@ -323,6 +323,11 @@ export class TaskWorker {
     return this.#host.containerOf(id).Mounts ?? [];
   }
 
+  /** Unlike `described`, this also answers while the engine can't inspect the container. */
+  lastSeenOf(id: TaskId): Observed | undefined {
+    return this.#loops.get(id)?.lastSeen;
+  }
+
   pidOf(id: TaskId): number | undefined {
     return this.#loops.get(id)?.observed?.pid;
   }

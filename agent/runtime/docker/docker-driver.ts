@@ -58,7 +58,7 @@ import {
 } from "./observed.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
-import { asPartRemoved } from "./rejection.ts";
+import { asPartRemoved, throwAsUnreadable } from "./rejection.ts";
 import { deleteContainer } from "./removal-driver.ts";
 import { StartProbe } from "./start-probe-driver.ts";
 import { askOfEach, MAX_CALLS, TaskContainers } from "./task-containers-driver.ts";
@@ -282,7 +282,7 @@ export class DockerRuntime implements Runtime {
   }
 
   async inspect(taskId: TaskId, signal: AbortSignal): Promise<Observed | undefined> {
-    const container = await this.#containerOf(taskId, signal);
+    const container = await this.#containerOf(taskId, signal).catch(throwAsUnreadable);
     return container && this.#see(taskId, container, signal);
   }
 

@@ -33,6 +33,9 @@ export function observedFrom(taskId: TaskId, container: EngineContainer): Observ
     containerId: container.Id,
     ...(container.Image !== undefined && { imageId: container.Image }),
     ...(isUnusable(container.State) && { isUnusable: true }),
+    ...(container.Mounts?.some(({ Type, RW }) => Type === "volume" && RW) && {
+      writesVolume: true,
+    }),
     state,
     pid: State.Pid ?? 0,
     health: healthFrom(State.Health?.Status),

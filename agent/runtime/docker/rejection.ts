@@ -1,6 +1,6 @@
 /** Decides which of the engine's refusals end a task. */
 import { EngineError } from "../../engine/client-driver.ts";
-import { PartRemoved, TaskRejected } from "../runtime.ts";
+import { PartRemoved, TaskRejected, Unreadable } from "../runtime.ts";
 
 /** The words of Docker and Podman. Their statuses for the same cause differ. */
 const NO_NETWORK = /\bnetwork (?:\S+ )?(?:not found|does not exist)|no such network/i;
@@ -22,4 +22,10 @@ export function asPartRemoved(error: unknown): PartRemoved | undefined {
 export function asRejection(error: unknown): unknown {
   const isFinal = error instanceof EngineError && error.status < 500;
   return isFinal ? new TaskRejected(error.message, { cause: error }) : error;
+}
+
+/** For the error of an inspection. */
+export function throwAsUnreadable(error: unknown): never {
+  const isInternal = error instanceof EngineError && error.status === 500;
+  throw isInternal ? new Unreadable(error.message, { cause: error }) : error;
 }
