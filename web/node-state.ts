@@ -24,6 +24,8 @@ export function nodeState(node: LiveNode, problems: readonly NodeProblem[]): Nod
   if (node.reachability === "unreachable" || isLost)
     return { word: "Unreachable", tone: "critical", isSilent: true };
   if (node.state !== "ready") return { word: "Disconnected", tone: "warning", isSilent: true };
+  if (own.some(({ kind }) => kind === "failing-disk"))
+    return { word: "Disk fails", tone: "critical", isSilent: false };
   if (own.some(({ kind }) => kind === "engine"))
     return { word: "Engine down", tone: "critical", isSilent: false };
   const disk = own.find(({ kind }) => kind === "disk");

@@ -149,6 +149,8 @@ const SICK_NOTES = {
   engine: "engine silent",
   disk: "disk full",
   processes: "engine broken",
+  "engine-disk": "disk fails",
+  "skepd-disk": "disk fails",
 };
 
 function troubleOf(node: ApiNode, needsReboot: boolean): string {

@@ -1,6 +1,7 @@
 /** Finds changes of a node that matter to other nodes' networks. */
 import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
+import { hasFailingEngineDisk } from "../../shared/domain/nodes/node-sickness.ts";
 import type { NetworkAttachment, Node } from "../../shared/domain/objects.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 
@@ -50,6 +51,7 @@ export function samePlace(a: Node, b: Node): boolean {
     networkHostOf(a) === networkHostOf(b) &&
     dataAddressOf(a) === dataAddressOf(b) &&
     a.description?.runtime === b.description?.runtime &&
-    absenceOf(a) === absenceOf(b)
+    absenceOf(a) === absenceOf(b) &&
+    hasFailingEngineDisk(a) === hasFailingEngineDisk(b)
   );
 }

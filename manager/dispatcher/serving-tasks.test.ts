@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { SICKNESSES } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { isStandby, ServingTasks } from "./serving-tasks.ts";
 
-const nodeIn = (state: string) => ({ status: { state, message: "", addr: "" } }) as Node;
+const nodeIn = (state: string, message = "") => ({ status: { state, message, addr: "" } }) as Node;
 const member = (id: string, passes: boolean) =>
   ({
     id,
@@ -26,4 +27,20 @@ test("a failing task keeps its names until it stops, or its node is silent", () 
   expect(isStandby(task, nodeIn("ready"))).toBe(true);
   expect(isStandby(task, nodeIn("down"))).toBe(false);
   expect(isStandby({ ...task, desiredState: "shutdown" }, nodeIn("ready"))).toBe(false);
+});
+
+test("a task on a failing disk has traffic only while no healthy node has one", () => {
+  const serving = new ServingTasks();
+  const tasks = ["sick", "silent", "healthy"].map((id) => member(id, true));
+  const [sick, silent, healthy] = tasks;
+  const ready = () => tasks.filter((task) => serving.isReady(task)).map(({ id }) => id);
+  serving.put(sick, sick, nodeIn("ready", SICKNESSES["engine-disk"]));
+  serving.put(silent, silent, nodeIn("down"));
+  expect(ready()).toEqual(["sick"]);
+  expect(serving.put(healthy, healthy, nodeIn("ready", SICKNESSES["skepd-disk"]))).toEqual([
+    "sick",
+  ]);
+  expect(ready()).toEqual(["healthy"]);
+  expect(serving.put(healthy, undefined, undefined)).toEqual(["sick"]);
+  expect(ready()).toEqual(["sick"]);
 });

@@ -9,9 +9,12 @@ import { OrchestratorLoop } from "../orchestrator/orchestrator-loop.ts";
 import { SchedulerLoop } from "../scheduler/scheduler-loop.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import { startTaskLimit } from "../task-limit/limit-loop.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
 
 export interface DecidingOptions extends DutyPorts, MemoryOption {
   readonly features: readonly ManagerFeature[];
+  /** What the nodes report. A plan has none. */
+  readonly views?: ViewReader;
 }
 
 /** Returns the scheduler, for its metrics. */

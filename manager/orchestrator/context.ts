@@ -50,6 +50,8 @@ export interface PlanContext extends FailoverContext {
   readonly isRoomComing?: () => boolean;
   /** True if a well node would take a task that waits on a sick one. A yes reserves the room. */
   readonly hasRefuge?: (task: Task) => boolean;
+  /** See `LACKS_VOLUMES`. */
+  readonly lacksVolumes?: ((task: Task) => boolean | undefined) | undefined;
 }
 
 /** Checks one slot again, or the whole service without a key. */

@@ -13,11 +13,13 @@ import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { smallest } from "../store/smallest.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
 import { planEnforcement, specToKeep, withoutPlacement } from "./enforcer.ts";
 import { type ActionGroup, executeGroup, onlyNewTasks } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
 import { reconcileService } from "./reconcile.ts";
 import { NEW_TASKS_A_WRITE } from "./replicated.ts";
+import { LACKS_VOLUMES } from "./slot-rescue.ts";
 import { Wakeups } from "./wakeups.ts";
 
 /** A round ends after this many, and other work gets a turn. A new leader checks every task. */
@@ -37,6 +39,8 @@ export interface OrchestratorLoopOptions extends DutyOptions {
   readonly rng: Rng;
   /** Without it, every task is created without a node, and none leaves a sick node. */
   readonly scheduler?: NewTaskPlacer & { refuges(): Refuges };
+  /** Without it, no running task leaves a failing disk. */
+  readonly views?: ViewReader;
 }
 
 interface Round {
@@ -196,6 +200,7 @@ export class OrchestratorLoop {
         this.#refuges ??= this.#options.scheduler?.refuges();
         return this.#refuges?.admit(task) === true;
       },
+      lacksVolumes: this.#options.views?.read(LACKS_VOLUMES),
       maxSlots: this.#shares.get(id),
       now: clock.now(),
       leadingSince: this.#leadingSince,

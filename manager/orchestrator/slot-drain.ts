@@ -16,6 +16,7 @@ import { isOnTrial, isUnsureSuccessor } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, furthest, isLost, restartRulesOf } from "./policy.ts";
 import type { Slot } from "./service-view.ts";
+import { needsRescue } from "./slot-rescue.ts";
 import { hasArrived, takeTurn } from "./turns.ts";
 
 /** Whether the task, on a lost or drained node, stays until the slot's next one runs. */
@@ -82,10 +83,11 @@ export function planSurplus(plan: Plan, service: Service, slot: Slot, goal: Goal
   return surplus.length > 0;
 }
 
-function stays({ context }: Plan, task: Task): boolean {
+function stays(plan: Plan, task: Task): boolean {
   return (
     isWanted(task) &&
     !isTerminal(task.status.state) &&
-    (task.nodeId === "" || !isLost(context.nodes.get(task.nodeId)))
+    !needsRescue(plan, task) &&
+    (task.nodeId === "" || !isLost(plan.context.nodes.get(task.nodeId)))
   );
 }

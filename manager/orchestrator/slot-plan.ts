@@ -38,6 +38,7 @@ import { endStandIns, hasDoneTheWork, lastKeptUntil } from "./slot-done.ts";
 import { hasSuccessor, planHandover, planSurplus, runsUntilReplaced } from "./slot-drain.ts";
 import { planGap } from "./slot-gap.ts";
 import { planMove } from "./slot-move.ts";
+import { needsRescue, planRescue, runsOnFailingDisk } from "./slot-rescue.ts";
 import { maybeLeave, standsInFor, wouldRunTwice } from "./slot-sick.ts";
 import { excludesPredecessor, holderFor, maybeRefuse, planTakeover } from "./slot-successor.ts";
 import { planResume } from "./stopped.ts";
@@ -68,6 +69,8 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
       planHandover(plan, service, slot, task);
     } else if (isTerminal(task.status.state) || isStranded) {
       if (takeTurn(plan, [task])) planRestart(plan, service, slot, task, isStranded, goal);
+    } else if (runsOnFailingDisk(plan, task)) {
+      planRescue(plan, service, slot, task);
     } else planStart(plan, service, slot, task, goal);
   }
 }
@@ -176,6 +179,8 @@ function startOf(plan: Plan, service: Service, task: Task, slot: Slot): Instant 
   if (!isStopping) return now;
   if (stopping.some((old) => standsInFor(task, old))) return NEVER;
   if (excludesPredecessor(plan, service, task, slot)) return NEVER;
+  // An engine whose disk hangs stops no container.
+  if (stopping.every((old) => needsRescue(plan, old))) return now;
   return Math.max(startAfter, plan.waitingSince(task.meta.updatedMs)) + MAX_STOP_WAIT_MS;
 }
 

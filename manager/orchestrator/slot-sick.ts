@@ -48,7 +48,7 @@ function isHeldUp({ context, view }: Plan, task: Task): boolean {
   if (sickness === undefined) return false;
   if (task.status.state !== "starting") return !hasRun(task);
   const spec = view.specOf(task.specVersion);
-  const mayHang = sickness === "engine" || sickness === "processes";
+  const mayHang = sickness === "engine" || sickness === "processes" || sickness === "engine-disk";
   return mayHang && spec !== undefined && !mustRunAlone(spec);
 }
 

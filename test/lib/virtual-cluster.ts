@@ -11,7 +11,7 @@ import { FEATURES } from "../../manager/process/features.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import { NO_USAGE } from "../../manager/telemetry/recent-usage.ts";
-import { NO_VIEWS } from "../../manager/topics/duty-views.ts";
+import { DutyViews, NO_VIEWS } from "../../manager/topics/duty-views.ts";
 import type { Cluster, Node, Task } from "../../shared/domain/objects.ts";
 import { type NodeId, newId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
@@ -26,6 +26,7 @@ export class VirtualCluster {
   readonly clock = new HandClock();
   /** A subclass may replace the store before a `failOver`. */
   store: RaftStore = storeForTest({ clock: this.clock, keepEntries: false }).store;
+  readonly views = new DutyViews();
   protected readonly rng = seededRng(7);
   #lead = new AbortController();
 
@@ -40,7 +41,7 @@ export class VirtualCluster {
   /** The new leader knows only the store. */
   failOver(): void {
     const { ports, signal } = this.newTerm();
-    startDeciding({ ...ports, features: FEATURES }, signal);
+    startDeciding({ ...ports, features: FEATURES, views: this.views }, signal);
     this.startMore(ports, signal);
   }
 

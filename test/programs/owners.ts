@@ -92,7 +92,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   problems: {
     onHosts: "[data-problem]",
     scenarios: ["problems", "sim-verdict"],
-    tests: e2e("oom-kills"),
+    tests: e2e("failing-disks", "oom-kills"),
     paths: ["shared/domain/verdict/problem.ts"],
   },
   rebalance: {

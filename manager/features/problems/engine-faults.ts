@@ -34,7 +34,7 @@ export function engineFaultFindings(scene: Scene, silent: ReadonlySet<NodeId>): 
       sicknessOf(node) !== "disk" &&
       scene.hasLasted("engine", id, FAULT_MS, "start")
     )
-      findings.push({ ...about, ...noProcesses(node, processes) });
+      findings.push({ ...about, ...noProcesses(node, processes), explainedBy: ["failing-disk"] });
     if (rules && scene.hasLasted("lost-rules", id, FAULT_MS))
       findings.push({ ...about, ...lostRules(node), next: repairOf(scene, node, rules) });
     return findings;

@@ -16,6 +16,7 @@ import {
   LOCAL_BACKUPS_TOPIC,
   NOT_TRIED,
 } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
+import { TASKS_WITHOUT_VOLUMES_TOPIC } from "../../../shared/features/problems/disk-faults.ts";
 import { DISKS_TOPIC, type DiskList } from "../../../shared/features/problems/disks-topic.ts";
 import {
   ENGINE_FAULTS_TOPIC,
@@ -40,12 +41,14 @@ import type { ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
+import { LACKS_VOLUMES } from "../../orchestrator/slot-rescue.ts";
 import { onChange } from "../../store/on-change.ts";
 import type { Store } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { CLOSED_PORTS } from "./closed-ports.ts";
 import { ENGINE_FAULTS } from "./engine-faults.ts";
 import { followProbes } from "./evidence/board-loop.ts";
+import { diskSicknessOf } from "./evidence/disks.ts";
 import { evidenceOf } from "./evidence/items.ts";
 import { evidenceFamilies } from "./evidence/metrics.ts";
 import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
@@ -153,12 +156,19 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     },
     signal,
   );
+  const withoutVolumes = topics.open(TASKS_WITHOUT_VOLUMES_TOPIC, () => {});
+  views.publish(
+    LACKS_VOLUMES,
+    ({ id, nodeId }) => withoutVolumes.reportsOf(nodeId)?.has(id),
+    signal,
+  );
   const symptomsOf = (nodeId: NodeId): Symptoms | undefined => {
     const disks = topic.reportsOf(nodeId)?.values();
     const shutsDown = shuttingDown.has(nodeId);
     const isEngineSilent = keeper.silentEngines.has(nodeId);
     const startsNothing = engineFaults.get(nodeId)?.has("processes") === true;
-    return disks && { shutsDown, disks: [...disks], isEngineSilent, startsNothing };
+    const failingDisk = ports.store.view((tx) => diskSicknessOf(tx, board, nodeId));
+    return disks && { failingDisk, shutsDown, disks: [...disks], isEngineSilent, startsNothing };
   };
   const examine = followSickness(ports, symptomsOf, signal);
   const { disks, silentEngines } = keeper;

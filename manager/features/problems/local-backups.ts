@@ -32,6 +32,7 @@ export function localBackupFindings(scene: Scene): readonly Finding[] {
       key,
       aliases: [key],
       kind: "failed-backup",
+      explainedBy: ["failing-disk"],
       severity: "warning",
       title: `The local backups of ${subject.name} fail`,
       cause: error === NOT_TRIED ? NO_NEWS : `The last try failed: ${reasonText(error)}`,

@@ -36,6 +36,7 @@ export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): reado
     key: "engine",
     aliases: nodes.map(({ id }) => id),
     kind: "engine",
+    explainedBy: ["failing-disk"],
     severity: "critical",
     title: `The container engine of ${names} does not answer`,
     cause: "skepd runs there, but the engine has crashed or hangs.",
@@ -106,6 +107,7 @@ export function edgeFindings(
     const names = namesOf(alike.map(({ Node }) => Node));
     return {
       ...base,
+      explainedBy: ["failing-disk"],
       key: `edge ${hashOf(gist)}`,
       aliases: alike.map(({ node }) => `edge ${node.id}`),
       severity: isOut ? "critical" : "warning",

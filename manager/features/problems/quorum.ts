@@ -51,6 +51,7 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
     key: "quorum",
     aliases: nodes.map(({ id }) => id),
     kind: "quorum",
+    explainedBy: ["failing-disk"],
     severity: "warning",
     title:
       nodes.length === 1

@@ -4,6 +4,7 @@ import type { Sickness } from "../../../shared/domain/nodes/node-reason.ts";
 import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
+import { DISK_FAULT_GRACE_MS } from "../../../shared/features/problems/disk-faults.ts";
 import {
   fullnessOf,
   NOTICEABLE_BYTES,
@@ -17,7 +18,18 @@ export const SICK_AFTER_MS: Readonly<Record<Sickness, number>> = {
   engine: 15_000,
   disk: 4_000,
   processes: 15_000,
+  "engine-disk": DISK_FAULT_GRACE_MS,
+  "skepd-disk": DISK_FAULT_GRACE_MS,
 };
+/** A node with several sicknesses has the first of these. A cause comes before its effects. */
+const PRECEDENCE = [
+  "shutdown",
+  "engine-disk",
+  "engine",
+  "disk",
+  "processes",
+  "skepd-disk",
+] as const;
 export const FULL_PERCENT = 98;
 /** A full disk must get emptier than this, so that its node does not come and go. */
 const USABLE_PERCENT = 95;
@@ -31,7 +43,10 @@ export function exhaustedPathOf(disks: readonly NodeDisk[]): string | undefined 
   return lacksBytes || disk.inodesUsed === 100 ? disk.path : undefined;
 }
 
+export type DiskSickness = Extract<Sickness, "engine-disk" | "skepd-disk">;
+
 export interface Symptoms {
+  readonly failingDisk: DiskSickness | undefined;
   readonly shutsDown: boolean;
   readonly isEngineSilent: boolean;
   /** The engine answers, but can't start processes. */
@@ -46,7 +61,7 @@ export interface Symptoms {
  */
 export function diagnose(
   node: Node,
-  { shutsDown, isEngineSilent, startsNothing, disks }: Symptoms,
+  { shutsDown, isEngineSilent, startsNothing, disks, failingDisk }: Symptoms,
   heldMs: (symptom: Sickness) => number,
 ): Sickness | undefined {
   const stored = sicknessOf(node);
@@ -58,8 +73,10 @@ export function diagnose(
     engine: isEngineSilent,
     disk: isFull,
     processes: startsNothing,
+    "engine-disk": failingDisk === "engine-disk",
+    "skepd-disk": failingDisk === "skepd-disk",
   };
-  const lasting = (["shutdown", "engine", "disk", "processes"] as const).filter(
+  const lasting = PRECEDENCE.filter(
     (kind) => has[kind] && (heldMs(kind) >= SICK_AFTER_MS[kind] || kind === stored),
   );
   return lasting[0];

@@ -1,7 +1,7 @@
 /** What a node's status says beside its state. */
 
 /** A sick node answers the managers, but may be unable to start a task. */
-export type Sickness = "shutdown" | "engine" | "disk" | "processes";
+export type Sickness = "shutdown" | "engine" | "disk" | "processes" | "engine-disk" | "skepd-disk";
 
 export type NodeReason =
   | { readonly kind: "no-heartbeat" }

@@ -14,11 +14,18 @@ export const SICKNESSES: Readonly<Record<Sickness, string>> = {
   engine: "its container engine does not answer",
   disk: "its disk is full",
   processes: "its container engine cannot start processes",
+  "engine-disk": "the disk of its container engine fails",
+  "skepd-disk": "the disk of its skepd fails",
 };
 
 /** Undefined for a node that is well, and for one that is not ready. */
 export function sicknessOf(node: Pick<Node, "status"> | undefined): Sickness | undefined {
   return node?.status.state === "ready" ? sicknessIn(node.status.message) : undefined;
+}
+
+/** The containers of such a node may run and look healthy, but they can't use their files. */
+export function hasFailingEngineDisk(node: Node | undefined): boolean {
+  return sicknessOf(node) === "engine-disk";
 }
 
 /** Replaces the sickness in a node's status message, and keeps the rest. */

@@ -2,9 +2,14 @@
 
 import type { NodeReason, Sickness } from "../nodes/node-reason.ts";
 
-const SICK =
-  /^(?:its container engine (?:does not answer|(cannot start processes))|(its disk is full))(?:; )?/;
-const SHUTS_DOWN = /^its machine shuts down(?:; )?/;
+const SICK: ReadonlyMap<string, Sickness> = new Map([
+  ["its machine shuts down", "shutdown"],
+  ["its container engine does not answer", "engine"],
+  ["its container engine cannot start processes", "processes"],
+  ["its disk is full", "disk"],
+  ["the disk of its container engine fails", "engine-disk"],
+  ["the disk of its skepd fails", "skepd-disk"],
+]);
 const DOWN: ReadonlyMap<string, NodeReason> = new Map([
   ["the machine or its container engine shuts down", { kind: "shutdown" }],
   ["node has left the swarm", { kind: "left" }],
@@ -17,15 +22,14 @@ const DOWN: ReadonlyMap<string, NodeReason> = new Map([
 const ADDRESS_GONE = /advertise_addr: (\S+) is gone from the node's devices/;
 
 export function sicknessIn(message: string): Sickness | undefined {
-  if (SHUTS_DOWN.test(message)) return "shutdown";
-  const match = SICK.exec(message);
-  if (match === null) return undefined;
-  if (match[1] !== undefined) return "processes";
-  return match[2] === undefined ? "engine" : "disk";
+  return message === "" ? undefined : SICK.get(message.split("; ", 1)[0] ?? "");
 }
 
 export function withoutSickness(message: string): string {
-  return message.replace(SICK, "").replace(SHUTS_DOWN, "");
+  return message
+    .split("; ")
+    .filter((part) => !SICK.has(part))
+    .join("; ");
 }
 
 /** Undefined for a message that only people read. */

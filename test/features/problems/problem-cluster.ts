@@ -5,7 +5,6 @@ import type { KeptProblems } from "../../../manager/features/problems/source.ts"
 import { admit } from "../../../manager/features/start-order/writes.ts";
 import { newService } from "../../../manager/orchestrator/next-spec.ts";
 import type { RaftStatus } from "../../../manager/raft/consensus.ts";
-import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
@@ -28,7 +27,6 @@ export class ProblemCluster extends MoveCluster {
   /** False: the leader is of a release without the list. */
   leaderAnswers = true;
   readonly unreachable = new Set<string>();
-  readonly views = new DutyViews();
   /** What every task has printed. */
   logOf: (service: string) => readonly string[] = (service) => [`${service} says no`];
   /** Each start and end that the manager c has shown, like "+ web keeps crashing". */

@@ -1,4 +1,5 @@
 /** Nodes whose engine hangs or whose disk is full, with real duties and task loops on virtual time. */
+import { setMaxListeners } from "node:events";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { withUpdate } from "../../../manager/dispatcher/node-writes.ts";
 import { explainName } from "../../../manager/features/plan/why.ts";
@@ -35,6 +36,7 @@ async function start() {
   const elect = () => {
     term.abort();
     term = new AbortController();
+    setMaxListeners(0, term.signal);
     topics = new HandTopics();
     const views = new DutyViews();
     views.publish(PROBLEMS_VIEW, cluster.manager("a"), term.signal);

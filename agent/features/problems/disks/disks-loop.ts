@@ -8,6 +8,7 @@ import {
   percentUsed,
 } from "../../../../shared/features/problems/disks-topic.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
+import { noteFailure } from "../../../../shared/node/loop-health.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
@@ -22,6 +23,7 @@ const PERIOD_MS = 5_000;
 export async function reportDisks(
   { config, runtime, clock, logger, signal }: CapabilityNode,
   report: (use: DiskUse, disk: DiskReport | undefined) => void,
+  onEngineFolder: (use: DiskUse, folder: string) => void,
 ): Promise<void> {
   const told = new Map<DiskUse, DiskReport>();
   const tell = (use: DiskUse, disk: DiskReport): void => {
@@ -32,6 +34,8 @@ export async function reportDisks(
   const volumes = runtime.name === "docker" ? runtime.volumes : undefined;
   const failed = (error: unknown): undefined => {
     logger.debug({ error: messageOf(error) }, "cannot measure a disk");
+    // An engine's folder may be out of skepd's reach for good.
+    if (told.has("engine")) noteFailure({ name: "measuring the disks" }, error, 4 * PERIOD_MS);
   };
   let engineDisk: DiskReport | undefined;
   const tellEngine = (): void => engineDisk && tell("engine", space.withUsers(engineDisk));
@@ -58,6 +62,7 @@ export async function reportDisks(
     if (volumes === undefined) return undefined;
     volumesPath ??= await volumes.basePath(withTimeout(signal, PERIOD_MS));
     const path = dirname(volumesPath);
+    onEngineFolder("engine", path);
     engineDisk = { ...(await measure(volumes.root + path)), path };
     tellEngine();
     return (await stat(volumes.root + path)).dev;
@@ -76,6 +81,7 @@ export async function reportDisks(
   while (!signal.aborted) {
     const device = await measureEngine().catch(failed);
     if (device !== undefined) imagesPath ??= await findImages(engine(), signal).catch(failed);
+    if (imagesPath) onEngineFolder("images", imagesPath);
     if (device !== undefined && imagesPath)
       await measureApart("images", hostRoot(), imagesPath, device).catch(failed);
     await measureApart("skepd", "", config.dataRoot, device).catch(failed);

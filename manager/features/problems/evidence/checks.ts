@@ -3,10 +3,11 @@
 import type { Scene } from "../finding.ts";
 import { EVIDENCE } from "./board.ts";
 import type { EvidenceCheck, Judgement } from "./check.ts";
+import { checkDisks } from "./disks.ts";
 import { checkLoops } from "./loops.ts";
 import { checkOverdue } from "./overdue.ts";
 
-const CHECKS: readonly EvidenceCheck[] = [checkLoops, checkOverdue];
+const CHECKS: readonly EvidenceCheck[] = [checkDisks, checkLoops, checkOverdue];
 
 export function judgeEvidence(scene: Scene): Required<Judgement> {
   const board = scene.views.read(EVIDENCE);

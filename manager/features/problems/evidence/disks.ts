@@ -1,0 +1,124 @@
+/** Finds the nodes with a disk that takes no writes. */
+
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
+import { hasFailingEngineDisk } from "../../../../shared/domain/nodes/node-sickness.ts";
+import type { Node } from "../../../../shared/domain/objects.ts";
+import { isWanted } from "../../../../shared/domain/task-state.ts";
+import type { NextStep } from "../../../../shared/domain/verdict/problem.ts";
+import {
+  DISK_FAULT_GRACE_MS,
+  DISK_HANG_MS,
+  type DiskFault,
+} from "../../../../shared/features/problems/disk-faults.ts";
+import { DISK_USES, type DiskUse } from "../../../../shared/features/problems/disks-topic.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
+import type { NodeId } from "../../../../shared/util/ids.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
+import { avoidanceOf, type DiskSickness } from "../sickness.ts";
+import { namesOf } from "../wording.ts";
+import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
+import type { Judgement } from "./check.ts";
+
+const CONTENTS: Readonly<Record<DiskUse, string>> = {
+  engine: "the container engine's data",
+  images: "the container engine's images",
+  skepd: "skepd's data",
+};
+const VERBS: Readonly<Record<DiskFault, string>> = {
+  error: "fails",
+  "read-only": "has become read-only",
+  hang: "hangs",
+};
+
+type FailingDisk = NodeResult & { readonly use: DiskUse };
+
+/** The engine's disks come first. */
+function failingDisksOf(probe: NodeProbe | undefined): readonly FailingDisk[] {
+  if (probe === undefined || probe.failures.length === 0) return [];
+  return DISK_USES.flatMap((use) => {
+    const result = probe.results.get(use);
+    return result?.state === "failing" ? { ...result, use } : [];
+  });
+}
+
+/** A fault that all nodes have makes none of them sick, because no task would be better off elsewhere. */
+export function diskSicknessOf(
+  tx: ReadTx,
+  board: EvidenceBoard,
+  nodeId: NodeId,
+): DiskSickness | undefined {
+  const symptomOf = (id: NodeId): DiskSickness | undefined => {
+    const [worst] = failingDisksOf(board.probesOf("disk").get(id));
+    return worst && (worst.use === "skepd" ? "skepd-disk" : "engine-disk");
+  };
+  const own = symptomOf(nodeId);
+  if (own === undefined) return undefined;
+  for (const { id, status, spec } of tx.all("node"))
+    if (status.state !== "down" && spec.Availability !== "drain" && symptomOf(id) !== own)
+      return own;
+  return undefined;
+}
+
+/** A node that is down has that problem instead. */
+export function checkDisks(scene: Scene, board: EvidenceBoard): Judgement {
+  const findings: Finding[] = [];
+  for (const [id, probe] of board.probesOf("disk")) {
+    const disks = failingDisksOf(probe);
+    const node = disks.length === 0 ? undefined : scene.tx.get("node", id);
+    if (node === undefined || node.status.state === "down") continue;
+    if (scene.hasLasted("failing-disk", id, DISK_FAULT_GRACE_MS))
+      findings.push(findingOf(scene, node, disks));
+  }
+  return { findings };
+}
+
+function findingOf({ tx, now }: Scene, node: Node, disks: readonly FailingDisk[]): Finding {
+  const name = hostnameOf(node);
+  const cause = disks[0]?.cause;
+  const fault = cause === "hang" || cause === "read-only" ? cause : "error";
+  const hitsEngine = disks.some(({ use }) => use !== "skepd");
+  const hitsSkepd = disks.some(({ use }) => use === "skepd");
+  const hitsTasks = hitsEngine || node.description?.runtime === "process";
+  const tasks = hitsTasks ? tx.by("task", "node", node.id) : [];
+  const running = tasks.filter((task) => isWanted(task) && task.status.state === "running");
+  const services = [...new Set(running.map(({ serviceId }) => serviceId))]
+    .flatMap((id) => tx.get("service", id) ?? [])
+    .map(serviceSubject);
+  const texts = [
+    services.length > 0 &&
+      `Tasks of ${namesOf(services.map((service) => service.name))} still run there, and may fail or hang`,
+    hasFailingEngineDisk(node) &&
+      "Healthy replicas on other nodes get the traffic, and replicas without data are replaced",
+    hitsSkepd && "skepd stores nothing there, and could not start again",
+  ];
+  return {
+    key: `failing-disk ${node.id}`,
+    kind: "failing-disk",
+    severity: hitsTasks ? "critical" : "warning",
+    title: `A disk of ${name} ${VERBS[fault]}`,
+    cause: disks.map(describeDisk).join(" "),
+    startedMs: now - DISK_FAULT_GRACE_MS - (fault === "hang" ? DISK_HANG_MS : 0),
+    evidence: {},
+    consequences: [...texts.flatMap((text) => (text ? { text } : [])), ...avoidanceOf([node])],
+    next: repairOf(name, fault),
+    services,
+    nodes: [nodeSubject(node)],
+  };
+}
+
+function describeDisk({ use, about = [], detail = "unknown error" }: FailingDisk): string {
+  return `The disk of ${about[0] ?? "a folder"}, with ${CONTENTS[use]}, takes no writes (${detail}).`;
+}
+
+function repairOf(name: string, fault: DiskFault): NextStep {
+  const repair =
+    fault === "hang"
+      ? "Reconnect its storage, or thaw a file system that a snapshot has left frozen (fsfreeze --unfreeze). The node then recovers automatically."
+      : "Fix the disk or its connection, and reboot the machine to mount the file system again.";
+  return {
+    text: `On ${name}, read what the kernel says about the disk. ${repair}`,
+    // The journal may be stored on that disk.
+    command: sh`dmesg --ctime`,
+  };
+}
