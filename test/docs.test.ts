@@ -84,9 +84,10 @@ function unknownWord(line: string): string | undefined {
 }
 
 test("the manual's examples use only commands and flags that skep has", () => {
-  const pages = projectFiles(root).filter((file) =>
-    /^(README|docs\/(start|guides)\/.*)\.md$/.test(file),
-  );
+  // The generated list of commands has placeholders such as `skep COMMAND`.
+  const pages = projectFiles(root)
+    .filter((file) => /^(README|docs\/(start|guides|reference)\/.*)\.md$/.test(file))
+    .filter((file) => file !== "docs/reference/skep.md");
   const lines = pages.flatMap((page) => [
     ...(blocksOf(page)
       .join("")
