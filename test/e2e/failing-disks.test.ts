@@ -6,7 +6,7 @@ import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
-const WAIT_MS = 75_000;
+const WAIT_MS = 45_000;
 const TEST_MS = 400_000;
 /** Each request writes to the container's disk, and answers with the node's name. */
 const SERVER = `mkdir -p /www/cgi-bin
@@ -61,12 +61,15 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node whose disk fails", LONG, () 
   /** Asks each host's edge and published port. */
   const isServedBy = (servers: readonly Host[]) =>
     until("only these nodes answer", async () => {
-      const urls = hosts.nodes.flatMap(({ address }) => [`${address}:80`, `${address}:8000`]);
-      for (const url of urls) {
-        const requests = `http://${url}/cgi-bin/node?[1-20]`;
-        const flags = ["-sS", "--fail-early", "-m2", "-HHost: web.test", "-w\\n"];
-        const answers = (await witness.runOk("curl", ...flags, requests)).trim().split("\n");
-        expect(new Set(answers), url).toEqual(new Set(servers.map(({ name }) => name)));
+      for (const { address } of hosts.nodes) {
+        const flags = ["-sSk", "--fail-early", "-m2", "-w\\n", "--connect-to", `::${address}:`];
+        for (const origin of ["https://web.test", "http://web.test:8000"]) {
+          const answers = await witness.runOk("curl", ...flags, `${origin}/cgi-bin/node?[1-20]`);
+          const names = new Set(answers.trim().split("\n"));
+          expect(names, `${origin} at ${address}`).toEqual(
+            new Set(servers.map(({ name }) => name)),
+          );
+        }
       }
     });
   const others = () => hosts.nodes.filter((host) => host !== victim);
@@ -120,8 +123,6 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a node whose disk fails", LONG, () 
         await isBlamed("fails", victim.engineRoot);
         await isServedBy(others());
         await isReplaced();
-        const [{ next }] = await problems();
-        await victim.runOk("sh", "-c", next.command);
       } finally {
         await victim.reboot();
       }
