@@ -15,6 +15,7 @@ import type { MigrationCalls } from "../features/migration/calls-server.ts";
 import { takenOverPorts } from "../features/migration/capability.ts";
 import { disks } from "../features/problems/disks/capability.ts";
 import { engineCheck } from "../features/problems/engine-check/capability.ts";
+import { freezeCheck } from "../features/problems/freeze-check/capability.ts";
 import { loopCheck } from "../features/problems/loop-check/capability.ts";
 import { mountCheck } from "../features/problems/mount-check/capability.ts";
 import { portCheck } from "../features/problems/port-check/capability.ts";
@@ -50,6 +51,7 @@ export function listCapabilities(
     loopCheck,
     mountCheck,
     portCheck,
+    freezeCheck,
     rebootCheck,
     loadSignals,
     containerAttachments,

@@ -101,6 +101,8 @@ export interface Observed {
   readonly wasKilled?: boolean;
   /** The container has never run and never will: it is being removed, or its network is gone. */
   readonly isUnusable?: boolean;
+  /** The engine has frozen the container, whose state stays `running`. */
+  readonly isPaused?: boolean;
   /** The engine's id of the image. It may be absent if the spec's name allows only one image. */
   readonly imageId?: string;
   /** The container may write a volume. Only this tells of the volumes that its image asks for. */

@@ -119,7 +119,8 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     tests: [
       ...conformance("acme/pebble", "keepalived/keepalived"),
       ...testsIn("conformance/haproxy")("applications", "life", "proxies", "requests"),
-      ...testsIn("conformance/haproxy")("rules", "sticky", "exceptions"),
+      ...testsIn("conformance/haproxy")("rules", "sticky", "exceptions", "reach"),
+      ...e2e("unreachable-sites"),
     ],
   },
   stacks: {

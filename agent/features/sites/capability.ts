@@ -3,7 +3,10 @@ import { join } from "node:path";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import { CERTIFICATES_TOPIC } from "../../../shared/features/sites/certificates-topic.ts";
 import { SITES_TOPIC } from "../../../shared/features/sites/sites-topic.ts";
+import { clearFailures, noteLeftOut } from "../../../shared/node/loop-health.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { Capability, CapabilityNode, RunningCapability } from "../../capability/capability.ts";
+import { openProbe } from "../../capability/probe.ts";
 import type { SkepdConfig } from "../../config/config-schema.ts";
 import { dialDirectly } from "../../sockets/dial/dial-driver.ts";
 import { EdgeLoop } from "./edge-loop.ts";
@@ -17,6 +20,8 @@ import { removeSavedOrders, SavedOrders } from "./saved-orders-loop.ts";
 import { edgeFamilies } from "./traffic.ts";
 
 export const edge: Capability = { name: "edge", start: (node) => startEdge(node) };
+
+const ROUTING = { name: "routing the sites" };
 
 type Roots = Pick<SkepdConfig, "dataRoot" | "execRoot">;
 
@@ -59,7 +64,12 @@ export async function startEdge(
   };
   const takeSites = (rows: Rows<object>): void => {
     hasLeadersSites = true;
-    take({ sites: parseSites(rows) });
+    const sites = parseSites(rows);
+    const neededBy = [...rows.keys()].filter((key) => !sites.has(key)) as ServiceId[];
+    if (neededBy.length === 0) clearFailures(ROUTING);
+    else
+      noteLeftOut({ ...ROUTING, neededBy }, "the edge cannot use an order. skepd's log says why");
+    take({ sites });
   };
   const reports = new Reports(
     session.topics.follow(SITES_TOPIC, takeSites),
@@ -74,7 +84,16 @@ export async function startEdge(
     namespacePid: kernel?.namespace.pid,
     ...choices,
   });
-  const loop = new EdgeLoop({ ...node, program, reports, dial: kernel?.dial ?? dialDirectly });
+  const readFirewall = (): Promise<readonly number[]> =>
+    findClosedPorts(kernel?.namespace.pid, node.signal);
+  const loop = new EdgeLoop({
+    ...node,
+    program,
+    reports,
+    dial: kernel?.dial ?? dialDirectly,
+    findClosedPorts: readFirewall,
+    probe: openProbe(node, "site"),
+  });
   return {
     // An HAProxy that has outlived skepd must keep its tasks, so the model comes first.
     run: async () => take({}),
@@ -82,7 +101,7 @@ export async function startEdge(
     async diagnose() {
       const report = loop.status.state;
       if (report === undefined) return [];
-      const closed = await findClosedPorts(kernel?.namespace.pid, node.signal);
+      const closed = await readFirewall();
       return edgeFindings({
         report,
         sites: loop.status.figures.length,
@@ -100,6 +119,7 @@ export async function startEdge(
       if (why === "shutdown" || why === "leave") await loop.giveNotice();
     },
     async stop(why) {
+      clearFailures(ROUTING);
       try {
         await Promise.all([loop.close(), saved.close()]);
       } finally {

@@ -1,12 +1,14 @@
 /** Makes this edge's HAProxy match the orders and the tasks, one pass at a time. */
 
 import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
+import { noteFailure } from "../../../shared/node/loop-health.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
+import type { Probe } from "../../capability/probe.ts";
 import type { NetworkChange, NetworkModel } from "../../network/model.ts";
 import { isUp } from "../../network/own-service.ts";
 import type { Dial } from "../../sockets/dial/dial-driver.ts";
@@ -21,6 +23,8 @@ import type { Orders } from "./orders.ts";
 import { OversizedLog } from "./oversized-driver.ts";
 import { type PoolView, usedTasks } from "./plan-servers.ts";
 import { Processes } from "./processes-driver.ts";
+import { Entrance } from "./reach/entrance-loop.ts";
+import { SiteProbe } from "./reach/site-probe-driver.ts";
 import type { Reports } from "./reports.ts";
 import { DRAIN_MS, StopHolds } from "./stop-holds-driver.ts";
 import { Traffic } from "./traffic.ts";
@@ -31,7 +35,9 @@ export interface EdgeLoopOptions {
   readonly program: Program;
   readonly model: NetworkModel;
   readonly reports: Reports;
+  readonly probe: Probe;
   readonly dial: Dial;
+  readonly findClosedPorts: () => Promise<readonly number[]>;
   readonly holdStop: (taskId: TaskId) => () => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -42,6 +48,8 @@ const TICK_MS = 1_000;
 /** The loop looks this often while a task's stop waits for HAProxy. */
 const WATCH_MS = 50;
 const RETRY_MS = 250;
+/** Crashes of HAProxy that are further apart do not count as a series. */
+const CRASH_GAP_MS = 30_000;
 
 export class EdgeLoop {
   readonly status: EdgeStatus;
@@ -56,6 +64,8 @@ export class EdgeLoop {
   readonly #lost: LostTasks;
   readonly #accessLog: AccessLog;
   readonly #oversized: OversizedLog;
+  readonly #siteProbe: SiteProbe;
+  readonly #entrance: Entrance;
   #pass: Promise<unknown> = Promise.resolve();
   #tickedAt: Instant = Number.NEGATIVE_INFINITY;
   #endingSince: Instant | undefined;
@@ -74,7 +84,19 @@ export class EdgeLoop {
     this.#holds = new StopHolds({ ...options, processes, waker });
     this.#lost = new LostTasks({ ...options, processes, waker });
     this.#oversized = new OversizedLog(logger);
-    this.status = new EdgeStatus({ orders, processes, launcher, waker, traffic, reports });
+    this.#siteProbe = new SiteProbe(options);
+    const onRound = (): void => reports.edge(this.status.state);
+    const entrance = new Entrance({ ...options, port: program.ports.https, traffic, onRound });
+    this.#entrance = entrance;
+    this.status = new EdgeStatus({
+      orders,
+      processes,
+      launcher,
+      entrance,
+      waker,
+      traffic,
+      reports,
+    });
     const nameOf = (id: ServiceId): string | undefined => orders.wanted.sites.get(id)?.name;
     this.#accessLog = new AccessLog({ adminSocket: program.adminSocket, nameOf, logger });
     const pass = (): Promise<Instant | null> => {
@@ -144,7 +166,7 @@ export class EdgeLoop {
     const holds = this.#holds.all;
     const isTick = Math.abs(clock.now() - this.#tickedAt) >= TICK_MS;
     if (isTick) this.#tickedAt = clock.now();
-    if (await this.#processes.find()) this.#launcher.noteCrash();
+    if (await this.#processes.find()) this.#noteCrash(wanted);
     if (isTick) await this.#processes.readMeters(wanted.scaled);
     if (isTick)
       this.#leaving.isWatched = (await this.#processes.current?.instance.isWatched()) === true;
@@ -156,11 +178,20 @@ export class EdgeLoop {
     await this.#holds.releaseUnneeded(holds);
     const logged = wanted.accessLog ? this.#processes.current?.instance : undefined;
     this.#accessLog.follow(logged, isTick);
+    this.#entrance.follow(this.#processes.current?.instance);
     this.status.reportPass(wanted, isTick);
+    await this.#siteProbe.follow(this.#processes.current, wanted);
     if (!isDone) return clock.now();
     if (this.#holds.all.length > 0) return clock.now() + WATCH_MS;
     if (wanted.sites.size === 0 && this.#processes.all.length === 0) return null;
     return Math.min(this.#tickedAt + TICK_MS, this.#launcher.retryAt ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** The edge's state would not show these, because a new process runs in between. */
+  #noteCrash({ sites }: Wanted): void {
+    this.#launcher.noteCrash();
+    const loop = { name: "keeping HAProxy running", neededBy: [...sites.keys()] };
+    noteFailure(loop, "its process keeps ending", CRASH_GAP_MS);
   }
 
   /** Returns false if more work is due at once. */

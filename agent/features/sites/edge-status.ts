@@ -6,6 +6,7 @@ import type { NewestOrders } from "./newest-orders.ts";
 import { certificateReports } from "./plan-certificates.ts";
 import { usedTasks } from "./plan-servers.ts";
 import type { Processes } from "./processes-driver.ts";
+import type { Entrance } from "./reach/entrance-loop.ts";
 import type { Reports } from "./reports.ts";
 import { errorsOf, type SiteFigures, type Traffic } from "./traffic.ts";
 import type { Waker } from "./waker/waker-server.ts";
@@ -15,6 +16,7 @@ export interface EdgeParts {
   readonly orders: NewestOrders;
   readonly processes: Processes;
   readonly launcher: Launcher;
+  readonly entrance: Entrance;
   readonly waker: Waker;
   readonly traffic: Traffic;
   readonly reports: Reports;
@@ -33,10 +35,11 @@ export class EdgeStatus {
 
   /** Undefined while the node is no edge, or the cluster has no routes. */
   get state(): EdgeReport | undefined {
-    const { orders, processes, launcher } = this.#parts;
+    const { orders, processes, launcher, entrance } = this.#parts;
     if (orders.wanted.sites.size === 0) return undefined;
     const instance = processes.current?.instance;
     const version = instance?.version ?? launcher.machine?.version ?? "";
+    if (entrance.trouble !== undefined) return { kind: "edge", version, ...entrance.trouble };
     const { state, problem } = launcher.trouble ?? {
       state: this.failure === "" ? "starting" : "failed",
       problem: this.failure || (instance || orders.mayStart ? "" : WAITS_FOR_KEYS),

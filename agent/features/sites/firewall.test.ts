@@ -24,6 +24,21 @@ test.each([
   ["one open port", ruleset("input", "drop", `tcp dport 443 ${COUNTER} accept`), [80]],
   ["a port that is open for UDP", ruleset("input", "drop", "udp dport 443 accept"), [80, 443]],
   ["a list and a range", ruleset("input", "drop", "tcp dport { 22, 80, 400-500 } accept"), []],
+  [
+    "a dropped port",
+    ruleset("input", "accept", `iifname "eth0" tcp dport 443 ${COUNTER} drop`),
+    [443],
+  ],
+  ["refused ports", ruleset("prerouting", "accept", "tcp dport { 80, 443 } reject"), [80, 443]],
+  ["a banned sender", ruleset("input", "accept", "tcp dport 443 ip saddr @banned drop"), []],
+  [
+    "a port that is closed for containers",
+    ruleset("input", "accept", 'iifname "docker0" tcp dport 443 drop'),
+    [],
+  ],
+  ["a dropped outgoing port", ruleset("output", "accept", "tcp dport 443 drop"), []],
+  ["a named set of ports", ruleset("input", "drop", "tcp dport @web accept"), []],
+  ["a list of iptables", ruleset("input", "drop", `xt match "multiport" ${COUNTER} accept`), []],
 ])("reads %s", (_name, text, closed) => {
   expect(closedPorts(text, [80, 443])).toEqual(closed);
 });

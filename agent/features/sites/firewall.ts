@@ -3,6 +3,11 @@
 const CHAIN = /^\tchain \S+ \{\n(.*?)^\t\}/gms;
 const REFUSES_ALL = /^(?:counter packets \d+ bytes \d+ )?(?:drop|reject|xt target "?REJECT)/;
 const OPENS = /\bdport (\{[^}]*\}|\S+) .*\baccept\b/g;
+/** Matches a rule that refuses a port to all senders, on every device or on an Ethernet card. */
+const CLOSES =
+  /^\s*(?:iif(?:name)? (?:!= "lo"|"e[nt]\S*") )?(?:meta l4proto tcp |ip protocol tcp )?tcp dport (\{[^}]*\}|\S+) (?:counter packets \d+ bytes \d+ )?(?:drop|reject|xt target "?REJECT)/gm;
+/** The listing does not show the ports of such a rule. */
+const OPENS_UNSEEN = /(?:\bmultiport\b|\bdport @).*\baccept\b|\bdport vmap\b/;
 
 /**
  * A port counts as open if any rule accepts it, because following every jump and condition would
@@ -16,12 +21,17 @@ export function closedPorts(ruleset: string, ports: readonly number[]): readonly
     const lastRule = body.split("\n").at(-1)?.trim() ?? "";
     return /\bhook input\b/.test(body) && (/policy drop/.test(body) || REFUSES_ALL.test(lastRule));
   });
-  if (!deniesByDefault) return [];
-  const rules = ruleset.split("\n").filter((line) => !/\budp dport\b/.test(line));
-  const ranges = [...rules.join("\n").matchAll(OPENS)].flatMap(([, listed = ""]) => [
-    ...listed.matchAll(/(\d+)(?:-(\d+))?/g),
-  ]);
+  const entering = chains.filter((body) => /\bhook (?:input|prerouting)\b/.test(body)).join("\n");
+  const rules = ruleset.replaceAll(/^.*\budp dport\b.*$/gm, "");
+  if (OPENS_UNSEEN.test(rules)) return [];
   return ports.filter(
-    (port) => !ranges.some(([, low, high = low]) => Number(low) <= port && port <= Number(high)),
+    (port) => (deniesByDefault || hasRule(entering, CLOSES, port)) && !hasRule(rules, OPENS, port),
   );
+}
+
+/** @param form captures a rule's port, range or list */
+function hasRule(rules: string, form: RegExp, port: number): boolean {
+  return [...rules.matchAll(form)]
+    .flatMap(([, listed = ""]) => [...listed.matchAll(/(\d+)(?:-(\d+))?/g)])
+    .some(([, low, high = low]) => Number(low) <= port && port <= Number(high));
 }

@@ -106,7 +106,12 @@ export class Instance implements RunningFacts {
 
   /** Returns the service's servers as they were last read. */
   serversOf(id: ServiceId): readonly ObservedServer[] {
-    return this.backendsOf(id).flatMap((backend) => this.#servers.get(backend) ?? []);
+    return this.backendsOf(id).flatMap((backend) => this.serversIn(backend));
+  }
+
+  /** Returns the backend's servers as they were last read. */
+  serversIn(backend: string): readonly ObservedServer[] {
+    return this.#servers.get(backend) ?? [];
   }
 
   /** Returns `BACKEND/NAME` for each of the task's servers. */
@@ -145,7 +150,7 @@ export class Instance implements RunningFacts {
   }
 
   async readService(id: ServiceId): Promise<void> {
-    for (const backend of this.backendsOf(id)) await this.#readServers(backend);
+    for (const backend of this.backendsOf(id)) await this.readServers(backend);
   }
 
   /** New servers come first and old ones go last, so that no route is ever without its tasks. */
@@ -167,7 +172,7 @@ export class Instance implements RunningFacts {
     const plans = new Map<string, ServersPlan>();
     const pins = pinsByBackend(due.length === 0 ? new Map() : await this.#readMap("pins"));
     await each(due, async ([backend, key]) => {
-      const observed = await this.#readServers(backend);
+      const observed = await this.readServers(backend);
       const view = { ...viewOf(poolOf(key)), ...(!this.#canStick && { sticky: false }) };
       const plan = planServers(backend, view, observed, pins.get(backend));
       plans.set(backend, plan);
@@ -176,7 +181,7 @@ export class Instance implements RunningFacts {
     await each(maps?.route ?? [], (one) => run([one]));
     await each([...plans], async ([backend, { join, leave, isDraining, isSettling }]) => {
       await each(leave, (one) => run([one]));
-      if (join.length + leave.length > 0) await this.#readServers(backend);
+      if (join.length + leave.length > 0) await this.readServers(backend);
       if (isDraining || isSettling || refused.length > 0) this.#unsettled.add(backend);
     });
     const touched = due.map(([backend, key]) => ({
@@ -254,7 +259,7 @@ export class Instance implements RunningFacts {
     );
   }
 
-  async #readServers(backend: string): Promise<readonly ObservedServer[]> {
+  async readServers(backend: string): Promise<readonly ObservedServer[]> {
     const servers = readServers(await this.socket.ask(`show stat ${backend} 4 -1`));
     this.#servers.set(backend, servers);
     return servers;

@@ -29,6 +29,7 @@ export interface LauncherOptions {
 const RETRY = { firstMs: 100, mostMs: 10_000 };
 /** The end of a process that has run this long counts as the first failure. */
 const WELL_AFTER_MS = 60_000;
+const LOOK_MS = 2_000;
 
 export class Launcher {
   /** HAProxy's reason for each certificate file that it has refused. */
@@ -36,6 +37,7 @@ export class Launcher {
   readonly #options: LauncherOptions;
   #found: Machine | Trouble | undefined;
   #machine: Machine | undefined;
+  #looking: Promise<void> | undefined;
   #failure = "";
   #failures = 0;
   #startedAt: Instant = 0;
@@ -69,8 +71,26 @@ export class Launcher {
     this.#failedAt = now;
   }
 
-  /** Looks at the program and the ports. */
+  /**
+   * Looks at the program and the ports. A disk that hangs must not keep a running HAProxy from
+   * following the tasks, so a late look then goes on in the background.
+   */
   async look(): Promise<void> {
+    const { processes, clock } = this.#options;
+    const isLate = this.#looking !== undefined;
+    this.#looking ??= this.#look().finally(() => {
+      this.#looking = undefined;
+    });
+    const looking = this.#looking;
+    if (processes.current === undefined || this.#machine === undefined) return looking;
+    if (isLate) return;
+    await new Promise<void>((resolve) => {
+      const timer = clock.after(LOOK_MS, resolve);
+      void looking.then(resolve).then(() => timer.cancel());
+    });
+  }
+
+  async #look(): Promise<void> {
     const { program, processes, model } = this.#options;
     const ownPorts = processes.current?.instance.summary.openPorts ?? [];
     try {
@@ -87,6 +107,8 @@ export class Launcher {
     const { processes, clock } = this.#options;
     const machine = this.#found;
     if (machine === undefined || "problem" in machine || this.retryAt !== undefined) return;
+    // A start would wait for the same disk.
+    if (this.#looking !== undefined) return;
     const frame = planLaunch(machine, wanted, processes.current?.instance, this.refusals);
     try {
       if (frame !== undefined) {

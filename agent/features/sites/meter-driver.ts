@@ -11,6 +11,10 @@ const FULL_EVERY = 5;
 const FEW_BACKENDS = 16;
 
 export class InstanceMeter {
+  /** True if the process has also counted for an earlier skepd. */
+  isInherited = false;
+  /** The backends' counts as a new list every five seconds. */
+  backends: readonly ProxyCounts[] | undefined;
   readonly #instance: Instance;
   readonly #traffic: Traffic;
   readonly #meter = new Meter();
@@ -26,13 +30,16 @@ export class InstanceMeter {
 
   /** Leaves out what the process has counted for an earlier skepd. */
   async skipPast(): Promise<void> {
+    this.isInherited = true;
     this.#meter.readCounts(await this.#counts("-1 2"), () => undefined);
     this.#meter.readResponses(await this.#responses(), () => undefined);
   }
 
   /** @param scaled are the sites whose counts the leader needs every second */
-  read(scaled: readonly ServiceId[]): Promise<void> {
-    return this.#read(this.#readings++ % FULL_EVERY === 0, scaled);
+  async read(scaled: readonly ServiceId[]): Promise<void> {
+    const isFull = this.#readings++ % FULL_EVERY === 0;
+    await this.#read(isFull, scaled);
+    if (isFull) this.backends = this.#meter.counts;
   }
 
   /** Call this before the process stops or ends, which loses its counters. */

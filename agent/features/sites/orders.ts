@@ -62,6 +62,7 @@ const SITES_ROW = object({
   waitMs: integer(1, MAX_WAIT_MS),
   lost: list(string),
   scales: boolean,
+  rests: boolean,
   wakes: boolean,
   holds: boolean,
   accessLog: boolean,
@@ -151,6 +152,7 @@ export function parseSitesOrder(document: unknown, key: string): SitesOrder {
     ...(row.waitMs !== undefined && { waitMs: row.waitMs }),
     ...(row.lost && { lost: row.lost as readonly TaskId[] }),
     ...(row.scales && { scales: true }),
+    ...(row.rests && { rests: true }),
     wakes: row.wakes ?? false,
     holds: row.holds ?? false,
   };

@@ -28,6 +28,11 @@ export class Traffic {
     }));
   }
 
+  /** The requests of all services. */
+  get started(): number {
+    return [...this.#services.values()].reduce((sum, { started }) => sum + started, 0);
+  }
+
   keepOnly(sites: ReadonlyMap<ServiceId, unknown>): void {
     for (const id of this.#services.keys()) if (!sites.has(id)) this.#services.delete(id);
   }
@@ -63,6 +68,10 @@ export class Meter {
         add(owner.responses, bucket, count < before ? count : count - before);
     }
     this.#responses = table;
+  }
+
+  get counts(): readonly ProxyCounts[] {
+    return [...this.#counts.values()];
   }
 
   openOf(backend: string): number {

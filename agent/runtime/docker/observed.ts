@@ -36,6 +36,7 @@ export function observedFrom(taskId: TaskId, container: EngineContainer): Observ
     ...(container.Mounts?.some(({ Type, RW }) => Type === "volume" && RW) && {
       writesVolume: true,
     }),
+    ...(State.Status === "paused" && { isPaused: true }),
     state,
     pid: State.Pid ?? 0,
     health: healthFrom(State.Health?.Status),

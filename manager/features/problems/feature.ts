@@ -24,6 +24,10 @@ import {
   SILENT_ENGINE_TOPIC,
 } from "../../../shared/features/problems/engine-topic.ts";
 import {
+  FROZEN_TASKS_TOPIC,
+  type FrozenTask,
+} from "../../../shared/features/problems/frozen-topic.ts";
+import {
   SILENT_MOUNTS_TOPIC,
   type SilentMount,
 } from "../../../shared/features/problems/mounts-topic.ts";
@@ -52,6 +56,7 @@ import { diskSicknessOf } from "./evidence/disks.ts";
 import { evidenceOf } from "./evidence/items.ts";
 import { evidenceFamilies } from "./evidence/metrics.ts";
 import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
+import { FROZEN_TASKS } from "./frozen-tasks.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
 import { OOM_KILLS } from "./oom-kills.ts";
 import { NEEDS_REBOOT } from "./reboots.ts";
@@ -129,6 +134,13 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     else if (reports !== undefined) oomKills.set(nodeId, new Map(reports));
   });
   views.publish(OOM_KILLS, oomKills, signal);
+  const frozenTasks = new Map<NodeId, ReadonlyMap<string, FrozenTask>>();
+  const frozen = topics.open(FROZEN_TASKS_TOPIC, (nodeId) => {
+    const reports = frozen.reportsOf(nodeId);
+    if (reports?.size === 0) frozenTasks.delete(nodeId);
+    else if (reports !== undefined) frozenTasks.set(nodeId, new Map(reports));
+  });
+  views.publish(FROZEN_TASKS, frozenTasks, signal);
   const shuttingDown = new Map<NodeId, Rows<ShutdownOrder>>();
   const shutdowns = topics.open(SHUTDOWN_TOPIC, (nodeId) => {
     const reports = shutdowns.reportsOf(nodeId);
@@ -179,6 +191,7 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     silentMounts,
     closedPorts,
     oomKills,
+    frozenTasks,
     shuttingDown,
   ];
   const forgetRemoved = (): void =>

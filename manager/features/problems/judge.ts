@@ -35,6 +35,7 @@ import { engineFaultFindings } from "./engine-faults.ts";
 import { judgeEvidence } from "./evidence/checks.ts";
 import { type Finding, serviceSubject } from "./finding.ts";
 import { floatingAddressFindings } from "./floating-addresses.ts";
+import { frozenTaskFindings } from "./frozen-tasks.ts";
 import { diskFindings } from "./full-disks.ts";
 import { fewNotices, type Ledger, record } from "./ledger.ts";
 import { leftDataFindings } from "./left-data.ts";
@@ -158,6 +159,7 @@ export class Judge {
     const observed = judgeEvidence(scene);
     const findings = [
       ...withSilentMounts(scene, serviceFindings(scene, verdicts)),
+      ...frozenTaskFindings(scene),
       ...closedPortFindings(scene, this.#verdicts),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
       ...unreachableFindings(scene, members),

@@ -63,6 +63,7 @@ const ORDER: readonly ProblemKind[] = [
   "lost-rules",
   "network",
   "edge",
+  "frozen-tasks",
   "crash-loop",
   "rejected-tasks",
   "left-data",

@@ -66,6 +66,7 @@ export function planSite(
   const rules = rulesOf(tx, service);
   // No request would start a task of such a service.
   const isFixed = service.scale?.isPinned === true || isStopped(service);
+  const rests = isStopped(service) || (!!spec.Mode?.Replicated && wantedReplicas(service) === 0);
   const order: SiteOrder = {
     ...(rules ? { kind: "protected", rules } : { kind: "site" }),
     id: service.id,
@@ -80,6 +81,7 @@ export function planSite(
     ...(lost.length > 0 && { lost }),
     ...(detours.length > 0 && { detours }),
     ...(rangeOf(spec) && { scales: true }),
+    ...(rests && { rests }),
     wakes: wakes(spec) && !isFixed && !failsToStart(service, tasks),
     holds,
   };

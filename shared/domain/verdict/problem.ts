@@ -43,6 +43,7 @@ export const PROBLEM_KINDS = [
   "unreachable-site",
   "failing-loop",
   "no-evidence",
+  "frozen-tasks",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 

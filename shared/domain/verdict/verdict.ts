@@ -112,6 +112,7 @@ function problemOf(
   return problems.find(({ kind, severity, services }) => {
     if (!services.some((one) => one.id === id)) return false;
     if (kind === "edge") return severity === "critical" && replicas.ready > 0;
+    if (kind === "unreachable-site" || kind === "frozen-tasks") return replicas.ready > 0;
     // The problem of an update that has rolled itself back only tells that the deploy has failed.
     const isOver = kind === "update" && update?.state === "rollback_completed";
     if (["lost-node", "reboot", "engine"].includes(kind) || isOver) return isShort(replicas);

@@ -48,6 +48,8 @@ export interface SiteOrder {
   readonly detours?: readonly Detour[];
   /** The service has `skep.scale`, so the edges report its load every second. */
   readonly scales?: true;
+  /** The service is stopped or should have no replicas, so a 503 is no failure. */
+  readonly rests?: true;
   /** The service may have no tasks, and a request starts one. False while its tasks fail to start. */
   readonly wakes: boolean;
   /** Tasks are being replaced. While none is ready, a request waits for one instead of a 503. */

@@ -23,8 +23,14 @@ function begin({ ports }: TestEdge, address: string, { headers, ...options } = {
 }
 
 /** @param address is like `shop.test/path` for HTTPS, or begins with `http://` */
-export async function visit(edge: TestEdge, address: string, { body, ...options } = {}) {
-  const [response] = await once(begin(edge, address, options).end(body), "response");
+export async function visit(
+  edge: TestEdge,
+  address: string,
+  { body, patienceMs, ...options } = {},
+) {
+  const request = begin(edge, address, options).end(body);
+  if (patienceMs) request.once("finish", () => setTimeout(() => request.destroy(), patienceMs));
+  const [response] = await once(request, "response");
   const peer = response.socket.getPeerX509Certificate?.();
   const { statusCode: status, headers } = response;
   const answer = await text(response);

@@ -38,7 +38,7 @@ export class TestEdge {
   readonly model = new NetworkModel();
   readonly sites = new Map([["settings", { kind: "settings", accessLog: false, autolock: false }]]);
   readonly certificates = new Map();
-  readonly reports = { sites: new Map(), certificates: new Map() };
+  readonly reports = { sites: new Map(), certificates: new Map(), "site-evidence": new Map() };
   /** The tasks whose stop the edge holds. */
   readonly held = new Set<string>();
   readonly logged: object[] = [];
@@ -47,11 +47,13 @@ export class TestEdge {
   capability;
   readonly #followers = new Map();
   readonly #tasks: TestTask[] = [];
+  #clock = systemClock;
   #end = new AbortController();
 
   /** The edge leaves its cluster when the test ends. */
-  static async start(release): Promise<TestEdge> {
+  static async start(release, clock = systemClock): Promise<TestEdge> {
     const edge = new TestEdge();
+    edge.#clock = clock;
     edge.ports = { http: await freePort(), https: await freePort() };
     edge.taskPort = await freePort();
     if (release !== undefined) await edge.install(release);
@@ -115,7 +117,7 @@ export class TestEdge {
         this.held.add(id);
         return () => this.held.delete(id);
       },
-      clock: systemClock,
+      clock: this.#clock,
       logger: { ...silentLogger, info: note, warn: note, error: note },
       signal: this.#end.signal,
     };

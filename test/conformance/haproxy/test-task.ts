@@ -14,11 +14,15 @@ export class TestTask {
   readonly id = `task${++tasksMade}`;
   readonly address = `127.1.${tasksMade >> 8}.${tasksMade & 255}`;
   readonly waiting: (() => void)[] = [];
+  requests = 0;
+  /** If set, this gets each response instead. */
+  fault: ((response) => void) | undefined;
   readonly #sockets = new Set<{ destroy(): void }>();
   #server;
 
   async listen(port: number, protocol = "http"): Promise<this> {
     const answer = (request, response): void => {
+      this.requests++;
       const { url, method, headers } = request;
       const end = () => response.end(JSON.stringify({ task: this.id, url, method, headers }));
       if (protocol === "h2c") response.addTrailers({ "grpc-status": "0" });
@@ -28,7 +32,8 @@ export class TestTask {
         response.setHeader("access-control-allow-origin", headers.origin ?? "*");
         response.setHeader("access-control-allow-credentials", "true");
       }
-      if (url.endsWith("/echo")) request.pipe(response);
+      if (this.fault) this.fault(response);
+      else if (url.endsWith("/echo")) request.pipe(response);
       else if (url.endsWith("/slow")) this.waiting.push(end);
       else request.resume().on("end", end);
     };

@@ -1,12 +1,14 @@
 /** Keeps the order on disk, so that an edge takes part after a reboot without managers. */
 import { rm } from "node:fs/promises";
 import { readFileIfAny, writeFileAtomic } from "../../../../shared/node/atomic-file.ts";
+import { clearFailures, noteLeftOut } from "../../../../shared/node/loop-health.ts";
 import { SerialQueue } from "../../../../shared/node/slots.ts";
 import { anything, conform, object, string } from "../../../../shared/util/document.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import { type Order, parseOrder } from "./order.ts";
 
+const SAVING = { name: "saving the floating addresses" };
 const SAVED = object({ clusterId: string, order: anything });
 
 export class SavedOrder {
@@ -44,7 +46,9 @@ export class SavedOrder {
       await this.#writes.run(() =>
         order === undefined ? rm(file, { force: true }) : writeFileAtomic(file, text, 0o600),
       );
+      clearFailures(SAVING);
     } catch (error) {
+      noteLeftOut(SAVING, error);
       this.#logger.error({ file, err: messageOf(error) }, "cannot save the addresses");
     }
   }

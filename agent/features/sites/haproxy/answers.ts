@@ -12,6 +12,21 @@ export interface ProcessFacts {
   readonly isStopping: boolean;
 }
 
+/** How the requests of a backend or a server have fared since the process has started. */
+export interface RequestCounts {
+  readonly sent: number;
+  /** A server counts its task's responses as they begin. A backend counts all finished requests. */
+  readonly answered: number;
+  /** The answers with a status from 500 on. Only a backend's include those that HAProxy has made. */
+  readonly errors: number;
+  /** The requests that had no server, or no connection after the last retry. */
+  readonly unconnected: number;
+  /** The task has closed the connection, sent no HTTP, or timed out. */
+  readonly broken: number;
+  /** The visitor has left before the end of the response. */
+  readonly abandoned: number;
+}
+
 export interface ObservedServer {
   readonly name: string;
   /** False if the server is disabled, which also ends its checks. */
@@ -24,6 +39,7 @@ export interface ObservedServer {
   readonly open: number;
   /** The time since the server last went up or down, or was disabled. */
   readonly unchangedSeconds: number;
+  readonly requests: RequestCounts;
 }
 
 export const STATUS_CLASSES = ["1xx", "2xx", "3xx", "4xx", "5xx", "other"] as const;
@@ -36,6 +52,7 @@ export interface ProxyCounts {
   /** The finished requests, in the order of STATUS_CLASSES. */
   readonly finished: readonly number[];
   readonly usableServers: number;
+  readonly requests: RequestCounts;
 }
 
 /** HAProxy reports an error as text, which must not pass for an empty table. */
@@ -82,11 +99,24 @@ function readTable<Row>(answer: string, toRow: (cell: (column: string) => string
   if (!header.startsWith("# pxname,")) unexpected(answer);
   const names = header.slice("# ".length).split(",");
   const columns = new Map(names.map((name, at) => [name, at]));
-  const needed = names.indexOf("req_tot") + 1;
+  const needed = names.indexOf("cli_abrt") + 1;
   return lines.map((line) => {
     const cells = line.split(",", needed);
     return toRow((column) => cells[columns.get(column) ?? needed] ?? "");
   });
+}
+
+const STATUS_COLUMNS = STATUS_CLASSES.map((status) => `hrsp_${status}`);
+
+function requestsIn(cell: (column: string) => string): RequestCounts {
+  return {
+    sent: Number(cell("stot")),
+    answered: STATUS_COLUMNS.reduce((sum, column) => sum + Number(cell(column)), 0),
+    errors: Number(cell("hrsp_5xx")),
+    unconnected: Number(cell("econ")),
+    broken: Number(cell("eresp")),
+    abandoned: Number(cell("cli_abrt")),
+  };
 }
 
 export function readServers(answer: string): readonly ObservedServer[] {
@@ -98,6 +128,7 @@ export function readServers(answer: string): readonly ObservedServer[] {
     weight: Number(cell("weight")),
     open: Number(cell("scur")),
     unchangedSeconds: Number(cell("lastchg")),
+    requests: requestsIn(cell),
   }));
 }
 
@@ -106,8 +137,9 @@ export function readCounts(answer: string): readonly ProxyCounts[] {
     name: cell("pxname"),
     open: Number(cell("scur")),
     started: Number(cell(cell("svname") === "FRONTEND" ? "req_tot" : "stot")),
-    finished: STATUS_CLASSES.map((status) => Number(cell(`hrsp_${status}`))),
+    finished: STATUS_COLUMNS.map((column) => Number(cell(column))),
     usableServers: Number(cell("act")),
+    requests: requestsIn(cell),
   }));
 }
 

@@ -64,6 +64,10 @@ export class Program {
     this.#staging = join(options.folder, "start");
   }
 
+  get ports(): Ports {
+    return this.#options.ports;
+  }
+
   /** False if no HAProxy has been started since the last `removeAll` or boot. */
   get wasStarted(): boolean {
     return existsSync(this.#options.folder);

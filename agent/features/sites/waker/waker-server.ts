@@ -6,6 +6,8 @@
 import { chmodSync, chownSync, rmSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { join } from "node:path";
+import type { Loop } from "../../../../shared/domain/nodes/failing-loop.ts";
+import { clearFailures, noteLeftOut } from "../../../../shared/node/loop-health.ts";
 import type { Clock, Instant, Timer } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
@@ -59,6 +61,10 @@ interface Held {
   timer: Timer | undefined;
 }
 
+function loopOf({ serviceId, port }: Pool): Loop {
+  return { name: `holding requests for port ${port} of ${serviceId}`, neededBy: [serviceId] };
+}
+
 export class Waker {
   readonly #options: WakerOptions;
   readonly #gates = new Map<PoolKey, Gate>();
@@ -92,12 +98,14 @@ export class Waker {
     server.on("connection", (client) => this.#admit(gate, client));
     server.on("error", (error) => {
       this.#options.logger.warn({ err: messageOf(error) }, "the edge cannot hold requests");
+      if (!server.listening) noteLeftOut(loopOf(pool), error);
     });
     const path = join(folder, name);
     // A skepd that was killed has left its socket.
     rmSync(path, { force: true });
     server.listen({ path, backlog: MAX_HELD_OF_SITE });
     if (!server.listening) return name;
+    clearFailures(loopOf(pool));
     this.#gates.set(pool.key, gate);
     chownSync(path, -1, gid);
     chmodSync(path, 0o660);
@@ -113,7 +121,9 @@ export class Waker {
   }
 
   /** Call this when HAProxy no longer uses the pool's socket. Waiting requests get a 503. */
-  forget({ key }: Pool): void {
+  forget(pool: Pool): void {
+    const { key } = pool;
+    clearFailures(loopOf(pool));
     const gate = this.#gates.get(key);
     if (gate === undefined) return;
     this.#gates.delete(key);

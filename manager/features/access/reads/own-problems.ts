@@ -31,6 +31,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   "no-evidence": "words",
   network: "effect",
   "unreachable-site": "effect",
+  "frozen-tasks": "effect",
   "failing-loop": "effect",
   "second-cluster": "title",
   "differing-states": "title",

@@ -6,8 +6,9 @@ import type { EvidenceCheck, Judgement } from "./check.ts";
 import { checkDisks } from "./disks.ts";
 import { checkLoops } from "./loops.ts";
 import { checkOverdue } from "./overdue.ts";
+import { checkSites } from "./sites.ts";
 
-const CHECKS: readonly EvidenceCheck[] = [checkDisks, checkLoops, checkOverdue];
+const CHECKS: readonly EvidenceCheck[] = [checkDisks, checkSites, checkLoops, checkOverdue];
 
 export function judgeEvidence(scene: Scene): Required<Judgement> {
   const board = scene.views.read(EVIDENCE);

@@ -1,0 +1,51 @@
+/** Asks the kernel whether a signal like SIGSTOP keeps a container from working. */
+import { parseProcCgroup } from "../../../runtime/usage/cgroup.ts";
+import { readKernelCounter, readKernelFile } from "../../../runtime/usage/kernel-file-driver.ts";
+
+/** A listening socket whose queue of connections is not empty, as a line of `/proc/net/tcp`. */
+const WAITING = / 0A [0-9A-F]{8}:(?!0{8})/;
+
+/** Returns undefined for an engine in a virtual machine, whose numbers name other processes here. */
+export async function findProcessList(
+  pid: number,
+  containerId: string,
+): Promise<string | undefined> {
+  const text = await readKernelFile(`/proc/${pid}/cgroup`).catch(nothing);
+  if (!text.includes(containerId)) return undefined;
+  const { v1, v2 } = parseProcCgroup(text);
+  return `/sys/fs/cgroup${v1.has("pids") ? `/pids${v1.get("pids")}` : v2}/cgroup.procs`;
+}
+
+/**
+ * True if all processes are stopped, or if the server is and connections wait for it. The server is
+ * the first process, or the second one behind an init or a shell.
+ */
+export async function isStopped(pid: number, processList: string): Promise<boolean> {
+  const listed = read(processList).split("\n").map(Number);
+  const pids = [pid, ...listed.filter((one) => one > 0 && one !== pid)];
+  if (!pids.slice(0, 2).some((one) => stateOf(one) === "T")) return false;
+  if (listed.includes(pid) && pids.every((one) => "TZ".includes(stateOf(one)))) return true;
+  const tables = ["tcp", "tcp6"].map((name) =>
+    readKernelFile(`/proc/${pid}/net/${name}`).catch(nothing),
+  );
+  return (await Promise.all(tables)).some((table) => WAITING.test(table));
+}
+
+function stateOf(pid: number): string {
+  const stat = read(`/proc/${pid}/stat`);
+  // The second field may hold spaces and brackets.
+  return stat[stat.lastIndexOf(")") + 2] ?? "Z";
+}
+
+function read(path: string): string {
+  try {
+    return readKernelCounter(path);
+  } catch {
+    return nothing();
+  }
+}
+
+/** The process may just have ended, the cgroups may be out of sight, or the kernel has no IPv6. */
+function nothing(): string {
+  return "";
+}

@@ -1,0 +1,87 @@
+/**
+ * Checks that visitors can get into this edge's HAProxy. It runs beside the edge's passes, which
+ * wait while HAProxy hangs.
+ */
+import { Reconciler } from "../../../../shared/node/reconciler.ts";
+import type { Instant } from "../../../../shared/util/clock.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
+import type { Instance } from "../instance-driver.ts";
+import type { Trouble } from "../plan-launch.ts";
+import type { Traffic } from "../traffic.ts";
+import { FirewallWatch } from "./firewall-watch.ts";
+import { type KnockOutcome, type KnockPorts, knock } from "./knock-driver.ts";
+
+export interface EntranceOptions extends KnockPorts {
+  /** The HTTPS port. */
+  readonly port: number;
+  readonly traffic: Traffic;
+  readonly logger: Logger;
+  readonly findClosedPorts: () => Promise<readonly number[]>;
+  readonly onRound: () => void;
+}
+
+const PERIOD_MS = 5_000;
+const KNOCK_MS = 4_000;
+
+export class Entrance {
+  readonly #options: EntranceOptions;
+  readonly #firewall = new FirewallWatch();
+  readonly #rounds: Reconciler;
+  #instance: Instance | undefined;
+  #trouble: Trouble | undefined;
+
+  constructor(options: EntranceOptions) {
+    this.#options = options;
+    const onFailure = (error: unknown): void =>
+      options.logger.warn({ err: messageOf(error) }, "cannot read the host's firewall");
+    const pass = (): Promise<Instant | null> => this.#round();
+    const loop = { name: "reading the edge's firewall" };
+    this.#rounds = new Reconciler({ loop, ...options, pass, onFailure, retryMs: PERIOD_MS });
+  }
+
+  get trouble(): Trouble | undefined {
+    return this.#trouble;
+  }
+
+  /** Checks the process while it has the HTTPS port. */
+  follow(instance: Instance | undefined): void {
+    if (instance === this.#instance) return;
+    this.#instance = instance;
+    this.#trouble = undefined;
+    this.#rounds.wake();
+  }
+
+  async #round(): Promise<Instant | null> {
+    const { port, clock, traffic, findClosedPorts, onRound } = this.#options;
+    const [instance, firewall] = [this.#instance, this.#firewall];
+    if (!instance?.summary.openPorts.includes(port)) return null;
+    const outcome = await knock(this.#options, { host: "127.0.0.1", port }, KNOCK_MS);
+    try {
+      if (firewall.isReadingDue(traffic.started))
+        firewall.noteReading((await findClosedPorts()).includes(port));
+    } finally {
+      if (instance === this.#instance) this.#trouble = troubleOf(port, outcome, firewall);
+      onRound();
+    }
+    return clock.now() + PERIOD_MS;
+  }
+}
+
+function troubleOf(
+  port: number,
+  outcome: KnockOutcome,
+  { keepsVisitorsOut }: FirewallWatch,
+): Trouble | undefined {
+  if (outcome === "silent") {
+    const problem = `HAProxy takes no connections on port ${port}: it is stopped, hangs or is overloaded`;
+    return { state: "failed", problem };
+  }
+  if (outcome === "unconnected") {
+    const problem = `port ${port} accepts no connections, not even from this host. Its firewall blocks the port, or HAProxy does not listen`;
+    return { state: "failed", problem };
+  }
+  if (!keepsVisitorsOut) return undefined;
+  const problem = `this host's firewall has closed port ${port}, and no request arrives. Open the port again`;
+  return { state: "running", problem };
+}

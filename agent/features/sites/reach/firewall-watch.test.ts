@@ -1,0 +1,24 @@
+import { expect, test } from "vitest";
+import { FirewallWatch } from "./firewall-watch.ts";
+
+/** Each letter is a round with open or closed rules. A capital one has requests. */
+test.each([
+  ["requests that go on", "OOOCCCC", false, 1],
+  ["a pause of the visitors", "OOoooooo", false, 2],
+  ["requests that cease as the port closes", "OOcc", true, 2],
+  ["a port that opens again", "OOccoo", false, 3],
+  ["a port that closes a second time", "OOccOcc", true, 4],
+  ["rules that let a request in after all", "OOccCcc", false, 4],
+  ["rules that always looked closed", "CCcccc", false, 2],
+  ["a port that closes without visitors", `o${"c".repeat(60)}`, true, 2],
+])("judges %s", (_what, rounds, keepsOut, expectedReadings) => {
+  const watch = new FirewallWatch();
+  let [requests, readings] = [0, 0];
+  for (const letter of rounds) {
+    if ("OC".includes(letter)) requests++;
+    if (!watch.isReadingDue(requests)) continue;
+    readings++;
+    watch.noteReading("cC".includes(letter));
+  }
+  expect([watch.keepsVisitorsOut, readings]).toEqual([keepsOut, expectedReadings]);
+});

@@ -1,0 +1,38 @@
+/**
+ * Decides when to read the host's firewall, and when to believe that it keeps the visitors out. A
+ * reading starts a process and is only a guess. So the rules count only if they have changed from
+ * open to closed, and the requests have ceased with that. A round takes 5 s.
+ */
+
+/** The rules are read when the requests have ceased for this long, and this often while closed. */
+const QUIET_ROUNDS = 2;
+const ROUNDS_PER_READING = 60;
+
+export class FirewallWatch {
+  /** `passable` rules look closed, but always did, or have let a request in. */
+  #rules: "open" | "closed" | "passable" = "passable";
+  #requests = 0;
+  #quietRounds = Number.POSITIVE_INFINITY;
+  #unreadRounds = Number.POSITIVE_INFINITY;
+
+  /** Begins a round. */
+  isReadingDue(requests: number): boolean {
+    this.#quietRounds = requests === this.#requests ? this.#quietRounds + 1 : 0;
+    this.#requests = requests;
+    this.#unreadRounds += 1;
+    if (this.#rules !== "closed")
+      return this.#quietRounds === QUIET_ROUNDS || this.#unreadRounds >= ROUNDS_PER_READING;
+    return this.#quietRounds === 0 || this.#unreadRounds >= QUIET_ROUNDS;
+  }
+
+  noteReading(looksClosed: boolean): void {
+    this.#unreadRounds = 0;
+    if (!looksClosed) this.#rules = "open";
+    else if (this.#rules === "open") this.#rules = "closed";
+    else if (this.#quietRounds === 0) this.#rules = "passable";
+  }
+
+  get keepsVisitorsOut(): boolean {
+    return this.#rules === "closed" && this.#quietRounds >= QUIET_ROUNDS;
+  }
+}

@@ -1,0 +1,92 @@
+import { expect, test } from "vitest";
+import { PoolReach, siteResult } from "./pool-reach.ts";
+
+const NONE = { sent: 0, answered: 0, errors: 0, unconnected: 0, broken: 0, abandoned: 0 };
+/** What a task does in a round. */
+const ROUNDS = {
+  ".": {},
+  a: { sent: 2, answered: 2 },
+  b: { sent: 1, broken: 1 },
+  m: { sent: 9, answered: 1, broken: 8 },
+  e: { sent: 1, answered: 1, errors: 1 },
+  g: { sent: 2, abandoned: 2 },
+  w: { sent: 1 },
+  d: { isUp: false },
+};
+
+/** Each text has a letter for each round of one task. */
+function play(tasks: string[], site = {}, pool = new PoolReach()) {
+  for (let round = 0; round < tasks[0].length; round++) {
+    const servers = tasks.map((letters, at) => ({
+      name: `t${at}`,
+      isUp: true,
+      ...NONE,
+      ...ROUNDS[letters[round]],
+    }));
+    const errors = servers.reduce((sum, one) => sum + one.errors + one.broken, 0);
+    pool.note({ backend: { ...NONE, errors }, servers }, site);
+  }
+  return pool;
+}
+
+function told(...pools: PoolReach[]): string {
+  const { state, cause = "", about = [] } = siteResult(pools);
+  return [state, cause, ...about].join(" ").trim();
+}
+
+test.each([
+  ["no visitors", ["...."], "not-checked"],
+  ["a recent answer", ["a..."], "ok"],
+  ["an old answer", ["a............"], "not-checked"],
+  ["a burst of failures", ["abb"], "ok"],
+  ["one broken replica of three", ["aaa", "bbb", "aaa"], "failing broken t1"],
+  ["failures of rare visitors", ["b.....b.....b......"], "failing broken t0"],
+  ["failures that are minutes apart", [`b${".".repeat(24)}`.repeat(3).concat("b")], "not-checked"],
+  ["failures whose visitors have gone", ["bbb...."], "not-checked"],
+  ["an answer after failures", ["bbba"], "ok bad-gateway"],
+  ["bad requests among good ones", ["mmmm"], "ok bad-gateway"],
+  ["the application's own errors", ["eee"], "ok errors"],
+  ["one task that is down", ["ddd", "aaa"], "ok bypassed t0"],
+  ["all tasks down for a moment", ["add"], "ok"],
+  ["all tasks down", ["ddd", "ddd"], "failing no-connection t0 t1"],
+  ["tasks that are up again", ["ddd."], "not-checked"],
+  ["impatient visitors", ["gggg", "gggg"], "not-checked abandoned t0 t1"],
+  ["one task that answers nobody", ["ggg", "aaa"], "failing unanswered t0"],
+])("judges %s", (_what, tasks, result) => {
+  expect(told(play(tasks))).toBe(result);
+});
+
+test("blames no task of a sticky site for its impatient visitor", () => {
+  expect(told(play(["ggg", "aaa"], { sticky: true }))).toBe("ok abandoned t0");
+});
+
+test("knocks once for a long poll, and at a frozen task until it reacts", () => {
+  const pool = play(["aw", "aw", "aa"]);
+  expect(pool.doubted).toEqual(["t0", "t1"]);
+  pool.noteKnock("t0", true);
+  pool.noteKnock("t1", false);
+  play(["..", "..", ".."], {}, pool);
+  expect([pool.doubted, told(play(["a"]), pool)]).toEqual([["t1"], "failing frozen t1"]);
+  pool.noteKnock("t1", true);
+  expect([pool.doubted, told(pool)]).toEqual([[], "ok"]);
+});
+
+test("believes an answer more than a knock", () => {
+  const pool = play(["wa"]);
+  pool.noteKnock("t0", false);
+  expect(told(pool)).toBe("ok");
+});
+
+test("fails from the first 503 for want of a task, until the service rests", () => {
+  const pool = new PoolReach();
+  const round = (errors, site = {}) => {
+    pool.note({ backend: { ...NONE, errors }, servers: [] }, site);
+    return told(pool);
+  };
+  expect([round(0), round(1), round(0), round(1, { rests: true })]).toEqual([
+    "not-checked",
+    "failing no-task",
+    "failing no-task",
+    "not-checked",
+  ]);
+});

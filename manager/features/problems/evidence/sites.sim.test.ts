@@ -1,0 +1,136 @@
+import { expect, onTestFinished, test } from "vitest";
+import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
+import { networkFor } from "../../../allocator/testing.ts";
+import { FROZEN_TASKS } from "../frozen-tasks.ts";
+import { EVIDENCE, EvidenceBoard } from "./board.ts";
+
+/** The node a is the edge, and the sites' tasks run on d. */
+async function start() {
+  const cluster = await ProblemCluster.withManagers();
+  const life = new AbortController();
+  onTestFinished(() => life.abort());
+  const [board, frozen] = [new EvidenceBoard(), new Map()];
+  cluster.views.publish(EVIDENCE, board, life.signal);
+  cluster.views.publish(FROZEN_TASKS, frozen, life.signal);
+  await cluster.changeNode("a", { spec: { Labels: { "skep.edge": "on" } } });
+  await cluster.store.update((tx) => tx.create("network", networkFor(tx, "in", { Ingress: true })));
+  for (const name of ["shop", "blog"])
+    await cluster.create(name, on("d", { Labels: { "skep.http": `${name}.test:80` } }));
+  await cluster.run(12);
+  const taskOf = (name) => cluster.tasks(name)[0].id;
+  const report = (cause, { names = ["shop"], edge = "a", about = undefined } = {}) => {
+    const rows = names.map((name) => [
+      cluster.tasks(name)[0].serviceId,
+      { state: "failing", cause, about: about ?? [taskOf(name)] },
+    ]);
+    board.note("site", edge, new Map([["*", { state: "ok" }], ...rows]));
+  };
+  const freeze = (name, row, node = "d") => frozen.set(node, new Map([[taskOf(name), row]]));
+  const after = async (seconds) => {
+    await cluster.run(seconds);
+    return cluster.problems();
+  };
+  return { cluster, taskOf, report, freeze, frozen, after };
+}
+
+const setOwner = (cluster, name, owner) =>
+  cluster.store.update((tx) =>
+    tx.update("service", { ...tx.get("service", cluster.tasks(name)[0].serviceId), owner }),
+  );
+
+test("names the site, the service, the edge and the task's node, until the edge reaches it", async () => {
+  const { cluster, report, after } = await start();
+  report("broken");
+  expect(await after(3)).toMatchObject([
+    {
+      kind: "unreachable-site",
+      title: "Requests for shop.test fail at the edge host-a",
+      cause: expect.stringContaining("1 task of shop on host-d"),
+      nodes: [{ id: "d" }, { id: "a" }],
+    },
+  ]);
+  expect(
+    cluster
+      .manager()
+      .verdicts()
+      .filter(({ isOk }) => !isOk),
+  ).toMatchObject([{ name: "shop", state: "degraded" }]);
+  report(undefined);
+  expect(await after(6)).toEqual([]);
+});
+
+test("joins the sites that one edge cannot connect to, but not those of two teams", async () => {
+  const { cluster, report, after } = await start();
+  report("no-connection", { names: ["shop", "blog"] });
+  expect(await after(3)).toMatchObject([{ services: [{ name: "shop" }, { name: "blog" }] }]);
+  await setOwner(cluster, "shop", "sales");
+  const owners = (await after(6)).map(({ owner, services }) => `${owner} ${services.length}`);
+  expect(owners.sort()).toEqual(["sales 1", "undefined 1"]);
+});
+
+test("gives an edge time to learn of a task", async () => {
+  const { report, after } = await start();
+  report("no-task", { about: [] });
+  expect(await after(12)).toEqual([]);
+  expect(await after(8)).toMatchObject([{ kind: "unreachable-site" }]);
+});
+
+test("makes a notice of the application's own errors", async () => {
+  const { cluster, report, after } = await start();
+  report("errors", { about: [] });
+  expect(await after(3)).toEqual([]);
+  expect(cluster.manager().list().notices).toMatchObject([{ kind: "site-errors" }]);
+});
+
+test("ignores a node that is no edge, unknown causes, and tasks that are not the site's", async () => {
+  const { taskOf, report, after } = await start();
+  report("broken", { edge: "d" });
+  report("constructor");
+  expect(await after(3)).toEqual([]);
+  report("broken", { about: ["gone", taskOf("blog")] });
+  expect(await after(3)).toEqual([]);
+});
+
+test.each(["a", "d"])("expects failures while %s is being rebooted", async (node) => {
+  const { cluster, report, after } = await start();
+  const reboot = {
+    step: "returning",
+    named: [],
+    upgrade: false,
+    ifNeeded: false,
+    waits: [],
+    keeps: [],
+    enough: {},
+    runMs: 1,
+    untilMs: cluster.clock.now() + 60_000,
+    availability: "active",
+  };
+  const Labels = { "skep.edge": "on", "skep.reboot": JSON.stringify(reboot) };
+  await cluster.changeNode(node, { spec: { Labels } });
+  report("no-connection");
+  expect(await after(5)).toMatchObject([{ kind: "reboot" }]);
+});
+
+test("a frozen task explains its own site's failure, and not that of a neighbour", async () => {
+  const { report, freeze, after } = await start();
+  report("frozen", { names: ["shop", "blog"] });
+  freeze("shop", { how: "paused" });
+  expect((await after(32)).map(({ title }) => title)).toEqual([
+    "shop has 1 frozen task on host-d",
+    "Requests for blog.test fail at the edge host-a",
+  ]);
+});
+
+test("a lasting freeze is one problem through a restart of skepd, and stops no task", async () => {
+  const { cluster, freeze, frozen, after } = await start();
+  freeze("blog", { how: "paused" }, "b");
+  freeze("shop", { how: "stopped" });
+  expect(await after(20)).toEqual([]);
+  await after(5);
+  freeze("shop", {});
+  expect(await after(15)).toMatchObject([{ kind: "frozen-tasks", severity: "critical" }]);
+  frozen.clear();
+  expect(await after(6)).toEqual([]);
+  expect(cluster.news).toHaveLength(2);
+  expect(cluster.tasks("shop")).toMatchObject([{ desiredState: "running" }]);
+});

@@ -1,0 +1,204 @@
+/** Finds the sites whose tasks an edge does not reach, and notes those that only fail now and then. */
+
+import { failsCheck } from "../../../../shared/domain/labels/check-labels.ts";
+import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
+import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
+import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
+import { isWanted } from "../../../../shared/domain/task-state.ts";
+import type { Notice, ProblemKind } from "../../../../shared/domain/verdict/problem.ts";
+import { PROBLEMS_OF_TASKS } from "../../../../shared/domain/verdict/verdict.ts";
+import { routesOf } from "../../../../shared/features/sites/labels.ts";
+import {
+  SITE_CAUSE_TEXTS,
+  SITE_FAILURES,
+  SITE_NOTICES,
+  type SiteCause,
+} from "../../../../shared/features/sites/reach.ts";
+import { cached } from "../../../../shared/util/cached.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
+import {
+  type Finding,
+  keyFor,
+  nodeSubject,
+  ownedBy,
+  type Scene,
+  serviceSubject,
+} from "../finding.ts";
+import { areRebooting } from "../reboots.ts";
+import { counted, hashOf, namesOf, sentence } from "../wording.ts";
+import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
+import type { Judgement } from "./check.ts";
+
+/** What the edges say about one site, as far as the store agrees. */
+interface Complaint {
+  readonly service: Service;
+  readonly cause: SiteCause;
+  readonly edges: readonly Node[];
+  readonly tasks: readonly Task[];
+}
+
+/** An edge needs a round to see a new task. It has waited for the other causes itself. */
+const NO_TASK_MS = 15_000;
+const CAUSES: readonly SiteCause[] = [...SITE_FAILURES, ...SITE_NOTICES];
+/** These lie between the edge and the tasks, so they may hit many sites at once. */
+const OF_THE_PATH: readonly SiteCause[] = ["no-task", "no-connection"];
+const OF_NODES: readonly ProblemKind[] = [
+  "lost-node",
+  "failing-disk",
+  "network",
+  "lost-rules",
+  "engine",
+  "edge",
+];
+const OF_THE_SERVICE: readonly ProblemKind[] = [
+  "frozen-tasks",
+  ...PROBLEMS_OF_TASKS,
+  "failing-loop",
+];
+
+const withCause: WeakMap<NodeProbe, readonly NodeResult[]> = new WeakMap();
+
+export function checkSites(scene: Scene, board: EvidenceBoard): Judgement {
+  const results = [...board.probesOf("site").values()].flatMap((probe) =>
+    cached(withCause, probe, () => [...probe.results.values()].filter(({ cause }) => cause)),
+  );
+  const complaints = [...groupBy(results, ({ subject }) => subject)].flatMap(
+    ([id, own]) => worstComplaint(scene, id as ServiceId, own) ?? [],
+  );
+  const isFailure = ({ cause }: Complaint): boolean => SITE_FAILURES.some((one) => one === cause);
+  const failures = groupBy(complaints.filter(isFailure), (one) => keyOf(scene, one));
+  return {
+    findings: [...failures].flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []),
+    notices: complaints.filter((one) => !isFailure(one)).map((one) => noticeOf(scene, one)),
+  };
+}
+
+function worstComplaint(
+  scene: Scene,
+  id: ServiceId,
+  results: readonly NodeResult[],
+): Complaint | undefined {
+  const { tx } = scene;
+  const service = tx.get("service", id);
+  if (service === undefined || routesOf(service.spec).length === 0) return undefined;
+  for (const cause of CAUSES) {
+    const told = results.flatMap((result) => {
+      const edge = result.cause === cause ? tx.get("node", result.nodeId) : undefined;
+      if (edge === undefined || !isEdge(edge) || !isPresent(scene, edge)) return [];
+      const tasks = tasksIn(scene, id, result);
+      return tasks.length > 0 ? { edge, tasks } : [];
+    });
+    if (told.length === 0) continue;
+    if (cause === "no-task" && !scene.hasLasted("unreachable-site", id, NO_TASK_MS)) continue;
+    const tasks = [...new Set(told.flatMap((one) => one.tasks))];
+    return { service, cause, edges: told.map(({ edge }) => edge), tasks };
+  }
+  return undefined;
+}
+
+/**
+ * Returns the result's tasks that should serve. A result that names none is about all. The lack of
+ * such tasks is the service's own problem, or that of a lost node, or is expected during a reboot.
+ */
+function tasksIn(scene: Scene, id: ServiceId, { about = [] }: NodeResult): readonly Task[] {
+  const { tx } = scene;
+  const named = about.flatMap((taskId) => tx.get("task", taskId as TaskId) ?? []);
+  return (about.length > 0 ? named : tx.by("task", "service", id)).filter(
+    (task) =>
+      task.serviceId === id && serves(task) && isPresent(scene, tx.get("node", task.nodeId)),
+  );
+}
+
+function serves(task: Task): boolean {
+  return (
+    isWanted(task) && task.status.state === "running" && !failsCheck(task) && !task.status.withdrawn
+  );
+}
+
+function isPresent({ tx, now }: Scene, node: Node | undefined): boolean {
+  return node !== undefined && node.status.state !== "down" && !areRebooting(tx, [node], now);
+}
+
+/** Another service's problem may share a node with the site, and yet explains nothing. */
+function ownProblemsOf({ hasLasted }: Scene, { id }: Service): readonly ProblemKind[] {
+  return OF_THE_SERVICE.filter((kind) => hasLasted(kind, id, Number.POSITIVE_INFINITY));
+}
+
+function keyOf(scene: Scene, { service, cause, edges }: Complaint): string {
+  if (!OF_THE_PATH.includes(cause) || ownProblemsOf(scene, service).length > 0)
+    return `unreachable-site ${service.id}`;
+  const edgeIds = edges.map(({ id }) => id).sort();
+  return keyFor(service.owner, `unreachable-site ${cause} ${hashOf(edgeIds.join())}`);
+}
+
+function findingOf(scene: Scene, key: string, alike: readonly Complaint[]): Finding | undefined {
+  const [first] = alike;
+  if (first === undefined) return undefined;
+  const { service, cause, edges } = first;
+  const services = alike.map((one) => serviceSubject(one.service));
+  const tasks = alike.flatMap((one) => one.tasks);
+  const nodes = nodesOf(scene, tasks);
+  const names = namesOf(services.map(({ name }) => name));
+  return {
+    key,
+    kind: "unreachable-site",
+    explainedBy: [...ownProblemsOf(scene, service), ...OF_NODES],
+    severity: "critical",
+    title: `Requests for ${hostsOf(alike)} fail at ${edgesText(edges)}`,
+    cause: `${sentence(SITE_CAUSE_TEXTS[cause])} This concerns ${counted(tasks.length, "task")} of ${names} on ${namesOf(nodes.map(hostnameOf))}.`,
+    startedMs: scene.now,
+    evidence: {},
+    consequences: [],
+    next: adviceFor(first),
+    services,
+    nodes: [...new Set([...nodes, ...edges])].map(nodeSubject),
+    ...ownedBy([service.owner]),
+  };
+}
+
+function adviceFor({ service, cause, edges }: Complaint): Finding["next"] {
+  const { name } = serviceSubject(service);
+  const logs = {
+    text: `See in the log of ${name} why it does not answer.`,
+    command: sh`skep service logs --tail 100 ${name}`,
+  };
+  const doctor = {
+    text: `On ${namesOf(edges.map(hostnameOf))}, check the network.`,
+    command: sh`skep network doctor`,
+  };
+  const restart = {
+    text: "Or replace its tasks. With a health check, Skep replaces a task that does not answer.",
+    command: sh`skep service restart ${name}`,
+  };
+  if (cause === "no-task") return doctor;
+  return { ...logs, alternatives: [logs, cause === "no-connection" ? doctor : restart] };
+}
+
+function noticeOf(scene: Scene, complaint: Complaint): Notice {
+  const { service, cause, edges, tasks } = complaint;
+  const subject = serviceSubject(service);
+  const nodes = nodesOf(scene, tasks);
+  const place = `${subject.name} on ${namesOf(nodes.map(hostnameOf))}, seen from ${edgesText(edges)}`;
+  return {
+    kind: `site-${cause}`,
+    text: `At ${hostsOf([complaint])}, ${SITE_CAUSE_TEXTS[cause]} (${place}).`,
+    services: [subject],
+    nodes: nodes.map(nodeSubject),
+    ...ownedBy([service.owner]),
+  };
+}
+
+function nodesOf({ tx }: Scene, tasks: readonly Task[]): readonly Node[] {
+  return [...new Set(tasks.map(({ nodeId }) => nodeId))].flatMap((id) => tx.get("node", id) ?? []);
+}
+
+function hostsOf(complaints: readonly Complaint[]): string {
+  const routes = complaints.flatMap(({ service }) => routesOf(service.spec));
+  return namesOf([...new Set(routes.map(({ host }) => host))]);
+}
+
+function edgesText(edges: readonly Node[]): string {
+  return `the ${edges.length === 1 ? "edge" : "edges"} ${namesOf(edges.map(hostnameOf))}`;
+}

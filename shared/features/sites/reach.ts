@@ -1,0 +1,26 @@
+/** The causes in an edge's evidence about a site. A result's `about` has the tasks concerned. */
+
+/** Visitors get no answer from the application. The worst comes first. */
+export const SITE_FAILURES = [
+  "no-task",
+  "no-connection",
+  "frozen",
+  "broken",
+  "unanswered",
+] as const;
+/** The site works, or the edge cannot tell that it does not. */
+export const SITE_NOTICES = ["bypassed", "bad-gateway", "errors", "abandoned"] as const;
+
+export type SiteCause = (typeof SITE_FAILURES)[number] | (typeof SITE_NOTICES)[number];
+
+export const SITE_CAUSE_TEXTS: Readonly<Record<SiteCause, string>> = {
+  "no-task": "the edge has no task to send requests to, and answers with 503",
+  "no-connection": "connections to the tasks are refused or time out",
+  frozen: "a task accepts connections, but never reads from them",
+  broken: "a task gives no valid answer to any request, so visitors get 502 or 504",
+  unanswered: "one task answers no request before its visitors give up, while other tasks do",
+  bypassed: "a task accepts no connections, so the other tasks get its requests",
+  "bad-gateway": "some requests get no valid answer from their task, so visitors get 502 or 504",
+  errors: "the application answers some requests with a status of 500 or above",
+  abandoned: "visitors give up before the application answers",
+};
