@@ -101,6 +101,8 @@ export interface ManagerFeature {
   readonly serviceActions?: Readonly<Record<string, ServiceAction>>;
   /** The leader runs these when a route calls `control.actOnCluster`. */
   readonly clusterActions?: Readonly<Record<string, ClusterAction>>;
+  /** The names of cluster actions that only read, and must answer while a write hangs. */
+  readonly unqueuedActions?: readonly string[];
   /** Returns attributes for the event of a service's update. */
   readonly serviceEvent?: (before: Service, after: Service) => EventAttributes;
   /** Returns the event of a change to a kind of object that Docker does not have. */

@@ -305,15 +305,26 @@ export class LeaderWrites {
   ): Promise<R> {
     const { store, features, rng, views: all = NO_VIEWS } = this.#ports;
     const [caller, guard] = [parseApiCaller(sender.caller), guardOf(sender)];
-    return withFreshLists(all, signal, (views) => {
+    return withFreshLists(all, signal, async (views) => {
       const now = this.#ports.now();
       const asked = { caller, ...what, now, newId: () => newId<string>(rng) };
       const whole = features.reduceRight(
         (inner, { aroundWrite }) => (aroundWrite ? (tx) => aroundWrite(tx, asked, inner) : inner),
         (tx: WriteTx) => write(tx, { now, features, views, guard }),
       );
+      if (this.#skipsQueue(what)) return store.dryRun(whole).result;
       return store.update(whole, signal, overtakes);
     });
+  }
+
+  /** A manager that does not lead uses the queue, which refuses the request. */
+  #skipsQueue(what: Asked): boolean {
+    const { consensus, features } = this.#ports;
+    return (
+      what.call === "cluster-action" &&
+      features.some(({ unqueuedActions }) => unqueuedActions?.includes(what.name)) &&
+      consensus.leadership() !== undefined
+    );
   }
 
   #limited(serviceId: string, write: Write): Write {

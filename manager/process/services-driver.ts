@@ -29,8 +29,10 @@ import { readOverGrpc } from "../features/logs/broker/leader-logs-driver.ts";
 import { LogBroker } from "../features/logs/broker/log-broker-server.ts";
 import { PlanThreads } from "../features/plan/plans-driver.ts";
 import { LAST_COMPARISON } from "../features/problems/differing-states.ts";
+import { EVIDENCE } from "../features/problems/evidence/board.ts";
+import type { WriteProgress } from "../features/problems/evidence/commit-watch.ts";
 import { COPY_PROBLEMS } from "../features/problems/feature.ts";
-import { ProblemsLoop } from "../features/problems/problems-loop.ts";
+import { ProblemsLoop, type ProblemsPorts } from "../features/problems/problems-loop.ts";
 import { exhaustedPathOf } from "../features/problems/sickness.ts";
 import { type LedgerCopy, PROBLEMS_VIEW } from "../features/problems/source.ts";
 import { EDGE_REPORTS } from "../features/sites/edge-reports.ts";
@@ -171,7 +173,7 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
     taskStreams,
     consistency,
     plans,
-    problems: openProblems(common, { ownControl, logs, telemetry }, signal),
+    problems: openProblems(common, nodeId, { ownControl, logs, telemetry }, signal),
     succession,
     scheduler: undefined,
   };
@@ -180,14 +182,23 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
 
 function openProblems(
   common: CommonPorts,
+  nodeId: NodeId,
   { ownControl, logs, telemetry }: Pick<ManagerServices, "ownControl" | "logs" | "telemetry">,
   life: AbortSignal,
 ): ProblemsLoop {
-  const askLeader = async (Known: string, signal: AbortSignal): Promise<LedgerCopy> => {
-    const request = { action: COPY_PROBLEMS, argumentsJson: jsonBytes({ Known }) };
+  const progress = (): WriteProgress => ({
+    ...common.consensus.details(),
+    isActing: common.views.read(EVIDENCE) !== undefined,
+  });
+  const askLeader: ProblemsPorts["askLeader"] = async (Known, isCurrent, signal) => {
+    const subject = isCurrent ? nodeId : "";
+    const request = { action: COPY_PROBLEMS, subject, argumentsJson: jsonBytes({ Known }) };
     return parseJson((await ownControl.actOnCluster(request, signal)).answerJson) as LedgerCopy;
   };
-  const loop = new ProblemsLoop({ ...common, logs, telemetry: telemetry.store, askLeader }, life);
+  const loop = new ProblemsLoop(
+    { ...common, logs, telemetry: telemetry.store, progress, askLeader },
+    life,
+  );
   common.views.publish(PROBLEMS_VIEW, loop, life);
   common.views.publish(PROBLEM_SOURCE, loop, life);
   return loop;

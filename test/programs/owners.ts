@@ -178,6 +178,8 @@ export const AREAS: Readonly<Record<string, Owner>> = {
   managers: {
     tests: [
       ...e2e("ca-rotation", "chaos", "gaps", "heartbeat-gap", "operations", "task-limit"),
+      ...e2e("stalled-managers"),
+      ...sim("hanging-disks"),
       ...security("lying-worker", "many-agents"),
     ],
   },

@@ -18,6 +18,8 @@ export class Machine {
   failing = 0;
   /** The longest delay of a call. */
   slowMs = 0;
+  /** Calls hang until this time of the world. */
+  frozenUntil = 0;
   /** Planted: `sync` does nothing. */
   liesAboutSync = false;
 
@@ -73,7 +75,7 @@ export class Machine {
     const delayMs = costMs * world.between(0.5, 2) + world.rng.fraction() * this.slowMs;
     const fails = this.failing > 0 && world.chance(this.failing);
     return new Promise((resolve, reject) => {
-      life.after(delayMs, () => {
+      life.after(Math.max(0, this.frozenUntil - world.now()) + delayMs, () => {
         if (fails) {
           world.note(`${this.name} disk EIO`);
           fail();

@@ -5,6 +5,7 @@ import { startRoleLoop } from "../../manager/ca/role-loop.ts";
 import { Control, type LeaderControl } from "../../manager/control/control-server.ts";
 import { Dispatcher } from "../../manager/dispatcher/dispatcher-server.ts";
 import { startDeciding } from "../../manager/duties/deciding-duties.ts";
+import { EVIDENCE } from "../../manager/features/problems/evidence/board.ts";
 import { ProblemsLoop, type ProblemsPorts } from "../../manager/features/problems/problems-loop.ts";
 import { PROBLEMS_VIEW } from "../../manager/features/problems/source.ts";
 import { asSkepByDefault } from "../../manager/gateway/testing/default-caller.ts";
@@ -78,7 +79,11 @@ function startProblems(options: DutyOptions, views: DutyViews): ProblemsLoop {
   const { signal } = new AbortController();
   const logger = { ...silentLogger, error: options.onProblemsError };
   const outputs = { logs: { async *read() {} }, telemetry: { health: async () => [] } };
-  const loop = new ProblemsLoop({ ...options, ...outputs, views, logger }, signal);
+  const progress = () => ({
+    ...options.consensus.details(),
+    isActing: views.read(EVIDENCE) !== undefined,
+  });
+  const loop = new ProblemsLoop({ ...options, ...outputs, progress, views, logger }, signal);
   views.publish(PROBLEMS_VIEW, loop, signal);
   return loop;
 }

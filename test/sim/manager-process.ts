@@ -94,7 +94,7 @@ export class ManagerProcess {
         consensus,
         clock,
         rng: world.fork(),
-        askLeader: (known, signal) => this.#askLeader(known, signal),
+        askLeader: (known, isCurrent, signal) => this.#askLeader(known, isCurrent, signal),
         onProblemsError: (fields) =>
           options.report(new Violation("no check of problems throws", JSON.stringify(fields))),
       });
@@ -109,11 +109,12 @@ export class ManagerProcess {
   }
 
   /** A cut or a pause delays the answer. No random number is drawn, so the question shifts no seed. */
-  #askLeader(known: string, signal: AbortSignal): Promise<LedgerCopy> {
+  #askLeader(known: string, isCurrent: boolean, signal: AbortSignal): Promise<LedgerCopy> {
     const leader = this.#options.reach(this.consensus.status().leader?.nodeId ?? "");
     return new Promise((resolve, reject) => {
       signal.addEventListener("abort", () => reject(signal.reason));
       leader?.life.after(CALL_MS, () => {
+        if (isCurrent) leader.duties?.problems.commits.confirm(this.name);
         const copy = structuredClone(leader.duties?.problems.copy(known));
         if (copy !== undefined) this.life.enter(() => resolve(copy));
       });

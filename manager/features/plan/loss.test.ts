@@ -27,7 +27,9 @@ async function clusterWith(services, members = ["a", "b", "c"].map(voter), polic
   const consensus = { readBarrier: async () => 0, status: () => ({ members, raftId: 1 }) };
   const image = () => store.image();
   const options = { store, clock, consensus, image, rng: seededRng(1), features: FEATURES };
-  const plans = new PlanThreads({ ...options, nodeId: "b" });
+  const problems = [];
+  const views = { read: () => ({ list: () => ({ problems }) }) };
+  const plans = new PlanThreads({ ...options, views, nodeId: "b" });
   onTestFinished(() => plans.closeAll());
   const without = async (node, addresses = [], caller = SKEPD) => {
     const id = await plans.open(new AbortController().signal, caller);
@@ -35,7 +37,7 @@ async function clusterWith(services, members = ["a", "b", "c"].map(voter), polic
     await plans.close(id, caller);
     return { ...value, lines: value.costs?.map(({ kind, text }) => `${kind}: ${text}`) };
   };
-  return { cluster, without, notice: (caller = SKEPD) => plans.indispensable(caller) };
+  return { cluster, problems, without, notice: (caller = SKEPD) => plans.indispensable(caller) };
 }
 
 test.each([
@@ -76,6 +78,19 @@ test.each([
   );
   expect((await without("b")).headline).toBe("the cluster can lose host-b");
   expect([...cluster.store.image().chunks()]).toEqual(before);
+});
+
+test.each([
+  [{ kind: "quorum" }, ["host-a", "host-b"]],
+  [{ kind: "lost-node" }, ["host-a", "host-b"]],
+  [{ kind: "failing-disk", lostManagers: ["c"] }, ["host-a", "host-b"]],
+  [{ kind: "engine" }, []],
+])("both agree with the problem %j of a manager that Raft reaches", async (problem, needed) => {
+  const { problems, without, notice } = await clusterWith({});
+  problems.push({ ...problem, nodes: [{ id: "c", name: "host-c" }] });
+  expect(notice().nodes).toEqual(needed);
+  expect((await without("a")).isIndispensable).toBe(needed.length > 0);
+  expect((await without("c")).isIndispensable).toBe(false);
 });
 
 test.each([

@@ -16,13 +16,16 @@ import { type NodeId, newId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import type { PlanQuestion, Plans } from "../../api/ports.ts";
+import { PROBLEM_SOURCE } from "../../api/problem-source.ts";
 import { type LeaderRequests, NO_BYTES } from "../../api/requests.ts";
 import type { ApiAnswer } from "../../api/route.ts";
 import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
-import type { Consensus, StateImage } from "../../raft/consensus.ts";
+import type { Consensus, RaftMember, StateImage } from "../../raft/consensus.ts";
 import type { Store } from "../../store/types.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
 import type { CopiedLists } from "../../volumes/mounts/lists.ts";
+import { membersDespite } from "../problems/quorum.ts";
 import { indispensableIn, tiesIn } from "./indispensable.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
 import type { Tie } from "./stakes.ts";
@@ -36,6 +39,8 @@ export interface PlansOptions extends MemoryOption {
   readonly clock: Clock;
   readonly rng: Rng;
   readonly features: readonly ManagerFeature[];
+  /** Has the list of problems, with which the answers about a node's loss must agree. */
+  readonly views?: ViewReader;
   /** Asks the leader which volumes the nodes have. */
   readonly control?: Pick<LeaderRequests, "actOnCluster">;
 }
@@ -135,8 +140,8 @@ export class PlanThreads implements Plans {
   }
 
   indispensable(caller: ApiCaller): Indispensable {
-    const { store, consensus, clock } = this.#options;
-    const [atMs, { members }] = [clock.now(), consensus.status()];
+    const { store, clock } = this.#options;
+    const [atMs, members] = [clock.now(), this.#members()];
     return store.view((tx) => {
       if (this.#tied.index !== tx.index && Math.abs(atMs - this.#tied.atMs) >= this.#tied.pauseMs) {
         const ties = tiesIn(tx, atMs);
@@ -190,13 +195,20 @@ export class PlanThreads implements Plans {
     check("the teams have", held.length, MAX_OF_LIMITED);
   }
 
+  #members(): readonly RaftMember[] {
+    const { consensus, views } = this.#options;
+    const problems = views?.read(PROBLEM_SOURCE)?.list().problems ?? [];
+    return membersDespite(problems, consensus.status().members);
+  }
+
   #closeLater(id: string): Timer {
     return this.#options.clock.after(MAX_IDLE_MS, () => void this.close(id, SKEPD));
   }
 
   #originAt(index: number): PlanOrigin {
     const { consensus, nodeId, clock } = this.#options;
-    const { members, raftId } = consensus.status();
+    const { raftId } = consensus.status();
+    const members = this.#members();
     const now = clock.now();
     const memory = { reported: new Map(this.#options.memory?.reported) };
     return { now, index, raftId, nodeId, members, memory, hostNetworks: hostNetworks() };

@@ -38,8 +38,10 @@ function withEffect(cause: Finding, effect: Finding): Finding {
   const [first, second] = effect.services;
   const consequence = { text: effect.title, ...(first && !second && { service: first.id }) };
   const added = effect.services.filter((service) => !overlap([service], cause.services));
+  const lost = new Set([...(cause.lostManagers ?? []), ...(effect.lostManagers ?? [])]);
   return {
     ...cause,
+    ...(lost.size > 0 && { lostManagers: [...lost] }),
     severity: effect.severity === "critical" ? "critical" : cause.severity,
     consequences: [...cause.consequences, consequence],
     services: [...cause.services, ...added],

@@ -118,12 +118,12 @@ describe("the quorum", () => {
   });
 });
 
-test("a follower of an older leader judges by itself", async () => {
+test("a follower without answers of the leader judges by itself", async () => {
   const cluster = await ProblemCluster.withManagers();
   cluster.leaderAnswers = false;
   await cluster.create("web", on("nowhere"));
   await cluster.run(25);
-  expect(cluster.news).toEqual(["+ web waits for a node"]);
+  expect(cluster.problems().map(({ kind }) => kind)).toEqual(["stalled-writes", "waiting-tasks"]);
 });
 
 test("the list has at most eleven problems of a kind, and counts them in the metric", async () => {

@@ -79,7 +79,11 @@ const COPY = object({ Known: string });
 /** These two actions write nothing. */
 const copyProblems: ClusterAction = (document) => {
   const { Known = "" } = conform(document, COPY, "");
-  return (_tx, _now, { views }) => ({ answer: keeperOf(views).copy(Known) });
+  return (_tx, _now, { views, subject }) => {
+    // A follower that is up to date names itself. A leader of 0.5.0 would refuse a new argument.
+    keeperOf(views).commits.confirm(subject as NodeId);
+    return { answer: keeperOf(views).copy(Known) };
+  };
 };
 
 const listDisks: ClusterAction =
@@ -264,6 +268,7 @@ export const PROBLEMS: ManagerFeature = {
     "list-evidence": listEvidence,
   },
   explain: async (report, { views }) => noticesFor(report, views),
+  unqueuedActions: [COPY_PROBLEMS, "list-disks", "list-evidence"],
   routes: [
     {
       method: "GET",

@@ -3,6 +3,7 @@ import { node, service, task } from "../../../test/lib/objects.ts";
 import { clusterForTest } from "../../gateway/testing/gateway.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { NO_VIEWS } from "../../topics/duty-views.ts";
+import { CommitWatch } from "./evidence/commit-watch.ts";
 import { Judge } from "./judge.ts";
 import { EMPTY_LEDGER } from "./ledger.ts";
 import { Verdicts } from "./verdicts.ts";
@@ -38,7 +39,13 @@ test("counts large services in turns, and misses no change between a count and i
   });
   expect(countAhead()).toBe(false);
 
-  const seen = { members: [], views: NO_VIEWS, outputs: new Map(), silentEngines: new Set() };
+  const seen = {
+    members: [],
+    commits: new CommitWatch(),
+    views: NO_VIEWS,
+    outputs: new Map(),
+    silentEngines: new Set(),
+  };
   let ledger = EMPTY_LEDGER;
   for (let now = 0; now < 70_000; now += 1_000) {
     ledger = store.view((tx) => judge.pass(tx, { ...seen, now, validityOf() {} }));

@@ -33,6 +33,8 @@ import { disputeFindings } from "./disputed-volumes.ts";
 import { drillFindings } from "./drills.ts";
 import { engineFaultFindings } from "./engine-faults.ts";
 import { judgeEvidence } from "./evidence/checks.ts";
+import type { CommitWatch } from "./evidence/commit-watch.ts";
+import { stalledWriteFindings } from "./evidence/commits.ts";
 import { type Finding, serviceSubject } from "./finding.ts";
 import { floatingAddressFindings } from "./floating-addresses.ts";
 import { frozenTaskFindings } from "./frozen-tasks.ts";
@@ -45,7 +47,7 @@ import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
 import { oomKillNotices } from "./oom-kills.ts";
 import { Patience } from "./patience.ts";
-import { unreachableFindings } from "./quorum.ts";
+import { unreachableFindings, withMargins } from "./quorum.ts";
 import { nodesNeedingReboot, withReboots } from "./reboots.ts";
 import { receiverFindings } from "./receivers.ts";
 import { secondClusterFindings } from "./second-cluster.ts";
@@ -68,6 +70,7 @@ import type { Standing, Verdicts } from "./verdicts.ts";
 export interface Observations {
   readonly now: Instant;
   readonly members: readonly RaftMember[];
+  readonly commits: CommitWatch;
   readonly views: ViewReader;
   readonly silentEngines: ReadonlySet<NodeId>;
   readonly outputs: ReadonlyMap<TaskId, TaskOutput>;
@@ -163,6 +166,7 @@ export class Judge {
       ...closedPortFindings(scene, this.#verdicts),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
       ...unreachableFindings(scene, members),
+      ...stalledWriteFindings(scene, seen.commits),
       ...secondClusterFindings(scene),
       ...differingStateFindings(scene),
       ...engineFindings(scene, seen.silentEngines),
@@ -172,7 +176,7 @@ export class Judge {
       ...observed.findings,
     ];
     const told = withReboots(scene, withCausesJoined(findings), verdicts, this.#ledger.open);
-    const { open, ended } = record(this.#ledger, told, now, this.#isSettled);
+    const { open, ended } = record(this.#ledger, withMargins(told, members), now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
     this.#witnesses = [
       ...troubled.filter(({ service }) => shown.has(service.id)),

@@ -23,7 +23,6 @@ import { copiesOf } from "../../volumes/copies.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
-import { marginOf } from "./quorum.ts";
 import { isOldManager, willStop } from "./second-cluster.ts";
 import type { CheckedService } from "./service-check.ts";
 import { waitersOf, waitOf } from "./service-findings.ts";
@@ -123,8 +122,7 @@ function findingOf(
 ): Finding {
   const first = nodes[0] as Node;
   const ids = new Set(nodes.map(({ id }) => id));
-  const isMissed = members.some(({ nodeId, reachable }) => !reachable && ids.has(nodeId));
-  const margin = isMissed ? marginOf(members) : undefined;
+  const missed = members.filter(({ nodeId, reachable }) => !reachable && ids.has(nodeId));
   const names = namesOf(nodes.map(hostnameOf));
   const role = nodes.every(({ manager }) => manager !== undefined) ? "manager" : "node";
   const worstFirst = harmed.toSorted((a, b) => Number(b.isOut) - Number(a.isOut));
@@ -159,7 +157,8 @@ function findingOf(
     cause: causeOf(first, nodes.length === 1 ? "it" : "them"),
     startedMs: downMs(first),
     evidence: {},
-    consequences: [...(margin === undefined ? [] : [{ text: margin }]), ...ofServices],
+    consequences: ofServices,
+    ...(missed.length > 0 && { lostManagers: missed.map(({ nodeId }) => nodeId) }),
     next: isAwaited
       ? GO_ON_RECOVERING
       : { ...nextStepOf(first, start, stranded.length > 0, advice), ...choice },

@@ -25,6 +25,8 @@ import type { Change, ReadTx, Store, Subscription } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { twinWritersOf } from "../../volumes/mounts/writers.ts";
 import { changesCoverage, coverageOf } from "../cluster-backups/coverage.ts";
+import { ElectionWatch } from "./elections.ts";
+import { CommitWatch, type WriteProgress } from "./evidence/commit-watch.ts";
 import { Judge } from "./judge.ts";
 import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
 import { type OutputPorts, TaskOutputs } from "./output-driver.ts";
@@ -41,8 +43,17 @@ export interface ProblemsPorts extends OutputPorts {
   readonly consensus: Pick<Consensus, "status" | "leadership">;
   readonly views: ViewReader;
   readonly clock: Clock;
-  /** @param known the version of this manager's ledger */
-  readonly askLeader: (known: string, signal: AbortSignal) => Promise<LedgerCopy>;
+  /** Absent without a real Raft log. */
+  readonly progress?: () => WriteProgress;
+  /**
+   * @param known the version of this manager's ledger
+   * @param isCurrent true if this manager applies the entries that it gets
+   */
+  readonly askLeader: (
+    known: string,
+    isCurrent: boolean,
+    signal: AbortSignal,
+  ) => Promise<LedgerCopy>;
 }
 
 interface Judging {
@@ -66,6 +77,8 @@ const RESTORE_MS = 5_000;
 export class ProblemsLoop implements ProblemKeeper {
   readonly disks: Map<NodeId, readonly NodeDisk[]> = new Map();
   readonly silentEngines: Set<NodeId> = new Set();
+  readonly commits: CommitWatch = new CommitWatch();
+  readonly #elections = new ElectionWatch();
   readonly #ports: ProblemsPorts;
   readonly #signal: AbortSignal;
   readonly #listeners = new Set<() => void>();
@@ -110,17 +123,18 @@ export class ProblemsLoop implements ProblemKeeper {
 
   list(): ProblemList {
     const open = this.#ledger.open.map(({ problem }) => problem);
+    const own = this.#ownProblem();
     const twinWriters = this.#twinWriters();
     const { needReboot = [], notices = [] } = this.#ledger;
     return {
       cluster: this.#clusterName(),
       atMs: this.#ports.clock.now(),
-      problems: this.#quorumLost === undefined ? open : [this.#quorumLost, ...open],
+      problems: own === undefined ? open : [own, ...open],
       backups: this.#backups(),
       ...(twinWriters.length > 0 && { twinWriters }),
       ...(needReboot.length > 0 && { needReboot }),
       ...(notices.length > 0 && { notices }),
-      ...(!this.#isSettled && { settling: true }),
+      ...(this.#isInDoubt() && { settling: true }),
     };
   }
 
@@ -164,6 +178,17 @@ export class ProblemsLoop implements ProblemKeeper {
     this.#judging?.judge.noteDisks(nodeId, disks);
   }
 
+  /** What this manager finds without a leader. */
+  #ownProblem(): Problem | undefined {
+    return this.#quorumLost ?? this.#elections.problem;
+  }
+
+  /** A manager that is behind is not green while it waits for the problem that says why. */
+  #isInDoubt(): boolean {
+    const isEmpty = this.#ledger.open.length === 0 && this.#ownProblem() === undefined;
+    return !this.#isSettled || (isEmpty && this.commits.isBehind);
+  }
+
   #backups(): BackupCoverage {
     this.#coverage ??= this.#ports.store.view(coverageOf);
     return this.#coverage;
@@ -200,10 +225,13 @@ export class ProblemsLoop implements ProblemKeeper {
 
   /** Returns how long the checks took. */
   async #step(now: Instant): Promise<number> {
-    const { consensus } = this.#ports;
+    const { store, consensus, progress } = this.#ports;
     this.#patience.beginPass(now);
     if (!this.#hasLedger && this.#patience.heldMs("restore") >= RESTORE_MS) this.restore(undefined);
-    const { leader, raftId } = consensus.status();
+    const status = consensus.status();
+    const { leader, raftId } = status;
+    if (progress !== undefined) this.commits.observe(now, status, progress());
+    store.view((tx) => this.#elections.observe(tx, now, status, this.#isSettled));
     if (leader === undefined) {
       this.#goLeaderless(now);
       return 0;
@@ -235,8 +263,9 @@ export class ProblemsLoop implements ProblemKeeper {
     const { askLeader, clock, logger } = this.#ports;
     try {
       const { ledger, isSettled } = await bounded(clock, ASK_MS, this.#signal, (signal) =>
-        askLeader(this.#version, signal),
+        askLeader(this.#version, !this.commits.isBehind, signal),
       );
+      this.commits.noteAnswer();
       if (ledger !== undefined) this.#take(ledger);
       this.#isSettled = isSettled;
       return true;
@@ -269,8 +298,16 @@ export class ProblemsLoop implements ProblemKeeper {
     }
     const { members } = consensus.status();
     const validityOf = this.#validities.reader();
-    const { silentEngines } = this;
-    const seen = { now, members, views, silentEngines, outputs: outputs.known, validityOf };
+    const { silentEngines, commits } = this;
+    const seen = {
+      now,
+      members,
+      commits,
+      views,
+      silentEngines,
+      outputs: outputs.known,
+      validityOf,
+    };
     this.#take(store.view((tx) => judge.pass(tx, seen)));
     outputs.want(judge.witnesses);
     this.#isSettled = judge.isSettled;
@@ -319,7 +356,13 @@ export class ProblemsLoop implements ProblemKeeper {
   }
 
   #tell(): void {
-    const state = [this.#version, this.#isSettled, this.#quorumLost, this.#clusterName()];
+    const state = [
+      this.#version,
+      this.#isSettled,
+      this.#isInDoubt(),
+      this.#ownProblem(),
+      this.#clusterName(),
+    ];
     const text = JSON.stringify([state, this.#backups(), this.#twinWriters()]);
     if (text === this.#told) return;
     this.#told = text;

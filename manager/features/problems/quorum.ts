@@ -14,7 +14,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
 import { counted, namesOf } from "./wording.ts";
 
-const UNREACHABLE_MS = 15_000;
+export const UNREACHABLE_MS = 15_000;
 /** A manager whose skepd has said that it stops is expected back. */
 const RESTART_MS = 30_000;
 
@@ -24,14 +24,46 @@ export function countOf(members: readonly RaftMember[]): Record<"all" | "up" | "
   return { all: voters.length, up, needed: Math.floor(voters.length / 2) + 1 };
 }
 
-export function marginOf(members: readonly RaftMember[]): string {
+/**
+ * Counts the managers that the problems name as unreachable. Raft's own view changes each second on
+ * a bad link, and a manager with a failing disk still answers.
+ */
+export function membersDespite(
+  problems: readonly Pick<Problem, "kind" | "nodes" | "lostManagers">[],
+  members: readonly RaftMember[],
+): readonly RaftMember[] {
+  // A leader of 0.5.0 sets no `lostManagers`.
+  const lost = problems.flatMap(({ kind, nodes, lostManagers = [] }) =>
+    kind === "quorum" || kind === "lost-node" ? nodes.map(({ id }) => id) : lostManagers,
+  );
+  return members.map((member) =>
+    lost.includes(member.nodeId) ? { ...member, reachable: false } : member,
+  );
+}
+
+/** Tells each finding that costs a manager what all of them leave of the quorum. */
+export function withMargins(
+  findings: readonly Finding[],
+  members: readonly RaftMember[],
+): readonly Finding[] {
+  const left = membersDespite(findings, members);
+  const { all, up, needed } = countOf(left);
+  const margin = all > 1 ? [{ text: marginOf(left) }] : [];
+  return findings.map((finding) => {
+    if (finding.lostManagers === undefined) return finding;
+    const severity = up < needed ? "critical" : finding.severity;
+    return { ...finding, severity, consequences: [...margin, ...finding.consequences] };
+  });
+}
+
+function marginOf(members: readonly RaftMember[]): string {
   const { all, up, needed } = countOf(members);
-  return up > needed
+  return up !== needed
     ? `${up} of ${all} managers are left, and the quorum needs ${needed}`
     : `The quorum is at risk: ${up} of ${all} managers are left, and it is lost with one more`;
 }
 
-function subjectOf(tx: ReadTx, { nodeId }: RaftMember): Subject {
+export function managerSubject(tx: ReadTx, { nodeId }: RaftMember): Subject {
   const node = tx.get("node", nodeId);
   return node === undefined ? { id: nodeId, name: nodeId } : nodeSubject(node);
 }
@@ -45,13 +77,14 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
     return state !== "down" && scene.hasLasted("quorum", nodeId, graceMs);
   });
   if (missed.length === 0) return [];
-  const nodes = missed.map((member) => subjectOf(scene.tx, member));
+  const nodes = missed.map((member) => managerSubject(scene.tx, member));
   const names = namesOf(nodes.map(({ name }) => name));
   const finding: Finding = {
     key: "quorum",
     aliases: nodes.map(({ id }) => id),
     kind: "quorum",
     explainedBy: ["failing-disk"],
+    lostManagers: nodes.map(({ id }) => id),
     severity: "warning",
     title:
       nodes.length === 1
@@ -60,7 +93,7 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
     cause: "The leader gets no answer in Raft. The manager is stopped or locked, or cut off.",
     startedMs: scene.now - UNREACHABLE_MS,
     evidence: {},
-    consequences: [{ text: marginOf(members) }],
+    consequences: [],
     next: {
       text: `Read the warnings of skep info on ${names}, and check port 7946/tcp between the managers.`,
       command: sh`skep raft status`,
@@ -78,7 +111,7 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
 export function quorumLost(tx: ReadTx, status: RaftStatus, startedMs: Instant): Problem {
   const { members, term } = status;
   const { all, up, needed } = countOf(members);
-  const nodes = members.filter(({ reachable }) => !reachable).map((one) => subjectOf(tx, one));
+  const nodes = members.filter(({ reachable }) => !reachable).map((one) => managerSubject(tx, one));
   const names = namesOf(nodes.map(({ name }) => name));
   const isMinority = up < needed;
   const silent = `${names} ${nodes.length === 1 ? "does" : "do"} not answer`;

@@ -29,6 +29,7 @@ export const NEEDS_REBOOT: DutyView<Pick<LeaderTopic<object, object>, "reportsOf
 const OF_THE_NODE: readonly ProblemKind[] = [
   "lost-node",
   "quorum",
+  "stalled-writes",
   "engine",
   "edge",
   "network",

@@ -5,6 +5,7 @@ import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts"
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ProblemSource } from "../../api/problem-source.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
+import type { CommitWatch } from "./evidence/commit-watch.ts";
 import type { Ledger } from "./ledger.ts";
 
 /** The leader's answer to a follower. */
@@ -27,6 +28,7 @@ export interface ProblemKeeper extends ProblemSource {
   readonly disks: Map<NodeId, readonly NodeDisk[]>;
   /** The nodes that have told this manager, as a leader, that their engine does not answer. */
   readonly silentEngines: Set<NodeId>;
+  readonly commits: CommitWatch;
   noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void;
   copy(known: string): LedgerCopy;
 }

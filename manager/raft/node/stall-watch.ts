@@ -2,7 +2,7 @@
  * Notices that this manager's disk or main thread hangs, and then gives the lead away. Raft alone
  * would keep such a leader for ever, because heartbeats need neither.
  *
- * It counts its own checks instead of reading the clock, so a pause of the whole machine is no hang.
+ * It counts its own checks and reads no clock, so a pause of the whole machine is no hang.
  */
 import { type Message, MessageType } from "raft-ts";
 import { isLeader, type LoopContext } from "./loop-context.ts";

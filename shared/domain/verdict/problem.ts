@@ -76,6 +76,8 @@ export interface Problem {
   readonly next: NextStep;
   readonly services: readonly Subject[];
   readonly nodes: readonly Subject[];
+  /** The ids of the managers that don't count for the quorum because of this problem. */
+  readonly lostManagers?: readonly string[];
   /** Set if the title, the cause and the evidence are about one team's stack alone. */
   readonly owner?: string;
 }

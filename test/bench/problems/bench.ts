@@ -1,5 +1,6 @@
 /** What the list of problems costs the leader's main thread, in milliseconds of CPU. */
 
+import { CommitWatch } from "../../../manager/features/problems/evidence/commit-watch.ts";
 import { Judge } from "../../../manager/features/problems/judge.ts";
 import { EMPTY_LEDGER } from "../../../manager/features/problems/ledger.ts";
 import { Verdicts } from "../../../manager/features/problems/verdicts.ts";
@@ -85,6 +86,7 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
         members: [],
         views: NO_VIEWS,
         outputs: new Map(),
+        commits: new CommitWatch(),
         silentEngines: new Set(),
       };
       for (let hasMore = true; hasMore; ) {

@@ -24,8 +24,14 @@ const copyOf = <T>(value: T): T => JSON.parse(JSON.stringify(value));
 export class ProblemCluster extends MoveCluster {
   /** Undefined: the managers have no leader. */
   leader: string | undefined = "a";
-  /** False: the leader is of a release without the list. */
+  /** False: the followers don't reach the leader's control port. */
   leaderAnswers = true;
+  term = 7;
+  /** The log's last index. Each manager has stored and applied it, unless these maps say less. */
+  appended = 1;
+  readonly stored = new Map<string, number>();
+  readonly applied = new Map<string, number>();
+  isActing = true;
   readonly unreachable = new Set<string>();
   /** What every task has printed. */
   logOf: (service: string) => readonly string[] = (service) => [`${service} says no`];
@@ -98,8 +104,17 @@ export class ProblemCluster extends MoveCluster {
           status: () => this.#statusOf(id),
           leadership: () => (this.leader === id ? { term: 1, signal: life.signal } : undefined),
         },
-        askLeader: async (known) => {
-          if (!this.leaderAnswers) throw new Error("unknown action");
+        progress: () => ({
+          appendedIndex: this.appended,
+          matches: MANAGERS.map((nodeId, raftId) => ({
+            raftId,
+            match: this.stored.get(nodeId) ?? this.appended,
+          })),
+          isActing: this.isActing,
+        }),
+        askLeader: async (known, isCurrent) => {
+          if (!this.leaderAnswers) throw new Error("no answer");
+          if (isCurrent) this.manager(this.leader).commits.confirm(id);
           return copyOf(this.manager(this.leader).copy(known));
         },
         logs: { read: ({ taskIds }) => this.#logOf(taskIds[0]) },
@@ -118,7 +133,14 @@ export class ProblemCluster extends MoveCluster {
       return { nodeId, raftId, reachable, learner: false, leader: nodeId === this.leader };
     });
     const leader = members.find((member) => member.leader);
-    return { raftId: MANAGERS.indexOf(id), term: 7, members, leader } as RaftStatus;
+    const applied = this.applied.get(id) ?? this.appended;
+    return {
+      raftId: MANAGERS.indexOf(id),
+      term: this.term,
+      applied,
+      members,
+      leader,
+    } as RaftStatus;
   }
 
   async *#logOf(taskId: string) {

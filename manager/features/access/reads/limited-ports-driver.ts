@@ -15,6 +15,7 @@ import type { Consensus } from "../../../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../../../store/types.ts";
 import type { UsageHistory } from "../../../telemetry/telemetry-store.ts";
 import type { DutyView, ViewReader } from "../../../topics/duty-views.ts";
+import { CommitWatch } from "../../problems/evidence/commit-watch.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "../../problems/source.ts";
 import { requireEntry } from "../needs/entry.ts";
 import { type Rights, sees } from "../rights.ts";
@@ -183,6 +184,7 @@ function limitedViews(views: ViewReader, store: Store, rights: () => Rights): Vi
     isSettled: () => keeper.isSettled(),
     onChange: (listener) => keeper.onChange(listener),
     disks: new Map(),
+    commits: new CommitWatch(),
     silentEngines: new Set(),
     noteDisks: closed,
     copy: closed,

@@ -104,6 +104,7 @@ function findingOf({ tx, now }: Scene, node: Node, disks: readonly FailingDisk[]
     next: repairOf(name, fault),
     services,
     nodes: [nodeSubject(node)],
+    ...(hitsSkepd && node.manager !== undefined && { lostManagers: [node.id] }),
   };
 }
 

@@ -11,7 +11,9 @@ import type { NodeId, ServiceId } from "../../../../shared/util/ids.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import type { ViewReader } from "../../../topics/duty-views.ts";
 import { nodeSubject, serviceSubject } from "../finding.ts";
+import { PROBLEMS_VIEW } from "../source.ts";
 import { EVIDENCE, type EvidenceBoard } from "./board.ts";
+import { commitEvidence } from "./commits.ts";
 
 type ProbeItem = Omit<EvidenceItem, "kind" | "node">;
 
@@ -28,7 +30,9 @@ export function evidenceOf(
       itemsOf(tx, board, node, kind).map((item) => ({ kind, node: nodeSubject(node), ...item })),
     ),
   );
-  return ofNodes.sort((a, b) => compareNames(a.node.name, b.node.name));
+  ofNodes.sort((a, b) => compareNames(a.node.name, b.node.name));
+  const commits = views.read(PROBLEMS_VIEW)?.commits;
+  return commits === undefined ? ofNodes : [commitEvidence(commits, board), ...ofNodes];
 }
 
 function itemsOf(tx: ReadTx, board: EvidenceBoard, node: Node, kind: ProbeKind): ProbeItem[] {
