@@ -1,6 +1,6 @@
 /** Samples the usage of the tasks and the machine, for the managers and for /metrics. */
 
-import { OOM_KILLS_TOPIC } from "../../shared/features/problems/oom-topic.ts";
+import { OOM_KILLS_TOPIC } from "../../shared/domain/tasks/oom-topic.ts";
 import type { Capability } from "../capability/capability.ts";
 import { NodeUsageReader } from "./node-usage-driver.ts";
 import { UsageLoop } from "./stats-loop.ts";

@@ -1,5 +1,5 @@
 /** Follows the tasks' counts of OOM kills, and reports those that have risen within a day. */
-import type { OomKills } from "../../shared/features/problems/oom-topic.ts";
+import type { OomKills } from "../../shared/domain/tasks/oom-topic.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { UsageSample } from "../runtime/runtime.ts";

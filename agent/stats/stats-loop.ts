@@ -4,7 +4,7 @@
  */
 import type { skep } from "../../proto/messages.ts";
 import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
-import type { OomKills } from "../../shared/features/problems/oom-topic.ts";
+import type { OomKills } from "../../shared/domain/tasks/oom-topic.ts";
 import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";

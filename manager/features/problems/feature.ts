@@ -3,6 +3,7 @@
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes/shutdown-topic.ts";
+import { OOM_KILLS_TOPIC, type OomKills } from "../../../shared/domain/tasks/oom-topic.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   PROBLEM_KINDS,
@@ -31,7 +32,6 @@ import {
   SILENT_MOUNTS_TOPIC,
   type SilentMount,
 } from "../../../shared/features/problems/mounts-topic.ts";
-import { OOM_KILLS_TOPIC, type OomKills } from "../../../shared/features/problems/oom-topic.ts";
 import {
   CLOSED_PORTS_TOPIC,
   type ClosedPorts,

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { OOM_KILLS_TOPIC } from "../../../shared/features/problems/oom-topic.ts";
+import { OOM_KILLS_TOPIC } from "../../../shared/domain/tasks/oom-topic.ts";
 import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { PROBLEMS } from "./feature.ts";
 import { OOM_KILLS } from "./oom-kills.ts";

@@ -1,11 +1,11 @@
 /**
- * Tells of running tasks in which the kernel has killed processes for lack of memory. That is only a
- * notice, because a server may replace a killed worker without any harm.
+ * Tells of running tasks in which the kernel has killed processes for lack of memory. That is only
+ * a notice, because a server may replace a killed worker without any harm.
  */
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import type { OomKills } from "../../../shared/domain/tasks/oom-topic.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { Notice } from "../../../shared/domain/verdict/problem.ts";
-import type { OomKills } from "../../../shared/features/problems/oom-topic.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { formatBytes } from "../../../shared/util/size.ts";

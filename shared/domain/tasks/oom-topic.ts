@@ -1,6 +1,7 @@
 /** The topic between manager/features/problems and agent/stats. It has no orders. */
-import type { Topic } from "../../domain/topic.ts";
+
 import { conform, integer, object, refuse } from "../../util/document.ts";
+import type { Topic } from "../topic.ts";
 
 /**
  * A node has one report, with the task's id as its key, for each running task in which the kernel
