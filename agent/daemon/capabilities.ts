@@ -28,6 +28,7 @@ import { volumeTransfers } from "../features/volumes/capability.ts";
 import { imageExchange } from "../images/capability.ts";
 import type { Images } from "../images/images-driver.ts";
 import { nameServer } from "../name-server/capability.ts";
+import { networkProbes } from "../network/probes/capability.ts";
 import { usage } from "../stats/capability.ts";
 import { taskNeeds } from "../task-needs/capability.ts";
 
@@ -41,6 +42,7 @@ export function listCapabilities(
 ): readonly Capability[] {
   return [
     nameServer,
+    networkProbes,
     taskSockets(() => proxy().createServer(chooseAdminApi)),
     imageExchange(images),
     taskNeeds,

@@ -1,4 +1,5 @@
 /** Serves the cluster's names to containers, on the agent that owns the network host. */
+import { every } from "../../shared/util/clock.ts";
 import type { Capability, ContainerHooks } from "../capability/capability.ts";
 import { checkedNames, isUp } from "../network/own-service.ts";
 import { currentRows } from "./current-rows.ts";
@@ -6,12 +7,15 @@ import { nameServerFindings } from "./findings.ts";
 import { plainAddress } from "./name-index.ts";
 import { NameServer } from "./name-server-driver.ts";
 
+const CHECK_MS = 10_000;
+
 export const nameServer: Capability = {
   name: "names",
   start({ kernel, membership, model, clock, logger }) {
     if (kernel === undefined) return undefined;
     const server = new NameServer({ kernel, nodeId: membership.nodeId, model, clock, logger });
     const ownership = kernel.onOwned((owned) => (owned ? server.start() : void server.stop()));
+    const checks = every(clock, CHECK_MS, () => server.check());
     return {
       // The server drops a task's names before the kernel drops its rules for that task.
       beforeApply({ members }) {
@@ -27,6 +31,7 @@ export const nameServer: Capability = {
       containers: containerHooks(server),
       diagnose: ({ asked }) => nameServerFindings(server.status, asked.length > 0),
       async stop(why) {
+        checks.cancel();
         ownership.close();
         if (why === "leave") await server.stop();
         else server.release();

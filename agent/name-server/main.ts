@@ -67,6 +67,7 @@ const listeners = dnsListeners({
 function hear(message: ToNameServer): void {
   if (message.kind === "update") service.apply(message.update);
   else if (message.kind === "task") service.know(message.taskId, message.facts);
+  else if (message.kind === "ping") tell({ kind: "pong" });
   else service.gone(message.taskId);
 }
 

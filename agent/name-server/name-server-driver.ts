@@ -14,13 +14,15 @@ import type { FromNameServer, TaskFacts } from "./name-server-protocol.ts";
 import { endNameServers, NameServerProcess, STOP_GRACE_MS } from "./process-driver.ts";
 
 export interface NameServerOptions {
-  readonly kernel: Pick<KernelAccess, "namespace" | "leadQueries">;
+  readonly kernel: Pick<KernelAccess, "namespace" | "leadQueries" | "hints">;
   readonly nodeId: NodeId;
   readonly model: Pick<NetworkModel, "snapshot">;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
+/** A server that has missed this many checks in a row is stopped or hangs. */
+const MAX_UNANSWERED_PINGS = 2;
 const RESTART_MS = 500;
 /** The pause is longer after a failed start, because an immediate retry would hardly succeed. */
 const RETRY_MS = 5_000;
@@ -77,6 +79,18 @@ export class NameServer {
     }
   }
 
+  /** Replaces a server that hangs. Unless the server answers, the node's probes try the names. */
+  check(): void {
+    if (!this.#wanted) return;
+    const { kernel, logger } = this.#options;
+    const server = this.#supervisor.phase === "up" ? this.#supervisor.child : undefined;
+    const unanswered = server?.ping();
+    if (unanswered !== 0) kernel.hints.add("names");
+    if (unanswered !== MAX_UNANSWERED_PINGS) return;
+    logger.warn({}, "the name server does not answer, killing it");
+    server?.kill();
+  }
+
   apply(update: NetworkUpdate): void {
     this.#supervisor.child?.send({ kind: "update", update });
   }
@@ -131,6 +145,7 @@ export class NameServer {
 
   #hear(message: FromNameServer): void {
     const { logger } = this.#options;
+    if (message.kind === "pong") return;
     if (message.kind === "warning") {
       logger.warn({}, message.message);
       return;

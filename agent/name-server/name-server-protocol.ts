@@ -18,12 +18,14 @@ export interface TaskFacts {
 }
 
 export type ToNameServer =
+  | { readonly kind: "ping" }
   | { readonly kind: "update"; readonly update: NetworkUpdate }
   /** This message replaces all earlier facts about the task. */
   | { readonly kind: "task"; readonly taskId: TaskId; readonly facts: TaskFacts }
   | { readonly kind: "gone"; readonly taskId: TaskId };
 
 export type FromNameServer =
+  | { readonly kind: "pong" }
   | { readonly kind: "warning"; readonly message: string }
   /** `device` is the host's end of the link to the server's sockets. */
   | { readonly kind: "listening"; readonly device: string }

@@ -33,6 +33,7 @@ export class NameServerProcess implements Child {
   readonly device: Promise<string>;
   readonly #child: StartedProgram;
   readonly #logger: Logger;
+  #unansweredPings = 0;
 
   /** @param events is told of the exit with a text such as "SIGKILL" or "exit code 1" */
   constructor(options: NameServerProcessOptions, events: ChildEvents<string>) {
@@ -55,6 +56,7 @@ export class NameServerProcess implements Child {
     );
     this.device = new Promise<string>((resolve) => {
       child.on("message", (message: FromNameServer) => {
+        this.#unansweredPings = 0;
         onMessage(message);
         if (message.kind !== "listening") return;
         events.ready();
@@ -79,6 +81,12 @@ export class NameServerProcess implements Child {
       if (error === null) return;
       this.#logger.debug({ err: messageOf(error) }, "cannot send to the name server");
     });
+  }
+
+  /** Asks the server for a sign of life. Returns how many earlier requests it has not answered. */
+  ping(): number {
+    this.send({ kind: "ping" });
+    return this.#unansweredPings++;
   }
 
   /** Lets the server run on alone. It answers from its last state while containers use it. */

@@ -28,7 +28,7 @@ export interface ChosenNetwork {
 }
 
 /** What a capability can ask of the kernel's driver. */
-export interface KernelAccess {
+export interface KernelAccess extends Pick<KernelNetwork, "hints" | "lastPass" | "recheck"> {
   /** The engine's network namespace, which has the bridges. */
   readonly namespace: NetworkNamespace;
   /** Connects to a task from that namespace. */
@@ -75,6 +75,9 @@ async function kernelNetwork(choice: NetworkChoice): Promise<ChosenNetwork> {
   const kernel: KernelAccess = {
     namespace: networkNamespaceOf(config.engine),
     dial: network.dial,
+    hints: network.hints,
+    lastPass: network.lastPass,
+    recheck: () => network.recheck(),
     onOwned(listener) {
       listeners.add(listener);
       return { close: () => void listeners.delete(listener) };

@@ -29,6 +29,8 @@ export interface NetworkDiagnosis {
 export interface TaskProcess {
   readonly taskId: TaskId;
   readonly pid: number;
+  /** The MTUs of the container's devices, by their addresses. */
+  readonly mtus: ReadonlyMap<string, number>;
 }
 
 export interface EncryptionStatus {

@@ -40,6 +40,10 @@ export interface LeftOut {
   /** Such as `node ID`. */
   readonly row: string;
   readonly why: string;
+  /** The id of the network, service or task that does not work here for this reason. */
+  readonly harmed?: string;
+  /** True for a network whose subnet has an address that this host depends on. */
+  readonly isSubnetTaken?: boolean;
 }
 
 export interface Parsed {

@@ -188,7 +188,7 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     scenarios: ["sim-churn", "plugs"],
     tests: [
       ...e2e("networks", "encrypted-networks", "names", "several-subnets", "traffic-check"),
-      ...e2e("lost-tasks"),
+      ...e2e("lost-tasks", "network-faults"),
       ...conformance("nftables/nftables"),
       ...security("overlay-networks"),
       ...sim("network-churn", "traffic-check"),

@@ -4,7 +4,7 @@ import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import { isWithin } from "../../../shared/domain/network/segments.ts";
 import { ENGINE_RESOLVER } from "../kernel/container/plan-resolver.ts";
 import { isIpv6 } from "../kernel/topology.ts";
-import type { NetworkModel } from "../model.ts";
+import type { NetworkMember, NetworkModel } from "../model.ts";
 import type { TaskProcess } from "../network.ts";
 import { foundBy, ok, problem } from "./finding.ts";
 
@@ -12,16 +12,24 @@ export interface Question {
   readonly network: string;
   /** The process of a container on that network. */
   readonly pid: number;
+  /** Empty: the container asks for no name, as on the ingress network, which has none. */
   readonly name: string;
   readonly server: string;
   /** Another node's address on the network. */
   readonly peer: string | undefined;
+  /** The address of another task on this host and network. */
+  readonly neighbour?: string | undefined;
+  /** This host's address on the container's bridge. */
+  readonly gateway: string;
 }
 
 export interface AskedFact extends Pick<Question, "network" | "name"> {
   readonly unanswered: readonly ("udp" | "tcp")[];
   /** Undefined: no other node on the network answers the host. */
   readonly reachesPeer: boolean | undefined;
+  readonly reachesNeighbour: boolean | undefined;
+  /** The host answers before its firewall, so false means that the container has one of its own. */
+  readonly reachesHost: boolean;
 }
 
 /**
@@ -35,17 +43,35 @@ export function planQuestions(
 ): readonly Question[] {
   const questions = new Map<string, Question>();
   for (const { taskId, pid } of containers) {
-    for (const { networkId, serviceId, aliases } of model.membersOf(taskId)) {
-      const network = model.network(networkId);
-      const name = serviceId === "" ? aliases[0] : model.service(serviceId)?.name;
-      if (network === undefined || network.ingress || name === undefined) continue;
-      const gateways = network.subnets.map(({ gateway }) => gateway);
-      const server = gateways.every(isIpv6) ? (gateways[0] ?? "") : ENGINE_RESOLVER;
-      const peer = answering.find((one) => network.subnets.some((net) => isWithin(net, one)));
-      questions.set(networkId, { network: network.name, pid, name, server, peer });
+    for (const member of model.membersOf(taskId)) {
+      const question = questionOf(model, member, pid, answering);
+      if (question !== undefined && question.name !== "") questions.set(member.networkId, question);
     }
   }
   return [...questions.values()];
+}
+
+/** Returns undefined if the member's network has gone. */
+export function questionOf(
+  model: NetworkModel,
+  { networkId, serviceId, aliases, addresses }: NetworkMember,
+  pid: number,
+  answering: readonly string[],
+): Question | undefined {
+  const network = model.network(networkId);
+  if (network === undefined) return undefined;
+  const { subnets, ingress } = network;
+  const name = serviceId === "" ? aliases[0] : model.service(serviceId)?.name;
+  const gateways = subnets.map(({ gateway }) => gateway);
+  const own = subnets.find((subnet) => addresses.some((address) => isWithin(subnet, address)));
+  return {
+    network: network.name,
+    pid,
+    name: ingress ? "" : (name ?? ""),
+    server: gateways.every(isIpv6) ? (gateways[0] ?? "") : ENGINE_RESOLVER,
+    peer: answering.find((address) => subnets.some((subnet) => isWithin(subnet, address))),
+    gateway: own?.gateway ?? "",
+  };
 }
 
 /** @param blocking foreign chains that drop forwarded packets by default */

@@ -12,7 +12,6 @@ import {
 } from "../kernel/commands/commands-driver.ts";
 import type { LinkView } from "../kernel/commands/links.ts";
 import { bridgeName, vxlanName } from "../kernel/names.ts";
-import { isIpv6 } from "../kernel/topology.ts";
 import type { NetworkModel } from "../model.ts";
 import type { EncryptionStatus, NetworkDiagnosis } from "../network.ts";
 import { networkNamespaceOf } from "../network-namespace-driver.ts";
@@ -22,7 +21,7 @@ import type { SwarmFacts } from "./docker-swarm.ts";
 import type { EncryptionFacts } from "./encryption.ts";
 import type { DoctorFacts, KernelFacts, NetworkFact, ProbeFact } from "./findings.ts";
 import { droppingChains } from "./firewall.ts";
-import type { Probe } from "./probe.ts";
+import { fullBytes, type Probe, SMALL_BYTES } from "./probe.ts";
 import { askFromContainers, probe } from "./probe-driver.ts";
 import { senderTo } from "./sender.ts";
 
@@ -40,10 +39,6 @@ export interface DoctorOptions {
 
 const BOUND_MS = 60_000;
 const CONNECT_MS = 2_000;
-const SMALL_BYTES = 12;
-/** IP and UDP headers. */
-const HEADER_BYTES = 28;
-const HEADER6_BYTES = 48;
 const DEFAULT_PORT = 4789;
 const HEALTHY = { lacking: "", failing: "", failed: [], leftOut: [], closedPorts: [] };
 
@@ -193,7 +188,7 @@ function peerProbes(model: NetworkModel, kernel: KernelFacts): readonly Wanted[]
       const mtu = kernel.networks.find(({ name }) => name === network.name)?.mtu ?? 0;
       return addresses.flatMap((address) => {
         const from = senderTo(network, address);
-        const full = mtu - (isIpv6(address) ? HEADER6_BYTES : HEADER_BYTES);
+        const full = fullBytes(mtu, address);
         // Release 0.2.0 has no server on the ingress network, but its refusal also comes back.
         const to = { nodeId, from, network: network.name, address, mayRefuse: network.ingress };
         return [SMALL_BYTES, full]

@@ -158,22 +158,26 @@ function kernelFindings(
   ];
 }
 
-function networkFindings(network: NetworkFact, underlayMtu: number): readonly Finding[] {
-  const { name, bridge, hasBridge, vxlan, hasVxlan, mtu, rpFilter, encrypted } = network;
+/** Returns why the network's full-size packets don't fit the host's device, if they don't. */
+export function misfitOf(
+  { mtu, encrypted }: Pick<NetworkFact, "mtu" | "encrypted">,
+  underlayMtu: number,
+): string | undefined {
   const [bytes, whose] = encrypted
     ? [WIREGUARD_BYTES, "VXLAN's and WireGuard's"]
     : [VXLAN_BYTES, "VXLAN's"];
+  if (mtu <= underlayMtu - bytes) return undefined;
+  return `packets of ${mtu} bytes and ${whose} ${bytes} do not fit the ${underlayMtu} of this node's network`;
+}
+
+function networkFindings(network: NetworkFact, underlayMtu: number): readonly Finding[] {
+  const { name, bridge, hasBridge, vxlan, hasVxlan, mtu, rpFilter } = network;
+  const misfit = misfitOf(network, underlayMtu);
   const subject = `network ${name}`;
   const findings = foundBy([
     !hasBridge && problem(subject, `its bridge ${bridge} is missing or down`),
     !hasVxlan && problem(subject, `its device ${vxlan} is missing or down`),
-    hasVxlan &&
-      mtu > underlayMtu - bytes &&
-      problem(
-        subject,
-        `packets of ${mtu} bytes and ${whose} ${bytes} do not fit the ${underlayMtu} of ` +
-          "this node's network: large packets are lost",
-      ),
+    hasVxlan && misfit !== undefined && problem(subject, `${misfit}: large packets are lost`),
     rpFilter === 1 &&
       problem(subject, `rp_filter of ${bridge} is strict: set net.ipv4.conf.${bridge}.rp_filter=2`),
   ]);

@@ -7,14 +7,12 @@ import { connect, isIPv6 } from "node:net";
 import { json } from "node:stream/consumers";
 import { AUTHORITATIVE_ANSWER, encode, RECURSION_DESIRED } from "dns-packet";
 import { frame, readFrames } from "../dns-frames.ts";
-import type { Probe } from "./probe.ts";
+import { askTable } from "../kernel/container/probe-driver.ts";
+import { knock } from "../kernel/lost/knock-driver.ts";
+import { DNS_PORT, type Probe, SMALL_BYTES, statusMessage } from "./probe.ts";
 
-const DNS_PORT = 53;
 const TRIES = 3;
 const TRY_MS = 500;
-const HEADER_BYTES = 12;
-/** Opcode 2 (server status): name servers refuse it and never forward it. */
-const STATUS = 0x1000;
 const CODE_BITS = 0xf;
 
 /** Returns a function that ends the attempt. Without an answer, `hear` reports a closed port. */
@@ -49,33 +47,42 @@ function messageOf({ name, bytes = 0 }: Probe): Buffer {
   if (name !== undefined) {
     return encode({ type: "query", flags: RECURSION_DESIRED, questions: [{ name, type: "A" }] });
   }
-  const message = Buffer.alloc(Math.max(bytes, HEADER_BYTES));
-  message.writeUInt16BE(STATUS, 2);
-  return message;
+  return Buffer.from(statusMessage(bytes));
 }
 
 /** The engine's resolver knows some names too, but does not answer with authority. */
 function isAnswered({ name, mayRefuse = false }: Probe, answer: Buffer | undefined): boolean {
   if (answer === undefined) return mayRefuse;
   if (name === undefined) return true;
-  const flags = answer.length < HEADER_BYTES ? 0 : answer.readUInt16BE(2);
+  const flags = answer.length < SMALL_BYTES ? 0 : answer.readUInt16BE(2);
   return (flags & (AUTHORITATIVE_ANSWER | CODE_BITS)) === AUTHORITATIVE_ANSWER;
 }
 
-async function ask(probe: Probe): Promise<number | null> {
-  const begin = performance.now();
+async function askNameServer(probe: Probe): Promise<boolean> {
   let end = (): void => {};
   let timer: NodeJS.Timeout | undefined;
-  const ms = await new Promise<number | null>((resolve) => {
-    timer = setTimeout(() => resolve(null), TRIES * TRY_MS);
+  const hasAnswer = await new Promise<boolean>((resolve) => {
+    timer = setTimeout(() => resolve(false), TRIES * TRY_MS);
     end = (probe.transport === "tcp" ? sendTcp : sendUdp)(probe, messageOf(probe), (answer) => {
-      if (isAnswered(probe, answer)) resolve(performance.now() - begin);
+      if (isAnswered(probe, answer)) resolve(true);
     });
   });
   clearTimeout(timer);
   end();
-  return ms;
+  return hasAnswer;
+}
+
+async function ask(probe: Probe): Promise<boolean> {
+  const { to, address, from = "" } = probe;
+  if (to === "node") return knock(address, from, TRIES * TRY_MS);
+  if (to === "task") return (await askTable(address, TRIES * TRY_MS)) !== "unanswered";
+  return askNameServer(probe);
+}
+
+async function time(probe: Probe): Promise<number | null> {
+  const begin = performance.now();
+  return (await ask(probe)) ? performance.now() - begin : null;
 }
 
 const probes = (await json(process.stdin)) as readonly Probe[];
-process.stdout.write(JSON.stringify(await Promise.all(probes.map(ask))));
+process.stdout.write(JSON.stringify(await Promise.all(probes.map(time))));

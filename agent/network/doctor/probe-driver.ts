@@ -42,19 +42,35 @@ export async function askFromContainers(
 }
 
 /** Empty: the container ended meanwhile. */
-async function askFrom(question: Question, signal: AbortSignal): Promise<readonly AskedFact[]> {
-  const { network, pid, name, server, peer } = question;
+export async function askFrom(
+  question: Question,
+  signal: AbortSignal,
+): Promise<readonly AskedFact[]> {
+  const { network, pid, name, server, peer, neighbour, gateway } = question;
   const probes: readonly Probe[] = [
-    ...TRANSPORTS.map((transport) => ({ address: server, name, transport })),
-    ...(peer === undefined ? [] : [{ address: peer }]),
+    { address: gateway, to: "node" },
+    ...(name === "" ? [] : TRANSPORTS.map((transport) => ({ address: server, name, transport }))),
+    // A firewall may drop only UDP or only TCP.
+    ...(peer === undefined ? [] : [{ address: peer }, { address: peer, to: "node" } as const]),
+    ...(neighbour === undefined ? [] : [{ address: neighbour, to: "task" } as const]),
   ];
   const hasEnded = (): boolean => namespaceInode(pid) === undefined;
   try {
     const answers = await probe(probes, new NetCommands(enterProcess(pid)), signal);
-    const answered = answers.map(({ ms }) => ms !== undefined);
-    const unanswered = TRANSPORTS.filter((_transport, at) => !answered[at]);
-    const reachesPeer = answered[TRANSPORTS.length];
-    return hasEnded() ? [] : [{ network, name, unanswered, reachesPeer }];
+    if (hasEnded()) return [];
+    const lost = answers.filter(({ ms }) => ms === undefined);
+    const reaches = (to: string | undefined): boolean | undefined =>
+      to === undefined ? undefined : !lost.some(({ address }) => address === to);
+    return [
+      {
+        network,
+        name,
+        unanswered: lost.flatMap(({ transport }) => transport ?? []),
+        reachesPeer: reaches(peer),
+        reachesNeighbour: reaches(neighbour),
+        reachesHost: answers[0]?.ms !== undefined,
+      },
+    ];
   } catch (error) {
     if (hasEnded()) return [];
     throw error;

@@ -28,6 +28,7 @@ import { watchContainers } from "./container/container-checks-loop.ts";
 import { ContainerPlane } from "./container/container-plane-driver.ts";
 import { type Endpoint, planNetworking } from "./container/plan-networking.ts";
 import { parseTaskAddresses, type TaskAddresses } from "./container/task-addresses.ts";
+import type { Hints } from "./hints.ts";
 import { HostPlane } from "./host/host-plane-driver.ts";
 import { Ownership } from "./host/owner-driver.ts";
 import { HostSurvey } from "./host/survey-driver.ts";
@@ -85,6 +86,7 @@ export class KernelNetwork implements NodeNetwork {
   readonly #overlays: EngineOverlays;
   readonly #pass: DataPlanePass;
   readonly #dialer: Dialer;
+  readonly hints: Hints = new Set();
   readonly dial: Dial = (to, mustTry) => this.#dialer.dial(to, mustTry);
 
   constructor(options: KernelNetworkOptions) {
@@ -134,6 +136,7 @@ export class KernelNetwork implements NodeNetwork {
       tunnels: this.#tunnels,
       containers: this.#containers,
       troubles: this.#troubles,
+      hints: this.hints,
       begin: () => this.#begin(),
       onApplied: () => this.#applied(),
       lookAgain: (what, withinMs) => this.#reconciler.look(what, withinMs),
@@ -168,6 +171,15 @@ export class KernelNetwork implements NodeNetwork {
     for (const { after } of change.members) lostTasks.note(after, this.#options.clock.now());
     if (wasIdle && lostTasks.suspects.size > 0) this.#probes.wake();
     await this.#reconciler.next(this.#end.signal);
+  }
+
+  get lastPass(): Pick<DataPlanePass, "inForce" | "facts"> {
+    return this.#pass;
+  }
+
+  /** Starts a pass that reads the host again, and restores its settings and devices. */
+  recheck(): void {
+    this.#reconciler.look("other");
   }
 
   readdress(): void {
@@ -321,6 +333,7 @@ export class KernelNetwork implements NodeNetwork {
       onPort: (port) => {
         if (owner.owned) void this.#host.addPort(port, signal);
       },
+      onFirewall: () => this.hints.add("filters"),
       onForeign: (what) => this.#reconciler.look(what, SETTLE_MS),
     };
     void watchForeign(watching, signal);
@@ -329,6 +342,7 @@ export class KernelNetwork implements NodeNetwork {
       commands: this.#commands,
       passes: this.#reconciler,
       isOwnNamespace: this.#networkHost.pid === undefined,
+      hints: this.hints,
       node: this.#options.own,
       clock,
       logger,

@@ -12,6 +12,8 @@ import type { Tunnels } from "../tunnel/tunnel-loop.ts";
 import type { NetCommands } from "./commands/commands-driver.ts";
 import { type LinkView, vxlanState } from "./commands/links.ts";
 import type { ContainerPlane, InForce } from "./container/container-plane-driver.ts";
+import type { Hints } from "./hints.ts";
+import type { HostFacts } from "./host/host-facts-driver.ts";
 import type { HostFailures, HostPlane } from "./host/host-plane-driver.ts";
 import type { Ownership } from "./host/owner-driver.ts";
 import type { HostSurvey } from "./host/survey-driver.ts";
@@ -32,6 +34,7 @@ export interface PassOptions {
   readonly tunnels: Tunnels;
   readonly containers: ContainerPlane;
   readonly troubles: Troubles;
+  readonly hints: Hints;
   /** Starts the owner's election and the monitors. The first pass with an overlay calls it. */
   readonly begin: () => Pick<Ownership, "owned">;
   /** A pass calls this when it has applied its plans. */
@@ -46,6 +49,8 @@ const OWNER_LOOK_MS = 100;
 const OWNER_LOOKS = 20;
 /** Nothing reports that the engine is back or that a failure is over, so the pass polls. */
 const AGAIN_MS = 1_000;
+/** While a network would cut this host off, the pass looks this often whether that is over. */
+const BLOCKED_AGAIN_MS = 10_000;
 /** A check at this period finds the changes that no monitor reports. */
 export const LOOK_EVERY_MS = 30_000;
 /** A full check starts twenty programs. At rest it runs this often, in case a monitor lost an event. */
@@ -56,6 +61,7 @@ export class DataPlanePass {
   readonly #options: PassOptions;
   #owner: Pick<Ownership, "owned"> | undefined;
   #inForce: InForce = { overlays: [], topology: NOTHING, placesOf: new Map() };
+  #facts: HostFacts | undefined;
   #refused: ReadonlyMap<string, LeftOut> = new Map();
   #failedTasks: ReadonlyMap<TaskId, LeftOut> = new Map();
   /** When the last pass that applied anything ended, if it was a check that left nothing to do. */
@@ -69,6 +75,11 @@ export class DataPlanePass {
   /** What the last pass applied. */
   get inForce(): InForce {
     return this.#inForce;
+  }
+
+  /** The host as the last pass saw it. */
+  get facts(): HostFacts | undefined {
+    return this.#facts;
   }
 
   /** Says why the last pass left out a network with all its segments, if it did. */
@@ -90,6 +101,7 @@ export class DataPlanePass {
     }
     this.#verifiedAt = undefined;
     const { isWhole, isSettled } = await this.#apply(look, signal, hurry);
+    if (look !== "no") this.#options.hints.add("routine");
     if (look !== "no" && isWhole && isSettled) this.#verifiedAt = clock.now();
     if (this.#owner !== undefined) lookAgain("unwatched", LOOK_EVERY_MS);
     return isWhole;
@@ -120,14 +132,19 @@ export class DataPlanePass {
     // Most changes are of members alone, and need no new facts.
     if (verify || this.#firstNotInForce(given.networks)) survey.forgetFacts();
     const { topology, facts, blocked, leftOut } = await survey.survey(given, signal);
+    this.#facts = facts;
+    if (blocked.size > 0) this.#options.lookAgain("other", BLOCKED_AGAIN_MS);
     const { underlay } = facts;
     const canEncrypt = await tunnels.canBe(verify, signal);
     const wanted = topology.networks
       .filter(({ networkId, encrypted }) => !blocked.has(networkId) && (canEncrypt || !encrypted))
       .flatMap((network) => planOverlay(network, topology, underlay) ?? []);
     // A machine that never had an overlay is left alone.
-    if (wanted.length === 0 && this.#owner === undefined)
+    if (wanted.length === 0 && this.#owner === undefined) {
+      this.#refused = blocked;
+      troubles.set(leftOut, [...blocked.values()]);
       return { isWhole: true, isSettled: false };
+    }
     this.#owner ??= this.#options.begin();
 
     if (verify) overlays.forget();

@@ -1,4 +1,4 @@
-/** Collects what is not in force on this node, for the doctor, and logs each problem once. */
+/** Collects what is not in force on this node, for the doctor and the status, and logs it once. */
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { NetworkDiagnosis } from "../network.ts";
@@ -52,6 +52,9 @@ export class Troubles {
 }
 
 /** Says why a network is not in force. */
-export function networkLeftOut({ name }: { readonly name: string }, why: string): LeftOut {
-  return { row: `network ${name}`, why };
+export function networkLeftOut(
+  { name, networkId }: { readonly name: string; readonly networkId: string },
+  why: string,
+): LeftOut {
+  return { row: `network ${name}`, why, harmed: networkId };
 }

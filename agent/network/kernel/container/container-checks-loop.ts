@@ -12,6 +12,7 @@ import type { Logger } from "../../../../shared/util/logger.ts";
 import type { DeviceMonitor, JoinedNode } from "../../../membership/lifecycle.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import type { LinkView } from "../commands/links.ts";
+import type { Hints } from "../hints.ts";
 import { LOOK_EVERY_MS } from "../pass-driver.ts";
 import type { ReconcileLoop } from "../reconcile-loop.ts";
 import { isOfOwnNamespace, otherNamespaceOf } from "../watch/monitor-line.ts";
@@ -26,6 +27,7 @@ export interface ContainerChecksOptions {
   /** True if the agent is in the engine's namespace, and so reaches the containers' addresses. */
   readonly isOwnNamespace: boolean;
   readonly node: Pick<JoinedNode, "monitorDevices">;
+  readonly hints: Hints;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly signal: AbortSignal;
@@ -79,6 +81,7 @@ async function followNamespaces(
   const { containers, commands, passes, isOwnNamespace, node, clock, signal } = options;
   let devices: DeviceMonitor | undefined;
   const onLine = (line: string): void => {
+    options.hints.add("devices");
     const other = otherNamespaceOf(line);
     if (other !== undefined) changed.add(other);
     if (!isOfOwnNamespace(line)) return;

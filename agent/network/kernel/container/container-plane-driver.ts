@@ -44,6 +44,7 @@ interface Container {
   interfaces: { readonly key: string; readonly words: readonly string[] } | undefined;
   /** One of its IPv4 addresses on an overlay. */
   address: IpAddress | undefined;
+  mtus: TaskProcess["mtus"];
   stopping: boolean;
   /** True if the namespace may have changed since LOOK last ran in it. */
   isSuspect: boolean;
@@ -125,6 +126,7 @@ export class ContainerPlane {
       hostPort: undefined,
       interfaces: undefined,
       address: undefined,
+      mtus: new Map(),
       isSuspect: true,
       turns: new SerialQueue(),
     };
@@ -164,7 +166,7 @@ export class ContainerPlane {
   get programmed(): readonly TaskProcess[] {
     return [...this.#containers.values()]
       .filter((one) => one.table !== null && !one.stopping && this.#alive(one))
-      .flatMap(({ tasks, pid }) => [...tasks].map((taskId) => ({ taskId, pid })));
+      .flatMap(({ tasks, pid, mtus }) => [...tasks].map((taskId) => ({ taskId, pid, mtus })));
   }
 
   get size(): number {
@@ -248,7 +250,9 @@ export class ContainerPlane {
     signal.throwIfAborted();
     return new Map(
       failures.flatMap(([{ tasks }, error]) =>
-        [...tasks].map((id) => [id, { row: `task ${id}`, why: messageOf(error) }] as const),
+        [...tasks].map(
+          (id) => [id, { row: `task ${id}`, why: messageOf(error), harmed: id }] as const,
+        ),
       ),
     );
   }
@@ -370,6 +374,11 @@ export class ContainerPlane {
     const isOurs = ({ addr_info = [] }: LinkView): boolean =>
       addr_info.some(({ local }) => places.some((one) => one.addresses.some((ip) => ip === local)));
     container.hostPort = links.find(isOurs)?.link_index;
+    container.mtus = new Map(
+      links.flatMap(({ mtu = 0, addr_info = [] }) =>
+        addr_info.map(({ local = "" }) => [local, mtu]),
+      ),
+    );
     const addresses = await this.#address(commands, places, links, signal);
     const words = [...addresses, ...(await this.#route(commands, routes, links, signal))];
     container.interfaces = { key, words };

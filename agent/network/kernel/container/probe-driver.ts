@@ -4,14 +4,20 @@
  * (plan-virtual.ts). Without the table, the kernel says "port unreachable", or nothing.
  */
 import { createSocket } from "node:dgram";
-import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { PROBE_PORT } from "./plan-virtual.ts";
 
 /** The kernel answers at once, unless it has to ask for a hardware address first. */
 const ANSWER_MS = 250;
 
+/** "forbidden": the sender's own firewall has refused the datagram. */
+export type TableAnswer = "answered" | "unanswered" | "forbidden";
+
 /** Returns true if our table answers. Never rejects: nft decides in every other case. */
-export function probeTable(address: IpAddress): Promise<boolean> {
+export async function probeTable(address: string): Promise<boolean> {
+  return (await askTable(address, ANSWER_MS)) === "answered";
+}
+
+export function askTable(address: string, timeoutMs: number): Promise<TableAnswer> {
   return new Promise((resolve) => {
     const socket = createSocket("udp4");
     let isOpen = true;
@@ -19,12 +25,13 @@ export function probeTable(address: IpAddress): Promise<boolean> {
       if (isOpen) socket.close();
       isOpen = false;
       clearTimeout(timer);
-      resolve(error?.code === "ENOPROTOOPT");
+      if (error?.code === "EPERM") resolve("forbidden");
+      else resolve(error?.code === "ENOPROTOOPT" ? "answered" : "unanswered");
     };
-    const timer = setTimeout(finish, ANSWER_MS);
+    const timer = setTimeout(finish, timeoutMs);
     socket.on("error", finish);
     // Only a connected socket hears of ICMP errors.
-    socket.once("connect", () => socket.send(""));
+    socket.once("connect", () => socket.send("", (error) => error && finish(error)));
     socket.connect(PROBE_PORT, address);
   });
 }

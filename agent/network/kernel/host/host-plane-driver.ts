@@ -35,6 +35,7 @@ import {
   type SeenOverlayEntries,
 } from "../overlay/plan-overlay.ts";
 import type { Topology } from "../topology.ts";
+import { networkLeftOut } from "../troubles.ts";
 import type { BridgePort, Removed } from "../watch/monitor-line.ts";
 
 export interface HostPlaneOptions {
@@ -97,8 +98,7 @@ export class HostPlane {
       } catch (error) {
         if (signal.aborted) throw error;
         this.#entries.delete(overlay.id);
-        const { id, name } = overlay;
-        failed.push({ id, row: `network ${name}`, why: messageOf(error) });
+        failed.push({ id: overlay.id, ...networkLeftOut(overlay, messageOf(error)) });
       }
     }
     await this.#applySettings(overlays, signal);

@@ -52,7 +52,8 @@ export class HostSurvey {
     const blocked = new Map<string, LeftOut>(
       given.networks.flatMap((network) => {
         const why = blockedBy(network, facts.ways);
-        return why === undefined ? [] : [[network.networkId, networkLeftOut(network, why)]];
+        if (why === undefined) return [];
+        return [[network.networkId, { ...networkLeftOut(network, why), isSubnetTaken: true }]];
       }),
     );
     const networks = given.networks.filter(({ networkId }) => !blocked.has(networkId));

@@ -1,6 +1,5 @@
 /** Probes the nodes that are down, and ends the connections to lost tasks (lost-tasks.ts). */
 
-import { connect } from "node:net";
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
@@ -9,9 +8,9 @@ import { enterProcess, NetCommands } from "../commands/commands-driver.ts";
 import type { ContainerPlane } from "../container/container-plane-driver.ts";
 import type { TakenPortsOptions } from "../mesh/taken-ports-loop.ts";
 import type { DataPlanePass } from "../pass-driver.ts";
+import { knock } from "./knock-driver.ts";
 import type { NodeProbe } from "./lost-tasks.ts";
 import { socketsTo, stillRefused } from "./plan-aborts.ts";
-import { ANSWERING_PORT } from "./plan-lost.ts";
 
 export interface LostLoopOptions extends Omit<TakenPortsOptions, "host"> {
   readonly commands: NetCommands;
@@ -67,15 +66,7 @@ export function watchLostTasks(options: LostLoopOptions): Pick<Reconciler, "wake
   return new Reconciler({ loop, clock, signal, pass, onFailure, retryMs: ROUND_MS });
 }
 
-/** Returns the node's id unless it is silent. A refusal or a local fault is no silence. */
-function reach({ nodeId, ...to }: NodeProbe): Promise<string | undefined> {
-  const socket = connect({ ...to, port: ANSWERING_PORT, timeout: ROUND_MS });
-  return new Promise<string | undefined>((resolve) => {
-    socket.once("connect", () => resolve(nodeId));
-    // After a pause of this process, timers run before an answer that has long arrived.
-    socket.once("timeout", () => setImmediate(resolve, undefined));
-    socket.once("error", ({ code }: NodeJS.ErrnoException) => {
-      resolve(code === "EHOSTUNREACH" || code === "ENETUNREACH" ? undefined : nodeId);
-    });
-  }).finally(() => socket.destroy());
+/** Returns the node's id unless it is silent. */
+async function reach({ nodeId, host, localAddress }: NodeProbe): Promise<string | undefined> {
+  return (await knock(host, localAddress, ROUND_MS)) ? nodeId : undefined;
 }

@@ -78,7 +78,11 @@ export class Mesh {
     }
     return topology.services
       .filter(({ id }) => this.#refused.has(id))
-      .map(({ name }) => ({ row: `service ${name}`, why: "nft refuses its published ports" }));
+      .map(({ id, name }) => ({
+        row: `service ${name}`,
+        why: "nft refuses its published ports",
+        harmed: id,
+      }));
   }
 
   async #write(plan: MeshPlan, signal: AbortSignal): Promise<void> {

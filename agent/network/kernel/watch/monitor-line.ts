@@ -67,3 +67,13 @@ export function touchedBy(line: string): "rules" | "other" | undefined {
   if (OUR_TABLE.test(line)) return "rules";
   return UNDER_US.test(line) ? "other" : undefined;
 }
+
+const RULE_OR_CHAIN = /^\w+ (?:rule|chain|table) /;
+/** Engines change these chains with every container or network. */
+const OF_ENGINE =
+  /^\w+ \w+ \w+ (?:netavark|docker-bridges|raw PREROUTING|nat POSTROUTING|\w+ (?:DOCKER(?!-USER)|NETAVARK))/;
+
+/** True for a change that may make a firewall drop the tasks' packets, or end that. */
+export function changesFirewall(line: string): boolean {
+  return RULE_OR_CHAIN.test(line) && !OF_ENGINE.test(line);
+}

@@ -28,6 +28,7 @@ function watching() {
       clock,
       isOwn: () => false,
       lacks: () => false,
+      onFirewall: () => {},
       onPort: () => {},
       onForeign: (what) => looks.push(`${what} at ${clock.now()}`),
     },

@@ -8,7 +8,13 @@ import { sleep } from "../../../../shared/node/sleep.ts";
 import { type Backoff, backoffMs } from "../../../../shared/util/backoff.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
-import { type BridgePort, type Removed, toldBy, touchedBy } from "./monitor-line.ts";
+import {
+  type BridgePort,
+  changesFirewall,
+  type Removed,
+  toldBy,
+  touchedBy,
+} from "./monitor-line.ts";
 
 export interface WatcherOptions {
   readonly commands: Pick<NetCommands, "follow">;
@@ -18,6 +24,8 @@ export interface WatcherOptions {
   readonly onPort: (port: BridgePort) => void;
   /** Called with "rules" if our own nftables tables have changed, and else with "other". */
   readonly onForeign: (what: "rules" | "other") => void;
+  /** Called when another program has changed the firewall, whether or not our rules are affected. */
+  readonly onFirewall: () => void;
 }
 
 const AGAIN: Backoff = { firstMs: 100, mostMs: 5_000 };
@@ -90,15 +98,20 @@ function runRuleMonitor(options: WatcherOptions, signal: AbortSignal): Promise<"
 /**
  * Reads `nft monitor`, which prints a transaction's changes and then the process that made them.
  */
-function ruleReader({ isOwn, onForeign }: WatcherOptions): (line: string) => void {
+function ruleReader({ isOwn, onForeign, onFirewall }: WatcherOptions): (line: string) => void {
   let touched: "rules" | "other" | undefined;
+  let isFirewall = false;
   return (line) => {
     // The monitor has lost events. Our own large transactions can cause that too.
     if (line.startsWith("# ERROR")) onForeign("other");
     if (touched !== "rules") touched = touchedBy(line) ?? touched;
+    isFirewall ||= changesFirewall(line);
     const match = /^# new generation \d+ by process (\d+)(?: \((.*)\))?/.exec(line);
     if (match === null) return;
-    if (touched !== undefined && !isOwn(Number(match[1]), match[2] ?? "")) onForeign(touched);
+    const isForeign = !isOwn(Number(match[1]), match[2] ?? "");
+    if (isForeign && touched !== undefined) onForeign(touched);
+    if (isForeign && isFirewall) onFirewall();
     touched = undefined;
+    isFirewall = false;
   };
 }

@@ -5,10 +5,19 @@ import { EVIDENCE } from "./board.ts";
 import type { EvidenceCheck, Judgement } from "./check.ts";
 import { checkDisks } from "./disks.ts";
 import { checkLoops } from "./loops.ts";
+import { checkNetworks } from "./networks.ts";
 import { checkOverdue } from "./overdue.ts";
+import { checkPaths } from "./paths.ts";
 import { checkSites } from "./sites.ts";
 
-const CHECKS: readonly EvidenceCheck[] = [checkDisks, checkSites, checkLoops, checkOverdue];
+const CHECKS: readonly EvidenceCheck[] = [
+  checkPaths,
+  checkNetworks,
+  checkDisks,
+  checkSites,
+  checkLoops,
+  checkOverdue,
+];
 
 export function judgeEvidence(scene: Scene): Required<Judgement> {
   const board = scene.views.read(EVIDENCE);

@@ -14,6 +14,7 @@ import { nodeSubject, serviceSubject } from "../finding.ts";
 import { PROBLEMS_VIEW } from "../source.ts";
 import { EVIDENCE, type EvidenceBoard } from "./board.ts";
 import { commitEvidence } from "./commits.ts";
+import { canAnswer } from "./paths.ts";
 
 type ProbeItem = Omit<EvidenceItem, "kind" | "node">;
 
@@ -54,11 +55,11 @@ function itemsOf(tx: ReadTx, board: EvidenceBoard, node: Node, kind: ProbeKind):
   return items.sort((a, b) => compareNames(a.subject, b.subject));
 }
 
-/** Returns undefined for a peer or service that has been removed. */
+/** Returns undefined for a peer or service that has been removed, and for a peer that cannot answer. */
 function subjectName(tx: ReadTx, kind: ProbeKind, id: string): string | undefined {
   if (kind === "path") {
     const peer = tx.get("node", id as NodeId);
-    return peer && nodeSubject(peer).name;
+    return peer && canAnswer(peer) ? nodeSubject(peer).name : undefined;
   }
   if (kind !== "site") return id;
   const service = tx.get("service", id as ServiceId);
