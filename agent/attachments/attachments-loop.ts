@@ -98,6 +98,7 @@ export class Attachments {
       tell: (taskId, aliases, signal) => this.#name(taskId, aliases, signal),
     });
     this.#passes = new ReconcileLoop({
+      loop: { name: "attaching containers to networks" },
       pass: async (_look, signal) => {
         await this.#pass(signal);
         return true;

@@ -18,6 +18,7 @@ import { engineCheck } from "../features/problems/engine-check/capability.ts";
 import { freezeCheck } from "../features/problems/freeze-check/capability.ts";
 import { loopCheck } from "../features/problems/loop-check/capability.ts";
 import { mountCheck } from "../features/problems/mount-check/capability.ts";
+import { networkCheck } from "../features/problems/network-check/capability.ts";
 import { portCheck } from "../features/problems/port-check/capability.ts";
 import { rebootCheck } from "../features/problems/reboot-check/capability.ts";
 import { edge } from "../features/sites/capability.ts";
@@ -28,7 +29,6 @@ import { volumeTransfers } from "../features/volumes/capability.ts";
 import { imageExchange } from "../images/capability.ts";
 import type { Images } from "../images/images-driver.ts";
 import { nameServer } from "../name-server/capability.ts";
-import { networkProbes } from "../network/probes/capability.ts";
 import { usage } from "../stats/capability.ts";
 import { taskNeeds } from "../task-needs/capability.ts";
 
@@ -42,7 +42,7 @@ export function listCapabilities(
 ): readonly Capability[] {
   return [
     nameServer,
-    networkProbes,
+    networkCheck,
     taskSockets(() => proxy().createServer(chooseAdminApi)),
     imageExchange(images),
     taskNeeds,

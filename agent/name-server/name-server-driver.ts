@@ -1,6 +1,8 @@
 /** Keeps a name server running in the network host's namespace, and keeps it up to date. */
 import { openSync, statSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
+import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
+import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
@@ -21,6 +23,8 @@ export interface NameServerOptions {
   readonly logger: Logger;
 }
 
+/** An earlier server may still answer, and the node's probes tell if none does. */
+const SERVING: Loop = { name: "running the name server" };
 /** A server that has missed this many checks in a row is stopped or hangs. */
 const MAX_UNANSWERED_PINGS = 2;
 const RESTART_MS = 500;
@@ -85,7 +89,12 @@ export class NameServer {
     const { kernel, logger } = this.#options;
     const server = this.#supervisor.phase === "up" ? this.#supervisor.child : undefined;
     const unanswered = server?.ping();
-    if (unanswered !== 0) kernel.hints.add("names");
+    if (unanswered === 0) {
+      clearFailures(SERVING);
+      return;
+    }
+    noteFailure(SERVING, this.#failing || "it does not answer");
+    kernel.hints.add("names");
     if (unanswered !== MAX_UNANSWERED_PINGS) return;
     logger.warn({}, "the name server does not answer, killing it");
     server?.kill();

@@ -6,13 +6,16 @@
 import { createHash } from "node:crypto";
 import { appendFile, mkdir, rename, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
 import { readFileIfAny } from "../../shared/node/atomic-file.ts";
+import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { NetworkUpdate } from "./model.ts";
 import type { NetworkDb } from "./network-loop.ts";
 import type { Unchecked } from "./parse-rows.ts";
 
+const SAVING: Loop = { name: "saving the networks" };
 const FILE = "networks.jsonl";
 const OWNER_ONLY = 0o600;
 const MIN_REWRITE_BYTES = 1 << 20;
@@ -71,7 +74,9 @@ export class FileNetworkDb implements NetworkDb {
           this.#queue = [];
           await this.#replace(lineOf(this.#whole()));
         }
+        clearFailures(SAVING);
       } catch (error) {
+        noteFailure(SAVING, error);
         // The file lacks these updates now, so the next write replaces all of it.
         this.#rewriteAt = 0;
         this.#logger.error({ err: messageOf(error) }, "network database: write failed");

@@ -3,6 +3,8 @@
  * version in force.
  */
 import type { skep } from "../../proto/messages.ts";
+import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
+import { clearFailures, noteLeftOut } from "../../shared/node/loop-health.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -30,6 +32,7 @@ export interface NetworkLoopOptions {
   readonly logger: Logger;
 }
 
+const READING: Loop = { name: "reading the managers' networks" };
 const MOST_WARNINGS = 1_000;
 
 export class NetworkLoop {
@@ -95,6 +98,9 @@ export class NetworkLoop {
       this.#warned.add(row);
       logger.warn({ row, why }, "networks: skipped a row that cannot be used");
     }
+    const [first] = this.#leftOut;
+    if (first === undefined) clearFailures(READING);
+    else noteLeftOut(READING, `skipped ${first.join(": ")}`);
     return update;
   }
 

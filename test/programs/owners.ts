@@ -28,7 +28,7 @@ const [e2e, sim, conformance, page, security] = [
 
 const PACKAGES = ["deploy/package/", "deploy/systemd/"];
 const VOLUMES = ["manager/volumes/", "agent/volumes/", "shared/domain/volumes/"];
-const NETWORKS = ["agent/network/", "manager/allocator/"];
+const NETWORKS = ["agent/network/", "agent/features/problems/network-check/", "manager/allocator/"];
 const FORMATS = ["manager/store/", "proto/"];
 
 /** By the name of the folders `features/NAME`. */

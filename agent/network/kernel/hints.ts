@@ -1,5 +1,5 @@
 /**
- * A reason for the node's probes (../probes) to do more than they do at rest:
+ * A reason for the node's probes to do more than they do at rest:
  *
  * - `devices`: a device, address or route of the host or of a container has changed.
  * - `filters`: another program has changed the firewall.

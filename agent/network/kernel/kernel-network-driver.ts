@@ -143,6 +143,7 @@ export class KernelNetwork implements NodeNetwork {
       clock,
     });
     this.#reconciler = new ReconcileLoop({
+      loop: { name: "applying the networks", neededBy: "node" },
       pass: (look, signal, hurry) => this.#pass.run(look, signal, hurry),
       onEnd: (error) => this.#troubles.ended(error),
       clock,

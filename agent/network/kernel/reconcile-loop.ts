@@ -3,7 +3,7 @@
  * take long, so requested changes delay or interrupt them.
  */
 
-import { Reconciler } from "../../../shared/node/reconciler.ts";
+import { Reconciler, type ReconcilerOptions } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 
@@ -18,7 +18,7 @@ function wider(a: Look, b: Look): Look {
   return LOOKS.indexOf(a) > LOOKS.indexOf(b) ? a : b;
 }
 
-export interface ReconcileLoopOptions {
+export interface ReconcileLoopOptions extends Pick<ReconcilerOptions, "loop"> {
   /**
    * @param hurry aborts when a caller waits
    * @returns false if interrupted
@@ -61,7 +61,7 @@ export class ReconcileLoop {
     const { clock, signal, onEnd } = options;
     const pass = (): Promise<null> => this.#pass();
     this.#reconciler = new Reconciler({
-      loop: null,
+      loop: options.loop,
       clock,
       signal,
       pass,

@@ -3,6 +3,8 @@
  * host's owner programs. Failures affect no other network.
  */
 
+import type { Loop } from "../../../shared/domain/nodes/failing-loop.ts";
+import { clearFailures, noteFailure } from "../../../shared/node/loop-health.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
@@ -50,6 +52,9 @@ const AGAIN_MS = 1_000;
 const SETTLE_MS = 100;
 /** A rotation that has begun ends, even if the agent stops. */
 const NEVER = new AbortController().signal;
+
+/** Tunnels that exist may still work, and the probes of the paths tell if they do not. */
+const SETTING_UP: Loop = { name: "setting up the tunnels of encrypted networks" };
 
 export class Tunnels {
   readonly #options: TunnelsOptions;
@@ -163,6 +168,7 @@ export class Tunnels {
       if (want.owned) await this.#turns.run(() => this.#apply(want, signal));
       else if (this.#ability.kind !== "none") await this.#keys.refresh();
       this.#failing = "";
+      clearFailures(SETTING_UP);
     } catch (error) {
       this.#failed(error, signal);
     }
@@ -211,6 +217,7 @@ export class Tunnels {
     if (err !== this.#failing)
       logger.warn({ err }, "could not set up the tunnels of encrypted networks; retrying");
     this.#failing = err;
+    noteFailure(SETTING_UP, error);
     onLook(AGAIN_MS);
   }
 

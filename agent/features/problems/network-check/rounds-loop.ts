@@ -1,11 +1,11 @@
 /** Runs a probe's rounds: slowly at rest, and quickly while a doubt needs settling. */
-import type { ProbeResult } from "../../../shared/domain/verdict/probe-topic.ts";
-import { sleep } from "../../../shared/node/sleep.ts";
-import { messageOf } from "../../../shared/util/errors.ts";
-import type { CapabilityNode } from "../../capability/capability.ts";
-import type { Probe } from "../../capability/probe.ts";
+import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
+import { sleep } from "../../../../shared/node/sleep.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { CapabilityNode } from "../../../capability/capability.ts";
+import type { Probe } from "../../../capability/probe.ts";
 
-interface Rounds {
+export interface Rounds {
   round(): Promise<ReadonlyMap<string, ProbeResult>>;
   readonly isUndecided: boolean;
 }

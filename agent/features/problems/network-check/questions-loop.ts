@@ -2,7 +2,7 @@
  * Decides when to ask the doctor's questions from inside containers. Each takes a process, so they
  * are asked only after a hint, and for as long as one fails.
  */
-import type { Hints } from "../kernel/hints.ts";
+import type { Hints } from "../../../network/kernel/hints.ts";
 import type { Fault } from "./faults.ts";
 import type { LocalTask } from "./local-tasks.ts";
 

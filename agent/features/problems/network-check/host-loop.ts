@@ -1,8 +1,8 @@
 /** Looks for what breaks the tasks' traffic on this host, even if the paths to other nodes work. */
-import type { ProbeResult } from "../../../shared/domain/verdict/probe-topic.ts";
-import type { KernelAccess } from "../choose-network-driver.ts";
-import { askTable } from "../kernel/container/probe-driver.ts";
-import type { NodeNetwork } from "../network.ts";
+import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
+import type { KernelAccess } from "../../../network/choose-network-driver.ts";
+import { askTable } from "../../../network/kernel/container/probe-driver.ts";
+import type { NodeNetwork } from "../../../network/network.ts";
 import { type Fault, forwardingDevices, mtuFaults, resultsOf, setupFaults } from "./faults.ts";
 import { type LocalTask, localTasks } from "./local-tasks.ts";
 import { isForwardingOff, resolvedAddresses } from "./proc-driver.ts";

@@ -1,10 +1,10 @@
 /** Lists this node's tasks that should be reachable, and whom each of them should reach. */
-import type { NodeId } from "../../../shared/util/ids.ts";
-import type { InForce } from "../kernel/container/container-plane-driver.ts";
-import type { OverlayPlan } from "../kernel/overlay/plan-overlay.ts";
-import { isIpv6 } from "../kernel/topology.ts";
-import type { NetworkMember, NetworkModel } from "../model.ts";
-import type { TaskProcess } from "../network.ts";
+import type { NodeId } from "../../../../shared/util/ids.ts";
+import type { InForce } from "../../../network/kernel/container/container-plane-driver.ts";
+import type { OverlayPlan } from "../../../network/kernel/overlay/plan-overlay.ts";
+import { isIpv6 } from "../../../network/kernel/topology.ts";
+import type { NetworkMember, NetworkModel } from "../../../network/model.ts";
+import type { TaskProcess } from "../../../network/network.ts";
 import { probedPeers } from "./plan-paths.ts";
 
 /** A service's ready task on one of its networks. */

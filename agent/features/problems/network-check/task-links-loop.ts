@@ -1,6 +1,6 @@
 /** Finds this node's tasks that don't answer their own host, as when an interface is down. */
-import type { askTable } from "../kernel/container/probe-driver.ts";
-import type { Hints } from "../kernel/hints.ts";
+import type { askTable } from "../../../network/kernel/container/probe-driver.ts";
+import type { Hints } from "../../../network/kernel/hints.ts";
 import type { Fault } from "./faults.ts";
 import type { LocalTask } from "./local-tasks.ts";
 import { ANSWER_MS } from "./packets-driver.ts";

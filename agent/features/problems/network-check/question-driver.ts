@@ -1,12 +1,12 @@
 /** Asks from inside one container for a name, another node and a task beside it. */
-import type { NodeId } from "../../../shared/util/ids.ts";
-import { questionOf } from "../doctor/containers.ts";
-import { droppingChains } from "../doctor/firewall.ts";
-import { SMALL_BYTES } from "../doctor/probe.ts";
-import { askFrom } from "../doctor/probe-driver.ts";
-import { NetCommands } from "../kernel/commands/commands-driver.ts";
-import { probeTable } from "../kernel/container/probe-driver.ts";
-import type { NetworkModel } from "../model.ts";
+import type { NodeId } from "../../../../shared/util/ids.ts";
+import { questionOf } from "../../../network/doctor/containers.ts";
+import { droppingChains } from "../../../network/doctor/firewall.ts";
+import { SMALL_BYTES } from "../../../network/doctor/probe.ts";
+import { askFrom } from "../../../network/doctor/probe-driver.ts";
+import { NetCommands } from "../../../network/kernel/commands/commands-driver.ts";
+import { probeTable } from "../../../network/kernel/container/probe-driver.ts";
+import type { NetworkModel } from "../../../network/model.ts";
 import { answerFaults, type Fault } from "./faults.ts";
 import { type LocalTask, peersOf, tasksBeside } from "./local-tasks.ts";
 import { BURST, measureLoss } from "./packets-driver.ts";

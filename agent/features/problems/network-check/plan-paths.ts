@@ -1,9 +1,9 @@
 /** Chooses the peers that a round probes, and the networks on which it does so. */
-import { isWithin } from "../../../shared/domain/network/segments.ts";
-import type { NetworkId, NodeId } from "../../../shared/util/ids.ts";
-import { senderTo } from "../doctor/sender.ts";
-import type { OverlayPlan } from "../kernel/overlay/plan-overlay.ts";
-import type { NetworkModel } from "../model.ts";
+import { isWithin } from "../../../../shared/domain/network/segments.ts";
+import type { NetworkId, NodeId } from "../../../../shared/util/ids.ts";
+import { senderTo } from "../../../network/doctor/sender.ts";
+import type { OverlayPlan } from "../../../network/kernel/overlay/plan-overlay.ts";
+import type { NetworkModel } from "../../../network/model.ts";
 import { inTurn } from "./turns.ts";
 
 /** The way to a peer's bridge on one overlay. */

@@ -1,12 +1,12 @@
 /** Turns what this node knows of its own networks into the results of the probe `network`. */
-import type { ProbeResult } from "../../../shared/domain/verdict/probe-topic.ts";
-import type { NetworkCause } from "../../../shared/features/problems/network-causes.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
-import type { AskedFact } from "../doctor/containers.ts";
-import { misfitOf } from "../doctor/findings.ts";
-import type { RouteView } from "../kernel/commands/links.ts";
-import type { OverlayPlan } from "../kernel/overlay/plan-overlay.ts";
-import type { NetworkDiagnosis } from "../network.ts";
+import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
+import type { NetworkCause } from "../../../../shared/features/problems/network-causes.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import type { AskedFact } from "../../../network/doctor/containers.ts";
+import { misfitOf } from "../../../network/doctor/findings.ts";
+import type { RouteView } from "../../../network/kernel/commands/links.ts";
+import type { OverlayPlan } from "../../../network/kernel/overlay/plan-overlay.ts";
+import type { NetworkDiagnosis } from "../../../network/network.ts";
 import type { LocalTask } from "./local-tasks.ts";
 
 export interface Fault {

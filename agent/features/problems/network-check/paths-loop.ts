@@ -1,10 +1,10 @@
 /** Probes the paths to other nodes: with a few packets, and with many after one was lost. */
-import type { ProbeResult } from "../../../shared/domain/verdict/probe-topic.ts";
-import type { NodeId } from "../../../shared/util/ids.ts";
-import { fullBytes, SMALL_BYTES } from "../doctor/probe.ts";
-import type { knock } from "../kernel/lost/knock-driver.ts";
-import type { OverlayPlan } from "../kernel/overlay/plan-overlay.ts";
-import type { NetworkModel } from "../model.ts";
+import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
+import type { NodeId } from "../../../../shared/util/ids.ts";
+import { fullBytes, SMALL_BYTES } from "../../../network/doctor/probe.ts";
+import type { knock } from "../../../network/kernel/lost/knock-driver.ts";
+import type { OverlayPlan } from "../../../network/kernel/overlay/plan-overlay.ts";
+import type { NetworkModel } from "../../../network/model.ts";
 import { ANSWER_MS, BURST, type measureLoss } from "./packets-driver.ts";
 import {
   isUndecided,

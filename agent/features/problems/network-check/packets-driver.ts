@@ -1,7 +1,7 @@
 /** Sends the doctor's datagrams to a peer's name server, and counts the answers. */
 import { createSocket } from "node:dgram";
-import { DNS_PORT, statusMessage } from "../doctor/probe.ts";
-import { isIpv6 } from "../kernel/topology.ts";
+import { DNS_PORT, statusMessage } from "../../../network/doctor/probe.ts";
+import { isIpv6 } from "../../../network/kernel/topology.ts";
 import type { Path } from "./plan-paths.ts";
 
 export const ANSWER_MS = 1_500;

@@ -2,8 +2,8 @@
  * Judges a path that has lost packets. It fails after two bad measurements, and recovers only at a
  * much lower loss, so that a loss near the limit does not flap.
  */
-import type { ProbeResult } from "../../../shared/domain/verdict/probe-topic.ts";
-import type { PathCause } from "../../../shared/features/problems/network-causes.ts";
+import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
+import type { PathCause } from "../../../../shared/features/problems/network-causes.ts";
 
 export interface Measurement {
   /** The shares of small and of full-size packets that got no answer, from 0 to 1. */

@@ -1,0 +1,147 @@
+import { describe, expect, test } from "vitest";
+import { Patience } from "../patience.ts";
+import { EvidenceBoard } from "./board.ts";
+import { checkNetworks } from "./networks.ts";
+import { checkPaths } from "./paths.ts";
+
+/** The edge a serves the site on b, which shares the network back with db on c. Node d is idle. */
+function start() {
+  const task = (serviceId, nodeId, ...networks) => ({
+    id: `${serviceId}.1`,
+    serviceId,
+    nodeId,
+    desiredState: "running",
+    status: { state: "running" },
+    networks: networks.map((networkId) => ({ networkId, addresses: ["10.0.0.9/24"] })),
+  });
+  const rows = {
+    cluster: [{ dataPathPort: 4790 }],
+    node: [..."abcd"].map((id) => ({
+      id,
+      spec: { Labels: { "skep.edge": id === "a" ? "on" : "off" } },
+      description: { hostname: id },
+      status: { state: "ready" },
+    })),
+    network: [
+      { id: "in", spec: { Name: "ingress", Ingress: true, Options: { encrypted: "" } } },
+      { id: "back", spec: { Name: "back" } },
+    ],
+    service: [
+      { id: "site", spec: { Labels: { "skep.http": "example.com:80" } } },
+      { id: "db", spec: {} },
+    ],
+    task: [task("site", "b", "in", "back"), task("db", "c", "back")],
+  };
+  const tx = {
+    all: (kind) => rows[kind],
+    get: (kind, id) => rows[kind].find((row) => row.id === id),
+    by: (_kind, _index, id) => rows.task.filter(({ nodeId }) => nodeId === id),
+  };
+  const [board, patience] = [new EvidenceBoard(), new Patience()];
+  const hasLasted = (_kind, subject, graceMs, detail) =>
+    patience.heldMs(`${subject} ${detail}`) >= graceMs;
+  let now = 0;
+  const report = (kind, nodeId, subjects, cause, about) => {
+    const results = subjects.map((subject) => [
+      subject,
+      { state: "failing", cause, about, detail: "why" },
+    ]);
+    board.note(kind, nodeId, new Map([["*", { state: "ok", round: 1 }], ...results]));
+  };
+  return {
+    node: (id) => tx.get("node", id),
+    loses: (from, peers, about = ["in", "back"]) => report("path", from, [...peers], "dead", about),
+    finds: (nodeId, cause, ...about) => report("network", nodeId, [cause], cause, about),
+    after(seconds: number) {
+      let judged = [];
+      for (const end = now + seconds * 1_000; now < end; now += 1_000) {
+        patience.beginPass(now);
+        judged = [checkPaths, checkNetworks].map((check) => check({ tx, now, hasLasted }, board));
+      }
+      return {
+        findings: judged.flatMap(({ findings = [] }) => findings),
+        notices: judged.flatMap(({ notices = [] }) => notices),
+      };
+    },
+  };
+}
+
+const NOTHING = { findings: [], notices: [] };
+const named = (...names) => names.map((name) => ({ name }));
+
+describe("broken paths", () => {
+  test("of one node are one problem that names that node, after a grace period", () => {
+    const { loses, after } = start();
+    loses("b", "acd");
+    for (const id of "acd") loses(id, "b");
+    expect(after(15)).toEqual(NOTHING);
+    expect(after(10)).toMatchObject({
+      findings: [{ nodes: named("b"), services: named("db", "site") }],
+      notices: [],
+    });
+  });
+
+  test("between two nodes name both, and the cluster's port", () => {
+    const { loses, after } = start();
+    loses("b", "c", ["back"]);
+    expect(after(25).findings).toMatchObject([
+      { nodes: named("b", "c"), next: { text: expect.stringContaining("4790/udp") } },
+    ]);
+  });
+
+  test("that no service uses are a notice", () => {
+    const { loses, after } = start();
+    loses("d", "abc");
+    expect(after(25)).toMatchObject({ findings: [], notices: [{ nodes: named("d") }] });
+  });
+
+  test.each(["down", "unknown"])(
+    "to a node that is %s are nothing, also just after its return",
+    (state) => {
+      const { node, loses, after } = start();
+      loses("b", "c");
+      node("c").status.state = state;
+      expect(after(60)).toEqual(NOTHING);
+      node("c").status.state = "ready";
+      expect(after(15)).toEqual(NOTHING);
+    },
+  );
+
+  test("to the node itself, to an unknown node or to one without bridges are nothing", () => {
+    const { node, loses, after } = start();
+    node("c").description.runtime = "process";
+    loses("b", "bcx");
+    expect(after(60)).toEqual(NOTHING);
+  });
+});
+
+describe("faults of a node's networks", () => {
+  test("with one cause are one problem, which also explains the paths to those nodes", () => {
+    const { finds, loses, after } = start();
+    for (const id of "ab") finds(id, "subnet", "in");
+    loses("c", "ab", ["in"]);
+    const command =
+      "docker network rm ingress && docker network create -d overlay --ingress --opt encrypted= ingress";
+    expect(after(25)).toMatchObject({
+      findings: [
+        {
+          severity: "critical",
+          nodes: named("a", "b"),
+          services: named("site"),
+          next: { command },
+        },
+      ],
+      notices: [],
+    });
+  });
+
+  test.each([
+    ["a network that the node does not need", "d", "subnet", "in"],
+    ["another node's task", "b", "task-link", "db.1"],
+    ["an unknown cause", "b", "constructor", "back"],
+  ])("are a notice for %s", (_name, nodeId, cause, id) => {
+    const { finds, after } = start();
+    finds(nodeId, cause, id);
+    expect(after(20)).toMatchObject({ findings: [], notices: [{ text: `On ${nodeId}, why.` }] });
+  });
+});
