@@ -2,7 +2,7 @@
 
 import type { Finding } from "../../shared/domain/api/node-reports.ts";
 import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
-import { clearFailures, noteFailure, noteLeftOut } from "../../shared/node/loop-health.ts";
+import { clearFailures, noteLeftOut } from "../../shared/node/loop-health.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -79,12 +79,12 @@ export class CapabilityRunner {
   apply(change: NetworkChange): Promise<void> {
     return this.#callAll(NOT_APPLIED, async (running, name) => {
       if (running.apply === undefined) return;
-      const loop: Loop = { name: `passing network changes to ${name}`, neededBy: "node" };
+      const loop: Loop = { name: `passing network changes to ${name}` };
       try {
         await running.apply(change);
         clearFailures(loop);
       } catch (error) {
-        noteFailure(loop, error);
+        noteLeftOut(loop, error);
         throw error;
       }
     });

@@ -1,12 +1,14 @@
 import { expect, test } from "vitest";
 import { withCausesJoined } from "./causes.ts";
 import { EMPTY_LEDGER, record } from "./ledger.ts";
+import { forLevel5 } from "./older-managers.ts";
 
 const subjects = (...ids) => ids.map((id) => ({ id, name: id }));
 const finding = (kind, more = {}) => ({
   key: kind,
   kind,
   title: kind,
+  cause: "Why.",
   severity: "warning",
   startedMs: 0,
   evidence: {},
@@ -30,7 +32,11 @@ test("a chain of effects is one problem, with their worst severity and their ser
       kind: "failing-disk",
       severity: "critical",
       services: [{ id: "web" }],
-      consequences: [{ text: "unreachable-site", service: "web" }, { text: "engine" }],
+      consequences: [
+        { text: "unreachable-site", service: "web" },
+        { text: "Why." },
+        { text: "engine" },
+      ],
     },
   ]);
 });
@@ -40,6 +46,27 @@ test.each([
   ["belongs to a team alone", { owner: "shop" }],
 ])("a finding that %s explains nothing", (_name, more) => {
   expect(withCausesJoined([{ ...disk, ...more }, engine])).toHaveLength(2);
+});
+
+test("one node's disk does not explain the silent engines of two nodes", () => {
+  const both = { ...engine, nodes: subjects("a", "b") };
+  expect(withCausesJoined([disk, both])).toEqual([disk, both]);
+  const joined = withCausesJoined([disk, { ...disk, nodes: subjects("b") }, both]);
+  expect(joined.map(({ kind }) => kind)).toEqual(["failing-disk", "failing-disk"]);
+});
+
+test("a disk explains a failure only once it is full", () => {
+  const loop = finding("failing-loop", { explainedBy: ["disk"] });
+  expect(withCausesJoined([finding("disk"), loop])).toHaveLength(2);
+  expect(withCausesJoined([finding("disk", { severity: "critical" }), loop])).toHaveLength(1);
+});
+
+test("a manager of 0.5.0 gets each problem, under a kind that it knows", () => {
+  const ledger = record(EMPTY_LEDGER, [site, engine], 1_000, true);
+  expect(forLevel5(ledger).open).toMatchObject([
+    { problem: { kind: "mixed-versions", title: "unreachable-site", severity: "critical" } },
+    { problem: { kind: "engine" } },
+  ]);
 });
 
 test("of two findings that explain each other, one stays", () => {

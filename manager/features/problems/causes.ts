@@ -1,6 +1,6 @@
 /** Keeps one cause to one problem: a finding that another explains becomes its consequence. */
 
-import type { Subject } from "../../../shared/domain/verdict/problem.ts";
+import type { ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { Finding } from "./finding.ts";
 
@@ -13,10 +13,11 @@ export function withCausesJoined(findings: readonly Finding[]): readonly Finding
     return cause === undefined ? finding : rootOf(cause);
   };
   for (const effect of findings) {
-    const cause = effect.explainedBy
-      ?.flatMap((kind) => byKind.get(kind) ?? [])
-      .find((other) => rootOf(other) !== effect && explains(other, effect));
-    if (cause !== undefined) causes.set(effect, cause);
+    const candidates = (effect.explainedBy ?? [])
+      .flatMap((kind) => byKind.get(kind) ?? [])
+      .filter((other) => rootOf(other) !== effect && explains(other, effect));
+    const [cause] = candidates;
+    if (cause !== undefined && explainAllNodes(candidates, effect)) causes.set(effect, cause);
   }
   const effects = groupBy([...causes.keys()], rootOf);
   return findings
@@ -27,7 +28,17 @@ export function withCausesJoined(findings: readonly Finding[]): readonly Finding
 /** A team's problem tells of that team alone, so it takes in no other finding. */
 function explains(cause: Finding, effect: Finding): boolean {
   if (cause.owner !== undefined && cause.owner !== effect.owner) return false;
+  // A disk that is only filling up harms nothing yet.
+  if (cause.kind === "disk" && cause.severity === "warning") return false;
   return overlap(cause.nodes, effect.nodes) || overlap(cause.services, effect.services);
+}
+
+/** These kinds have one finding for all nodes with the trouble, whose causes may differ. */
+const OF_MANY_NODES: readonly ProblemKind[] = ["engine", "edge", "quorum"];
+
+function explainAllNodes(causes: readonly Finding[], { kind, nodes }: Finding): boolean {
+  const explained = causes.flatMap((cause) => cause.nodes);
+  return !OF_MANY_NODES.includes(kind) || nodes.every((node) => overlap([node], explained));
 }
 
 function overlap(some: readonly Subject[], others: readonly Subject[]): boolean {
@@ -37,13 +48,15 @@ function overlap(some: readonly Subject[], others: readonly Subject[]): boolean 
 function withEffect(cause: Finding, effect: Finding): Finding {
   const [first, second] = effect.services;
   const consequence = { text: effect.title, ...(first && !second && { service: first.id }) };
+  // It has the last error, or the place of the failing tasks. Teams read all of a quorum's effects.
+  const detail = first !== undefined && cause.kind !== "quorum" ? [{ text: effect.cause }] : [];
   const added = effect.services.filter((service) => !overlap([service], cause.services));
   const lost = new Set([...(cause.lostManagers ?? []), ...(effect.lostManagers ?? [])]);
   return {
     ...cause,
     ...(lost.size > 0 && { lostManagers: [...lost] }),
     severity: effect.severity === "critical" ? "critical" : cause.severity,
-    consequences: [...cause.consequences, consequence],
+    consequences: [...cause.consequences, consequence, ...detail],
     services: [...cause.services, ...added],
     joinedKeys: [...(cause.joinedKeys ?? []), effect.key],
   };

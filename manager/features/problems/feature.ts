@@ -3,8 +3,8 @@
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes/shutdown-topic.ts";
-import { OOM_KILLS_TOPIC, type OomKills } from "../../../shared/domain/tasks/oom-topic.ts";
-import type { Rows } from "../../../shared/domain/topic.ts";
+import { OOM_KILLS_TOPIC } from "../../../shared/domain/tasks/oom-topic.ts";
+import type { Rows, Topic } from "../../../shared/domain/topic.ts";
 import {
   PROBLEM_KINDS,
   type Problem,
@@ -21,21 +21,11 @@ import { TASKS_WITHOUT_VOLUMES_TOPIC } from "../../../shared/features/problems/d
 import { DISKS_TOPIC, type DiskList } from "../../../shared/features/problems/disks-topic.ts";
 import {
   ENGINE_FAULTS_TOPIC,
-  type EngineFault,
   SILENT_ENGINE_TOPIC,
 } from "../../../shared/features/problems/engine-topic.ts";
-import {
-  FROZEN_TASKS_TOPIC,
-  type FrozenTask,
-} from "../../../shared/features/problems/frozen-topic.ts";
-import {
-  SILENT_MOUNTS_TOPIC,
-  type SilentMount,
-} from "../../../shared/features/problems/mounts-topic.ts";
-import {
-  CLOSED_PORTS_TOPIC,
-  type ClosedPorts,
-} from "../../../shared/features/problems/ports-topic.ts";
+import { FROZEN_TASKS_TOPIC } from "../../../shared/features/problems/frozen-topic.ts";
+import { SILENT_MOUNTS_TOPIC } from "../../../shared/features/problems/mounts-topic.ts";
+import { CLOSED_PORTS_TOPIC } from "../../../shared/features/problems/ports-topic.ts";
 import { NEEDS_REBOOT_TOPIC } from "../../../shared/features/problems/reboot-topic.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
@@ -46,9 +36,10 @@ import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
 import { LACKS_VOLUMES } from "../../orchestrator/slot-rescue.ts";
+import { managersLevel } from "../../store/managers-level.ts";
 import { onChange } from "../../store/on-change.ts";
 import type { Store } from "../../store/types.ts";
-import type { ViewReader } from "../../topics/duty-views.ts";
+import type { DutyView, ViewReader } from "../../topics/duty-views.ts";
 import { CLOSED_PORTS } from "./closed-ports.ts";
 import { ENGINE_FAULTS } from "./engine-faults.ts";
 import { followProbes } from "./evidence/board-loop.ts";
@@ -58,6 +49,7 @@ import { evidenceFamilies } from "./evidence/metrics.ts";
 import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
 import { FROZEN_TASKS } from "./frozen-tasks.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
+import { forLevel5 } from "./older-managers.ts";
 import { OOM_KILLS } from "./oom-kills.ts";
 import { NEEDS_REBOOT } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
@@ -79,10 +71,14 @@ const COPY = object({ Known: string });
 /** These two actions write nothing. */
 const copyProblems: ClusterAction = (document) => {
   const { Known = "" } = conform(document, COPY, "");
-  return (_tx, _now, { views, subject }) => {
+  return (tx, _now, { views, subject }) => {
     // A follower that is up to date names itself. A leader of 0.5.0 would refuse a new argument.
     keeperOf(views).commits.confirm(subject as NodeId);
-    return { answer: keeperOf(views).copy(Known) };
+    const copy = keeperOf(views).copy(Known);
+    const mayBeOlder = subject === "" && managersLevel(tx) < 6;
+    return {
+      answer: mayBeOlder && copy.ledger ? { ...copy, ledger: forLevel5(copy.ledger) } : copy,
+    };
   };
 };
 
@@ -109,42 +105,26 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     else if (reports !== undefined) keeper.silentEngines.add(nodeId);
     examine(nodeId);
   });
-  const engineFaults = new Map<NodeId, ReadonlyMap<string, EngineFault>>();
-  const faults = topics.open(ENGINE_FAULTS_TOPIC, (nodeId) => {
-    const reports = faults.reportsOf(nodeId);
-    if (reports?.size === 0) engineFaults.delete(nodeId);
-    else if (reports !== undefined) engineFaults.set(nodeId, new Map(reports));
-    examine(nodeId);
-  });
-  views.publish(ENGINE_FAULTS, engineFaults, signal);
-  const silentMounts = new Map<NodeId, readonly SilentMount[]>();
-  const mounts = topics.open(SILENT_MOUNTS_TOPIC, (nodeId) => {
-    const reports = mounts.reportsOf(nodeId);
-    if (reports?.size === 0) silentMounts.delete(nodeId);
-    else if (reports !== undefined) silentMounts.set(nodeId, [...reports.values()]);
-  });
-  views.publish(SILENT_MOUNTS, silentMounts, signal);
-  const closedPorts = new Map<NodeId, ReadonlyMap<string, ClosedPorts>>();
-  const closed = topics.open(CLOSED_PORTS_TOPIC, (nodeId) => {
-    const reports = closed.reportsOf(nodeId);
-    if (reports?.size === 0) closedPorts.delete(nodeId);
-    else if (reports !== undefined) closedPorts.set(nodeId, new Map(reports));
-  });
-  views.publish(CLOSED_PORTS, closedPorts, signal);
-  const oomKills = new Map<NodeId, Rows<OomKills>>();
-  const kills = topics.open(OOM_KILLS_TOPIC, (nodeId) => {
-    const reports = kills.reportsOf(nodeId);
-    if (reports?.size === 0) oomKills.delete(nodeId);
-    else if (reports !== undefined) oomKills.set(nodeId, new Map(reports));
-  });
-  views.publish(OOM_KILLS, oomKills, signal);
-  const frozenTasks = new Map<NodeId, ReadonlyMap<string, FrozenTask>>();
-  const frozen = topics.open(FROZEN_TASKS_TOPIC, (nodeId) => {
-    const reports = frozen.reportsOf(nodeId);
-    if (reports?.size === 0) frozenTasks.delete(nodeId);
-    else if (reports !== undefined) frozenTasks.set(nodeId, new Map(reports));
-  });
-  views.publish(FROZEN_TASKS, frozenTasks, signal);
+  const keepReports = <Report extends object>(
+    wanted: Topic<object, Report>,
+    view: DutyView<ReadonlyMap<NodeId, Rows<Report>>>,
+    onReport?: (nodeId: NodeId) => void,
+  ): Map<NodeId, Rows<Report>> => {
+    const kept = new Map<NodeId, Rows<Report>>();
+    const open = topics.open(wanted, (nodeId) => {
+      const reports = open.reportsOf(nodeId);
+      if (reports?.size === 0) kept.delete(nodeId);
+      else if (reports !== undefined) kept.set(nodeId, new Map(reports));
+      onReport?.(nodeId);
+    });
+    views.publish(view, kept, signal);
+    return kept;
+  };
+  const engineFaults = keepReports(ENGINE_FAULTS_TOPIC, ENGINE_FAULTS, (id) => examine(id));
+  const silentMounts = keepReports(SILENT_MOUNTS_TOPIC, SILENT_MOUNTS);
+  const closedPorts = keepReports(CLOSED_PORTS_TOPIC, CLOSED_PORTS);
+  const oomKills = keepReports(OOM_KILLS_TOPIC, OOM_KILLS);
+  const frozenTasks = keepReports(FROZEN_TASKS_TOPIC, FROZEN_TASKS);
   const shuttingDown = new Map<NodeId, Rows<ShutdownOrder>>();
   const shutdowns = topics.open(SHUTDOWN_TOPIC, (nodeId) => {
     const reports = shutdowns.reportsOf(nodeId);

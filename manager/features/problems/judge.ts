@@ -175,7 +175,7 @@ export class Judge {
       ...this.#surveyed(tx, seen),
       ...observed.findings,
     ];
-    const told = withReboots(scene, withCausesJoined(findings), verdicts, this.#ledger.open);
+    const told = withCausesJoined(withReboots(scene, findings, verdicts, this.#ledger.open));
     const { open, ended } = record(this.#ledger, withMargins(told, members), now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
     this.#witnesses = [

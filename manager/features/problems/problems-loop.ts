@@ -6,6 +6,7 @@
 import { clusterNameOf } from "../../../shared/domain/cluster-name.ts";
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import {
+  type Notice,
   type Problem,
   type ProblemList,
   QUORUM_LOST,
@@ -36,7 +37,7 @@ import { areRebooting } from "./reboots.ts";
 import type { KeptProblems, LedgerCopy, ProblemKeeper } from "./source.ts";
 import { Validities } from "./validity-driver.ts";
 import { Verdicts } from "./verdicts.ts";
-import { hashOf } from "./wording.ts";
+import { hashOf, reasonText } from "./wording.ts";
 
 export interface ProblemsPorts extends OutputPorts {
   readonly store: Pick<Store, "view" | "watch">;
@@ -125,7 +126,8 @@ export class ProblemsLoop implements ProblemKeeper {
     const open = this.#ledger.open.map(({ problem }) => problem);
     const own = this.#ownProblem();
     const twinWriters = this.#twinWriters();
-    const { needReboot = [], notices = [] } = this.#ledger;
+    const { needReboot = [] } = this.#ledger;
+    const notices = [...this.#ownNotices(), ...(this.#ledger.notices ?? [])];
     return {
       cluster: this.#clusterName(),
       atMs: this.#ports.clock.now(),
@@ -183,6 +185,13 @@ export class ProblemsLoop implements ProblemKeeper {
     return this.#quorumLost ?? this.#elections.problem;
   }
 
+  /** The list is not settled while this loop fails, and no other loop can say why. */
+  #ownNotices(): readonly Notice[] {
+    if (this.#lastError === "") return [];
+    const text = `This manager cannot list the problems: ${reasonText(this.#lastError)}`;
+    return [{ kind: "failing-loop", text, services: [], nodes: [] }];
+  }
+
   /** A manager that is behind is not green while it waits for the problem that says why. */
   #isInDoubt(): boolean {
     const isEmpty = this.#ledger.open.length === 0 && this.#ownProblem() === undefined;
@@ -209,6 +218,7 @@ export class ProblemsLoop implements ProblemKeeper {
     let workMs = 0;
     try {
       workMs = await this.#step(clock.now());
+      if (this.#isSettled) this.#lastError = "";
     } catch (error) {
       const message = messageOf(error);
       if (message !== this.#lastError) logger.error({ error: message }, "cannot list the problems");

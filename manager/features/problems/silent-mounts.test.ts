@@ -14,7 +14,8 @@ async function start() {
   await cluster.create("web", on("b"));
   await cluster.run(12);
   const tasks = ["db", "web"].map((name) => cluster.tasks(name)[0].id);
-  const report = () => reports.set("a", [{ path: "/mnt/nfs", tasks: [...tasks, "unknown"] }]);
+  const report = () =>
+    reports.set("a", new Map([["row", { path: "/mnt/nfs", tasks: [...tasks, "unknown"] }]]));
   return { cluster, reports, report };
 }
 

@@ -14,7 +14,7 @@ import { type Finding, nodeSubject, ownedBy, type Scene, serviceSubject } from "
 import { hashOf, namesOf } from "./wording.ts";
 
 /** The nodes' last reports. */
-export const SILENT_MOUNTS: DutyView<ReadonlyMap<NodeId, readonly SilentMount[]>> = {
+export const SILENT_MOUNTS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, SilentMount>>> = {
   name: "silent-mounts",
 };
 
@@ -22,7 +22,7 @@ const SILENT_MS = 15_000;
 
 /** Equal for all paths on one silent mount of the node. */
 export function mountKeyOf({ views }: Scene, nodeId: NodeId, path: string): string {
-  const around = (views.read(SILENT_MOUNTS)?.get(nodeId) ?? [])
+  const around = [...(views.read(SILENT_MOUNTS)?.get(nodeId)?.values() ?? [])]
     .map((mount) => mount.path)
     .filter((point) => point.startsWith("/") && isAtOrIn(path, point));
   return keyOf(nodeId, around.sort((a, b) => b.length - a.length)[0] ?? path);
@@ -44,7 +44,7 @@ export function checkTheMount(where: string): NextStep {
 export function withSilentMounts(scene: Scene, found: readonly Finding[]): readonly Finding[] {
   const byKey = new Map(found.map((one) => [one.key, one]));
   for (const [nodeId, mounts] of scene.views.read(SILENT_MOUNTS) ?? []) {
-    for (const [path, alike] of groupBy(mounts, (one) => one.path)) {
+    for (const [path, alike] of groupBy([...mounts.values()], (one) => one.path)) {
       const tasks = alike
         .flatMap((one) => one.tasks)
         .flatMap((id) => scene.tx.get("task", id) ?? [])

@@ -34,10 +34,10 @@ async function start() {
 test("a probe that falls silent is a problem, though nobody knows the cause", async () => {
   const { cluster, report, items } = await start();
   report(OK);
-  await cluster.run(40);
+  await cluster.run(38);
   expect(cluster.problems()).toEqual([]);
-  expect(items()).toMatchObject([{ state: "ok", ageMs: 40_000 }]);
-  await cluster.run(8);
+  expect(items()).toMatchObject([{ state: "ok", ageMs: 38_000 }]);
+  await cluster.run(10);
   expect(cluster.problems()).toMatchObject([{ kind: "no-evidence", nodes: [{ id: "d" }] }]);
   expect(evidenceFamilies(items()).map(({ samples }) => samples[0].value)).toEqual([0, 48]);
   report(OK);

@@ -17,7 +17,7 @@ import { Patience } from "../patience.ts";
 export const EVIDENCE: DutyView<EvidenceBoard> = { name: "evidence" };
 
 /** Probes report at least every 15 s, so this is over two missed rounds. */
-export const OVERDUE_MS = 45_000;
+export const OVERDUE_MS = 40_000;
 
 export interface NodeResult extends ProbeResult {
   /** The node that has looked. */
@@ -32,7 +32,6 @@ export interface NodeProbe {
   readonly whole: ProbeRow;
   /** The board's time when the last round arrived, or the node's session began. */
   readonly roundAt: number;
-  readonly hasSession: boolean;
   readonly results: ReadonlyMap<string, NodeResult>;
   readonly failures: readonly NodeResult[];
 }
@@ -54,17 +53,16 @@ export class EvidenceBoard {
 
   /** @param rows undefined when the node's session has ended */
   note(kind: ProbeKind, nodeId: NodeId, rows: Rows<ProbeRow> | undefined): void {
+    if (rows === undefined) return;
     const probes = cached(this.#probes, kind, () => new Map<NodeId, NodeProbe>());
     const before = probes.get(nodeId);
-    const whole = rows?.get(WHOLE_PROBE);
-    if (rows === undefined) {
-      if (before !== undefined) probes.set(nodeId, { ...before, hasSession: false });
-    } else if (whole === undefined) probes.delete(nodeId);
+    const whole = rows.get(WHOLE_PROBE);
+    if (whole === undefined) probes.delete(nodeId);
     else {
       const results =
         whole.round === 0 && before ? before.results : this.#dated(nodeId, rows, before);
       const failures = [...results.values()].filter(({ state }) => state === "failing");
-      probes.set(nodeId, { whole, roundAt: this.#time, hasSession: true, results, failures });
+      probes.set(nodeId, { whole, roundAt: this.#time, results, failures });
     }
   }
 

@@ -1,11 +1,13 @@
 /** Reports the parts of Skep that keep failing: a problem if a service needs one, else a notice. */
 
+import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { MINUTE_MS } from "../../../../shared/util/time-units.ts";
+import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
 import { namesOf, sentence } from "../wording.ts";
@@ -33,11 +35,12 @@ export function checkLoops(scene: Scene, board: EvidenceBoard): Judgement {
   return { findings, notices };
 }
 
-/** A worker may lie, so it speaks only for the services that have a task there. */
+/** A worker may lie, so it speaks only for the services that have a task or an edge there. */
 function dependentsOf(tx: ReadTx, node: Node, { cause, about }: NodeResult): readonly Service[] {
   if (cause === "cluster" && node.manager !== undefined) return [...tx.all("service")];
   const tasks = tx.by("task", "node", node.id).filter(({ status }) => !isTerminal(status.state));
-  return [...new Set(tasks.map(({ serviceId }) => serviceId))]
+  const sites = isEdge(node) ? sitesIn(tx).map(({ id }) => id) : [];
+  return [...new Set([...tasks.map(({ serviceId }) => serviceId), ...sites])]
     .filter((id) => cause !== undefined || about?.includes(id))
     .flatMap((id) => tx.get("service", id) ?? []);
 }
@@ -67,7 +70,7 @@ function findingOf(
     key,
     aliases: [key],
     kind: "failing-loop",
-    explainedBy: ["failing-disk", "stalled-writes", "engine", "disk", "network"],
+    explainedBy: ["failing-disk", "stalled-writes", "engine", "disk", "network", "edge"],
     severity: "warning",
     title: titleOf(node),
     cause,

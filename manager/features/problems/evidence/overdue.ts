@@ -17,12 +17,16 @@ const QUESTIONS: Readonly<Record<ProbeKind, string>> = {
   loop: "the loops of its skepd work",
 };
 
-export function checkOverdue({ tx, now }: Scene, board: EvidenceBoard): Judgement {
+/** A node that returns counts as ready a moment before its reports arrive. */
+const GRACE_MS = 5_000;
+
+export function checkOverdue({ tx, now, hasLasted }: Scene, board: EvidenceBoard): Judgement {
   const overdue = new Map<Node, ProbeKind[]>();
   for (const kind of PROBE_KINDS) {
     for (const [nodeId, probe] of board.probesOf(kind)) {
       const node = board.isOverdue(probe) ? tx.get("node", nodeId) : undefined;
-      if (node?.status.state === "ready") cached(overdue, node, () => []).push(kind);
+      if (node?.status.state === "ready" && hasLasted("no-evidence", nodeId, GRACE_MS))
+        cached(overdue, node, () => []).push(kind);
     }
   }
   const findings = [...overdue].map(([node, kinds]): Finding => {
