@@ -10,7 +10,7 @@ import { loadSiteImage, SITE_IMAGE } from "../lib/site/image.ts";
 import { Visitor } from "../lib/site/visitor.ts";
 import { eventually } from "../lib/wait.ts";
 
-const WAIT_MS = 70_000;
+const WAIT_MS = 20_000;
 
 describe.skipIf(unavailable(...HOSTS_NEED))("failing sites", { ...LONG, timeout: 240_000 }, () => {
   let hosts: Hosts;
@@ -72,6 +72,10 @@ describe.skipIf(unavailable(...HOSTS_NEED))("failing sites", { ...LONG, timeout:
     await eventually("all replicas answer", WAIT_MS, async () => {
       ca ??= await manager.skepOk("http", "ca");
       return tasks.add(JSON.parse((await get()).body).task).size === 3;
+    });
+    await eventually("the database runs", WAIT_MS, async () => {
+      const { services } = await manager.api("/skep/v1/problems");
+      return services.every(({ state }) => state === "well");
     });
     void keepVisiting();
     await shows();

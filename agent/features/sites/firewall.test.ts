@@ -39,6 +39,12 @@ test.each([
   ["a dropped outgoing port", ruleset("output", "accept", "tcp dport 443 drop"), []],
   ["a named set of ports", ruleset("input", "drop", "tcp dport @web accept"), []],
   ["a list of iptables", ruleset("input", "drop", `xt match "multiport" ${COUNTER} accept`), []],
+  [
+    "a policy beside Skep's own map of ports",
+    ruleset("prerouting", "accept", "th dport vmap @ports").replace("ip filter", "inet skep") +
+      ruleset("input", "drop"),
+    [80, 443],
+  ],
 ])("reads %s", (_name, text, closed) => {
   expect(closedPorts(text, [80, 443])).toEqual(closed);
 });

@@ -1,5 +1,6 @@
 /** Guesses from the host's rules which of the edge's ports its firewall keeps closed. */
 
+const OWN_TABLE = /^table \w+ skep(?:_\w+)? \{\n.*?^\}/gms;
 const CHAIN = /^\tchain \S+ \{\n(.*?)^\t\}/gms;
 const REFUSES_ALL = /^(?:counter packets \d+ bytes \d+ )?(?:drop|reject|xt target "?REJECT)/;
 const OPENS = /\bdport (\{[^}]*\}|\S+) .*\baccept\b/g;
@@ -16,13 +17,14 @@ const OPENS_UNSEEN = /(?:\bmultiport\b|\bdport @).*\baccept\b|\bdport vmap\b/;
  * @param ruleset output of `nft --terse list ruleset`, which also shows the rules of iptables
  */
 export function closedPorts(ruleset: string, ports: readonly number[]): readonly number[] {
-  const chains = [...ruleset.matchAll(CHAIN)].map(([, body = ""]) => body.trim());
+  const foreign = ruleset.replaceAll(OWN_TABLE, "");
+  const chains = [...foreign.matchAll(CHAIN)].map(([, body = ""]) => body.trim());
   const deniesByDefault = chains.some((body) => {
     const lastRule = body.split("\n").at(-1)?.trim() ?? "";
     return /\bhook input\b/.test(body) && (/policy drop/.test(body) || REFUSES_ALL.test(lastRule));
   });
   const entering = chains.filter((body) => /\bhook (?:input|prerouting)\b/.test(body)).join("\n");
-  const rules = ruleset.replaceAll(/^.*\budp dport\b.*$/gm, "");
+  const rules = foreign.replaceAll(/^.*\budp dport\b.*$/gm, "");
   if (OPENS_UNSEEN.test(rules)) return [];
   return ports.filter(
     (port) => (deniesByDefault || hasRule(entering, CLOSES, port)) && !hasRule(rules, OPENS, port),

@@ -23,12 +23,17 @@ export interface EntranceOptions extends KnockPorts {
 
 const PERIOD_MS = 5_000;
 const KNOCK_MS = 4_000;
+/** A knock costs milliseconds, so it is rare while HAProxy answers the edge's passes. */
+const ROUNDS_PER_KNOCK = 4;
+const LATE_PASS_MS = 2_000;
 
 export class Entrance {
   readonly #options: EntranceOptions;
   readonly #firewall = new FirewallWatch();
   readonly #rounds: Reconciler;
   #instance: Instance | undefined;
+  #followedAt: Instant = 0;
+  #count = 0;
   #trouble: Trouble | undefined;
 
   constructor(options: EntranceOptions) {
@@ -44,8 +49,9 @@ export class Entrance {
     return this.#trouble;
   }
 
-  /** Checks the process while it has the HTTPS port. */
+  /** The owner calls this after each pass. The process is checked while it has the HTTPS port. */
   follow(instance: Instance | undefined): void {
+    this.#followedAt = this.#options.clock.now();
     if (instance === this.#instance) return;
     this.#instance = instance;
     this.#trouble = undefined;
@@ -56,7 +62,10 @@ export class Entrance {
     const { port, clock, traffic, findClosedPorts, onRound } = this.#options;
     const [instance, firewall] = [this.#instance, this.#firewall];
     if (!instance?.summary.openPorts.includes(port)) return null;
-    const outcome = await knock(this.#options, { host: "127.0.0.1", port }, KNOCK_MS);
+    const isSuspect = this.#trouble !== undefined || clock.now() - this.#followedAt > LATE_PASS_MS;
+    const isDue = ++this.#count % ROUNDS_PER_KNOCK === 0 || isSuspect;
+    const to = { host: "127.0.0.1", port };
+    const outcome = isDue ? await knock(this.#options, to, KNOCK_MS) : undefined;
     try {
       if (firewall.isReadingDue(traffic.started))
         firewall.noteReading((await findClosedPorts()).includes(port));
@@ -70,7 +79,7 @@ export class Entrance {
 
 function troubleOf(
   port: number,
-  outcome: KnockOutcome,
+  outcome: KnockOutcome | undefined,
   { keepsVisitorsOut }: FirewallWatch,
 ): Trouble | undefined {
   if (outcome === "silent") {

@@ -90,3 +90,11 @@ test("fails from the first 503 for want of a task, until the service rests", () 
     "not-checked",
   ]);
 });
+
+test.each([
+  ["an answer", `a${".".repeat(20)}`, true],
+  ["a request that is still unanswered", `w${".".repeat(20)}`, false],
+  ["its task has gone down", "d".repeat(20), false],
+])("knows whether a pool needs watching long after %s", (_what, task, isAtRest) => {
+  expect(play([task]).isAtRest).toBe(isAtRest);
+});

@@ -10,7 +10,7 @@ import {
 import type { SiteOrder } from "../../../../shared/features/sites/sites-topic.ts";
 import type { RequestCounts } from "../haproxy/answers.ts";
 import { taskOf } from "../plan-servers.ts";
-import { Streak } from "./streak.ts";
+import { MAX_QUIET_ROUNDS, Streak } from "./streak.ts";
 
 /** What has happened since the last round. */
 export interface PoolRound {
@@ -68,6 +68,7 @@ export class PoolReach {
   readonly #badGateways = new Streak();
   #roundsSinceAnswer = Number.POSITIVE_INFINITY;
   #unconnectedRounds = 0;
+  #idleRounds = 0;
   #lacksTask = false;
   #isSticky = false;
 
@@ -80,6 +81,7 @@ export class PoolReach {
       this.#servers.set(round.name, server);
     }
     this.#isSticky = site.sticky === true;
+    this.#idleRounds = backend.sent + backend.answered > 0 ? 0 : this.#idleRounds + 1;
     const hasAnswer = servers.some(({ answered }) => answered > 0);
     this.#roundsSinceAnswer = hasAnswer ? 0 : this.#roundsSinceAnswer + 1;
     this.#errors.note(servers.some(({ errors }) => errors > 0));
@@ -102,6 +104,13 @@ export class PoolReach {
     if (server.isFrozen && hasReacted) server.abandoned.end();
     if (hasReacted) server.isInDoubt = false;
     server.isFrozen = server.isInDoubt && !server.hasJustAnswered;
+  }
+
+  /** True if a new PoolReach would know as much. */
+  get isAtRest(): boolean {
+    if (this.#idleRounds <= MAX_QUIET_ROUNDS || this.#lacksTask || this.hasFreshAnswer)
+      return false;
+    return this.#named((one) => one.isInDoubt || one.downRounds > 0).length === 0;
   }
 
   get hasFreshAnswer(): boolean {
@@ -158,6 +167,7 @@ const NO_VISITORS: ProbeResult = { state: "not-checked", detail: "no recent visi
 
 /** A site has a pool for each port of its routes, and the worst one counts. */
 export function siteResult(pools: readonly PoolReach[]): ProbeResult {
+  if (pools.length === 0) return NO_VISITORS;
   const failure = firstCause(pools, SITE_FAILURES);
   if (failure !== undefined) return { state: "failing", ...failure };
   const plain = pools.some((pool) => pool.hasFreshAnswer) ? OK : NO_VISITORS;

@@ -2,6 +2,7 @@
 import type { ObservedServer, ProxyCounts, RequestCounts } from "../haproxy/answers.ts";
 import type { Instance } from "../instance-driver.ts";
 import { taskOf } from "../plan-servers.ts";
+import type { PoolKey } from "../wanted.ts";
 import type { PoolRound } from "./pool-reach.ts";
 
 interface Reading {
@@ -20,20 +21,31 @@ export class Rounds {
     this.#skipsPast = skipsPast;
   }
 
-  /** Returns each backend's round. It asks only for the servers of backends that had requests. */
-  async next(backends: readonly ProxyCounts[]): Promise<ReadonlyMap<string, PoolRound>> {
+  /**
+   * Returns the rounds of the watched pools' backends, and of those with requests or a server that
+   * is down. It asks HAProxy only for the servers of backends that had requests.
+   */
+  async next(
+    backends: readonly ProxyCounts[],
+    watched: ReadonlyMap<PoolKey, unknown>,
+  ): Promise<ReadonlyMap<string, PoolRound>> {
     const instance = this.#instance;
     const used = backends.filter(({ name }) => instance.owners.has(name));
-    const busy = used.filter((backend) => {
-      const { open = 0, started = 0 } = this.#last.get(backend.name)?.backend ?? {};
-      return open > 0 || started !== backend.started;
-    });
-    await Promise.all(busy.map(({ name }) => instance.readServers(name)));
+    const busy = new Set(
+      used.filter((backend) => {
+        const { open = 0, started = 0 } = this.#last.get(backend.name)?.backend ?? {};
+        return open > 0 || started !== backend.started;
+      }),
+    );
+    await Promise.all([...busy].map(({ name }) => instance.readServers(name)));
     const rounds = new Map<string, PoolRound>();
     for (const backend of used) {
       const reading = { backend, servers: instance.serversIn(backend.name) };
+      const key = instance.owners.get(backend.name);
+      const isDue =
+        busy.has(backend) || (key && watched.has(key)) || reading.servers.some(({ isUp }) => !isUp);
       const before = this.#skipsPast ? reading : this.#last.get(backend.name);
-      rounds.set(backend.name, roundOf(reading, before));
+      if (isDue) rounds.set(backend.name, roundOf(reading, before));
       this.#last.set(backend.name, reading);
     }
     this.#skipsPast = false;

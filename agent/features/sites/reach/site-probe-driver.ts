@@ -45,7 +45,7 @@ export class SiteProbe {
     if (meter.backends === undefined || meter.backends === this.#judged) return;
     this.#judged = meter.backends;
     const reader = cached(this.#rounds, instance, () => new Rounds(instance, meter.isInherited));
-    const rounds = await reader.next(meter.backends);
+    const rounds = await reader.next(meter.backends, this.#pools);
     for (const key of this.#pools.keys()) if (!wanted.pools.has(key)) this.#pools.delete(key);
     const results = new Map<string, ProbeResult>();
     for (const site of wanted.sites.values()) {
@@ -55,6 +55,7 @@ export class SiteProbe {
         const pool = cached(this.#pools, key, () => new PoolReach());
         pool.note(round, site);
         for (const server of pool.doubted) void this.#knock(pool, key, server);
+        if (pool.isAtRest) this.#pools.delete(key);
         return pool;
       });
       results.set(site.id, siteResult(pools));

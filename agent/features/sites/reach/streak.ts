@@ -2,7 +2,8 @@
 
 const MIN_ROUNDS = 3;
 const MIN_QUIET_ROUNDS = 3;
-const MAX_QUIET_ROUNDS = 18;
+/** After this many rounds without a failure, the earlier ones are forgotten. */
+export const MAX_QUIET_ROUNDS = 18;
 
 export class Streak {
   /** The rounds in which it has happened. */
