@@ -18,6 +18,7 @@ const SERVER = {
   stop_signal: "SIGKILL",
   deploy: { mode: "global" },
 };
+const SITE = "skep.http=blog.test:8080";
 const SHOP = {
   services: {
     web: { ...SERVER, ports: ["8080:8080"] },
@@ -145,13 +146,21 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("faults of net
   });
 
   test("the steps against a private network in the ingress subnet work", SLOW, async () => {
+    const service = (...words) => hosts.first.dockerOk("service", ...words, "--no-resolve-image");
+    await hosts.first.dockerOk(
+      ...["service", "create", "--no-resolve-image", "--name=blog", "--stop-signal=SIGKILL"],
+      ...["--label", SITE, "--label=skep.http.tls=off", WEB_IMAGE, ...SERVER.command],
+    );
     for (const [at, host] of hosts.nodes.entries()) {
       await host.runOk("ip", "addr", "add", `10.0.0.${200 + at}/24`, "dev", "eth0");
       await host.runOk("ip", "route", "add", "10.9.0.0/16", "via", "10.0.0.254", "dev", "eth0");
     }
     const title = "The subnet of ingress collides with a network of";
     const [problem] = await shows(`${title} host-1, host-2 and host-3`);
-    expect(problem).toMatchObject({ severity: "critical", services: [{ name: "shop_web" }] });
+    expect(problem).toMatchObject({
+      severity: "critical",
+      services: [{ name: "blog" }, { name: "shop_web" }],
+    });
     await expect(visit(third)).rejects.toThrow();
 
     await third.runOk("ip", "route", "del", "10.9.0.0/16");
@@ -159,6 +168,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("faults of net
     await shows(`${title} host-1 and host-2`);
     await eventually("host-3 serves again", WAIT_MS, () => visit(third));
 
+    await service("update", "--label-rm=skep.http", "blog");
     await hosts.first.skepOk("down", "shop");
     await hosts.first.runOk(
       "sh",
@@ -166,6 +176,10 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("faults of net
       `export DOCKER_HOST=${hosts.first.host}; echo y | ${problem.next.command}`,
     );
     await deploy();
+    await service("update", "--label-add", SITE, "blog");
+    await eventually("the site answers", WAIT_MS, () =>
+      hosts.client.curl(`http://${hosts.first.address}/hostname`, "-H", "Host: blog.test"),
+    );
     for (const host of hosts.nodes)
       await eventually("the port answers", WAIT_MS, () => visit(host));
     await shows();

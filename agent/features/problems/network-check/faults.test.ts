@@ -63,10 +63,23 @@ describe("the questions from inside containers", () => {
     expect([await rounds(questions, 10), asked]).toEqual([[], 0]);
   });
 
+  test("are asked again if their process fails, and the round goes on", async () => {
+    let isBroken = true;
+    const questions = new Questions(new Set(), async () => {
+      if (isBroken) throw new Error("cannot fork");
+      return [{ cause: "firewall" }];
+    });
+    expect(await rounds(questions, 3)).toEqual([]);
+    isBroken = false;
+    expect(await rounds(questions, 2)).toHaveLength(4);
+  });
+
   test.each([
     ["add rule ip filter DOCKER-USER counter drop", true],
     ["add chain inet filter forward { type filter hook forward priority 0; policy drop; }", true],
-    ["add rule ip raw PREROUTING ip daddr 10.0.1.4 counter drop", false],
+    ["add rule ip raw PREROUTING ip daddr 10.0.1.4 counter drop", true],
+    ['add rule ip raw PREROUTING ip daddr 10.0.1.4 iifname != "skb1" counter drop', false],
+    ["add element inet f2b-table banned { 10.0.1.4 }", true],
     ["add rule ip nat DOCKER tcp dport 80 dnat to 172.17.0.2:80", false],
     ["add element inet f2b-table banned { 192.0.2.9 }", false],
   ])("follow `%s`: %s", (line, isHint) => {

@@ -25,12 +25,12 @@ function start(members = []) {
     })),
   }));
   model.apply(networkUpdate({ complete: true, networks: OVERLAYS, peers, members }));
-  const wire = { loss: (_path, _bytes) => 0, kernelAnswers: false, packets: 0 };
+  const wire = { loss: (_path, _bytes) => 0, knock: "silent", packets: 0 };
   const probe = new PathProbe({
     nodeId: "a",
     model,
     overlays: () => OVERLAYS,
-    knock: async () => wire.kernelAnswers,
+    knock: async () => wire.knock,
     measureLoss: async (path, bytes, count) => {
       wire.packets += count;
       return wire.loss(path, bytes);
@@ -56,7 +56,7 @@ test("each of 50 nodes probes three peers a round, is probed by two or more, and
     choosePeers(
       own,
       ids.filter((id) => id !== own),
-      () => false,
+      [],
       round,
     );
   const probed = ids.flatMap((id) => chosen(id, 7));
@@ -83,6 +83,16 @@ test.each([
   },
 );
 
+test("a route that discards the packets is a dead path", async () => {
+  const { wire, rounds } = start();
+  Object.assign(wire, { loss: () => 1, knock: "unsent" });
+  expect((await rounds(2)).b.cause).toBe("dead");
+});
+
+test("peers that have long been silent leave room for a new suspect", () => {
+  expect(choosePeers("a", [..."bcdefghi"], [..."cdefh"], 0)).toContain("h");
+});
+
 test("one broken network of a distant peer is found and followed", async () => {
   const { wire, rounds } = start();
   wire.loss = ({ address }) => Number(address === "10.0.1.4");
@@ -106,7 +116,7 @@ test.each([
 });
 
 test.each([
-  ["a peer whose name server is silent", { loss: () => 1, kernelAnswers: true }],
+  ["a peer whose name server is silent", { loss: () => 1, knock: "answered" }],
   ["a path that the host's firewall forbids to skepd", { loss: () => undefined }],
 ])("%s is not checked", async (_name, fault) => {
   const { wire, rounds } = start();

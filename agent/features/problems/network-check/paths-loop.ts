@@ -67,7 +67,7 @@ export class PathProbe {
     const { nodeId, model } = this.#options;
     const overlays = this.#options.overlays();
     const all = probedPeers(model, overlays);
-    const peers = choosePeers(nodeId, all, (id) => this.hasTrouble(id), ++this.#round);
+    const peers = choosePeers(nodeId, all, [...this.#troubles.keys()], ++this.#round);
     for (const id of this.#troubles.keys()) if (!peers.includes(id)) this.#troubles.delete(id);
     const results = await Promise.all(
       peers.map(async (id) => [id, await this.#probe(id, pathsTo(model, overlays, id))] as const),
@@ -100,7 +100,7 @@ export class PathProbe {
   async #measure([path, ...others]: readonly Path[]): Promise<Measurement | undefined> {
     if (path === undefined) return undefined;
     const { measureLoss, knock } = this.#options;
-    const [smallLoss, fullLoss, kernelAnswers, lossy] = await Promise.all([
+    const [smallLoss, fullLoss, knocked, lossy] = await Promise.all([
       measureLoss(path, SMALL_BYTES, MEASURED_PACKETS),
       this.#fullLoss(path, MEASURED_PACKETS),
       knock(path.address, path.from, ANSWER_MS),
@@ -108,7 +108,7 @@ export class PathProbe {
     ]);
     if (smallLoss === undefined || fullLoss === undefined) return undefined;
     const networks = smallLoss + fullLoss > 0 ? [path.networkId, ...lossy] : lossy;
-    return { smallLoss, fullLoss, kernelAnswers, mtu: path.mtu, networks };
+    return { smallLoss, fullLoss, kernelAnswers: knocked === "answered", mtu: path.mtu, networks };
   }
 
   #fullLoss(path: Path, count: number): Promise<number | undefined> {

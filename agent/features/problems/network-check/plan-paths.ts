@@ -42,16 +42,19 @@ export function neighboursOf(own: NodeId, peers: readonly NodeId[]): readonly No
   return ring.filter((_id, at) => at === 0 || at === ring.length - 1);
 }
 
-/** Returns the neighbours, some of the peers that have lost packets, and one other in turn. */
+/**
+ * Returns the neighbours, some of the peers that have lost packets, and one other in turn.
+ * @param troubled oldest first. The newest are followed, since the oldest may be switched off.
+ */
 export function choosePeers(
   own: NodeId,
   peers: readonly NodeId[],
-  isSuspect: (id: NodeId) => boolean,
+  troubled: readonly NodeId[],
   round: number,
 ): readonly NodeId[] {
   const neighbours = neighboursOf(own, peers);
   const others = peers.filter((id) => !neighbours.includes(id));
-  const suspects = others.filter(isSuspect).slice(0, MAX_SUSPECTS_PER_ROUND);
+  const suspects = troubled.filter((id) => others.includes(id)).slice(-MAX_SUSPECTS_PER_ROUND);
   // Nodes that started together would otherwise all probe the same peer.
   const turn = round + peers.filter((id) => id < own).length;
   return [...new Set([...neighbours, ...suspects, ...inTurn(others, 1, turn)])];

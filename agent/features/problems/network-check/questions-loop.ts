@@ -2,6 +2,8 @@
  * Decides when to ask the doctor's questions from inside containers. Each takes a process, so they
  * are asked only after a hint, and for as long as one fails.
  */
+import type { Loop } from "../../../../shared/domain/nodes/failing-loop.ts";
+import { clearFailures, noteFailure } from "../../../../shared/node/loop-health.ts";
 import type { Hints } from "../../../network/kernel/hints.ts";
 import type { Fault } from "./faults.ts";
 import type { LocalTask } from "./local-tasks.ts";
@@ -14,6 +16,7 @@ interface Asked {
   readonly failuresInARow: number;
 }
 
+const ASKING: Loop = { name: "probing the networks from inside a container" };
 const QUESTIONS_PER_ROUND = 4;
 const QUESTIONS_AFTER_A_CHANGE = 8;
 const CONFIRMING_FAILURES = 2;
@@ -47,7 +50,11 @@ export class Questions {
       const failuresInARow = fails ? this.#lastOf(task).failuresInARow + 1 : 0;
       this.#asked.set(task.member.id, { round, faults, failuresInARow });
     };
-    await Promise.all(this.#choose(tasks).map(ask));
+    const outcomes = await Promise.allSettled(this.#choose(tasks).map(ask));
+    const errors = outcomes.filter((outcome) => outcome.status === "rejected");
+    this.#owed += errors.length;
+    if (errors[0] === undefined) clearFailures(ASKING);
+    else noteFailure(ASKING, errors[0].reason);
     return [...this.#asked.values()]
       .filter(({ failuresInARow }) => failuresInARow === 0 || failuresInARow >= CONFIRMING_FAILURES)
       .flatMap(({ faults }) => faults);

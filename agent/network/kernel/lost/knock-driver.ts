@@ -2,18 +2,19 @@
 import { connect } from "node:net";
 import { ANSWERING_PORT } from "./plan-lost.ts";
 
-/**
- * Returns false if the node is silent. A refusal or a local fault is no silence.
- * @param localAddress if this is empty, the kernel chooses
- */
-export function knock(host: string, localAddress: string, timeoutMs: number): Promise<boolean> {
+/** "unsent": this host has failed to send, as with a blackhole route or too many open files. */
+type KnockAnswer = "answered" | "silent" | "unsent";
+
+/** @param localAddress if this is empty, the kernel chooses */
+export function knock(host: string, localAddress: string, timeoutMs: number): Promise<KnockAnswer> {
   const socket = connect({ host, localAddress, port: ANSWERING_PORT, timeout: timeoutMs });
-  return new Promise<boolean>((resolve) => {
-    socket.once("connect", () => resolve(true));
+  return new Promise<KnockAnswer>((resolve) => {
+    socket.once("connect", () => resolve("answered"));
     // After a pause of this process, timers run before an answer that has long arrived.
-    socket.once("timeout", () => setImmediate(resolve, false));
+    socket.once("timeout", () => setImmediate(resolve, "silent"));
     socket.once("error", ({ code }: NodeJS.ErrnoException) => {
-      resolve(code !== "EHOSTUNREACH" && code !== "ENETUNREACH");
+      if (code === "ECONNREFUSED") resolve("answered");
+      else resolve(code === "EHOSTUNREACH" || code === "ENETUNREACH" ? "silent" : "unsent");
     });
   }).finally(() => socket.destroy());
 }

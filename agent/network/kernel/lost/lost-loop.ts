@@ -66,7 +66,7 @@ export function watchLostTasks(options: LostLoopOptions): Pick<Reconciler, "wake
   return new Reconciler({ loop, clock, signal, pass, onFailure, retryMs: ROUND_MS });
 }
 
-/** Returns the node's id unless it is silent. */
+/** Returns the node's id unless it is silent. A local fault is no silence. */
 async function reach({ nodeId, host, localAddress }: NodeProbe): Promise<string | undefined> {
-  return (await knock(host, localAddress, ROUND_MS)) ? nodeId : undefined;
+  return (await knock(host, localAddress, ROUND_MS)) === "silent" ? undefined : nodeId;
 }

@@ -69,11 +69,13 @@ export function touchedBy(line: string): "rules" | "other" | undefined {
 }
 
 const RULE_OR_CHAIN = /^\w+ (?:rule|chain|table) /;
+/** Blocklists change all the time, but only a private address is likely to be a task's. */
+const PRIVATE_ELEMENT = /^\w+ element .* (?:10|172\.(?:1[6-9]|2\d|3[01])|192\.168)\./;
 /** Engines change these chains with every container or network. */
 const OF_ENGINE =
-  /^\w+ \w+ \w+ (?:netavark|docker-bridges|raw PREROUTING|nat POSTROUTING|\w+ (?:DOCKER(?!-USER)|NETAVARK))/;
+  /^\w+ \w+ \w+ (?:netavark|docker-bridges|raw PREROUTING .*iifname != |nat POSTROUTING|\w+ (?:DOCKER(?!-USER)|NETAVARK))/;
 
 /** True for a change that may make a firewall drop the tasks' packets, or end that. */
 export function changesFirewall(line: string): boolean {
-  return RULE_OR_CHAIN.test(line) && !OF_ENGINE.test(line);
+  return (RULE_OR_CHAIN.test(line) || PRIVATE_ELEMENT.test(line)) && !OF_ENGINE.test(line);
 }

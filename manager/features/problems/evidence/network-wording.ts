@@ -90,7 +90,7 @@ function newSubnet(networks: readonly Network[]): NextStep {
   const name = ingress.Name ?? "";
   const options = Object.entries(ingress.Options ?? {}).map(([key, value]) => `${key}=${value}`);
   return {
-    text: `${choice} and remove other services with ports or sites. Then replace the network with this command, which chooses a free subnet, and deploy again.`,
+    text: `${choice} and take the ports and sites from other services (--publish-rm, --label-rm skep.http). Then replace the network with this command, which chooses a free subnet, and deploy again.`,
     command: inOrder([
       sh`docker network rm ${name}`,
       sh`docker network create -d overlay --ingress --opt ${options} ${name}`,
