@@ -34,7 +34,7 @@ import { releasedObjects } from "./every-field.ts";
 import { CHECKOUT } from "./level-5-objects.ts";
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const VERSIONS = ["0.2.0", "0.3.0", "0.4.0"];
+const VERSIONS = ["0.2.0", "0.3.0", "0.4.0", "0.5.0"];
 
 function apply(store: RaftStore, entries: readonly Entry[]): RaftStore {
   const committed = entries.map((entry) => ({

@@ -7,7 +7,7 @@ import type { Unclear } from "../../util/typed-text.ts";
 import { isWildcard, parseHostName } from "./host-name.ts";
 import { itemsOf, NETWORKS, type Network } from "./network-list.ts";
 
-export const EXCEPTIONS_LEVEL = 5;
+const EXCEPTIONS_LEVEL = 5;
 
 const misplaced = (spec: ServiceSpec): string | undefined => lacks(spec, "skep.http.auth");
 
