@@ -71,6 +71,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/problems/scenario.ts",
       "stages troubles that the page, `skep status` and a webhook must explain",
     ],
+    evidence: [
+      "features/problems/evidence/scenario.ts",
+      "draws faults and harmless loads, and compares `skep status` with what an outside observer sees",
+    ],
     logs: [
       "features/logs/scenario.ts",
       "searches the logs of removed tasks through deploys, a flood, a full disk and lost nodes",

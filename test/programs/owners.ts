@@ -91,7 +91,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   problems: {
     onHosts: "[data-problem]",
-    scenarios: ["problems", "sim-verdict"],
+    scenarios: ["problems", "evidence", "sim-verdict"],
     tests: e2e("failing-disks", "oom-kills"),
     paths: ["shared/domain/verdict/problem.ts"],
   },
