@@ -1,5 +1,6 @@
 /** Faults of disks, links, routes, packet sizes, firewalls, processes and power. */
 import { addRule, change, dropOnSwitch, frozen, type Kind, type Kinds } from "./kind.ts";
+import { WEB } from "./shop.ts";
 
 const frozenDisk = (disk: "skepd" | "engine"): Kind => ({
   cause({ victim }) {
@@ -67,7 +68,12 @@ export const FAULTS: Kinds = {
         return change(host, script, "ip link del eth1");
       });
       const repairs = await Promise.all(attached);
-      return () => Promise.all(repairs.map((repair) => repair()));
+      // A node may notice the new addresses only with the next change of its networks.
+      await hosts.first.dockerOk("service", "scale", "-d", `${WEB}=4`);
+      return async () => {
+        await Promise.all(repairs.map((repair) => repair()));
+        await hosts.first.dockerOk("service", "scale", "-d", `${WEB}=3`);
+      };
     },
   },
 
