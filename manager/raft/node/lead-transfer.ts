@@ -18,16 +18,22 @@ export async function transferLead(
   to?: number,
 ): Promise<void> {
   if (!isLeader(loop)) return;
-  const successor = to ?? members.successors()[0]?.raftId;
-  if (successor === undefined) {
+  const unasked = to === undefined ? members.successors().map(({ raftId }) => raftId) : [to];
+  if (unasked.length === 0) {
     const message = "there is no other manager that could take the lead";
     throw new ClusterError("FAILED_PRECONDITION", message);
   }
   const { node, clock, signal } = loop;
-  loop.act(() => node.transferLeader(successor));
+  const askNext = (): void => {
+    const successor = unasked.shift();
+    if (successor !== undefined) loop.act(() => node.transferLeader(successor));
+  };
+  askNext();
   const deadlineMs = clock.now() + forMs;
   const follows = (): boolean => !isLeader(loop) && node.basicStatus().lead !== 0;
   while (!follows() && !signal.aborted && clock.now() < deadlineMs) {
+    // A manager that hangs ignores the request, and Raft gives up after an election timeout.
+    if (isLeader(loop) && node.basicStatus().leadTransferee === 0) askNext();
     await sleep(clock, POLL_MS, signal);
   }
   if (isLeader(loop)) {

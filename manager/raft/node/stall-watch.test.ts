@@ -95,6 +95,14 @@ test.each([0, 1])("the lead passes over follower %i, whose main thread hangs too
   expect(await writeThroughAnother("a", 20_000)).toBe(others[1 - at]);
 });
 
+test.each([0, 1])("a planned transfer passes over follower %i, which hangs", async (at) => {
+  const { clock, leader, others, writeThroughAnother } = await clusterOf(3);
+  others[at].blockMainThread();
+  await clock.run(15_000);
+  await clock.settle(leader.consensus.transferLeadership(), 2_000, "the transfer");
+  expect(await writeThroughAnother("a", 100)).toBe(others[1 - at]);
+});
+
 test("a disk that hung in an idle cluster costs the lead at the next write", async () => {
   const { clock, leader, write, writeThroughAnother } = await clusterOf(3);
   leader.disk.freeze();
