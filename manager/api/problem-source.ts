@@ -15,6 +15,8 @@ export interface ProblemSource {
    * or hold one that has healed.
    */
   isSettled(): boolean;
+  /** True if a write has been pending on this manager for longer than a client waits. */
+  isStalled(): boolean;
   /** Calls the listener after each change of the list or of `isSettled`. It must not throw. */
   onChange(listener: () => void): Subscription;
 }

@@ -270,6 +270,21 @@ describe("a manager without a quorum", () => {
     await until(told, ["started quorum-lost-7"]);
   });
 
+  test("is like a leader that can't write, which speaks whatever its id", async () => {
+    const leader = await manager({ role: "leader", members: members(1, 2, 3) });
+    const { boot, source, attempts, told, until, index } = leader;
+    const disk = problem("disk", { kind: "failing-disk", lostManagers: ["a"] });
+    const before = index();
+    source.isStalled = () => false;
+    await boot();
+    expect(await attempts([disk])).toEqual([]);
+    source.isStalled = () => true;
+    await until(told, ["started stall-disk"]);
+    source.isStalled = () => false;
+    await until(told, ["started stall-disk", "ended stall-disk"]);
+    expect(index()).toBe(before);
+  });
+
   test("gives the other managers time to boot", async () => {
     const { boot, world, clock, told, until, file } = await manager({ leader: undefined });
     await boot();

@@ -9,6 +9,23 @@ export function isLostQuorum({ id }: Problem): boolean {
   return id.startsWith(QUORUM_LOST);
 }
 
+/** Words why a stalled leader takes no writes. The cause's own message waits for a write. */
+export function stallOf(problems: readonly Problem[]): Problem | undefined {
+  const cause = problems.find(
+    ({ kind, lostManagers }) => kind === "stalled-writes" || lostManagers !== undefined,
+  );
+  if (cause === undefined) return undefined;
+  return {
+    ...cause,
+    id: `stall-${cause.id}`,
+    kind: "stalled-writes",
+    severity: "critical",
+    title: "The cluster takes no writes",
+    cause: `${cause.title}. ${cause.cause}`,
+    services: [],
+  };
+}
+
 export interface QuorumFacts {
   readonly status: Pick<RaftStatus, "raftId" | "members">;
   /** The manager has known a leader since its start. */

@@ -1,6 +1,7 @@
 /**
- * Runs on every manager, and tells the receivers of a lost quorum and of its end. Nothing can be
- * written to the store then. These outboxes are in a file, since a repair may restart the manager.
+ * Runs on every manager, and tells the receivers of a lost quorum or a stalled leader, and of the
+ * end. Nothing can be written to the store then. These outboxes are in a file, since a repair may
+ * restart the manager.
  */
 import { rm } from "node:fs/promises";
 import { decodeOutbox, encodeOutbox } from "../../../shared/domain/gen/objects.ts";
@@ -9,9 +10,11 @@ import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ProblemSource } from "../../api/problem-source.ts";
 import { type CourierPorts, type Outboxes, startCourier } from "./courier-loop.ts";
-import { isLostQuorum, isSpeaker } from "./lost-quorum.ts";
+import { isLostQuorum, isSpeaker, stallOf } from "./lost-quorum.ts";
 import { emptyOutbox } from "./outbox.ts";
 import { managerName, problemsFor } from "./situation.ts";
+
+const FILE_TIMEOUT_MS = 10_000;
 
 export interface QuorumPorts extends CourierPorts {
   readonly problems: ProblemSource;
@@ -29,11 +32,13 @@ export async function watchQuorum(ports: QuorumPorts, signal: AbortSignal): Prom
   const look: Outboxes["look"] = (now) => {
     const status = consensus.status();
     const { cluster, problems: all } = source.list();
-    const lost = all.filter(isLostQuorum);
+    const stall = status.role === "leader" && source.isStalled() ? stallOf(all) : undefined;
+    const lost = stall === undefined ? all.filter(isLostQuorum) : [stall];
     // A manager that has just started knows neither that the quorum is lost, nor that it is back.
     if (lost.length === 0 && status.leader === undefined) return undefined;
     const manager = store.view((tx) => managerName(tx, status));
-    const speaks = isSpeaker({ status, hadLeader, runsForMs: now - startedMs });
+    const speaks =
+      stall !== undefined || isSpeaker({ status, hadLeader, runsForMs: now - startedMs });
     return (receiver, outbox) => {
       // After a restart of this manager, the same outage may have another id.
       const begun = outbox.problems.find(({ goneMs }) => goneMs === undefined);
@@ -46,8 +51,13 @@ export async function watchQuorum(ports: QuorumPorts, signal: AbortSignal): Prom
   startCourier(ports, { ...(await openFile(ports)), look }, signal);
 }
 
-/** A full disk may be why the quorum is lost, so a failure of the file holds up no message. */
-async function openFile({ file, store, logger }: QuorumPorts): Promise<Omit<Outboxes, "look">> {
+/** The disk may be why the quorum is lost, so a file that fails or hangs stops no message. */
+async function openFile({
+  file,
+  store,
+  clock,
+  logger,
+}: QuorumPorts): Promise<Omit<Outboxes, "look">> {
   const warn = (error: unknown): void =>
     logger.warn({ file, error: messageOf(error) }, "cannot keep notifications over a restart");
   const outboxes = new Map<string, Outbox>();
@@ -74,7 +84,10 @@ async function openFile({ file, store, logger }: QuorumPorts): Promise<Omit<Outb
     change(receiver, change) {
       outboxes.set(receiver.id, change(read(receiver)));
       written = written.then(write).catch(warn);
-      return written;
+      return new Promise((resolve) => {
+        const timer = clock.after(FILE_TIMEOUT_MS, resolve);
+        void written.then(resolve).then(() => timer.cancel());
+      });
     },
   };
 }

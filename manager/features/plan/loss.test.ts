@@ -87,7 +87,7 @@ test.each([
   [{ kind: "engine" }, []],
 ])("both agree with the problem %j of a manager that Raft reaches", async (problem, needed) => {
   const { problems, without, notice } = await clusterWith({});
-  problems.push({ ...problem, nodes: [{ id: "c", name: "host-c" }] });
+  problems.push({ ...problem, id: "p1", nodes: [{ id: "c", name: "host-c" }] });
   expect(notice().nodes).toEqual(needed);
   expect((await without("a")).isIndispensable).toBe(needed.length > 0);
   expect((await without("c")).isIndispensable).toBe(false);

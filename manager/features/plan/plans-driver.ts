@@ -5,6 +5,7 @@
 
 import { Worker } from "node:worker_threads";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { QUORUM_LOST } from "../../../shared/domain/verdict/problem.ts";
 import type { Indispensable } from "../../../shared/features/plan/loss.ts";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
@@ -198,7 +199,9 @@ export class PlanThreads implements Plans {
   #members(): readonly RaftMember[] {
     const { consensus, views } = this.#options;
     const problems = views?.read(PROBLEM_SOURCE)?.list().problems ?? [];
-    return membersDespite(problems, consensus.status().members);
+    // Endless elections name all managers, and blame none.
+    const judged = problems.filter(({ id }) => !id.startsWith(QUORUM_LOST));
+    return membersDespite(judged, consensus.status().members);
   }
 
   #closeLater(id: string): Timer {

@@ -72,7 +72,7 @@ const COPY = object({ Known: string });
 const copyProblems: ClusterAction = (document) => {
   const { Known = "" } = conform(document, COPY, "");
   return (tx, _now, { views, subject }) => {
-    // A follower that is up to date names itself. A leader of 0.5.0 would refuse a new argument.
+    // A follower that is up to date names itself.
     keeperOf(views).commits.confirm(subject as NodeId);
     const copy = keeperOf(views).copy(Known);
     const mayBeOlder = subject === "" && managersLevel(tx) < 6;

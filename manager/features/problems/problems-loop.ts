@@ -28,6 +28,7 @@ import { twinWritersOf } from "../../volumes/mounts/writers.ts";
 import { changesCoverage, coverageOf } from "../cluster-backups/coverage.ts";
 import { ElectionWatch } from "./elections.ts";
 import { CommitWatch, type WriteProgress } from "./evidence/commit-watch.ts";
+import { STALLED_MS } from "./evidence/commits.ts";
 import { Judge } from "./judge.ts";
 import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
 import { type OutputPorts, TaskOutputs } from "./output-driver.ts";
@@ -151,6 +152,10 @@ export class ProblemsLoop implements ProblemKeeper {
 
   isSettled(): boolean {
     return this.#isSettled;
+  }
+
+  isStalled(): boolean {
+    return this.commits.waitingMs >= STALLED_MS;
   }
 
   onChange(listener: () => void): Subscription {

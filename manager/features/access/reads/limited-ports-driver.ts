@@ -182,6 +182,7 @@ function limitedViews(views: ViewReader, store: Store, rights: () => Rights): Vi
     verdicts: () =>
       store.view((tx) => verdictsFor(rights(), tx, keeper.verdicts(), keeper.list().problems)),
     isSettled: () => keeper.isSettled(),
+    isStalled: () => keeper.isStalled(),
     onChange: (listener) => keeper.onChange(listener),
     disks: new Map(),
     commits: new CommitWatch(),

@@ -133,7 +133,9 @@ test("a leader that never starts its duties is a problem", async () => {
   const cluster = await settledCluster();
   cluster.isActing = false;
   await cluster.run(25);
-  expect(cluster.news).toEqual(["+ The leader host-a has not taken over"]);
+  expect(cluster.news).toEqual([
+    "+ The leader host-a has not taken over, so nothing can be changed",
+  ]);
 });
 
 test.each([

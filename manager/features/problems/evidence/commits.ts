@@ -10,7 +10,7 @@ import { type EvidenceBoard, OVERDUE_MS } from "./board.ts";
 import { type CommitWatch, SUSPECT_MS, type Suspect, type WriteFault } from "./commit-watch.ts";
 
 /** A client's request has timed out by then. */
-const STALLED_MS = 20_000;
+export const STALLED_MS = 20_000;
 /** A follower judges only after 10 s without an answer, and must not settle on an empty list. */
 const UNANSWERED_GRACE_MS = 8_000;
 /** Followers of an earlier level confirm nothing to the leader. */
@@ -22,7 +22,7 @@ const WORDINGS: Readonly<Record<WriteFault, Wording>> = {
   "stores-nothing": (name) => ({
     title: `The manager ${name} stores no writes`,
     cause:
-      "It answers in Raft, but its log does not advance. Its disk hangs or is full, or large packets don't reach it.",
+      "It answers in Raft, but its log does not advance. Its disk hangs or is full, large packets don't reach it, or it still receives a large snapshot after an absence.",
     step: `On ${name}, check the disk of skepd's data root, and read the kernel's log.`,
   }),
   silent: (name, leader) => ({
@@ -85,7 +85,8 @@ function findingOf(
       ? ["failing-disk", "disk", "lost-node", "quorum"]
       : ["failing-disk", "lost-node", "quorum"],
     severity: stopsCluster || fault === "unanswered" ? "critical" : "warning",
-    title,
+    // Only the title stays when another problem explains this one.
+    title: stopsCluster ? `${title}, so nothing can be changed` : title,
     cause,
     startedMs: now - STALLED_MS,
     evidence: {},
