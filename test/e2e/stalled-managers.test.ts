@@ -14,7 +14,6 @@ describe.skipIf(unavailable(...HOSTS_NEED))("three managers", { ...LONG, timeout
   beforeAll(async () => {
     hosts = await startHosts({ count: 3, managers: 3, engine: "none", disks: "one" });
     await hosts.init();
-    await allAreGreen();
   }, 600_000);
   afterEach(({ task }) => {
     if (task.result?.state === "fail") console.log(hosts.words());
@@ -22,12 +21,13 @@ describe.skipIf(unavailable(...HOSTS_NEED))("three managers", { ...LONG, timeout
   afterAll(() => hosts?.stop());
 
   async function get(host: Host, path: string) {
-    const socket = ["--unix-socket", host.plan.socket];
+    const socket = ["--noproxy", "*", "--unix-socket", host.plan.socket];
     return JSON.parse(await host.runOk("curl", "-sm", "10", ...socket, `http://localhost${path}`));
   }
   const term = async (host: Host) => (await get(host, "/skep/v1/raft/status")).Term;
   const list = (host: Host) => get(host, "/skep/v1/problems?indispensable=1");
-  const write = (host: Host) => host.dockerOk("config", "create", `c${++writes}`, "/etc/passwd");
+  const write = (host: Host) =>
+    host.dockerOk("config", "create", `c${++writes}`, "/etc/os-release");
 
   async function roles() {
     const leader = await hosts.leader();
@@ -61,6 +61,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("three managers", { ...LONG, timeout
   }
 
   test("keep their leader while each disk pauses during a write", async () => {
+    await allAreGreen();
     const before = await term(hosts.first);
     expect(before).toBeGreaterThan(0);
     for (const host of hosts.nodes) {
@@ -92,7 +93,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("three managers", { ...LONG, timeout
 
   test("name a follower that can't reach the leader's control port", async () => {
     const [, follower] = await roles();
-    const chain = "chain out { type filter hook output priority 0; tcp dport 2377 drop; }";
+    const chain = "chain sent { type filter hook output priority 0; tcp dport 2377 drop; }";
     await follower.runOk("nft", `table inet fault { ${chain}; }`);
     try {
       for (const host of hosts.nodes) {
