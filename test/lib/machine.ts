@@ -117,7 +117,11 @@ export function sayWhatIsMissing(print: (line: string) => void): void {
   }
 }
 
-export function install(command: string, debianPackage: string = command): void {
+export function install(name: ToolName): void {
+  installPackage(TOOLS[name].command, TOOLS[name].debianPackage);
+}
+
+export function installPackage(command: string, debianPackage: string): void {
   if (findCommand(command) !== undefined) return;
   // Keeps Debian's scripts from starting services.
   const env = { ...process.env, DEBIAN_FRONTEND: "noninteractive", RUNLEVEL: "1" };

@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, mkdirSync, renameSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { findCommand } from "../machine.ts";
+import { findCommand, installPackage } from "../machine.ts";
 import { eventually } from "../wait.ts";
 import { CACHE } from "./debian.ts";
 import { controlMount, IMAGE_SUFFIX, loopDevicesOf } from "./loop-mount.ts";
@@ -35,6 +35,7 @@ sync -f "$disk"
 export function ensureBlankImage(): string {
   const image = join(CACHE, `blank-${SIZE}${IMAGE_SUFFIX}`);
   if (existsSync(image)) return image;
+  installPackage("mkfs.ext4", "e2fsprogs");
   mkdirSync(CACHE, { recursive: true });
   const partial = `${image}.${process.pid}`;
   const options = ["-q", "-E", "lazy_itable_init,lazy_journal_init"];

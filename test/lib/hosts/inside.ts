@@ -24,7 +24,6 @@ export async function prepareInside(): Promise<string | undefined> {
   const reason = cannotInstall();
   if (reason !== undefined) return reason;
   install("mmdebstrap");
-  install("mkfs.ext4", "e2fsprogs");
   ensureBlankImage();
   const releases = [...Object.values(ENGINES).map(({ release }) => release), TRIXIE, SERVERS];
   await Promise.all([...releases.map(debianRoot), installCondaPackages(), prepareReleases()]);
