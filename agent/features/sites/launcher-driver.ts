@@ -1,4 +1,5 @@
 /** Starts HAProxy when it is due, tries again after a failure, and says why none runs. */
+import { clearFailures, noteAttempt } from "../../../shared/node/loop-health.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
@@ -29,6 +30,7 @@ export interface LauncherOptions {
 const RETRY = { firstMs: 100, mostMs: 10_000 };
 /** The end of a process that has run this long counts as the first failure. */
 const WELL_AFTER_MS = 60_000;
+const LOOKING = { name: "looking at HAProxy's files" };
 const LOOK_MS = 2_000;
 
 export class Launcher {
@@ -78,7 +80,9 @@ export class Launcher {
   async look(): Promise<void> {
     const { processes, clock } = this.#options;
     const isLate = this.#looking !== undefined;
+    if (!isLate) noteAttempt(LOOKING);
     this.#looking ??= this.#look().finally(() => {
+      clearFailures(LOOKING);
       this.#looking = undefined;
     });
     const looking = this.#looking;

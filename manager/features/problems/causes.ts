@@ -14,7 +14,7 @@ export function withCausesJoined(findings: readonly Finding[]): readonly Finding
   };
   for (const effect of findings) {
     const candidates = (effect.explainedBy ?? [])
-      .flatMap((kind) => byKind.get(kind) ?? [])
+      .flatMap((kind) => withSharedServiceFirst(byKind.get(kind) ?? [], effect))
       .filter((other) => rootOf(other) !== effect && explains(other, effect));
     const [cause] = candidates;
     if (cause !== undefined && explainAllNodes(candidates, effect)) causes.set(effect, cause);
@@ -23,6 +23,12 @@ export function withCausesJoined(findings: readonly Finding[]): readonly Finding
   return findings
     .filter((finding) => !causes.has(finding))
     .map((root) => (effects.get(root) ?? []).reduce(withEffect, root));
+}
+
+/** Two services' findings of one kind may both share a node with the effect. */
+function withSharedServiceFirst(alike: readonly Finding[], effect: Finding): readonly Finding[] {
+  const shares = ({ services }: Finding): number => Number(overlap(services, effect.services));
+  return alike.toSorted((a, b) => shares(b) - shares(a));
 }
 
 /** A team's problem tells of that team alone, so it takes in no other finding. */
@@ -50,6 +56,10 @@ function withEffect(cause: Finding, effect: Finding): Finding {
   const consequence = { text: effect.title, ...(first && !second && { service: first.id }) };
   // It has the last error, or the place of the failing tasks. Teams read all of a quorum's effects.
   const detail = first !== undefined && cause.kind !== "quorum" ? [{ text: effect.cause }] : [];
+  const own = cause.services.map((one) => ({
+    ...one,
+    ...effect.services.find(({ id }) => id === one.id),
+  }));
   const added = effect.services.filter((service) => !overlap([service], cause.services));
   const lost = new Set([...(cause.lostManagers ?? []), ...(effect.lostManagers ?? [])]);
   return {
@@ -57,7 +67,7 @@ function withEffect(cause: Finding, effect: Finding): Finding {
     ...(lost.size > 0 && { lostManagers: [...lost] }),
     severity: effect.severity === "critical" ? "critical" : cause.severity,
     consequences: [...cause.consequences, consequence, ...detail],
-    services: [...cause.services, ...added],
+    services: [...own, ...added],
     joinedKeys: [...(cause.joinedKeys ?? []), effect.key],
   };
 }

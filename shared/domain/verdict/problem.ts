@@ -88,6 +88,8 @@ export interface Subject {
   readonly name: string;
   /** Of a team's service. */
   readonly owner?: string;
+  /** Set on a site whose requests fail, also in the problem that explains the failures. */
+  readonly isUnreachable?: boolean;
 }
 
 export interface Evidence {

@@ -110,9 +110,10 @@ function problemOf(
   problems: readonly Problem[],
 ): Problem | undefined {
   return problems.find(({ kind, severity, services }) => {
-    if (!services.some((one) => one.id === id)) return false;
+    const named = services.find((one) => one.id === id);
+    if (named === undefined) return false;
+    if ((named.isUnreachable || kind === "frozen-tasks") && replicas.ready > 0) return true;
     if (kind === "edge") return severity === "critical" && replicas.ready > 0;
-    if (kind === "unreachable-site" || kind === "frozen-tasks") return replicas.ready > 0;
     // The problem of an update that has rolled itself back only tells that the deploy has failed.
     const isOver = kind === "update" && update?.state === "rollback_completed";
     if (["lost-node", "reboot", "engine"].includes(kind) || isOver) return isShort(replicas);

@@ -19,7 +19,7 @@ export const SITE_CAUSE_TEXTS: Readonly<Record<SiteCause, string>> = {
   frozen: "a task accepts connections, but never reads from them",
   broken: "a task gives no valid answer to any request, so visitors get 502 or 504",
   unanswered: "one task answers no request before its visitors give up, while other tasks do",
-  bypassed: "a task accepts no connections, so the other tasks get its requests",
+  bypassed: "a task accepts no connections, so it gets no requests",
   "bad-gateway": "some requests get no valid answer from their task, so visitors get 502 or 504",
   errors: "the application answers some requests with a status of 500 or above",
   abandoned: "visitors give up before the application answers",

@@ -8,7 +8,8 @@ test.each([
   ["requests that cease as the port closes", "OOcc", true, 2],
   ["a port that opens again", "OOccoo", false, 3],
   ["a port that closes a second time", "OOccOcc", true, 4],
-  ["rules that let a request in after all", "OOccCcc", false, 4],
+  ["a late request on an old connection", "OOccCcc", true, 4],
+  ["rules that let requests in after all", `OOcc${"C".repeat(61)}cc`, false, 64],
   ["rules that always looked closed", "CCcccc", false, 2],
   ["a port that closes without visitors", `o${"c".repeat(60)}`, true, 2],
 ])("judges %s", (_what, rounds, keepsOut, expectedReadings) => {

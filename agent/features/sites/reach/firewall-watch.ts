@@ -7,10 +7,13 @@
 /** The rules are read when the requests have ceased for this long, and this often while closed. */
 const QUIET_ROUNDS = 2;
 const ROUNDS_PER_READING = 60;
+/** Connections that were open before the change bring requests for some minutes. */
+const LINGER_ROUNDS = 60;
 
 export class FirewallWatch {
-  /** `passable` rules look closed, but always did, or have let a request in. */
+  /** `passable` rules look closed, but always did, or keep letting requests in. */
   #rules: "open" | "closed" | "passable" = "passable";
+  #closedRounds = 0;
   #requests = 0;
   #quietRounds = Number.POSITIVE_INFINITY;
   #unreadRounds = Number.POSITIVE_INFINITY;
@@ -20,6 +23,7 @@ export class FirewallWatch {
     this.#quietRounds = requests === this.#requests ? this.#quietRounds + 1 : 0;
     this.#requests = requests;
     this.#unreadRounds += 1;
+    this.#closedRounds = this.#rules === "closed" ? this.#closedRounds + 1 : 0;
     if (this.#rules !== "closed")
       return this.#quietRounds === QUIET_ROUNDS || this.#unreadRounds >= ROUNDS_PER_READING;
     return this.#quietRounds === 0 || this.#unreadRounds >= QUIET_ROUNDS;
@@ -29,7 +33,8 @@ export class FirewallWatch {
     this.#unreadRounds = 0;
     if (!looksClosed) this.#rules = "open";
     else if (this.#rules === "open") this.#rules = "closed";
-    else if (this.#quietRounds === 0) this.#rules = "passable";
+    else if (this.#quietRounds === 0 && this.#closedRounds > LINGER_ROUNDS)
+      this.#rules = "passable";
   }
 
   get keepsVisitorsOut(): boolean {

@@ -12,6 +12,7 @@ const ROUNDS = {
   g: { sent: 2, abandoned: 2 },
   w: { sent: 1 },
   d: { isUp: false },
+  r: { isUp: false, sent: 1 },
 };
 
 /** Each text has a letter for each round of one task. */
@@ -24,7 +25,8 @@ function play(tasks: string[], site = {}, pool = new PoolReach()) {
       ...ROUNDS[letters[round]],
     }));
     const errors = servers.reduce((sum, one) => sum + one.errors + one.broken, 0);
-    pool.note({ backend: { ...NONE, errors }, servers }, site);
+    const sent = servers.reduce((sum, one) => sum + one.sent, 0);
+    pool.note({ backend: { ...NONE, sent, errors }, servers }, site);
   }
   return pool;
 }
@@ -47,9 +49,10 @@ test.each([
   ["bad requests among good ones", ["mmmm"], "ok bad-gateway"],
   ["the application's own errors", ["eee"], "ok errors"],
   ["one task that is down", ["ddd", "aaa"], "ok bypassed t0"],
-  ["all tasks down for a moment", ["add"], "ok"],
-  ["all tasks down", ["ddd", "ddd"], "failing no-connection t0 t1"],
-  ["tasks that are up again", ["ddd."], "not-checked"],
+  ["all tasks down for a moment", ["arr"], "ok"],
+  ["all tasks down without visitors", ["dddd"], "not-checked bypassed t0"],
+  ["all tasks down", ["rdd", "ddd"], "failing no-connection t0 t1"],
+  ["tasks that are up again", ["rrr."], "not-checked"],
   ["impatient visitors", ["gggg", "gggg"], "not-checked abandoned t0 t1"],
   ["one task that answers nobody", ["ggg", "aaa"], "failing unanswered t0"],
 ])("judges %s", (_what, tasks, result) => {
@@ -65,6 +68,9 @@ test("knocks once for a long poll, and at a frozen task until it reacts", () => 
   expect(pool.doubted).toEqual(["t0", "t1"]);
   pool.noteKnock("t0", true);
   pool.noteKnock("t1", false);
+  pool.noteKnock("t1", false);
+  expect(told(pool)).toBe("ok");
+  pool.noteKnock("t1", false);
   play(["..", "..", ".."], {}, pool);
   expect([pool.doubted, told(play(["a"]), pool)]).toEqual([["t1"], "failing frozen t1"]);
   pool.noteKnock("t1", true);
@@ -73,7 +79,7 @@ test("knocks once for a long poll, and at a frozen task until it reacts", () => 
 
 test("believes an answer more than a knock", () => {
   const pool = play(["wa"]);
-  pool.noteKnock("t0", false);
+  for (let count = 0; count < 3; count++) pool.noteKnock("t0", false);
   expect(told(pool)).toBe("ok");
 });
 

@@ -41,7 +41,12 @@ class ServerReach {
   hasJustAnswered = false;
   /** True if the task has shown no sign of life since a request that it has not answered. */
   isInDoubt = false;
-  isFrozen = false;
+  silentKnocks = 0;
+
+  /** A server with one worker is silent during a slow request too, whose visitor still waits. */
+  get isFrozen(): boolean {
+    return this.silentKnocks >= (this.abandonedCount > 0 ? 2 : 3);
+  }
 
   note({ isUp, sent, answered, broken, abandoned }: ServerRound): void {
     this.downRounds = isUp ? 0 : this.downRounds + 1;
@@ -55,7 +60,7 @@ class ServerReach {
       this.broken.end();
       this.abandoned.end();
       this.abandonedCount = 0;
-      this.isFrozen = false;
+      this.silentKnocks = 0;
       this.isInDoubt = false;
     }
     this.isInDoubt ||= sent > answered || abandoned > 0;
@@ -68,6 +73,8 @@ export class PoolReach {
   readonly #badGateways = new Streak();
   #roundsSinceAnswer = Number.POSITIVE_INFINITY;
   #unconnectedRounds = 0;
+  /** True if a visitor has come during the unconnected rounds. */
+  #wasAsked = false;
   #idleRounds = 0;
   #lacksTask = false;
   #isSticky = false;
@@ -90,6 +97,7 @@ export class PoolReach {
     this.#lacksTask = !hasTasks && !site.rests && (this.#lacksTask || backend.errors > 0);
     const isUnconnected = backend.unconnected > 0 || servers.every(({ isUp }) => !isUp);
     this.#unconnectedRounds = hasTasks && isUnconnected ? this.#unconnectedRounds + 1 : 0;
+    this.#wasAsked = this.#unconnectedRounds > 0 && (this.#wasAsked || backend.sent > 0);
   }
 
   /** The counts of these servers fit a long poll as well as a frozen task. A knock tells which. */
@@ -103,7 +111,7 @@ export class PoolReach {
     // The task has thawed, and the requests that were abandoned meanwhile say nothing more.
     if (server.isFrozen && hasReacted) server.abandoned.end();
     if (hasReacted) server.isInDoubt = false;
-    server.isFrozen = server.isInDoubt && !server.hasJustAnswered;
+    server.silentKnocks = server.isInDoubt && !server.hasJustAnswered ? server.silentKnocks + 1 : 0;
   }
 
   /** True if a new PoolReach would know as much. */
@@ -123,7 +131,9 @@ export class PoolReach {
       case "no-task":
         return this.#lacksTask ? [] : undefined;
       case "no-connection":
-        return this.#unconnectedRounds >= UNCONNECTED_ROUNDS ? this.#named(() => true) : undefined;
+        return this.#wasAsked && this.#unconnectedRounds >= UNCONNECTED_ROUNDS
+          ? this.#named(() => true)
+          : undefined;
       case "frozen":
         return ifAny(this.#upAnd((one) => one.isFrozen));
       case "broken":

@@ -134,3 +134,13 @@ test("a lasting freeze is one problem through a restart of skepd, and stops no t
   expect(cluster.news).toHaveLength(2);
   expect(cluster.tasks("shop")).toMatchObject([{ desiredState: "running" }]);
 });
+
+test("of two frozen services on a node, the site's own explains its failure", async () => {
+  const { taskOf, report, frozen, after } = await start();
+  frozen.set("d", new Map(["blog", "shop"].map((name) => [taskOf(name), { how: "paused" }])));
+  report("frozen");
+  expect(await after(32)).toMatchObject([
+    { services: [{ name: "blog" }] },
+    { services: [{ name: "shop", isUnreachable: true }] },
+  ]);
+});

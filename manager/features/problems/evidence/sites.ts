@@ -137,7 +137,7 @@ function findingOf(scene: Scene, key: string, alike: readonly Complaint[]): Find
   const [first] = alike;
   if (first === undefined) return undefined;
   const { service, cause, edges } = first;
-  const services = alike.map((one) => serviceSubject(one.service));
+  const services = alike.map((one) => ({ ...serviceSubject(one.service), isUnreachable: true }));
   const tasks = alike.flatMap((one) => one.tasks);
   const nodes = nodesOf(scene, tasks);
   const names = namesOf(services.map(({ name }) => name));
