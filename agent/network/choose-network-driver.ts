@@ -33,6 +33,8 @@ export interface KernelAccess extends Pick<KernelNetwork, "hints" | "lastPass" |
   readonly namespace: NetworkNamespace;
   /** Connects to a task from that namespace. */
   readonly dial: Dial;
+  /** Counts the changes that other programs have made to the host's firewall. */
+  firewallChanges(): number;
   /**
    * Reports when this agent becomes the owner of the network host, and when it loses that. The
    * agent is no owner before the first state is applied.
@@ -75,6 +77,7 @@ async function kernelNetwork(choice: NetworkChoice): Promise<ChosenNetwork> {
   const kernel: KernelAccess = {
     namespace: networkNamespaceOf(config.engine),
     dial: network.dial,
+    firewallChanges: () => network.firewallChanges,
     hints: network.hints,
     lastPass: network.lastPass,
     recheck: () => network.recheck(),

@@ -11,7 +11,7 @@ import type { SkepdConfig } from "../../config/config-schema.ts";
 import { dialDirectly } from "../../sockets/dial/dial-driver.ts";
 import { EdgeLoop } from "./edge-loop.ts";
 import { edgeFindings } from "./findings.ts";
-import { findClosedPorts } from "./firewall-driver.ts";
+import { closedPortsReader, findClosedPorts } from "./firewall-driver.ts";
 import { STANDARD_PORTS } from "./haproxy/configuration.ts";
 import { Program, type ProgramOptions } from "./haproxy/program-driver.ts";
 import { type Orders, parseCertificateOrder, parseSitesOrder, rowsParser } from "./orders.ts";
@@ -84,14 +84,12 @@ export async function startEdge(
     namespacePid: kernel?.namespace.pid,
     ...choices,
   });
-  const readFirewall = (): Promise<readonly number[]> =>
-    findClosedPorts(kernel?.namespace.pid, node.signal);
   const loop = new EdgeLoop({
     ...node,
     program,
     reports,
     dial: kernel?.dial ?? dialDirectly,
-    findClosedPorts: readFirewall,
+    findClosedPorts: closedPortsReader(kernel, node.signal),
     probe: openProbe(node, "site"),
   });
   return {
@@ -101,7 +99,7 @@ export async function startEdge(
     async diagnose() {
       const report = loop.status.state;
       if (report === undefined) return [];
-      const closed = await readFirewall();
+      const closed = await findClosedPorts(kernel?.namespace.pid, node.signal);
       return edgeFindings({
         report,
         sites: loop.status.figures.length,

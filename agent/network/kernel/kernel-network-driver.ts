@@ -87,6 +87,7 @@ export class KernelNetwork implements NodeNetwork {
   readonly #pass: DataPlanePass;
   readonly #dialer: Dialer;
   readonly hints: Hints = new Set();
+  firewallChanges = 0;
   readonly dial: Dial = (to, mustTry) => this.#dialer.dial(to, mustTry);
 
   constructor(options: KernelNetworkOptions) {
@@ -334,7 +335,10 @@ export class KernelNetwork implements NodeNetwork {
       onPort: (port) => {
         if (owner.owned) void this.#host.addPort(port, signal);
       },
-      onFirewall: () => this.hints.add("filters"),
+      onFirewall: () => {
+        this.hints.add("filters");
+        this.firewallChanges += 1;
+      },
       onForeign: (what) => this.#reconciler.look(what, SETTLE_MS),
     };
     void watchForeign(watching, signal);
