@@ -1,4 +1,5 @@
 /** `skep access create` and `update`. The key of a login is made here, and only its file has it. */
+
 import { rm, writeFile } from "node:fs/promises";
 import { basename } from "node:path";
 import type { Command } from "commander";
@@ -9,6 +10,7 @@ import {
   type PortStatus,
   type WrittenLogin,
 } from "../../../shared/features/access/api.ts";
+import { writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { createSigningRequest } from "../../../shared/node/pki.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -129,7 +131,8 @@ async function sendWithKey(
   const tls = { "ca.pem": CA, "cert.pem": Certificate, "key.pem": keyPem };
   const host = hostOf(address);
   const managers = loginHosts(status);
-  await writeFile(file, await packLogin({ name: contextNameOf(Login.Name), host, tls, managers }));
+  const packed = await packLogin({ name: contextNameOf(Login.Name), host, tls, managers });
+  await writeFileAtomic(file, packed, 0o600);
   for (const warning of [...Warnings, ...addressWarnings(status, address)]) warn(context, warning);
   if (options.json === true) {
     return context.write(`${JSON.stringify({ ...Login, Host: host, File: file })}\n`);

@@ -4,7 +4,7 @@ import { SKEPD_SOCKET } from "../../connection/docker-context.ts";
 import type { CliContext } from "../../context/context.ts";
 import { installPackages, sendPackage } from "./machines/install-driver.ts";
 import { type Machine, outputOf } from "./machines/machine.ts";
-import { INSTALLED } from "./packages/layout.ts";
+import { INSTALLED, SYNC_SYSTEM } from "./packages/layout.ts";
 import type { MachinePlan } from "./plan/plan.ts";
 
 const START_TIMEOUT_MS = 300_000;
@@ -13,17 +13,20 @@ const WITH_DOCKER = ["apparmor", "ca-certificates", "docker-cli", "git", "xz-uti
 
 /**
  * Limits the build cache to a tenth of its disk. Docker reads the file when apt starts it. Docker
- * 20.10 knows only `defaultKeepStorage`, and 28 and later still take it. A user's file stays as it is.
+ * 20.10 knows only `defaultKeepStorage`, and 28 and later still take it. A user's file stays as it is,
+ * unless it is empty.
  */
 const LIMIT_BUILD_CACHE = `set -e
 file=/etc/docker/daemon.json
-if [ -e $file ] || [ -L $file ]; then exit; fi
+if [ -s $file ] || [ -L $file ]; then exit; fi
 folder=/var/lib/docker
 [ -d $folder ] || folder=/var/lib
 limit=$(($(stat -f -c '%b * %S' $folder) / 10 / 1024 / 1024))
 mkdir -p /etc/docker
 echo '{ "builder": { "gc": { "enabled": true, "defaultKeepStorage": "'$limit'MB" } } }' > $file.skep
-mv $file.skep $file`;
+sync $file.skep
+mv $file.skep $file
+sync /etc/docker`;
 
 /**
  * Settings go into the unit's environment, which leaves the administrator's file as it is. skepd
@@ -34,7 +37,10 @@ const START = `set -e
 trap '' HUP PIPE
 setting() {
   mkdir -p /etc/systemd/system/${INSTALLED.unit}.d
-  printf '[Service]\\nEnvironment=%s=%s\\n' "$2" "$3" > "/etc/systemd/system/${INSTALLED.unit}.d/$1.conf"
+  local file="/etc/systemd/system/${INSTALLED.unit}.d/$1.conf"
+  printf '[Service]\\nEnvironment=%s=%s\\n' "$2" "$3" > "$file.part"
+  sync "$file.part"
+  mv "$file.part" "$file"
   systemctl daemon-reload
 }
 if [ -n "$podman" ]; then
@@ -58,7 +64,8 @@ if [ -n "$user" ]; then
     chgrp $group ${SKEPD_SOCKET}
   fi
   gpasswd --add "$user" "$group" > /dev/null
-fi`;
+fi
+${SYNC_SYSTEM}`;
 
 /**
  * @param file Skep's package, if the plan installs it

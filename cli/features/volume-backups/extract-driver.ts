@@ -4,6 +4,7 @@
  * INVARIANT: whatever the node sends, each write makes a new name in a folder that this file has
  * made. So no write follows a link, and none replaces a file.
  */
+
 import { createWriteStream } from "node:fs";
 import {
   lstat,
@@ -21,6 +22,7 @@ import type { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { createTarDecoder } from "modern-tar";
 import type { ExtractHead } from "../../../shared/features/volume-backups/extract.ts";
+import { syncDirectory } from "../../../shared/node/atomic-file.ts";
 import { show } from "../../../shared/util/document.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
@@ -41,7 +43,7 @@ export async function freeTarget(destination: string, name: string): Promise<str
   );
 }
 
-/** The target appears whole or not at all. Resolves with the size of its files. */
+/** The target appears whole and on the disk, or not at all. Resolves with the size of its files. */
 export async function saveExtraction(
   answer: Readable,
   target: string,
@@ -59,6 +61,7 @@ export async function saveExtraction(
     // A rename alone would replace what has got the name meanwhile.
     await (isFile ? writeFile(target, "", { flag: "wx" }) : mkdir(target));
     await rename(part, target);
+    await syncDirectory(dirname(target));
     return bytes;
   } catch (error) {
     if (signal.aborted) throw new CliError(EXIT.interrupted, "interrupted; nothing was written");
@@ -97,7 +100,7 @@ async function saveFile(
   path: string,
   { size, mode, changedMs }: Pick<ExtractHead, "size" | "mode" | "changedMs">,
 ): Promise<number> {
-  const file = createWriteStream(path, { flags: "wx", mode: (mode & 0o777) | 0o400 });
+  const file = createWriteStream(path, { flags: "wx", mode: (mode & 0o777) | 0o400, flush: true });
   await pipeline(body, file);
   if (file.bytesWritten !== size)
     throw new Error(`the node sent ${file.bytesWritten} bytes for a file of ${size}`);
@@ -135,5 +138,6 @@ async function saveFolder(
     else if (type === "symlink") await symlink(linkname, path);
     else throw new Error(`the node sent ${show(name)}, which is no file, folder or link`);
   }
+  for (const folder of folders.values()) await syncDirectory(folder);
   return bytes;
 }

@@ -24,14 +24,15 @@ done
 "$root/runtime/bin/node" -e 'require(`${process.argv[1]}/code-cache.js`).writeCaches(`${process.argv[1]}/bundles`)' "$root/dist"
 mkdir -p /usr/local/bin
 ln -sf "$root/bin/skep" "$root/bin/skepd" /usr/local/bin/
-[ -e /etc/skep/skepd.json ] || install -D -m 644 "$root/deploy/systemd/skepd.json" /etc/skep/skepd.json
+[ -s /etc/skep/skepd.json ] || install -D -m 644 "$root/deploy/systemd/skepd.json" /etc/skep/skepd.json
 unit=/etc/systemd/system/skepd.service
 # An upgrade keeps the administrator's choice of whether skepd starts at boot.
-[ -e "$unit" ] && first=false || first=true
+[ -s "$unit" ] && first=false || first=true
 install -m 644 "$root/deploy/systemd/skepd.service" "$unit"
 for engine in docker libpod; do
   install -D -m 644 "$root/deploy/systemd/container-scope.conf" "${unit%/*}/$engine-.scope.d/skep.conf"
 done
 systemctl daemon-reload
 if $first; then systemctl enable --quiet skepd.service; fi
+sync -f "$root" /etc /usr/local/bin
 systemctl restart skepd.service

@@ -1,7 +1,9 @@
 /** Sends files to a machine, and installs packages there with apt. */
+
 import { createHash } from "node:crypto";
 import { createReadStream } from "node:fs";
 import { pipeline } from "node:stream/promises";
+import { SYNC_SYSTEM } from "../packages/layout.ts";
 import { type Machine, outputOf, type ScriptOptions } from "./machine.ts";
 
 /** Keeps each package that was sent, under its checksum, so that an upgrade can go back to it. */
@@ -19,6 +21,7 @@ trap 'rm -f "$part"' EXIT HUP PIPE
 cat > "$part"
 [ "$(sha256sum < "$part")" = "$sum  -" ] || { echo "the file arrived damaged" >&2; exit 1; }
 chmod 644 "$part"
+sync "$part"
 mv "$part" "$path"`;
 
 /**
@@ -72,7 +75,8 @@ unused=$(systemctl -q is-active haproxy.service || grep -x haproxy <<< "$offered
 step "installing packages" "\${apt[@]}" install --no-remove $flags $packages $offered
 code=$?
 [ -z "$unused" ] || systemctl disable --now haproxy.service >> ${APT_LOG} 2>&1
-[ $code = 0 ] || fail`;
+[ $code = 0 ] || fail
+${SYNC_SYSTEM}`;
 
 /** Naming Skep's installed version holds it back, and leaves no mark as `apt-mark hold` would. */
 const UPGRADE = `${APT}

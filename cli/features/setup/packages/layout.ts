@@ -24,3 +24,6 @@ export function architectureOf(word: string): Architecture | undefined {
   if (["amd64", "x86_64", "x64"].includes(word)) return "amd64";
   return ["arm64", "aarch64"].includes(word) ? "arm64" : undefined;
 }
+
+/** Neither systemctl nor the scripts of packages sync. A plain `sync` would hang on a dead network mount. */
+export const SYNC_SYSTEM = "sync -f /etc /usr /var/lib";

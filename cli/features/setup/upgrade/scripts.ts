@@ -2,9 +2,10 @@
  * The scripts that upgrade one machine. They use nothing of Skep's package, which may be broken,
  * and only programs that every Debian and Ubuntu has.
  */
+
 import { SKEPD_SOCKET } from "../../../connection/docker-context.ts";
 import { PACKAGE_FOLDER } from "../machines/install-driver.ts";
-import { INSTALLED } from "../packages/layout.ts";
+import { INSTALLED, SYNC_SYSTEM } from "../packages/layout.ts";
 
 const FOLDER = "/var/cache/skep/upgrade";
 const UNIT = "skep-upgrade.service";
@@ -91,7 +92,7 @@ export DEBIAN_FRONTEND=noninteractive APT_LISTCHANGES_FRONTEND=none NEEDRESTART_
 package=$1 role=$2
 ${REPACK}
 ${AWAIT_START}
-say() { echo "$(date -Is) $*"; echo "$*" > state.part; mv state.part state; }
+say() { echo "$(date -Is) $*"; echo "$*" > state.part; ${SYNC_SYSTEM} .; mv state.part state; }
 installed() { dpkg-query -W -f '\${Status} \${Version}' skep; }
 patiently() {
   local until=$((SECONDS + ${LOCK_WAIT_S})) code
