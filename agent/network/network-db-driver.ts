@@ -1,13 +1,13 @@
 /**
  * Stores the node's networks as a file of updates, each a line with a checksum and JSON. Doesn't
- * sync: after a power loss or damage, an older state is good enough until the managers send a new
- * one.
+ * sync each line: after a power loss or damage, an older state is good enough until the managers
+ * send a new one.
  */
 import { createHash } from "node:crypto";
-import { appendFile, mkdir, rename, writeFile } from "node:fs/promises";
+import { appendFile, mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
-import { readFileIfAny } from "../../shared/node/atomic-file.ts";
+import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -85,11 +85,8 @@ export class FileNetworkDb implements NetworkDb {
     this.#writing = undefined;
   }
 
-  /** Atomic. */
   async #replace(text: string): Promise<void> {
-    const path = join(this.#dir, FILE);
-    await writeFile(`${path}.new`, text, { mode: OWNER_ONLY });
-    await rename(`${path}.new`, path);
+    await writeFileAtomic(join(this.#dir, FILE), text, OWNER_ONLY);
     this.#bytes = text.length;
     this.#rewriteAt = Math.max(MIN_REWRITE_BYTES, text.length * GROWTH);
   }

@@ -14,7 +14,12 @@ import {
   statfs,
 } from "node:fs/promises";
 import { dirname } from "node:path";
-import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../shared/node/atomic-file.ts";
+import {
+  isDraft,
+  readFileIfAny,
+  syncDirectory,
+  writeFileAtomic,
+} from "../../shared/node/atomic-file.ts";
 import { outputOf } from "../../shared/node/programs/run.ts";
 import { type PathJob, pathJob } from "../paths/jobs-driver.ts";
 import { reach } from "../paths/look-driver.ts";
@@ -76,8 +81,11 @@ export const HOST_DISK: Disk = {
     await mkdir(dirname(path), { recursive: true, mode: 0o700 });
     await writeFileAtomic(path, text, 0o600);
   },
-  removeFile: (path) => rm(path, { force: true }),
-  namesIn: (path) => (existsSync(path) ? readdirSync(path) : []),
+  async removeFile(path) {
+    await rm(path, { force: true });
+    await syncDirectory(dirname(path)).catch(unlessMissing);
+  },
+  namesIn: (path) => (existsSync(path) ? readdirSync(path).filter((name) => !isDraft(name)) : []),
 };
 
 function unlessMissing(error: unknown): undefined {

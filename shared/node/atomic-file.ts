@@ -19,6 +19,11 @@ export async function writeFileAtomic(
   }
 }
 
+/** True for the name of a file that a crash during `writeFileAtomic` has left. */
+export function isDraft(name: string): boolean {
+  return /\.[0-9a-f]{8}\.tmp$/.test(name);
+}
+
 export async function readFileIfAny(path: string): Promise<string | undefined> {
   try {
     return await readFile(path, "utf8");

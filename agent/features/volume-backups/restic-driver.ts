@@ -4,6 +4,10 @@
  * INVARIANT: secrets reach restic only in its environment and in unnamed files, and no error that
  * leaves this file quotes one.
  */
+
+import { existsSync } from "node:fs";
+import { readdir, rm } from "node:fs/promises";
+import { hostname, uptime } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable, type Writable } from "node:stream";
@@ -20,7 +24,7 @@ import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { awaitAnswer, lookAt } from "../../paths/look-driver.ts";
 import { watchActivity } from "../../programs/activity-driver.ts";
 import { explainKill } from "../../programs/killed.ts";
-import { killGroup } from "../../runtime/process/task-folder-driver.ts";
+import { bootName, killGroup } from "../../runtime/process/task-folder-driver.ts";
 import {
   complaintIn,
   explain,
@@ -76,6 +80,7 @@ export class ResticError extends ClusterError {
 const OLDEST_VERSION = 14;
 /** restic needs a moment to remove its lock. */
 const KILL_AFTER_MS = 5_000;
+const LOCK_LIFE_MS = 30 * 60_000;
 const MAX_COMPLAINTS = 1_000;
 export const FEW_RETRIES = 3;
 export const SHORT_CALL: ResticCall = { patienceMs: 120_000, maxRetries: FEW_RETRIES };
@@ -114,14 +119,20 @@ export class Restic {
 
   /**
    * Removes the locks of processes that have died. restic knows that only of this machine's, and
-   * takes the others for live until they are 30 minutes old.
+   * takes the others for live until they are 30 minutes old. It does the same with a lock from
+   * before this machine's boot, if another process has got its pid.
    */
   async unlock(deadHosts: readonly string[], signal: AbortSignal): Promise<void> {
-    const ids = deadHosts.length === 0 ? [] : await this.#linesOf(["list", "locks"], signal);
+    const upMs = uptime() * 1000;
+    const bootedMs = this.#host.clock.now() - upMs;
+    const mayBeDead = deadHosts.length > 0 || upMs < LOCK_LIFE_MS;
+    const ids = mayBeDead ? await this.#linesOf(["list", "locks"], signal) : [];
+    if (mayBeDead && ids.length === 0) return;
     let areDead = ids.length > 0;
     for (const id of ids) {
-      const lock = await this.#linesOf(["cat", "lock", id], signal);
-      areDead &&= deadHosts.includes(JSON.parse(lock.join("\n")).hostname);
+      const lock = JSON.parse((await this.#linesOf(["cat", "lock", id], signal)).join("\n"));
+      const isOfEarlierBoot = lock.hostname === hostname() && Date.parse(lock.time) < bootedMs;
+      areDead &&= isOfEarlierBoot || deadHosts.includes(lock.hostname);
     }
     await this.run(areDead ? ["unlock", "--remove-all"] : ["unlock"], SHORT_CALL, signal);
   }
@@ -140,7 +151,7 @@ export class Restic {
     const files = new SecretFiles();
     try {
       const { flags, env } = await files.offer(this.#access);
-      const cache = ["--cache-dir", join(this.#host.config.dataRoot, "restic-cache")];
+      const cache = ["--cache-dir", await cacheFolder(this.#host.config.dataRoot)];
       signal.throwIfAborted();
       await this.#spawn([...cache, ...flags, ...args], env, call, signal);
     } finally {
@@ -251,6 +262,16 @@ export class Restic {
     const text = explain(trouble === "other" ? hidden : complaints, this.#access.location);
     throw new ResticError(text, trouble);
   }
+}
+
+/** restic does not sync its cache, and may fail on a torn file there. So each boot has its own. */
+async function cacheFolder(dataRoot: string): Promise<string> {
+  const folder = join(dataRoot, "restic-cache");
+  const own = bootName();
+  for (const name of existsSync(folder) ? await readdir(folder) : []) {
+    if (name !== own) await rm(join(folder, name), { recursive: true, force: true });
+  }
+  return join(folder, own);
 }
 
 function feed(input: ResticCall["input"], to: Writable, onError: (error: unknown) => void): void {

@@ -21,7 +21,9 @@ export async function readDocument<Name extends DocumentName>(
   name: Name,
 ): Promise<Documents[Name] | null> {
   const text = await readFileIfAny(join(folder, name));
-  return text === undefined ? null : (JSON.parse(text) as Documents[Name]);
+  // Documents are not synced. A power cut may leave one empty or with zeros, and has ended its task.
+  const isLost = text === undefined || !text.trimEnd().endsWith("}") || text.includes("\0");
+  return isLost ? null : (JSON.parse(text) as Documents[Name]);
 }
 
 export function writeDocument<Name extends DocumentName>(
@@ -49,6 +51,11 @@ export async function removeTree(path: string): Promise<void> {
 
 export function bootId(): string {
   return readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
+}
+
+/** Differs after each boot, also of a system container, which has its host's boot id. */
+export function bootName(): string {
+  return `${bootId()}-${startTicks(1) ?? 0}`;
 }
 
 /** In ticks since the boot. */
