@@ -53,7 +53,7 @@ export class World {
   static async boot(): Promise<World> {
     const machines = ["a", "b", "c"].map((name) => ({ name, system: "prepared" as const }));
     const repositories = new Map([["edge", await aptRepository(TRIXIE, ["keepalived"])]]);
-    return new World(await startServers({ machines, repositories }));
+    return new World(await startServers({ machines, repositories, realDisks: true }));
   }
 
   async deploy(note: (what: string) => void): Promise<void> {
@@ -66,6 +66,7 @@ export class World {
       await machine.engine("import", `${root}.tar`, "busybox:1");
     }
     await loadBaseImage([this.witness]);
+    for (const machine of machines) machine.realDisk?.sync();
     await laptop.terminal(setupCommand(machines, "--yes")).succeeds();
     note("the cluster is set up");
     copyProject(folder, "pg");

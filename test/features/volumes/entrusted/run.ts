@@ -52,7 +52,7 @@ const nothing = (): boolean => false;
 
 export async function runEntrusted(options: EntrustedOptions): Promise<Outcome> {
   const program = await releaseProgram("0.2.0");
-  const hosts = await startHosts({ count: 3, managers: options.managers, program });
+  const hosts = await startHosts({ count: 3, managers: options.managers, program, disks: "one" });
   try {
     const outcome = await new Scenario(hosts, options).run();
     const { logFolder } = options;
@@ -111,6 +111,7 @@ class Scenario {
     this.#begin("deploy with 0.2.0", nothing);
     for (const host of hosts.nodes) this.#records.follow(host);
     await loadPostgresImage(hosts.nodes);
+    for (const host of hosts.nodes) host.syncDisks();
     await hosts.init();
     const flags = ["--detach", "--resolve-image", "never", "--compose-file", STACK_FILE];
     await hosts.first.dockerOk("stack", "deploy", ...flags, STACK);
