@@ -15,6 +15,8 @@ import type { SkepdConfig } from "../config/config-schema.ts";
 import { logFormatOf, logLevelOf } from "../config/log-settings.ts";
 import { parseEngineAddress } from "../engine/address.ts";
 import { EngineClient } from "../engine/client-driver.ts";
+import { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
+import { startFailedDocker } from "../engine/writes/option-files-driver.ts";
 import { chooseAdminApi, type NetworkAccess } from "../engine-proxy/adapters/exchange.ts";
 import { createEngineProxy, type EngineProxy } from "../engine-proxy/engine-proxy-server.ts";
 import { warnOfOpenAddresses } from "../engine-proxy/open-addresses.ts";
@@ -27,6 +29,7 @@ import { removeEdge } from "../features/sites/capability.ts";
 import { ClusterImages } from "../images/cluster-images-loop.ts";
 import { Images } from "../images/images-driver.ts";
 import { serveKeptImages } from "../images/node-images-server.ts";
+import { repairImages } from "../images/repair/repair-images-driver.ts";
 import type { LocalNodeStatus, RunningAgent, StartAgent } from "../membership/lifecycle.ts";
 import { NetworkSupport } from "../network/support/support-driver.ts";
 import { NodeLifecycle } from "../node/node-loop.ts";
@@ -34,6 +37,7 @@ import { findEnding } from "../node/stop-reason-driver.ts";
 import { type NodePage, serveNodePage } from "../page/node-page-driver.ts";
 import { chooseRuntime } from "../runtime/choose-driver.ts";
 import { FakeRuntime } from "../runtime/fake/fake-runtime.ts";
+import { bootName } from "../runtime/process/task-folder-driver.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import { AgentMetrics } from "../stats/agent-metrics.ts";
 import { HOST_DISK } from "../volumes/folder-driver.ts";
@@ -63,6 +67,8 @@ interface Machine {
   readonly host: HostInfo;
   readonly runtime: Runtime;
   readonly images: Images;
+  /** Undefined without an engine on this machine. */
+  readonly writes: EngineWrites | undefined;
   readonly logger: Logger;
 }
 
@@ -215,6 +221,7 @@ class Daemon {
       host,
       networks: () => this.#networks,
       images: () => clusterImages,
+      engineWrites: this.#machine.writes,
       recovery: recoveryCalls({ config, clock, images, life: this.#life }),
       keptVolumes: () => new Records(config.dataRoot, HOST_DISK).keys("kept"),
       page: () => this.#page?.(),
@@ -263,14 +270,44 @@ async function openMachine(config: SkepdConfig, logger: Logger): Promise<Machine
     clock,
     logger: logger.child({ part: "images" }),
   });
-  const runtime = await pickRuntime(config, logger, images);
+  const writes = await openEngineWrites(config, logger);
+  const runtime = await pickRuntime(config, logger, images, writes);
   // Another machine's engine cannot reach the registry on this machine's loopback.
   const isNear = runtime.name === "docker" && config.engine.startsWith("unix:");
-  if (isNear) images.exchangeWith(new EngineClient(config.engine));
-  return { config, host, runtime, images, logger };
+  if (isNear) {
+    images.exchangeWith(new EngineClient(config.engine));
+    // The next pull tries again, and its task shows the error.
+    writes?.repair().catch((error: unknown) => {
+      logger.error({ error: messageOf(error) }, "cannot repair the engine's images");
+    });
+  }
+  return { config, host, runtime, images, writes, logger };
 }
 
-async function pickRuntime(config: SkepdConfig, logger: Logger, images: Images): Promise<Runtime> {
+async function openEngineWrites(
+  config: SkepdConfig,
+  logger: Logger,
+): Promise<EngineWrites | undefined> {
+  if (!config.engine.startsWith("unix:")) return undefined;
+  const writes = new EngineWrites({
+    engine: new EngineClient(config.engine),
+    startEngine: startFailedDocker,
+    repairImages,
+    folder: join(config.dataRoot, "engine-writes"),
+    boot: bootName(),
+    clock,
+    logger: logger.child({ part: "engine" }),
+  });
+  await writes.load();
+  return writes;
+}
+
+async function pickRuntime(
+  config: SkepdConfig,
+  logger: Logger,
+  images: Images,
+  writes: EngineWrites | undefined,
+): Promise<Runtime> {
   if (config.runtime === "fake") return new FakeRuntime({ clock, rng: systemRng() });
   const engine = config.runtime === "process" || config.engine === "none" ? "" : config.engine;
   return chooseRuntime({
@@ -279,6 +316,7 @@ async function pickRuntime(config: SkepdConfig, logger: Logger, images: Images):
     dataRoot: config.dataRoot,
     runFolder: config.execRoot,
     images,
+    writes,
     clock,
     logger,
   });

@@ -39,6 +39,7 @@ import { answerAttachedCall } from "./adapters/attached-calls.ts";
 import { auditCall } from "./adapters/audit-notes.ts";
 import { BuildWatch } from "./adapters/build-watch.ts";
 import { answerListening, forwardToContainer } from "./adapters/container-port.ts";
+import { forwardEngineWrite, noteBuildConnection } from "./adapters/engine-writes.ts";
 import {
   type Api,
   announce,
@@ -309,6 +310,7 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
   const to = engineTarget(exchange, ping);
   const raising = raisingOf(target.version, ping.version, target.path, exchange.query);
   if (incoming.method === "GET" && raising) return answerRaised(exchange, engine, to, raising);
+  if (await forwardEngineWrite(parts, exchange, engine, to)) return;
   await forward(incoming, response, engine, to, { ...(body !== undefined && { body }), signal });
   // A service may wait for this plugin. A change at the engine's own socket shows within 20 s.
   if (incoming.method !== "GET" && target.path.startsWith("/plugins/")) {
@@ -391,6 +393,7 @@ async function upgrade(parts: ProxyParts, asked: Upgrade): Promise<boolean> {
   const { engine, ping } = await engineOf(parts);
   const to = engineTarget({ incoming, target, query }, ping);
   parts.builds.follow(target.path, socket);
+  await noteBuildConnection(parts, target.path, socket);
   await forwardUpgrade(incoming, socket, head, engine, to);
   return true;
 }

@@ -3,8 +3,10 @@
  * that it can't starve calls. Dockerode manages only 70 requests a second with kept connections,
  * and has four more dependencies.
  */
+
 import { setMaxListeners } from "node:events";
 import type { IncomingMessage } from "node:http";
+import type { Readable } from "node:stream";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import {
   DockerClient,
@@ -33,6 +35,8 @@ export function connectionErrorOf(error: unknown): string | undefined {
 export interface EngineRequest {
   readonly query?: Query;
   readonly body?: unknown;
+  /** Is sent as it is, in place of `body`. */
+  readonly archive?: Uint8Array | Readable;
   readonly headers?: Readonly<Record<string, string>>;
   /** The request fails if the engine is silent for this long. With 0, there is no limit. */
   readonly timeoutMs?: number;
@@ -146,7 +150,7 @@ export class EngineClient {
   #send(
     method: string,
     path: string,
-    { query, body, headers, timeoutMs = CALL_TIMEOUT_MS, newConnection }: EngineRequest,
+    { query, body, archive, headers, timeoutMs = CALL_TIMEOUT_MS, newConnection }: EngineRequest,
     signal: AbortSignal,
   ): Promise<IncomingMessage> {
     // The calls of many tasks may share one signal.
@@ -157,6 +161,7 @@ export class EngineClient {
       query,
       headers: { Host: "engine", ...headers },
       document: body,
+      body: archive,
       signal,
       timeoutMs,
       newConnection,

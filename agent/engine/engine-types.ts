@@ -80,6 +80,7 @@ export interface EngineInfo {
   /** Each option is a text such as `name=seccomp,profile=builtin`. */
   readonly SecurityOptions?: readonly string[] | null;
   readonly DockerRootDir?: string;
+  readonly Driver?: string;
   readonly DriverStatus?: readonly (readonly string[])[] | null;
   readonly Containerd?: { readonly Address?: string } | null;
   /** The engine lists only pools that the operator configured. */

@@ -74,6 +74,8 @@ export async function forward(
     readonly body?: Uint8Array;
     readonly headers?: OutgoingHttpHeaders;
     readonly signal: AbortSignal;
+    /** If true, the caller ends the response. */
+    readonly staysOpen?: boolean;
   },
 ): Promise<void> {
   const body = options.body ?? (await wholeBody(incoming));
@@ -84,13 +86,20 @@ export async function forward(
     body: body ?? incoming,
     signal: options.signal,
   });
-  await relay(answer, response);
+  await relay(answer, response, options.staysOpen);
 }
 
-export async function relay(answer: IncomingMessage, response: ServerResponse): Promise<void> {
-  response.writeHead(answer.statusCode ?? 502, answer.statusMessage, endToEnd(answer));
+export async function relay(
+  answer: IncomingMessage,
+  response: ServerResponse,
+  staysOpen = false,
+): Promise<void> {
+  const headers = endToEnd(answer);
+  // With a length, the client would not wait for the end.
+  if (staysOpen) delete headers["content-length"];
+  response.writeHead(answer.statusCode ?? 502, answer.statusMessage, headers);
   // Most answers arrive with their head, and then leave in one write too.
-  if (answer.complete && answer.rawTrailers.length === 0) {
+  if (!staysOpen && answer.complete && answer.rawTrailers.length === 0) {
     response.end(answer.read() ?? undefined);
     answer.resume();
     return;
@@ -99,5 +108,5 @@ export async function relay(answer: IncomingMessage, response: ServerResponse): 
   response.flushHeaders();
   // This listener must come before the pipe's, which ends the response.
   answer.once("end", () => response.addTrailers(answer.trailersDistinct));
-  await pipeline(answer, response);
+  await pipeline(answer, response, { end: !staysOpen });
 }

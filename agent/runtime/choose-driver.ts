@@ -1,9 +1,11 @@
 /** Chooses this machine's runtime: a container engine, or processes. */
+
 import { join } from "node:path";
 import type { Clock } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { connectionErrorOf, EngineClient } from "../engine/client-driver.ts";
+import type { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import { DockerRuntime } from "./docker/docker-driver.ts";
 import type { ClusterImageSource } from "./docker/pull-driver.ts";
 import { TaskFiles } from "./files-driver.ts";
@@ -20,6 +22,7 @@ export interface RuntimeChoice {
   /** The operator named the engine, so its absence is an error. */
   readonly engineRequired?: boolean;
   readonly images?: ClusterImageSource;
+  readonly writes?: EngineWrites | undefined;
 }
 
 export const TASKS_SHARE_USER: string =
@@ -36,6 +39,7 @@ export async function chooseRuntime(
   if (choice.engine !== "" && (await answers(choice))) {
     return new DockerRuntime({
       engine: choice.engine,
+      writes: choice.writes,
       files,
       clock,
       logger,

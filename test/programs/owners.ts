@@ -207,6 +207,7 @@ export const AREAS: Readonly<Record<string, Owner>> = {
       ...security("web-page"),
     ],
   },
+  power: { paths: ["agent/engine/writes/", "agent/images/repair/"], tests: e2e("power-cuts") },
   releases: {
     paths: FORMATS,
     tests: [...e2e("releases", "rolling-upgrade", "mixed-levels"), ...sim("mixed-levels")],

@@ -1,4 +1,5 @@
 /** Types and helpers that all answers of the proxy share. */
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
@@ -19,6 +20,7 @@ import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { Attachments } from "../../attachments/attachments-loop.ts";
+import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
@@ -42,6 +44,8 @@ export interface EngineProxyOptions {
   readonly page?: () => NodePage | undefined;
   /** Undefined outside a swarm. */
   readonly images?: () => ClusterImages | undefined;
+  /** Undefined without an engine on this machine. */
+  readonly engineWrites?: EngineWrites | undefined;
   /** Answers the calls of `skep recover`. */
   readonly recovery?: RecoveryCalls;
   /** The anonymous volumes that services keep on this node. */

@@ -18,6 +18,7 @@ import type {
   EnginePlugin,
   EngineStats,
 } from "../../engine/engine-types.ts";
+import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import type { ProbeOutcome } from "../../health/health-loop.ts";
 import { isAnyPortTaken } from "../../sockets/listening-driver.ts";
 import { EngineDevices } from "../devices/devices-driver.ts";
@@ -71,6 +72,7 @@ export interface DockerRuntimeOptions {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly images?: ClusterImageSource;
+  readonly writes?: EngineWrites | undefined;
 }
 
 /** A call that takes longer may hang on one container's mount, so the other containers don't wait for it. */
@@ -111,20 +113,21 @@ export class DockerRuntime implements Runtime {
   readonly #stopped = new Set<TaskId>();
 
   constructor(options: DockerRuntimeOptions) {
+    const { clock, images, writes } = options;
     this.#options = options;
-    this.#slots = new LeasedSlots(options.clock, MAX_CALLS, HUNG_CALL_MS);
+    this.#slots = new LeasedSlots(clock, MAX_CALLS, HUNG_CALL_MS);
     this.#client = new EngineClient(options.engine);
     const isLocal = parseEngineAddress(options.engine).kind === "unix";
     this.folderIdentity = isLocal
       ? (path, signal) => identityOfFolder(path, signal, hostRoot())
       : undefined;
-    this.#puller = new ImagePuller(this.#client, () => options.clock.now(), options.images);
-    this.#life = new EngineLife(this.#client, options.clock, options.clock.now() - uptime() * 1000);
-    this.#containers = new TaskContainers(this.#client, this.#life, options.clock);
-    this.#pauses = new Pauses(options.clock);
-    this.#probe = new StartProbe(this.#client, options.files.folder, options.clock, options.logger);
+    this.#puller = new ImagePuller(this.#client, () => clock.now(), images, writes);
+    this.#life = new EngineLife(this.#client, clock, clock.now() - uptime() * 1000);
+    this.#containers = new TaskContainers(this.#client, this.#life, clock);
+    this.#pauses = new Pauses(clock);
+    this.#probe = new StartProbe(this.#client, options.files.folder, clock, options.logger);
     this.#checks = new HealthChecks({ client: this.#client, probe: this.#probe, ...options });
-    this.#health = new HealthFilter(this.#pauses, this.#probe, options.clock);
+    this.#health = new HealthFilter(this.#pauses, this.#probe, clock);
     this.#networks = new NodeLocalNetworks(this.#client);
     this.#files = new ContainerFiles(this.#client, options.files);
     this.#logOptions = new LogOptions(this.#client, (reason) =>
@@ -133,7 +136,7 @@ export class DockerRuntime implements Runtime {
         "cannot read the engine's log options, so a log is unlimited",
       ),
     );
-    this.#volumes = new EngineVolumes(this.#client, this.#files);
+    this.#volumes = new EngineVolumes(this.#client, this.#files, writes);
     this.volumes = isLocal ? this.#volumes : undefined;
     this.#devices = new EngineDevices(hostFilesOf(options.engine, options.logger));
   }
@@ -205,13 +208,9 @@ export class DockerRuntime implements Runtime {
     });
     return this.#inTurn(signal, async () => {
       await runnable.beforeCreate?.();
-      await this.#volumes.markOwned(runnable, signal);
       // Can't be aborted: the engine would create the container anyway.
-      const { containerId, isNew } = await this.#containers.createOrAdopt(
-        id,
-        plan,
-        new AbortController().signal,
-      );
+      const create = () => this.#containers.createOrAdopt(id, plan, new AbortController().signal);
+      const { containerId, isNew } = await this.#volumes.createWith(runnable, create, signal);
       signal.throwIfAborted();
       await this.#files.handOver(runnable, containerId, signal);
       await this.#connect(id, containerId, plan, signal);

@@ -23,6 +23,7 @@ import {
   parseImageReference,
   pullQuery,
 } from "../../engine/image-reference.ts";
+import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import { PartRemoved, TaskRejected } from "../runtime.ts";
 import { type Amount, PullProgress } from "./pull-progress.ts";
 
@@ -122,14 +123,21 @@ export class ImagePuller {
   readonly #client: EngineClient;
   readonly #now: () => number;
   readonly #cluster: ClusterImageSource | undefined;
+  readonly #writes: EngineWrites | undefined;
   readonly #underway = new Map<string, Underway>();
   readonly #questions = new Map<string, Promise<boolean>>();
   readonly #failedMs = new Map<string, number>();
 
-  constructor(client: EngineClient, now: () => number, cluster: ClusterImageSource | undefined) {
+  constructor(
+    client: EngineClient,
+    now: () => number,
+    cluster: ClusterImageSource | undefined,
+    writes?: EngineWrites,
+  ) {
     this.#client = client;
     this.#now = now;
     this.#cluster = cluster;
+    this.#writes = writes;
   }
 
   /** @returns the name under which the engine has the image now */
@@ -234,6 +242,8 @@ export class ImagePuller {
       request,
       signal,
     );
+    const mayBeGone = found?.Id && (await this.#writes?.awaitImage(found.Id, signal));
+    if (mayBeGone) return this.#idOf(image, signal);
     return found && (found.Id ?? "");
   }
 
@@ -247,7 +257,7 @@ export class ImagePuller {
       const onProgress = (reason: PullReason): void => {
         for (const listener of listeners) listener(reason);
       };
-      const run = (): Promise<void> => this.#pull({ ...wanted, onProgress }, abort.signal);
+      const run = (): Promise<void> => this.#pullDurably({ ...wanted, onProgress }, abort.signal);
       const result = this.#cluster?.pulls?.record(wanted.image, run, abort.signal) ?? run();
       pull = { result, abort, listeners, waiting: 0 };
       this.#underway.set(key, pull);
@@ -267,6 +277,11 @@ export class ImagePuller {
         if (this.#underway.get(key) === joined) this.#underway.delete(key);
       }
     }
+  }
+
+  #pullDurably(wanted: Pull, signal: AbortSignal): Promise<void> {
+    const pull = (): Promise<void> => this.#pull(wanted, signal);
+    return this.#writes?.during({ kind: "pull", image: wanted.image }, pull, signal) ?? pull();
   }
 
   async #pull(

@@ -20,6 +20,8 @@ import { hostRoot } from "../../../shared/node/host-root.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
+import type { NotedVolume } from "../../engine/writes/write-note.ts";
 import { type RunnableTask, TaskRejected } from "../runtime.ts";
 import type {
   MountedVolume,
@@ -30,7 +32,7 @@ import type {
   VolumeUser,
 } from "../runtime-volumes.ts";
 import type { ContainerFiles } from "./container-files-driver.ts";
-import { NODE_LABEL, TASK_LABEL } from "./container-plan.ts";
+import { NODE_LABEL, TASK_LABEL, taskTemplate } from "./container-plan.ts";
 
 interface EngineVolume {
   readonly Name?: string;
@@ -94,10 +96,16 @@ export class EngineVolumes implements RuntimeVolumes {
   readonly root: string = hostRoot();
   readonly #client: EngineClient;
   readonly #files: Pick<ContainerFiles, "rootOnHost">;
+  readonly #writes: EngineWrites | undefined;
 
-  constructor(client: EngineClient, files: Pick<ContainerFiles, "rootOnHost">) {
+  constructor(
+    client: EngineClient,
+    files: Pick<ContainerFiles, "rootOnHost">,
+    writes?: EngineWrites,
+  ) {
     this.#client = client;
     this.#files = files;
+    this.#writes = writes;
   }
 
   async identity(name: string, signal: AbortSignal): Promise<string> {
@@ -130,6 +138,32 @@ export class EngineVolumes implements RuntimeVolumes {
       // The route has limits that a start does not have, such as with read-only mounts.
       if (MOUNT_FAILED.test(error.message)) throw new TaskRejected(error.message, { cause: error });
     }
+  }
+
+  /** Runs the call that creates a task's container, and with it the volumes that are missing. */
+  async createWith<Result>(
+    runnable: RunnableTask,
+    create: () => Promise<Result>,
+    signal: AbortSignal,
+  ): Promise<Result> {
+    await this.markOwned(runnable, signal);
+    const mounts = taskTemplate(runnable).ContainerSpec?.Mounts ?? [];
+    const local = mounts.flatMap(({ Source: name, VolumeOptions }) => {
+      const { Name: driver, Options: options = {} } = VolumeOptions?.DriverConfig ?? {};
+      return name && (driver || "local") === "local" ? [{ name, options }] : [];
+    });
+    return this.#createDurably(local, create, signal);
+  }
+
+  /** The engine syncs all of a new volume but its options. */
+  #createDurably<Result>(
+    all: readonly NotedVolume[],
+    create: () => Promise<Result>,
+    signal: AbortSignal,
+  ): Promise<Result> {
+    const volumes = all.filter(({ options }) => Object.keys(options).length > 0);
+    if (this.#writes === undefined || volumes.length === 0) return create();
+    return this.#writes.during({ kind: "volumes", volumes }, create, signal);
   }
 
   /** Podman ignores a mount's labels, and a team's next task would refuse a volume without its mark. */
@@ -198,7 +232,9 @@ export class EngineVolumes implements RuntimeVolumes {
     if (!(await this.#client.isPodman(signal)))
       DriverOpts = settings.survivesPrune ? selfBinding(await this.basePath(signal), name) : {};
     const body = { Name: name, Driver: "local", Labels: settings.labels, DriverOpts };
-    await this.#client.call("POST", "/volumes/create", { body }, signal);
+    const create = (): Promise<void> =>
+      this.#client.call("POST", "/volumes/create", { body }, signal);
+    await this.#createDurably([{ name, options: DriverOpts }], create, signal);
   }
 
   /**

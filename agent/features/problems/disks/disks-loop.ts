@@ -1,5 +1,6 @@
 /** Measures the node's disks every few seconds, and reports changes that a person would notice. */
-import { readFile, stat, statfs } from "node:fs/promises";
+
+import { stat, statfs } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
   type DiskReport,
@@ -15,6 +16,7 @@ import { messageOf } from "../../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
 import { EngineClient } from "../../../engine/client-driver.ts";
 import type { EngineInfo } from "../../../engine/engine-types.ts";
+import { findContainerdRoot } from "../../../engine/storage-driver.ts";
 import { SpaceMeter } from "./space-driver.ts";
 import { SpaceWatch } from "./space-loop.ts";
 
@@ -90,20 +92,9 @@ export async function reportDisks(
   client?.close();
 }
 
-/** Returns the folder of the system's containerd if that keeps the images, as with a new Docker 29, and else "". */
 async function findImages(engine: EngineClient, signal: AbortSignal): Promise<string> {
   const info = await engine.call<EngineInfo>("GET", "/info", {}, withTimeout(signal, PERIOD_MS));
-  // A containerd that dockerd has started keeps its files in the engine's folder.
-  const isOwn = !/^(?:\/var)?\/run\/containerd\//.test(
-    info.Containerd?.Address ?? "/run/containerd/",
-  );
-  if (isOwn || !info.DriverStatus?.flat().includes("io.containerd.snapshotter.v1")) return "";
-  // containerd needs no configuration.
-  const settings = await readFile(`${hostRoot()}/etc/containerd/config.toml`, "utf8").catch(
-    () => "",
-  );
-  const [top = ""] = settings.split(/^\s*\[/m);
-  return /^\s*root\s*=\s*["'](\/[^"']*)/m.exec(top)?.[1] ?? "/var/lib/containerd";
+  return findContainerdRoot(info);
 }
 
 async function measure(path: string): Promise<DiskReport> {

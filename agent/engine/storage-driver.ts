@@ -1,0 +1,47 @@
+/** Finds the folders in which the engine keeps images, and flushes them. */
+import { readFile } from "node:fs/promises";
+import { hostRoot } from "../../shared/node/host-root.ts";
+import { outputOf } from "../../shared/node/programs/run.ts";
+import type { EngineInfo } from "./engine-types.ts";
+
+/** A slow disk may have gigabytes to write. */
+export const ON_ENGINE_DISK: { readonly limitMs: number } = { limitMs: 30 * 60_000 };
+
+/** A skepd without root can't open the engine's folder, so it takes the nearest one above. */
+const FLUSH = `
+for folder; do
+  until [ -r "$folder" ]; do folder=$(dirname "$folder"); done
+  sync -f -- "$folder" || exit
+done`;
+
+export function hasContainerdStore({ DriverStatus }: EngineInfo): boolean {
+  return DriverStatus?.flat().includes("io.containerd.snapshotter.v1") === true;
+}
+
+/** Returns the folder of the system's containerd if that keeps the images, as with a new Docker 29, and else "". */
+export async function findContainerdRoot(info: EngineInfo): Promise<string> {
+  // A containerd that dockerd has started keeps its files in the engine's folder.
+  const isOwn = !/^(?:\/var)?\/run\/containerd\//.test(
+    info.Containerd?.Address ?? "/run/containerd/",
+  );
+  if (isOwn || !hasContainerdStore(info)) return "";
+  // containerd needs no configuration.
+  const settings = await readFile(`${hostRoot()}/etc/containerd/config.toml`, "utf8").catch(
+    () => "",
+  );
+  const [top = ""] = settings.split(/^\s*\[/m);
+  return /^\s*root\s*=\s*["'](\/[^"']*)/m.exec(top)?.[1] ?? "/var/lib/containerd";
+}
+
+/** Runs in a child process, so that a disk that hangs holds none of skepd's threads. */
+export async function flushEngine(info: EngineInfo): Promise<void> {
+  const folders = [info.DockerRootDir, await findContainerdRoot(info)];
+  const paths = folders.flatMap((folder) => (folder ? hostRoot() + folder : []));
+  await outputOf(["sh", "-c", FLUSH, "sh", ...paths], ON_ENGINE_DISK);
+}
+
+/** Throws the error, unless it says that the file is missing or only for root. */
+export function unlessHidden(error: NodeJS.ErrnoException): undefined {
+  if (error.code === "ENOENT" || error.code === "EACCES") return undefined;
+  throw error;
+}

@@ -1,0 +1,111 @@
+/** Removes what interrupted pulls, loads and builds may have torn, so that the engine unpacks it again. */
+import { createReadStream, createWriteStream } from "node:fs";
+import { readdir, rename, rm } from "node:fs/promises";
+import { devNull } from "node:os";
+import { join } from "node:path";
+import type { Writable } from "node:stream";
+import { pipeline } from "node:stream/promises";
+import { syncDirectory } from "../../../shared/node/atomic-file.ts";
+import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import { imagePath } from "../../engine/image-reference.ts";
+import { flushEngine, hasContainerdStore } from "../../engine/storage-driver.ts";
+import type { Repair } from "../../engine/writes/engine-writes-driver.ts";
+import { isSuspect } from "../../engine/writes/write-note.ts";
+import { referencesOf } from "../brought.ts";
+import { imagesWithContainer, removeNames } from "../brought-driver.ts";
+import type { EngineImage } from "../record-origins.ts";
+import { loadArchive, removeLooseLayers } from "./loose-layers-driver.ts";
+
+/** An export's errors for a layer that lacks data. Others, such as a full disk, say nothing about the image. */
+const TORN_LAYER =
+  /checksum failed|could not verify|digest did not match|\bEOF\b|no such file|invalid argument|too many levels|content digest .* not found/i;
+
+function listImages(engine: EngineClient, signal: AbortSignal): Promise<readonly EngineImage[]> {
+  return engine.call("GET", "/images/json", { query: { all: true } }, signal);
+}
+
+/** May be called again after a crash at any point. */
+export async function repairImages(repair: Repair): Promise<void> {
+  const { engine, info, notes, folder, logger, signal } = repair;
+  logger.warn({ calls: notes.map(({ write }) => write) }, "checking images after a power cut");
+  await removeSuspects(repair);
+  if (notes.some(({ write }) => write.kind === "build")) {
+    // BuildKit would make new layers of torn files, with checksums that fit. Podman has no such cache.
+    const request = { query: { all: true }, expected: [404], timeoutMs: 0 };
+    await engine.call("POST", "/build/prune", request, signal);
+  }
+  await removeLooseLayers(engine, info, Math.min(...notes.map(({ sinceMs }) => sinceMs)), signal);
+  for (const name of (await readdir(folder)).filter((name) => name.endsWith(".tar"))) {
+    await loadArchive(engine, createReadStream(join(folder, name)), signal);
+    await flushEngine(info);
+    await rm(join(folder, name));
+  }
+}
+
+async function removeSuspects(repair: Repair): Promise<void> {
+  const { engine, notes, logger, signal } = repair;
+  const used = await imagesWithContainer(engine, signal);
+  const suspects = (await listImages(engine, signal)).filter(
+    ({ Id }) => isSuspect(Id, notes) && !used.includes(Id),
+  );
+  const kept: string[] = [];
+  for (const image of suspects) {
+    if (!(await prepareRemoval(repair, image))) continue;
+    if (!(await removeNames(engine, image.Id, referencesOf(image), logger, signal)))
+      kept.push(image.Id);
+  }
+  // A parent goes only with its last child.
+  const torn = (await listImages(engine, signal)).find(({ Id }) => kept.includes(Id));
+  if (torn !== undefined) throw new Error(`the engine does not remove the image ${torn.Id}`);
+}
+
+/** Returns false for an image that is whole, and stays. */
+async function prepareRemoval(repair: Repair, image: EngineImage): Promise<boolean> {
+  // Docker's classic store and Podman check each unpacked file while they export it.
+  if (!hasContainerdStore(repair.info))
+    return !(await exportImage(repair, [image.Id], () => createWriteStream(devNull)));
+  // containerd exports the packed layers, which it has synced, and can't check the unpacked ones.
+  if (await isPulled(repair, image)) return true;
+  const names = referencesOf({ ...image, RepoDigests: [] });
+  const part = join(repair.folder, "image.part");
+  const open = (): Writable => createWriteStream(part, { mode: 0o600, flush: true });
+  try {
+    if (await exportImage(repair, names.length > 0 ? names : [image.Id], open))
+      await rename(part, join(repair.folder, `${image.Id}.tar`));
+  } finally {
+    await rm(part, { force: true });
+  }
+  await syncDirectory(repair.folder);
+  return true;
+}
+
+/** True if an interrupted pull for a task has brought the image. The next task pulls it again. */
+async function isPulled({ engine, notes, signal }: Repair, { Id }: EngineImage): Promise<boolean> {
+  for (const note of notes) {
+    if (note.write.kind !== "pull" || !isSuspect(Id, [note])) continue;
+    const path = `${imagePath(note.write.image)}/json`;
+    const request = { expected: [400, 404] };
+    const found = await engine.call<EngineImage | undefined>("GET", path, request, signal);
+    if (found?.Id === Id) return true;
+  }
+  return false;
+}
+
+/** Returns false if the image is torn, or has gone with its child. */
+async function exportImage(
+  { engine, logger, signal }: Repair,
+  names: readonly string[],
+  open: () => Writable,
+): Promise<boolean> {
+  const query = new URLSearchParams(names.map((name): [string, string] => ["names", name]));
+  try {
+    const archive = await engine.stream("GET", `/images/get?${query}`, { timeoutMs: 0 }, signal);
+    await pipeline(archive, open());
+    return true;
+  } catch (error) {
+    if (!(error instanceof EngineError)) throw error;
+    if (error.status !== 404 && !TORN_LAYER.test(error.message)) throw error;
+    logger.warn({ names, error: error.message }, "a power cut has damaged an image");
+    return false;
+  }
+}
