@@ -3,7 +3,16 @@
  * or destroy the machine's own file system, so each first checks what it has opened.
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { closeSync, existsSync, fstatSync, mkdtempSync, openSync, readFileSync } from "node:fs";
+import {
+  closeSync,
+  existsSync,
+  fstatSync,
+  mkdtempSync,
+  openSync,
+  readFileSync,
+  statSync,
+} from "node:fs";
+import { basename } from "node:path";
 import { findCommand } from "../machine.ts";
 
 export const IMAGE_SUFFIX = ".ext4";
@@ -36,11 +45,15 @@ export function controlMount(action: Action, mountPoint: string, image: string):
 /** Checks the descriptor and not the path, which leads to another file system after an unmount. */
 export function openMount(mountPoint: string, image: string): number {
   const descriptor = openSync(mountPoint, "r");
-  // The sandbox, the host and the file. What comes before them depends on the mount namespace.
-  const uniqueName = image.split("/").slice(-3).join("/");
-  if (backingFile(fstatSync(descriptor).dev)?.endsWith(`/${uniqueName}`)) return descriptor;
+  if (isDeviceOf(image, fstatSync(descriptor).dev)) return descriptor;
   closeSync(descriptor);
   throw new Error(`${mountPoint} is not a mount of ${image}`);
+}
+
+/** The kernel shows only the end of the image's path once its host is gone. losetup compares inodes. */
+function isDeviceOf(image: string, device: number): boolean {
+  if (basename(backingFile(device) ?? "") !== basename(image)) return false;
+  return loopDevicesOf(image).some((name) => statSync(name).rdev === device);
 }
 
 function backingFile(device: number): string | undefined {
