@@ -1,17 +1,25 @@
 /** Finds the folders in which the engine keeps images, and flushes them. */
 import { readFile } from "node:fs/promises";
 import { hostRoot } from "../../shared/node/host-root.ts";
-import { outputOf } from "../../shared/node/programs/run.ts";
+import { runProgram } from "../../shared/node/programs/run.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { EngineInfo } from "./engine-types.ts";
 
 /** A slow disk may have gigabytes to write. */
-export const ON_ENGINE_DISK: { readonly limitMs: number } = { limitMs: 30 * 60_000 };
+const SYNC_TIMEOUT_MS = 30 * 60_000;
 
-/** A skepd without root can't open the engine's folder, so it takes the nearest one above. */
+/**
+ * A skepd without root, or in a container, may not reach the engine's folder. It then takes the
+ * nearest one above. Any other error, such as a dead disk's, fails the flush.
+ */
 const FLUSH = `
 for folder; do
-  until [ -r "$folder" ]; do folder=$(dirname "$folder"); done
-  sync -f -- "$folder" || exit
+  until error=$(LC_ALL=C sync -f -- "$folder" 2>&1); do
+    case $folder:$error in
+      /[!:]*"Permission denied" | /[!:]*"No such file or directory") folder=$(dirname "$folder") ;;
+      *) echo "$error" >&2; exit 1 ;;
+    esac
+  done
 done`;
 
 export function hasContainerdStore({ DriverStatus }: EngineInfo): boolean {
@@ -37,7 +45,16 @@ export async function findContainerdRoot(info: EngineInfo): Promise<string> {
 export async function flushEngine(info: EngineInfo): Promise<void> {
   const folders = [info.DockerRootDir, await findContainerdRoot(info)];
   const paths = folders.flatMap((folder) => (folder ? hostRoot() + folder : []));
-  await outputOf(["sh", "-c", FLUSH, "sh", ...paths], ON_ENGINE_DISK);
+  await runSync(FLUSH, paths);
+}
+
+/** Runs a shell script that syncs the given paths. */
+export async function runSync(script: string, paths: readonly string[]): Promise<void> {
+  const { code, stderr } = await runProgram(["sh", "-c", script, "sh", ...paths], {
+    limitMs: SYNC_TIMEOUT_MS,
+  });
+  if (code === 0) return;
+  throw new ClusterError("UNAVAILABLE", `cannot flush the engine's disk: ${stderr.trim()}`);
 }
 
 /** Throws the error, unless it says that the file is missing or only for root. */

@@ -83,7 +83,7 @@ function testImages(): void {
 
   test("keeps the whole images of a cut load, and replaces the torn ones", LONG, async () => {
     const [whole, torn] = [await layeredImage(hosts.folder), await layeredImage(hosts.folder)];
-    const endless = '{ head -c 99999 "$1"; sleep 1d; } | docker -H "$0" load';
+    const endless = '{ head -c 100 "$1"; sleep 1d; } | docker -H "$0" load';
     void worker.run("sh", "-c", endless, worker.host, torn.archive);
     await eventually("the load has begun", WAIT_MS, () => notes().length > 0);
     await worker.engine("load", "-i", whole.archive);

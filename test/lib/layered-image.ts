@@ -15,8 +15,8 @@ export interface LayeredImage {
   readonly payload: string;
 }
 
-/** An engine needs a second or more to unpack so many. */
-export const MANY_FILES = 20_000;
+/** An engine needs about a second to unpack so many. */
+export const MANY_FILES = 10_000;
 
 function pack(files: Readonly<Record<string, string | Uint8Array>>): Promise<Uint8Array> {
   const entries = Object.entries(files);

@@ -7,7 +7,7 @@ import { dirname } from "node:path";
 import { writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { BRIEF, outputOf } from "../../../shared/node/programs/run.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import { ON_ENGINE_DISK, unlessHidden } from "../storage-driver.ts";
+import { runSync, unlessHidden } from "../storage-driver.ts";
 import { optionFilesOf, type WriteNote } from "./write-note.ts";
 
 /** Podman has no such file, and a skepd without root can't see Docker's. */
@@ -21,7 +21,7 @@ systemctl start docker.service`;
 
 export async function syncOptionFiles(note: WriteNote): Promise<void> {
   for (const { path } of optionFilesOf(note)) {
-    await outputOf(["sh", "-c", SYNC_IF_ANY, "sh", path, dirname(path)], ON_ENGINE_DISK);
+    await runSync(SYNC_IF_ANY, [path, dirname(path)]);
   }
 }
 
