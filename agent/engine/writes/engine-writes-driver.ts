@@ -39,13 +39,15 @@ export interface EngineWritesOptions {
 }
 
 const REPAIR_TIMEOUT_MS = 3_600_000;
+const NOTE_TIMEOUT_MS = 20_000;
 const REPAIRING = { name: "repairing the engine's images", neededBy: "node" } as const;
 
 export class EngineWrites {
   readonly #options: EngineWritesOptions;
-  /** The notes of calls for images that an earlier skepd did not finish, by their files. */
+  /** The notes of calls for images that have ended without a flush, by their files. */
   readonly #left = new Map<string, WriteNote>();
-  readonly #flushing = new Map<WriteNote, Promise<void>>();
+  /** The calls that have begun, and are not flushed yet. */
+  readonly #open = new Map<WriteNote, EngineInfo>();
   #repair: Promise<void> | undefined;
 
   constructor(options: EngineWritesOptions) {
@@ -94,7 +96,7 @@ export class EngineWrites {
 
   /** The caller must call the returned function once, when the engine's work has ended. */
   async begin(write: EngineWrite, signal: AbortSignal): Promise<() => Promise<void>> {
-    const { engine, folder, boot, clock, logger } = this.#options;
+    const { engine, folder, boot, clock } = this.#options;
     const makesImages = write.kind !== "volumes";
     if (makesImages) await untilAborted(this.repair(), signal);
     const [info, images] = await Promise.all([
@@ -111,15 +113,30 @@ export class EngineWrites {
       ...(images && { earlierImages: images.map(({ Id }) => Id) }),
     };
     const file = join(folder, `${randomUUID()}.json`);
-    try {
-      await mkdir(folder, { recursive: true, mode: 0o700 });
-      await writeFileAtomic(file, JSON.stringify(note), 0o600);
-    } catch (error) {
-      // Tasks must start even if skepd's disk is full.
-      logger.warn({ file, error: messageOf(error) }, "cannot note an engine call");
-      return () => this.#flush(note, info);
-    }
-    return () => this.#flush(note, info).then(() => this.#drop(file));
+    const written = mkdir(folder, { recursive: true, mode: 0o700 }).then(() =>
+      writeFileAtomic(file, JSON.stringify(note), 0o600),
+    );
+    await this.#awaitOwnDisk(written);
+    this.#open.set(note, info);
+    return async () => {
+      try {
+        await (makesImages ? flushEngine(info) : syncOptionFiles(note));
+      } catch (error) {
+        if (makesImages) this.#left.set(file, note);
+        throw error;
+      } finally {
+        this.#open.delete(note);
+      }
+      await this.#awaitOwnDisk(written.then(() => this.#drop(file)));
+    };
+  }
+
+  /** Tasks must start even if skepd's disk is full or hangs. */
+  async #awaitOwnDisk(change: Promise<void>): Promise<void> {
+    const { folder, logger } = this.#options;
+    await untilAborted(change, AbortSignal.timeout(NOTE_TIMEOUT_MS)).catch((error: unknown) => {
+      logger.warn({ folder, error: messageOf(error) }, "cannot update the note of an engine call");
+    });
   }
 
   /**
@@ -127,15 +144,14 @@ export class EngineWrites {
    * @returns true if a repair may have removed the image meanwhile
    */
   async awaitImage(imageId: string, signal: AbortSignal): Promise<boolean> {
-    for (const [note, flush] of this.#flushing) {
-      if (isSuspect(imageId, [note])) await untilAborted(flush, signal);
-    }
+    const [, info] = [...this.#open].find(([note]) => isSuspect(imageId, [note])) ?? [];
+    if (info !== undefined) await untilAborted(flushEngine(info), signal);
     if (!isSuspect(imageId, [...this.#left.values()])) return false;
     await untilAborted(this.repair(), signal);
     return true;
   }
 
-  /** Deals with the calls that an earlier skepd has left. After a failure, the next call tries again. */
+  /** Deals with the calls that have ended without a flush. After a failure, the next call tries again. */
   async repair(): Promise<void> {
     if (this.#left.size === 0) return;
     this.#repair ??= this.#repairLeft().finally(() => {
@@ -163,15 +179,9 @@ export class EngineWrites {
       noteLeftOut(REPAIRING, failure);
       throw failure;
     }
-    for (const file of this.#left.keys()) await this.#drop(file);
+    for (const file of this.#left.keys()) await this.#awaitOwnDisk(this.#drop(file));
     this.#left.clear();
     clearFailures(REPAIRING);
-  }
-
-  #flush(note: WriteNote, info: EngineInfo): Promise<void> {
-    const flush = note.write.kind === "volumes" ? syncOptionFiles(note) : flushEngine(info);
-    this.#flushing.set(note, flush);
-    return flush.finally(() => this.#flushing.delete(note));
   }
 
   async #drop(file: string): Promise<void> {

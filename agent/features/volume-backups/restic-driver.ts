@@ -130,7 +130,9 @@ export class Restic {
     if (mayBeDead && ids.length === 0) return;
     let areDead = ids.length > 0;
     for (const id of ids) {
-      const lock = JSON.parse((await this.#linesOf(["cat", "lock", id], signal)).join("\n"));
+      // A live process may just have removed its lock. Any other fault fails the call below.
+      const lines = await this.#linesOf(["cat", "lock", id], signal).catch(() => ["{}"]);
+      const lock = JSON.parse(lines.join("\n"));
       const isOfEarlierBoot = lock.hostname === hostname() && Date.parse(lock.time) < bootedMs;
       areDead &&= isOfEarlierBoot || deadHosts.includes(lock.hostname);
     }

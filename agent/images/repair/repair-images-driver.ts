@@ -18,7 +18,7 @@ import { loadArchive, removeLooseLayers } from "./loose-layers-driver.ts";
 
 /** An export's errors for a layer that lacks data. Others, such as a full disk, say nothing about the image. */
 const TORN_LAYER =
-  /checksum failed|could not verify|digest did not match|\bEOF\b|no such file|invalid argument|too many levels|content digest .* not found/i;
+  /checksum failed|could not verify|digest did not match|unexpected EOF|overlay.*(no such file|invalid argument|too many levels)/i;
 
 function listImages(engine: EngineClient, signal: AbortSignal): Promise<readonly EngineImage[]> {
   return engine.call("GET", "/images/json", { query: { all: true } }, signal);
@@ -28,6 +28,19 @@ function listImages(engine: EngineClient, signal: AbortSignal): Promise<readonly
 export async function repairImages(repair: Repair): Promise<void> {
   const { engine, info, notes, folder, logger, signal } = repair;
   logger.warn({ calls: notes.map(({ write }) => write) }, "checking images after a power cut");
+  try {
+    await removeTorn(repair);
+  } finally {
+    for (const name of (await readdir(folder)).filter((name) => name.endsWith(".tar"))) {
+      await loadArchive(engine, createReadStream(join(folder, name)), signal);
+      await flushEngine(info);
+      await rm(join(folder, name));
+    }
+  }
+}
+
+async function removeTorn(repair: Repair): Promise<void> {
+  const { engine, info, notes, signal } = repair;
   await removeSuspects(repair);
   if (notes.some(({ write }) => write.kind === "build")) {
     // BuildKit would make new layers of torn files, with checksums that fit. Podman has no such cache.
@@ -35,11 +48,6 @@ export async function repairImages(repair: Repair): Promise<void> {
     await engine.call("POST", "/build/prune", request, signal);
   }
   await removeLooseLayers(engine, info, Math.min(...notes.map(({ sinceMs }) => sinceMs)), signal);
-  for (const name of (await readdir(folder)).filter((name) => name.endsWith(".tar"))) {
-    await loadArchive(engine, createReadStream(join(folder, name)), signal);
-    await flushEngine(info);
-    await rm(join(folder, name));
-  }
 }
 
 async function removeSuspects(repair: Repair): Promise<void> {
@@ -62,16 +70,15 @@ async function removeSuspects(repair: Repair): Promise<void> {
 /** Returns false for an image that is whole, and stays. */
 async function prepareRemoval(repair: Repair, image: EngineImage): Promise<boolean> {
   // Docker's classic store and Podman check each unpacked file while they export it.
-  if (!hasContainerdStore(repair.info))
-    return !(await exportImage(repair, [image.Id], () => createWriteStream(devNull)));
+  if (!hasContainerdStore(repair.info)) return isTorn(repair, image);
   // containerd exports the packed layers, which it has synced, and can't check the unpacked ones.
   if (await isPulled(repair, image)) return true;
   const names = referencesOf({ ...image, RepoDigests: [] });
   const part = join(repair.folder, "image.part");
   const open = (): Writable => createWriteStream(part, { mode: 0o600, flush: true });
   try {
-    if (await exportImage(repair, names.length > 0 ? names : [image.Id], open))
-      await rename(part, join(repair.folder, `${image.Id}.tar`));
+    await exportImage(repair, names.length > 0 ? names : [image.Id], open);
+    await rename(part, join(repair.folder, `${image.Id}.tar`));
   } finally {
     await rm(part, { force: true });
   }
@@ -91,21 +98,25 @@ async function isPulled({ engine, notes, signal }: Repair, { Id }: EngineImage):
   return false;
 }
 
-/** Returns false if the image is torn, or has gone with its child. */
-async function exportImage(
-  { engine, logger, signal }: Repair,
-  names: readonly string[],
-  open: () => Writable,
-): Promise<boolean> {
-  const query = new URLSearchParams(names.map((name): [string, string] => ["names", name]));
+/** Also true for an image that has gone with its child. */
+async function isTorn(repair: Repair, { Id: id }: EngineImage): Promise<boolean> {
   try {
-    const archive = await engine.stream("GET", `/images/get?${query}`, { timeoutMs: 0 }, signal);
-    await pipeline(archive, open());
-    return true;
+    await exportImage(repair, [id], () => createWriteStream(devNull));
+    return false;
   } catch (error) {
     if (!(error instanceof EngineError)) throw error;
     if (error.status !== 404 && !TORN_LAYER.test(error.message)) throw error;
-    logger.warn({ names, error: error.message }, "a power cut has damaged an image");
-    return false;
+    repair.logger.warn({ id, error: error.message }, "a power cut has damaged an image");
+    return true;
   }
+}
+
+async function exportImage(
+  { engine, signal }: Repair,
+  names: readonly string[],
+  open: () => Writable,
+): Promise<void> {
+  const query = new URLSearchParams(names.map((name): [string, string] => ["names", name]));
+  const archive = await engine.stream("GET", `/images/get?${query}`, { timeoutMs: 0 }, signal);
+  await pipeline(archive, open());
 }
