@@ -149,7 +149,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("faults of net
     const service = (...words) => hosts.first.dockerOk("service", ...words, "--no-resolve-image");
     await hosts.first.dockerOk(
       ...["service", "create", "--no-resolve-image", "--name=blog", "--stop-signal=SIGKILL"],
-      ...["--label", SITE, "--label=skep.http.tls=off", WEB_IMAGE, ...SERVER.command],
+      ...["--label", SITE, WEB_IMAGE, ...SERVER.command],
     );
     for (const [at, host] of hosts.nodes.entries()) {
       await host.runOk("ip", "addr", "add", `10.0.0.${200 + at}/24`, "dev", "eth0");
@@ -178,7 +178,12 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("faults of net
     await deploy();
     await service("update", "--label-add", SITE, "blog");
     await eventually("the site answers", WAIT_MS, () =>
-      hosts.client.curl(`http://${hosts.first.address}/hostname`, "-H", "Host: blog.test"),
+      hosts.client.curl(
+        "https://blog.test/hostname",
+        "-k",
+        "--resolve",
+        `blog.test:443:${hosts.first.address}`,
+      ),
     );
     for (const host of hosts.nodes)
       await eventually("the port answers", WAIT_MS, () => visit(host));
