@@ -75,6 +75,11 @@ export class KeyStore {
     this.#ring = ring;
   }
 
+  /** Changes nothing, but shows that the disk takes writes. */
+  rewriteCopy(): Promise<void> {
+    return this.#keep(this.ring);
+  }
+
   async restore(): Promise<void> {
     if ((await read(this.#shared)) === undefined) await this.save(this.ring);
   }

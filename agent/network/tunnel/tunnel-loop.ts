@@ -83,7 +83,7 @@ export class Tunnels {
       loop: { name: "rotating the WireGuard key" },
       clock,
       signal: this.#end.signal,
-      pass: () => this.#turns.run(() => this.#rotate()),
+      pass: () => this.#maybeRotate(),
       onFailure: (error) =>
         logger.warn({ err: messageOf(error) }, "could not rotate the WireGuard key"),
       retryMs: AGAIN_MS,
@@ -233,9 +233,25 @@ export class Tunnels {
   }
 
   /** Returns when to look again; null: when tunnels are in force again. */
+  async #maybeRotate(): Promise<Instant | null> {
+    const facts = await this.#turns.run(async () => this.#ownTunnels && (await this.#facts()));
+    if (facts === undefined) return null;
+    const { ring } = this.#keys;
+    if (decideRotation(ring, facts) === undefined) return lookAt(ring, facts);
+    // Outside a turn, so that a disk that hangs or fails delays the rotation and no other change.
+    await this.#keys.rewriteCopy();
+    return this.#turns.run(() => this.#rotate());
+  }
+
+  /** Undefined unless this agent owns tunnels that are in force. */
+  get #ownTunnels(): TunnelWant | undefined {
+    const isInForce = this.#inForce !== "" && !this.#end.signal.aborted;
+    return isInForce && this.#want?.owned === true ? this.#want : undefined;
+  }
+
   async #rotate(): Promise<Instant | null> {
-    const want = this.#want;
-    if (want?.owned !== true || this.#inForce === "" || this.#end.signal.aborted) return null;
+    const want = this.#ownTunnels;
+    if (want === undefined) return null;
     const { ring } = this.#keys;
     const facts = await this.#facts();
     const step = decideRotation(ring, facts);
