@@ -13,7 +13,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { DutyView } from "../topics/duty-views.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
-import { NEVER, writesData } from "./failover.ts";
+import { AT_ONCE, NEVER, writesData } from "./failover.ts";
 import { FAILOVER_LABEL } from "./labels.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, isLost, shouldRestart } from "./policy.ts";
@@ -54,6 +54,9 @@ function endOfWait(plan: Plan, { spec }: Service, task: Task): Instant {
   const waitMs = labelOf(spec, FAILOVER_LABEL) ?? 0;
   const node = plan.context.nodes.get(task.nodeId);
   if (waitMs === "never" || node === undefined) return NEVER;
+  const newest = plan.view.slots.get(plan.view.slotKey(task))?.tasks.findLast(isWanted) ?? task;
+  // A later change of the node must not undo a replacement that has begun.
+  if (newest !== task && newest.specVersion === task.specVersion && isWanted(task)) return AT_ONCE;
   return plan.waitingSince(node.meta.updatedMs) + waitMs;
 }
 

@@ -49,7 +49,7 @@ test.each([
 test("a node is sick once its engine has started no process for 15 s", () => {
   const nodeWith = (message: string) => ({ status: { state: "ready", message } });
   const after = (ms: number) =>
-    diagnose(nodeWith(""), { startsNothing: true, disks: [] }, () => ms);
+    diagnose(nodeWith(""), { startsNothing: true, disks: [], failingDisks: [] }, () => ms);
   expect([after(14_000), after(15_000)]).toEqual([undefined, "processes"]);
   const message = withSickness("other", "processes");
   expect(sicknessOf(nodeWith(message))).toBe("processes");

@@ -218,8 +218,8 @@ export class Judge {
       hasLasted(kind, subject, graceMs, detail = "") {
         const heldMs = patience.heldMs(`${kind} ${subject} ${detail}`);
         const isOpen = (one: string): boolean => open.has(`${one} ${subject}`);
-        // A node that goes down after its manager or its engine has failed stays one problem.
-        const goesOn = kind === "lost-node" && (isOpen("quorum") || isOpen("engine"));
+        // A node that goes down after its manager, engine or disk has failed stays a problem.
+        const goesOn = kind === "lost-node" && ["quorum", "engine", "failing-disk"].some(isOpen);
         return heldMs >= graceMs || isOpen(kind) || goesOn;
       },
       hasStalled(serviceId, limitMs, mark) {

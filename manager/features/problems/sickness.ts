@@ -46,7 +46,7 @@ export function exhaustedPathOf(disks: readonly NodeDisk[]): string | undefined 
 export type DiskSickness = Extract<Sickness, "engine-disk" | "skepd-disk">;
 
 export interface Symptoms {
-  readonly failingDisk: DiskSickness | undefined;
+  readonly failingDisks: readonly DiskSickness[];
   readonly shutsDown: boolean;
   readonly isEngineSilent: boolean;
   /** The engine answers, but can't start processes. */
@@ -61,7 +61,7 @@ export interface Symptoms {
  */
 export function diagnose(
   node: Node,
-  { shutsDown, isEngineSilent, startsNothing, disks, failingDisk }: Symptoms,
+  { shutsDown, isEngineSilent, startsNothing, disks, failingDisks }: Symptoms,
   heldMs: (symptom: Sickness) => number,
 ): Sickness | undefined {
   const stored = sicknessOf(node);
@@ -73,8 +73,8 @@ export function diagnose(
     engine: isEngineSilent,
     disk: isFull,
     processes: startsNothing,
-    "engine-disk": failingDisk === "engine-disk",
-    "skepd-disk": failingDisk === "skepd-disk",
+    "engine-disk": failingDisks.includes("engine-disk"),
+    "skepd-disk": failingDisks.includes("skepd-disk"),
   };
   const lasting = PRECEDENCE.filter(
     (kind) => has[kind] && (heldMs(kind) >= SICK_AFTER_MS[kind] || kind === stored),

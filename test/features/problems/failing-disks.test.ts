@@ -29,7 +29,7 @@ const restarting = (RestartPolicy: object) => app({ TaskTemplate: { RestartPolic
 async function start(spec = app(), hasImageVolume = false) {
   const cluster = await ProblemCluster.withManagers();
   const { store, clock, views } = cluster;
-  /** Each node's failing disk. */
+  /** Each node's failing disks, like "skepd engine". */
   const faults: Record<string, string | undefined> = {};
   let topics: HandTopics;
   let term = new AbortController();
@@ -56,10 +56,11 @@ async function start(spec = app(), hasImageVolume = false) {
   every(clock, 1_000, () => {
     const tasks = hasImageVolume ? [] : cluster.tasks("web").map(({ id }) => [id, {}]);
     for (const id of ["a", "b"]) {
-      const failing = faults[id] && { [faults[id]]: EIO };
+      const failing = Object.fromEntries(faults[id]?.split(" ").map((use) => [use, EIO]) ?? []);
+      const results = { engine: { state: "ok" }, skepd: { state: "ok" }, ...failing };
       report(DISKS_TOPIC, id, {});
       report(TASKS_WITHOUT_VOLUMES_TOPIC, id, Object.fromEntries(tasks));
-      report(probeTopic("disk"), id, { [WHOLE_PROBE]: { state: "ok", round: 1 }, ...failing });
+      report(probeTopic("disk"), id, { [WHOLE_PROBE]: { state: "ok", round: 1 }, ...results });
     }
   });
   /** Makes a call of the node's engine hang until the returned function is called. */
@@ -119,8 +120,21 @@ test("a node whose skepd's disk fails keeps its tasks, and gets no new ones", as
   expect(cluster.nodesOf("web")).toEqual(["a", "b", "b", "b"]);
 });
 
+test("a node stays sick when its second disk fails", async () => {
+  const { cluster, faults, sickness } = await start();
+  faults.a = "skepd";
+  await cluster.run(20);
+  faults.a = "skepd engine";
+  await cluster.run(5);
+  expect(sickness("a")).toBe("skepd-disk");
+  await cluster.run(15);
+  expect(sickness("a")).toBe("engine-disk");
+});
+
 test("a fault of all nodes is only reported, although they notice it one by one", async () => {
   const { cluster, faults } = await start();
+  // This node checks no disk.
+  await cluster.setAvailability("c", "active");
   const before = cluster.tasks("web");
   for (const change of [
     { a: "engine" },
@@ -194,11 +208,18 @@ describe("a replica on a failing disk of the engine", () => {
   });
 
   test("waits as long as skep.failover says", async () => {
-    const { cluster, faults, wanted } = await start(app({ Labels: { "skep.failover": "1m" } }));
+    const { cluster, faults, hold, wanted } = await start(
+      app({ Labels: { "skep.failover": "1m" } }),
+    );
+    const resume = hold("b", "start");
     faults.a = "engine";
     await cluster.run(65);
     expect(wanted()).toEqual(["a running"]);
     await cluster.run(20);
+    await cluster.setAvailability("a", "pause");
+    await cluster.run(2);
+    resume();
+    await cluster.run(3);
     expect(wanted()).toEqual(["b running"]);
   });
 

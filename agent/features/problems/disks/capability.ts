@@ -9,7 +9,7 @@ import type { Capability, CapabilityNode } from "../../../capability/capability.
 import { openProbe } from "../../../capability/probe.ts";
 import { reportDisks } from "./disks-loop.ts";
 import { type DiskProbeOptions, probeDisks } from "./probe-loop.ts";
-import { writeSynced } from "./write-driver.ts";
+import { hasProbeFile, writeSynced } from "./write-driver.ts";
 
 export const disks: Capability = {
   name: "disks",
@@ -19,18 +19,22 @@ export const disks: Capability = {
     const probe = openProbe(node, "disk");
     const tellTasks = taskReporter(node);
     const root = hostRoot();
+    const reach = (use: DiskUse, folder: string): string => (use === "skepd" ? "" : root) + folder;
     const folders = new Map<DiskUse, string>([["skepd", node.config.dataRoot]]);
     const obstacle = whyNoEngineDisk(node);
     const noteFolder = (use: DiskUse, folder: string): void => {
-      if (obstacle === undefined) folders.set(use, folder);
+      if (folder === "") folders.delete(use);
+      else if (obstacle === undefined) folders.set(use, folder);
     };
     const detail = obstacle ?? "the engine has not named its folder";
     const unknown: ProbeResult = { state: "not-checked", detail };
     const options: DiskProbeOptions = {
       clock: node.clock,
       folders,
+      expectsEngine: obstacle === undefined,
       awaitFreeThread,
-      write: (use, folder) => writeSynced(use === "skepd" ? folder : root + folder),
+      write: (use, folder) => writeSynced(reach(use, folder)),
+      hasProbeFile: (use, folder) => hasProbeFile(reach(use, folder)),
       report(results) {
         tellTasks([...results.values()].some(({ state }) => state === "failing"));
         probe.report(new Map([["engine", unknown], ...results]));

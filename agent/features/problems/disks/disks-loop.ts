@@ -80,12 +80,17 @@ export async function reportDisks(
     else if (told.delete(use)) report(use, undefined);
   };
   let imagesPath: string | undefined;
+  /** The engine's data may have moved, so the next round asks for its folders again. */
+  const lostFolder = (error: unknown): undefined => {
+    if (told.has("engine")) [volumesPath, imagesPath] = [undefined, undefined];
+    failed(error);
+  };
   while (!signal.aborted) {
-    const device = await measureEngine().catch(failed);
+    const device = await measureEngine().catch(lostFolder);
     if (device !== undefined) imagesPath ??= await findImages(engine(), signal).catch(failed);
-    if (imagesPath) onEngineFolder("images", imagesPath);
+    if (imagesPath !== undefined) onEngineFolder("images", imagesPath);
     if (device !== undefined && imagesPath)
-      await measureApart("images", hostRoot(), imagesPath, device).catch(failed);
+      await measureApart("images", hostRoot(), imagesPath, device).catch(lostFolder);
     await measureApart("skepd", "", config.dataRoot, device).catch(failed);
     await sleep(clock, PERIOD_MS, signal);
   }

@@ -11,7 +11,7 @@ const works = async () => {};
 const hangs = () => new Promise<void>(() => {});
 const failsWith = (code: string) => () => Promise.reject(Object.assign(new Error(code), { code }));
 
-function start(awaitFreeThread = works) {
+function start(ports = {}) {
   const clock = new HandClock();
   const life = new AbortController();
   onTestFinished(() => life.abort());
@@ -26,12 +26,13 @@ function start(awaitFreeThread = works) {
   };
   const report = (results) =>
     rounds.push([...results.values()].map(({ state, cause }) => cause ?? state).join(" "));
-  void probeDisks({ clock, folders, write, report, awaitFreeThread }, life.signal);
+  const usual = { expectsEngine: true, awaitFreeThread: works, hasProbeFile: async () => false };
+  void probeDisks({ clock, folders, write, report, ...usual, ...ports }, life.signal);
   const after = async (seconds: number) => {
     for (let i = 0; i < seconds; i++) await clock.advance(1_000);
     return rounds.at(-1);
   };
-  return { clock, disks, writes, rounds, after };
+  return { clock, folders, disks, writes, rounds, after };
 }
 
 test("writes to each healthy disk every 10 s", async () => {
@@ -43,6 +44,7 @@ test("writes to each healthy disk every 10 s", async () => {
 test.each([
   ["EIO", "error"],
   ["EROFS", "read-only"],
+  ["ENOENT", "error"],
   ["ENOSPC", "not-checked"],
   ["EACCES", "not-checked"],
 ])("reports %s as %s, until writes succeed again", async (code, result) => {
@@ -58,6 +60,25 @@ test("does not blame an engine's folder that skepd could never write", async () 
   const { disks, after } = start();
   disks.engine = failsWith("EROFS");
   expect(await after(5)).toBe("ok not-checked");
+});
+
+test("a restart of skepd ends no fault, even if the engine is slow to name its folder", async () => {
+  const { folders, disks, rounds, after } = start({ hasProbeFile: async () => true });
+  disks.engine = failsWith("EROFS");
+  folders.delete("engine");
+  await after(5);
+  folders.set("engine", "/docker");
+  await after(5);
+  expect(new Set(rounds)).toEqual(new Set(["ok read-only"]));
+});
+
+test("follows the engine to another folder", async () => {
+  const { folders, disks, after } = start();
+  disks.engine = hangs;
+  expect(await after(30)).toBe("ok hang");
+  disks.engine = works;
+  folders.set("engine", "/new");
+  expect(await after(3)).toBe("ok ok");
 });
 
 test("a disk that takes every second write keeps failing", async () => {
@@ -85,7 +106,7 @@ test("a disk that hangs gets no second write, and delays no other disk's result"
 });
 
 test("does not blame the engine's disk for a write that has no thread", async () => {
-  const { disks, after } = start(hangs);
+  const { disks, after } = start({ awaitFreeThread: hangs });
   Object.assign(disks, { skepd: hangs, engine: hangs });
   expect(await after(30)).toBe("hang not-checked");
 });

@@ -15,7 +15,9 @@ export interface DiskProbeOptions {
   readonly clock: Clock;
   /** The engine's folders are added when it has named them. */
   readonly folders: ReadonlyMap<DiskUse, string>;
+  readonly expectsEngine: boolean;
   readonly write: (use: DiskUse, folder: string) => Promise<void>;
+  readonly hasProbeFile: (use: DiskUse, folder: string) => Promise<boolean>;
   readonly awaitFreeThread: () => Promise<void>;
   readonly report: (results: ReadonlyMap<DiskUse, ProbeResult>) => void;
 }
@@ -37,9 +39,13 @@ const NO_THREAD: ProbeResult = {
 export async function probeDisks(options: DiskProbeOptions, signal: AbortSignal): Promise<void> {
   const { clock, folders } = options;
   const disks = new Map<DiskUse, ProbedDisk>();
-  // The engine names its folders meanwhile.
-  await sleep(clock, ROUND_MS, signal);
+  // A report without the engine's disk would end a problem that the last skepd has reported.
+  for (let waitedMs = 0; waitedMs < DISK_PROBE_PERIOD_MS; waitedMs += ROUND_MS) {
+    await sleep(clock, ROUND_MS, signal);
+    if (!options.expectsEngine || folders.has("engine")) break;
+  }
   while (!signal.aborted) {
+    for (const [use, disk] of disks) if (folders.get(use) !== disk.folder) disks.delete(use);
     for (const [use, folder] of folders)
       cached(disks, use, () => new ProbedDisk(options, use, folder)).beginRound();
     await sleep(clock, ROUND_MS, signal);
@@ -60,7 +66,7 @@ export async function probeDisks(options: DiskProbeOptions, signal: AbortSignal)
 class ProbedDisk {
   readonly #options: DiskProbeOptions;
   readonly #use: DiskUse;
-  readonly #folder: string;
+  readonly folder: string;
   #result: ProbeResult | undefined;
   /** The wait is counted in rounds, so that a jump of the clock or a suspended skepd is no hang. */
   #open: { waitedMs: number; hasThread: boolean } | undefined;
@@ -70,7 +76,7 @@ class ProbedDisk {
   constructor(options: DiskProbeOptions, use: DiskUse, folder: string) {
     this.#options = options;
     this.#use = use;
-    this.#folder = folder;
+    this.folder = folder;
     this.#wasWritable = use === "skepd";
   }
 
@@ -95,16 +101,17 @@ class ProbedDisk {
       const isToBlame = open.hasThread || this.#use === "skepd";
       if (open.waitedMs >= DISK_HANG_MS) this.#result = isToBlame ? HANGS : NO_THREAD;
     }
-    return this.#result && { ...this.#result, about: [this.#folder] };
+    return this.#result && { ...this.#result, about: [this.folder] };
   }
 
   async #write(): Promise<void> {
     this.#open = { waitedMs: 0, hasThread: false };
     try {
-      await this.#options.write(this.#use, this.#folder);
+      await this.#options.write(this.#use, this.folder);
       this.#wasWritable = true;
       if (--this.#writesToRecover <= 0) this.#result = { state: "ok" };
     } catch (error) {
+      this.#wasWritable ||= await this.#options.hasProbeFile(this.#use, this.folder);
       this.#result = resultOfError(error, this.#wasWritable);
       this.#writesToRecover = this.#result.state === "failing" ? WRITES_TO_RECOVER : 0;
     } finally {

@@ -43,21 +43,28 @@ function failingDisksOf(probe: NodeProbe | undefined): readonly FailingDisk[] {
 }
 
 /** A fault that all nodes have makes none of them sick, because no task would be better off elsewhere. */
-export function diskSicknessOf(
+export function diskSicknessesOf(
   tx: ReadTx,
   board: EvidenceBoard,
   nodeId: NodeId,
-): DiskSickness | undefined {
-  const symptomOf = (id: NodeId): DiskSickness | undefined => {
-    const [worst] = failingDisksOf(board.probesOf("disk").get(id));
-    return worst && (worst.use === "skepd" ? "skepd-disk" : "engine-disk");
-  };
-  const own = symptomOf(nodeId);
-  if (own === undefined) return undefined;
-  for (const { id, status, spec } of tx.all("node"))
-    if (status.state !== "down" && spec.Availability !== "drain" && symptomOf(id) !== own)
-      return own;
-  return undefined;
+): readonly DiskSickness[] {
+  return failingDisksOf(board.probesOf("disk").get(nodeId))
+    .filter(({ use }) => !failsEverywhere(tx, board, use))
+    .map(({ use }) => (use === "skepd" ? "skepd-disk" : "engine-disk"));
+}
+
+/** If several nodes have the fault, a node that does not check this disk probably has it too. */
+function failsEverywhere(tx: ReadTx, board: EvidenceBoard, use: DiskUse): boolean {
+  const counts = { failing: 0, "not-checked": 0 };
+  for (const { id, status, spec } of tx.all("node")) {
+    if (status.state === "down" || spec.Availability === "drain") continue;
+    const results = board.probesOf("disk").get(id)?.results;
+    // Most engines keep their images in their own folder.
+    const state = (results?.get(use) ?? results?.get("engine"))?.state ?? "not-checked";
+    if (state === "ok") return false;
+    counts[state]++;
+  }
+  return counts.failing > 1 || counts["not-checked"] === 0;
 }
 
 /** A node that is down has that problem instead. */
