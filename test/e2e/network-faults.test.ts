@@ -168,8 +168,10 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("faults of net
     await shows(`${title} host-1 and host-2`);
     await eventually("host-3 serves again", WAIT_MS, () => visit(third));
 
-    await service("update", "--label-rm=skep.http", "blog");
-    await hosts.first.skepOk("down", "shop");
+    await Promise.all([
+      service("update", "--label-rm=skep.http", "blog"),
+      service("update", "--publish-rm=8080", "shop_web"),
+    ]);
     await hosts.first.runOk(
       "sh",
       "-c",

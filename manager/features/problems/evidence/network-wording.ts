@@ -76,21 +76,20 @@ export function wordsOf(cause: HarmfulCause, harmed: Harmed): Words {
   return WORDINGS[cause](listed(harmed.nodes), harmed);
 }
 
-/** The managers choose a subnet that no node's machine has. */
+/** The steps remove no stack, because its secrets and its history would go with it. */
 function newSubnet(networks: readonly Network[]): NextStep {
   const choice =
-    "Detach the machines' new network, or give it another range: the nodes then recover within seconds. " +
-    "To keep it, take down the stacks on Skep's network with `skep down`, which keeps their volumes,";
+    "Detach the machines' new network, or give it another range: the nodes then recover within seconds. To keep it,";
   const ingress = networks.find(({ spec }) => spec.Ingress === true)?.spec;
   if (ingress === undefined) {
     return {
-      text: `${choice} and deploy them again, which chooses a free subnet. Change a subnet that the Compose file names, and create an external network again yourself.`,
+      text: `${choice} move the services to a new network, which gets a free subnet: give the network another name in the Compose file, without that subnet, and deploy again.`,
     };
   }
   const name = ingress.Name ?? "";
   const options = Object.entries(ingress.Options ?? {}).map(([key, value]) => `${key}=${value}`);
   return {
-    text: `${choice} and take the ports and sites from other services (--publish-rm, --label-rm skep.http). Then replace the network with this command, which chooses a free subnet, and deploy again.`,
+    text: `${choice} take the published ports and sites from all services (docker service update --publish-rm PORT --label-rm skep.http). Then replace the network with this command, which chooses a free subnet, and deploy the ports and sites again.`,
     command: inOrder([
       sh`docker network rm ${name}`,
       sh`docker network create -d overlay --ingress --opt ${options} ${name}`,
