@@ -3,6 +3,7 @@
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { systemClock as clock, systemRng } from "../../shared/node/clock.ts";
 import { resolveLogFormat } from "../../shared/node/logger.ts";
 import { ProcessMetrics } from "../../shared/node/metrics/process-metrics.ts";
@@ -15,6 +16,7 @@ import type { SkepdConfig } from "../config/config-schema.ts";
 import { logFormatOf, logLevelOf } from "../config/log-settings.ts";
 import { parseEngineAddress } from "../engine/address.ts";
 import { EngineClient } from "../engine/client-driver.ts";
+import { flushEngine } from "../engine/storage-driver.ts";
 import { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import { startFailedDocker } from "../engine/writes/option-files-driver.ts";
 import { chooseAdminApi, type NetworkAccess } from "../engine-proxy/adapters/exchange.ts";
@@ -273,17 +275,14 @@ async function openMachine(config: SkepdConfig, logger: Logger): Promise<Machine
   const writes = await openEngineWrites(config, logger);
   const runtime = await pickRuntime(config, logger, images, writes);
   // Another machine's engine cannot reach the registry on this machine's loopback.
-  const isNear = runtime.name === "docker" && config.engine.startsWith("unix:");
-  if (isNear) {
-    images.exchangeWith(new EngineClient(config.engine));
-    // The next pull tries again, and its task shows the error.
-    writes?.repair().catch((error: unknown) => {
-      logger.error({ error: messageOf(error) }, "cannot repair the engine's images");
-    });
+  if (runtime.name === "docker" && writes !== undefined) {
+    images.exchangeWith(new EngineClient(config.engine), writes);
+    writes.repairInBackground();
   }
   return { config, host, runtime, images, writes, logger };
 }
 
+/** Returns undefined unless the engine is on this machine. */
 async function openEngineWrites(
   config: SkepdConfig,
   logger: Logger,
@@ -293,6 +292,8 @@ async function openEngineWrites(
     engine: new EngineClient(config.engine),
     startEngine: startFailedDocker,
     repairImages,
+    flush: flushEngine,
+    writeFile: writeFileAtomic,
     folder: join(config.dataRoot, "engine-writes"),
     boot: bootName(),
     clock,

@@ -298,11 +298,11 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
   const { engine, ping } = await engineOf(parts);
   announce(response, parts, ping);
   await refuseNewerOptions(exchange, ping.version);
+  const makesContainer = incoming.method === "POST" && target.path === "/containers/create";
+  if (makesContainer) await parts.engineWrites?.flushNewImages(signal);
   const attachments = body === undefined ? parts.networks?.()?.attachments : undefined;
   if (attachments !== undefined && (await answerAttachedCall(parts, exchange, attachments))) return;
-  if (incoming.method === "POST" && target.path === "/containers/create") {
-    return forwardContainerCreate(exchange, engine, ping.version);
-  }
+  if (makesContainer) return forwardContainerCreate(exchange, engine, ping.version);
   if (incoming.method === "POST" && target.path === "/volumes/prune") {
     return pruneVolumes(exchange, engine, ping, parts.keptVolumes?.() ?? []);
   }

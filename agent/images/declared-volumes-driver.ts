@@ -7,6 +7,7 @@ import { parseJson } from "../../shared/util/document.ts";
 import type { Digest } from "../../shared/util/ids.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { imagePath, parseImageReference } from "../engine/image-reference.ts";
+import type { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "../runtime/docker/pull-driver.ts";
 import { TaskRejected } from "../runtime/runtime.ts";
 
@@ -29,8 +30,8 @@ export class DeclaredVolumes {
     this.#images = images;
   }
 
-  follow(client: EngineClient, now: () => number): void {
-    this.#engine = { client, puller: new ImagePuller(client, now, this.#images) };
+  follow(client: EngineClient, now: () => number, writes: EngineWrites): void {
+    this.#engine = { client, puller: new ImagePuller(client, now, this.#images, writes) };
   }
 
   /** @returns undefined if the node lacks the image */

@@ -18,6 +18,7 @@ import type { Logger } from "../../shared/util/logger.ts";
 import { gauge, type MetricFamily } from "../../shared/util/metrics.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
+import type { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import type {
   ClusterImageSource,
   CopyUnderway,
@@ -138,7 +139,7 @@ export class Images implements ClusterImageSource {
   }
 
   /** @param engine must reach this machine's loopback */
-  exchangeWith(engine: EngineClient): void {
+  exchangeWith(engine: EngineClient, writes: EngineWrites): void {
     this.client = engine;
     this.#engine = new EngineImages(engine);
     const { dataRoot, clock, logger } = this.#options;
@@ -151,7 +152,7 @@ export class Images implements ClusterImageSource {
       logger,
     });
     this.#origins.follow(engine);
-    this.declared.follow(engine, () => clock.now());
+    this.declared.follow(engine, () => clock.now(), writes);
   }
 
   get pulls(): PullRecords | undefined {

@@ -2,16 +2,17 @@
 import { randomUUID } from "node:crypto";
 import { mkdir, readdir, readFile, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { syncDirectory, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
+import { syncDirectory } from "../../../shared/node/atomic-file.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { clearFailures, noteLeftOut } from "../../../shared/node/loop-health.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
-import type { Clock } from "../../../shared/util/clock.ts";
+import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
+import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { type EngineClient, EngineError } from "../client-driver.ts";
 import type { EngineInfo } from "../engine-types.ts";
-import { flushEngine, unlessHidden } from "../storage-driver.ts";
+import { unlessHidden } from "../storage-driver.ts";
 import { repairOptionFiles, syncOptionFiles } from "./option-files-driver.ts";
 import { type EngineWrite, isSuspect, type WriteNote } from "./write-note.ts";
 
@@ -22,6 +23,8 @@ export interface Repair {
   /** Holds the archives of images while they are out of the engine. */
   readonly folder: string;
   readonly logger: Logger;
+  /** Tells the operator of damage that the repair can neither rule out nor remove. */
+  readonly report: (doubt: string) => void;
   readonly signal: AbortSignal;
 }
 
@@ -31,16 +34,25 @@ export interface EngineWritesOptions {
   /** Starts the engine again if its start has failed. */
   readonly startEngine: () => Promise<void>;
   readonly repairImages: (repair: Repair) => Promise<void>;
+  readonly flush: (info: EngineInfo) => Promise<void>;
+  /** Must be atomic and durable. */
+  readonly writeFile: (path: string, text: string, mode: number) => Promise<void>;
   readonly folder: string;
   /** Differs after each boot of the machine. */
   readonly boot: string;
-  readonly clock: Pick<Clock, "now">;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
+/** Flushes, unless the call has left neither a layer nor an image, and removes the note. */
+type Finish = (outcome?: { readonly mayHaveLayers: boolean }) => Promise<void>;
+
+const RETRY: Backoff = { firstMs: 5_000, mostMs: 120_000 };
 const REPAIR_TIMEOUT_MS = 3_600_000;
 const NOTE_TIMEOUT_MS = 20_000;
 const REPAIRING = { name: "repairing the engine's images", neededBy: "node" } as const;
+const CHECKING = { name: "checking images after a power cut" };
+const ADVICE = 'See "After a power cut" in the runbook';
 
 export class EngineWrites {
   readonly #options: EngineWritesOptions;
@@ -49,6 +61,10 @@ export class EngineWrites {
   /** The calls that have begun, and are not flushed yet. */
   readonly #open = new Map<WriteNote, EngineInfo>();
   #repair: Promise<void> | undefined;
+  #retry: Timer | undefined;
+  #failures = 0;
+  /** True from a change of a note that is overdue until one ends. */
+  #isDiskHanging = false;
 
   constructor(options: EngineWritesOptions) {
     this.#options = options;
@@ -61,7 +77,7 @@ export class EngineWrites {
       logger.error({ folder, error: messageOf(error) }, "cannot check an interrupted engine call");
     };
     let wasVolumeCut = false;
-    const names = (await readdir(folder).catch(unlessHidden)) ?? [];
+    const names = (await readdir(folder).catch(unlessHidden).catch(failed)) ?? [];
     for (const name of names.filter((name) => name.endsWith(".json"))) {
       const note = await this.#loadNote(join(folder, name)).catch(failed);
       wasVolumeCut ||= note?.write.kind === "volumes" && note.boot !== boot;
@@ -95,48 +111,87 @@ export class EngineWrites {
   }
 
   /** The caller must call the returned function once, when the engine's work has ended. */
-  async begin(write: EngineWrite, signal: AbortSignal): Promise<() => Promise<void>> {
+  async begin(write: EngineWrite, signal: AbortSignal): Promise<Finish> {
     const { engine, folder, boot, clock } = this.#options;
     const makesImages = write.kind !== "volumes";
     if (makesImages) await untilAborted(this.repair(), signal);
-    const [info, images] = await Promise.all([
+    const [info, earlierImages] = await Promise.all([
       engine.call<EngineInfo>("GET", "/info", {}, signal),
-      makesImages
-        ? engine.call<{ Id: string }[]>("GET", "/images/json", { query: { all: true } }, signal)
-        : undefined,
+      makesImages ? this.#listImages(signal) : undefined,
     ]);
     const note: WriteNote = {
       write,
       boot,
       sinceMs: clock.now(),
       root: hostRoot() + (info.DockerRootDir ?? ""),
-      ...(images && { earlierImages: images.map(({ Id }) => Id) }),
+      ...(earlierImages && { earlierImages }),
     };
     const file = join(folder, `${randomUUID()}.json`);
-    const written = mkdir(folder, { recursive: true, mode: 0o700 }).then(() =>
-      writeFileAtomic(file, JSON.stringify(note), 0o600),
-    );
-    await this.#awaitOwnDisk(written);
+    // Each further write to a disk that hangs would hold one more of skepd's threads.
+    const written = this.#isDiskHanging ? undefined : this.#write(file, note);
+    if (written !== undefined) await this.#awaitOwnDisk(written);
     this.#open.set(note, info);
-    return async () => {
+    return async ({ mayHaveLayers } = { mayHaveLayers: true }) => {
       try {
-        await (makesImages ? flushEngine(info) : syncOptionFiles(note));
+        if (!makesImages) await syncOptionFiles(note);
+        else if (mayHaveLayers || (await this.#mayHaveNewImage(note, signal)))
+          await this.#options.flush(info);
       } catch (error) {
         if (makesImages) this.#left.set(file, note);
         throw error;
       } finally {
         this.#open.delete(note);
       }
-      await this.#awaitOwnDisk(written.then(() => this.#drop(file)));
+      if (written !== undefined) await this.#awaitOwnDisk(written.then(() => this.#drop(file)));
     };
   }
 
+  /** One broken image can make the list fail, and that must not block every pull. */
+  async #listImages(signal: AbortSignal): Promise<readonly string[] | undefined> {
+    const { engine, logger } = this.#options;
+    const request = { query: { all: true } };
+    try {
+      const images = await engine.call<{ Id: string }[]>("GET", "/images/json", request, signal);
+      return images.map(({ Id }) => Id);
+    } catch (error) {
+      if (!signal.aborted)
+        logger.warn({ error: messageOf(error) }, "cannot list the engine's images");
+      return undefined;
+    }
+  }
+
+  async #mayHaveNewImage(note: WriteNote, signal: AbortSignal): Promise<boolean> {
+    const ids = note.earlierImages && (await this.#listImages(signal));
+    return ids === undefined || ids.some((id) => isSuspect(id, [note]));
+  }
+
   /** Tasks must start even if skepd's disk is full or hangs. */
-  async #awaitOwnDisk(change: Promise<void>): Promise<void> {
-    const { folder, logger } = this.#options;
-    await untilAborted(change, AbortSignal.timeout(NOTE_TIMEOUT_MS)).catch((error: unknown) => {
+  #awaitOwnDisk(change: Promise<void>): Promise<void> {
+    const { folder, clock, logger } = this.#options;
+    const warn = (error: unknown): void =>
       logger.warn({ folder, error: messageOf(error) }, "cannot update the note of an engine call");
+    return new Promise((resolve) => {
+      if (this.#isDiskHanging) resolve();
+      const limit = clock.after(NOTE_TIMEOUT_MS, () => {
+        this.#isDiskHanging = true;
+        warn("the disk does not answer");
+        resolve();
+      });
+      void change.catch(warn).then(() => {
+        this.#isDiskHanging = false;
+        limit.cancel();
+        resolve();
+      });
     });
+  }
+
+  /** Call this before a client creates a container, because no repair can remove its image. */
+  async flushNewImages(signal: AbortSignal): Promise<void> {
+    for (const [note, info] of [...this.#open]) {
+      if (note.write.kind === "volumes") continue;
+      if (await this.#mayHaveNewImage(note, signal))
+        return untilAborted(this.#options.flush(info), signal);
+    }
   }
 
   /**
@@ -145,13 +200,19 @@ export class EngineWrites {
    */
   async awaitImage(imageId: string, signal: AbortSignal): Promise<boolean> {
     const [, info] = [...this.#open].find(([note]) => isSuspect(imageId, [note])) ?? [];
-    if (info !== undefined) await untilAborted(flushEngine(info), signal);
+    if (info !== undefined) await untilAborted(this.#options.flush(info), signal);
     if (!isSuspect(imageId, [...this.#left.values()])) return false;
     await untilAborted(this.repair(), signal);
     return true;
   }
 
-  /** Deals with the calls that have ended without a flush. After a failure, the next call tries again. */
+  repairInBackground(): void {
+    this.repair().catch((error: unknown) => {
+      this.#options.logger.error({ error: messageOf(error) }, "cannot repair the engine's images");
+    });
+  }
+
+  /** Deals with the calls that have ended without a flush. A failure is retried in the background. */
   async repair(): Promise<void> {
     if (this.#left.size === 0) return;
     this.#repair ??= this.#repairLeft().finally(() => {
@@ -161,27 +222,43 @@ export class EngineWrites {
   }
 
   async #repairLeft(): Promise<void> {
-    const { engine, repairImages, folder, boot, logger } = this.#options;
+    const { engine, repairImages, folder, boot, clock, logger } = this.#options;
+    this.#retry?.cancel();
     const signal = AbortSignal.timeout(REPAIR_TIMEOUT_MS);
     // If only skepd has ended, the kernel still has all data.
     const notes = [...this.#left.values()].filter((note) => note.boot !== boot);
+    const doubts: string[] = [];
+    const report = (doubt: string): void => {
+      logger.warn({ doubt }, "images may still be damaged");
+      doubts.push(doubt);
+    };
     try {
       const info = await engine.call<EngineInfo>("GET", "/info", {}, signal);
-      if (notes.length > 0) await repairImages({ engine, info, notes, folder, logger, signal });
-      await flushEngine(info);
+      if (notes.length > 0)
+        await repairImages({ engine, info, notes, folder, logger, report, signal });
+      await this.#options.flush(info);
     } catch (error) {
+      const pauseMs = backoffMs(RETRY, ++this.#failures);
+      this.#retry = clock.after(pauseMs, () => this.repairInBackground());
       // The engine is away, and callers wait for it.
       if (error instanceof ClusterError && !(error instanceof EngineError)) throw error;
       const failure = new EngineError(
         500,
-        `a power cut may have damaged this node's newest image layers, and their repair failed: ${messageOf(error)}. See "After a power cut" in the runbook`,
+        `a power cut may have damaged this node's newest image layers, and their repair failed: ${messageOf(error)}. ${ADVICE}`,
       );
       noteLeftOut(REPAIRING, failure);
       throw failure;
     }
     for (const file of this.#left.keys()) await this.#awaitOwnDisk(this.#drop(file));
     this.#left.clear();
+    this.#failures = 0;
     clearFailures(REPAIRING);
+    if (doubts.length > 0) noteLeftOut(CHECKING, `${doubts.join("; ")}. ${ADVICE}`);
+  }
+
+  async #write(file: string, note: WriteNote): Promise<void> {
+    await mkdir(this.#options.folder, { recursive: true, mode: 0o700 });
+    await this.#options.writeFile(file, JSON.stringify(note), 0o600);
   }
 
   async #drop(file: string): Promise<void> {

@@ -21,7 +21,7 @@ export interface WriteNote {
   readonly sinceMs: Instant;
   /** The engine's data root, as skepd reaches it. */
   readonly root: string;
-  /** The ids of the engine's images before the call. Absent if the call makes no image. */
+  /** The ids of the engine's images before the call. Absent if the call makes no image, or the engine gave no list. */
   readonly earlierImages?: readonly string[];
 }
 

@@ -11,38 +11,43 @@ import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type EngineClient, EngineError, jsonLines } from "../../engine/client-driver.ts";
-import type { EngineInfo, EnginePullLine } from "../../engine/engine-types.ts";
+import type { EnginePullLine } from "../../engine/engine-types.ts";
 import { imagePath } from "../../engine/image-reference.ts";
 import { hasContainerdStore } from "../../engine/storage-driver.ts";
+import type { Repair } from "../../engine/writes/engine-writes-driver.ts";
 
 /** Covers a correction of the clock during the call. A layer that an image uses stays anyway. */
 const CLOCK_MARGIN_MS = 10 * 60_000;
+const UNCHECKED = "the layers of an interrupted pull, load or build were not checked";
 
-export async function removeLooseLayers(
-  engine: EngineClient,
-  info: EngineInfo,
-  sinceMs: Instant,
-  signal: AbortSignal,
-): Promise<void> {
-  if (await engine.isPodman(signal)) return removeFromPodman(engine, signal);
+export async function removeLooseLayers(repair: Repair, sinceMs: Instant): Promise<void> {
+  const { engine, info, report, signal } = repair;
+  if (await engine.isPodman(signal)) return removeFromPodman(repair);
   if (hasContainerdStore(info)) {
     // Every prune ends the leases by which interrupted pulls hold layers. No image has this label.
     const query = { filters: JSON.stringify({ label: ["skep.no-such-label"] }) };
     return engine.call("POST", "/images/prune", { query, timeoutMs: 0 }, signal);
   }
   const records = `${hostRoot()}${info.DockerRootDir}/image/${info.Driver}/layerdb/sha256`;
-  for (const chain of await chainsSince(records, sinceMs - CLOCK_MARGIN_MS)) {
-    await releaseChain(engine, chain, signal);
-  }
+  const unlessForbidden = (error: NodeJS.ErrnoException): [] => {
+    if (error.code !== "EACCES") throw error;
+    report(`${UNCHECKED}, because skepd may not read ${records}`);
+    return [];
+  };
+  const chains = await chainsSince(records, sinceMs - CLOCK_MARGIN_MS).catch(unlessForbidden);
+  for (const chain of chains) await releaseChain(engine, chain, signal);
 }
 
 /** Podman's repair would also delete each image that it finds damaged, so this looks first. */
-async function removeFromPodman(engine: EngineClient, signal: AbortSignal): Promise<void> {
-  const check = (repair: boolean): Promise<{ readonly Images?: object | null }> => {
+async function removeFromPodman({ engine, report, signal }: Repair): Promise<void> {
+  const check = (repair: boolean): Promise<{ readonly Images?: object | null } | undefined> => {
     const query = { quick: true, repair, unreferenced_layer_max_age: "0s" };
-    return engine.call("POST", "/libpod/system/check", { query, timeoutMs: 0 }, signal);
+    const request = { query, expected: [404], timeoutMs: 0 };
+    return engine.call("POST", "/libpod/system/check", request, signal);
   };
-  const [damaged] = Object.keys((await check(false)).Images ?? {});
+  const found = await check(false);
+  if (found === undefined) return report(`${UNCHECKED}, because that needs Podman 5.2`);
+  const [damaged] = Object.keys(found.Images ?? {});
   if (damaged !== undefined) throw new Error(`the image ${damaged} is damaged`);
   await check(true);
 }

@@ -1,11 +1,37 @@
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
-import { expect, test } from "vitest";
+import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { writeFileAtomic } from "../../../shared/node/atomic-file.ts";
+import { ContentStore } from "../../../shared/node/images/content-store.ts";
+import { clearFailures, failingLoops } from "../../../shared/node/loop-health.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { engine } from "../../engine/testing.ts";
 import { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
+import { ImagePuller } from "../../runtime/docker/pull-driver.ts";
+import { DeclaredVolumes } from "../declared-volumes-driver.ts";
 import { repairImages } from "./repair-images-driver.ts";
+
+const flush = vi.fn(async () => {});
+const writeFile = vi.fn(writeFileAtomic);
+
+/** Other test files share this process's record of failing loops. */
+function reset(): void {
+  flush.mockReset();
+  writeFile.mockReset();
+  for (const loop of failingLoops()) clearFailures(loop);
+}
+
+beforeEach(reset);
+afterEach(reset);
 
 const { signal } = new AbortController();
 const TORN = 'file integrity checksum failed for "bin/app"';
@@ -16,10 +42,14 @@ async function machine() {
   /** The error of each image's export. */
   const images = new Map([["earlier", TORN]]);
   const changes: string[] = [];
+  /** Replaces the answers to the paths that begin with a key. */
+  const answers = new Map<string, () => readonly [number, object]>();
+  const clock = new HandClock();
   const client = await engine(({ method, url = "" }, response) => {
     const path = decodeURIComponent(url).replace(/^\/v[\d.]+/, "");
     const send = (status: number, body: object) =>
       response.writeHead(status).end(JSON.stringify(body));
+    for (const [start, answer] of answers) if (path.startsWith(start)) return send(...answer());
     if (path === "/info") return send(200, { DockerRootDir: root });
     if (path.startsWith("/containers/json")) return send(200, [{ ImageID: "used" }]);
     if (path.startsWith("/images/json"))
@@ -35,12 +65,40 @@ async function machine() {
   });
   const startEngine = async () => void changes.push("start");
   async function skepd(boot: string): Promise<EngineWrites> {
-    const ports = { engine: client, startEngine, repairImages, clock: Date, logger: silentLogger };
-    const writes = new EngineWrites({ ...ports, folder, boot });
+    const ports = { engine: client, startEngine, repairImages, clock, logger: silentLogger };
+    const writes = new EngineWrites({ ...ports, flush, writeFile, folder, boot });
     await writes.load();
     return writes;
   }
-  return { root, images, changes, skepd, notes: () => readdirSync(folder) };
+  async function puller(boot: string): Promise<() => Promise<string>> {
+    const pulls = new ImagePuller(client, Date.now, undefined, await skepd(boot));
+    return () => pulls.ensure({ image: "earlier" }, signal);
+  }
+  return {
+    root,
+    client,
+    clock,
+    answers,
+    puller,
+    images,
+    changes,
+    skepd,
+    notes: () => readdirSync(folder),
+  };
+}
+
+/** The engine has the tag `earlier`, and the registry has nothing newer. */
+async function machineWithTag() {
+  const made = await machine();
+  const pull = vi.fn((): readonly [number, object] => [200, { status: "Image is up to date" }]);
+  made.answers.set("/images/earlier", () => [200, { Id: "earlier" }]).set("/images/create", pull);
+  return { ...made, pull };
+}
+
+function expectNotice(text: string): void {
+  expect(failingLoops()).toMatchObject([
+    { neededBy: undefined, error: expect.stringContaining(text) },
+  ]);
 }
 
 test("keeps a note for as long as a call runs, even if it fails", async () => {
@@ -56,6 +114,7 @@ test("removes only the torn and unused images that came during a call which a bo
   images.set("torn", TORN).set("whole", "").set("used", TORN);
   expect(await (await skepd("b")).awaitImage("torn", signal)).toBe(true);
   expect(changes).toEqual(["DELETE /images/torn:latest"]);
+  expectNotice("used has a container, and is damaged");
   expect(notes()).toEqual([]);
 });
 
@@ -98,3 +157,132 @@ test("fills the empty options of a new volume, leaves others, and starts the eng
   expect(readFileSync(fileOf("whole"), "utf8")).toBe("{}");
   expect(changes).toEqual(["start"]);
 });
+
+test("notes and flushes the pull that reads an image's volumes", async () => {
+  const { root, client, skepd } = await machineWithTag();
+  const none = () => undefined;
+  const source = { nameOf: none, copyOf: none, has: async () => false, credentials: "" };
+  const declared = new DeclaredVolumes({ ...source, store: new ContentStore(root) });
+  declared.follow(client, Date.now, await skepd("a"));
+  await declared.read("shop", { credentials: "" }, signal);
+  expect(writeFile).toHaveBeenCalledOnce();
+  expect(flush).toHaveBeenCalledOnce();
+});
+
+test.for(["/info", "/containers/json"])("starts no older image if %s fails", async (path) => {
+  const { skepd, answers, puller, pull } = await machineWithTag();
+  await (await skepd("a")).begin({ kind: "load" }, signal);
+  answers.set(path, () => [500, { message: "broken" }]);
+  const ensure = await puller("b");
+  await expect(ensure()).rejects.toThrow("broken");
+  answers.delete(path);
+  await ensure();
+  expect(pull).toHaveBeenCalledOnce();
+});
+
+test("pulls and flushes although the engine can't list its images", async () => {
+  const { answers, puller, pull } = await machineWithTag();
+  answers.set("/images/json", () => [500, {}]);
+  await (await puller("a"))();
+  expect(pull).toHaveBeenCalledOnce();
+  expect(flush).toHaveBeenCalledOnce();
+});
+
+test("pulls although skepd's disk is full", async () => {
+  const { puller, pull } = await machineWithTag();
+  writeFile.mockRejectedValue(new Error("ENOSPC"));
+  await (await puller("a"))();
+  expect(pull).toHaveBeenCalledOnce();
+});
+
+test("waits only once for skepd's disk while it hangs", async () => {
+  const { clock, puller, pull } = await machineWithTag();
+  writeFile.mockImplementation(() => new Promise(() => void clock.advance(20_000)));
+  const ensure = await puller("a");
+  await ensure();
+  await ensure();
+  expect(pull).toHaveBeenCalledTimes(2);
+  expect(writeFile).toHaveBeenCalledOnce();
+});
+
+test.for([
+  ["skips the flush if the image is up to date", 200, "Already exists", "earlier", 0],
+  ["skips the flush if the registry refuses", 404, "", "earlier", 0],
+  ["flushes a new layer of a known image", 200, "Pull complete", "earlier", 1],
+  ["flushes a new image without reported layers", 200, "", "new", 1],
+] as const)("%s", async ([, code, status, id, flushes]) => {
+  const { images, puller, pull, notes } = await machineWithTag();
+  pull.mockImplementation(() => {
+    images.set(id, "");
+    return [code, { status }];
+  });
+  expect(await (await puller("a"))()).toBe("earlier");
+  expect(flush).toHaveBeenCalledTimes(flushes);
+  expect(notes()).toEqual([]);
+});
+
+test.for([
+  ["archives the image of a pulled tag", "shop:1", 1],
+  ["only removes the image of a pulled digest", `shop@sha256:${"a".repeat(64)}`, 0],
+] as const)("with containerd's store, %s", async ([, image, loads]) => {
+  const { skepd, images, answers } = await machine();
+  const load = vi.fn(() => [200, {}] as const);
+  answers
+    .set("/info", () => [200, { DriverStatus: [["driver-type", "io.containerd.snapshotter.v1"]] }])
+    .set("/images/shop", () => [200, { Id: "new" }])
+    .set("/images/prune", () => [200, {}])
+    .set("/images/load", load);
+  await (await skepd("a")).begin({ kind: "pull", image }, signal);
+  images.set("new", "");
+  await (await skepd("b")).repair();
+  expect(images.has("new")).toBe(false);
+  expect(load).toHaveBeenCalledTimes(loads);
+});
+
+test("flushes for a client's container once an open build has made an image", async () => {
+  const { skepd, images } = await machine();
+  const writes = await skepd("a");
+  await writes.begin({ kind: "build" }, signal);
+  await writes.flushNewImages(signal);
+  expect(flush).not.toHaveBeenCalled();
+  images.set("built", "");
+  await writes.flushNewImages(signal);
+  expect(flush).toHaveBeenCalledOnce();
+});
+
+test("ends the problem of a failed repair without waiting for a pull", async () => {
+  const { skepd, images, clock, notes } = await machine();
+  await (await skepd("a")).begin({ kind: "load" }, signal);
+  images.set("new", "no space left on device");
+  await expect((await skepd("b")).repair()).rejects.toThrow("no space left");
+  expect(failingLoops()).toMatchObject([{ neededBy: "node" }]);
+  images.set("new", "");
+  await clock.advance(5_000);
+  await expect.poll(failingLoops, { timeout: 20_000 }).toEqual([]);
+  expect(notes()).toEqual([]);
+});
+
+test.for([
+  ["Podman has no check", true, "needs Podman 5.2"],
+  ["Docker's layers are unreadable", false, "may not read"],
+] as const)(
+  "removes torn images and goes on if %s",
+  async ([, isPodman, notice], { skip, onTestFinished }) => {
+    const { root, client, skepd, images, notes } = await machine();
+    await (await skepd("a")).begin({ kind: "load" }, signal);
+    images.set("torn", TORN);
+    const writes = await skepd("b");
+    if (isPodman) vi.spyOn(client, "isPodman").mockResolvedValue(true);
+    else {
+      const hidden = join(root, "image");
+      mkdirSync(join(hidden, "overlay2"), { recursive: true });
+      chmodSync(hidden, 0);
+      onTestFinished(() => chmodSync(hidden, 0o700));
+      skip(existsSync(join(hidden, "overlay2")), "root may read every folder");
+    }
+    await writes.repair();
+    expect(images.has("torn")).toBe(false);
+    expect(notes()).toEqual([]);
+    expectNotice(notice);
+  },
+);

@@ -6,8 +6,9 @@ import { join } from "node:path";
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { syncDirectory } from "../../../shared/node/atomic-file.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
-import { imagePath } from "../../engine/image-reference.ts";
+import { imagePath, parseImageReference } from "../../engine/image-reference.ts";
 import { flushEngine, hasContainerdStore } from "../../engine/storage-driver.ts";
 import type { Repair } from "../../engine/writes/engine-writes-driver.ts";
 import { isSuspect } from "../../engine/writes/write-note.ts";
@@ -40,24 +41,26 @@ export async function repairImages(repair: Repair): Promise<void> {
 }
 
 async function removeTorn(repair: Repair): Promise<void> {
-  const { engine, info, notes, signal } = repair;
+  const { engine, notes, signal } = repair;
   await removeSuspects(repair);
   if (notes.some(({ write }) => write.kind === "build")) {
     // BuildKit would make new layers of torn files, with checksums that fit. Podman has no such cache.
     const request = { query: { all: true }, expected: [404], timeoutMs: 0 };
     await engine.call("POST", "/build/prune", request, signal);
   }
-  await removeLooseLayers(engine, info, Math.min(...notes.map(({ sinceMs }) => sinceMs)), signal);
+  await removeLooseLayers(repair, Math.min(...notes.map(({ sinceMs }) => sinceMs)));
 }
 
 async function removeSuspects(repair: Repair): Promise<void> {
   const { engine, notes, logger, signal } = repair;
   const used = await imagesWithContainer(engine, signal);
-  const suspects = (await listImages(engine, signal)).filter(
-    ({ Id }) => isSuspect(Id, notes) && !used.includes(Id),
-  );
+  const suspects = (await listImages(engine, signal)).filter(({ Id }) => isSuspect(Id, notes));
   const kept: string[] = [];
   for (const image of suspects) {
+    if (used.includes(image.Id)) {
+      await checkUsed(repair, image);
+      continue;
+    }
     if (!(await prepareRemoval(repair, image))) continue;
     if (!(await removeNames(engine, image.Id, referencesOf(image), logger, signal)))
       kept.push(image.Id);
@@ -65,6 +68,18 @@ async function removeSuspects(repair: Repair): Promise<void> {
   // A parent goes only with its last child.
   const torn = (await listImages(engine, signal)).find(({ Id }) => kept.includes(Id));
   if (torn !== undefined) throw new Error(`the engine does not remove the image ${torn.Id}`);
+}
+
+/** skepd flushes before each container that it sees, but the engine and its builder make others. */
+async function checkUsed(repair: Repair, image: EngineImage): Promise<void> {
+  const [name = image.Id] = referencesOf(image);
+  const report = (state: string): void => repair.report(`${name} has a container, and ${state}`);
+  if (hasContainerdStore(repair.info)) return report("containerd can't check its files");
+  try {
+    if (await isTorn(repair, image)) report("is damaged");
+  } catch (error) {
+    report(`its check failed: ${messageOf(error)}`);
+  }
 }
 
 /** Returns false for an image that is whole, and stays. */
@@ -90,6 +105,8 @@ async function prepareRemoval(repair: Repair, image: EngineImage): Promise<boole
 async function isPulled({ engine, notes, signal }: Repair, { Id }: EngineImage): Promise<boolean> {
   for (const note of notes) {
     if (note.write.kind !== "pull" || !isSuspect(Id, [note])) continue;
+    // A tag may name a local build by now, of which there is no other copy.
+    if (parseImageReference(note.write.image).digest === null) continue;
     const path = `${imagePath(note.write.image)}/json`;
     const request = { expected: [400, 404] };
     const found = await engine.call<EngineImage | undefined>("GET", path, request, signal);

@@ -111,7 +111,7 @@ test.each([
     response.end(`${JSON.stringify({ Id: `sha256:${images[name]}` })}\n`);
   });
   const request = { image: "app:1", imageId: "sha256:old" };
-  const got = new ImagePuller(client, Date.now, undefined).ensureFor(request, signal);
+  const got = new ImagePuller(client, Date.now, undefined, undefined).ensureFor(request, signal);
   expect(await got.then(({ name }) => name, String)).toContain(outcome);
 });
 

@@ -100,6 +100,13 @@ interface Underway {
   waiting: number;
 }
 
+/** skepd's own step before or after a pull has failed. The registry may well have a newer image. */
+class GuardFailed extends ClusterError {}
+
+function failGuard(cause: unknown): never {
+  throw new GuardFailed("UNAVAILABLE", messageOf(cause), { cause });
+}
+
 function isPinned(image: string): boolean {
   return isImageId(image) || parseImageReference(image).digest !== null;
 }
@@ -128,11 +135,12 @@ export class ImagePuller {
   readonly #questions = new Map<string, Promise<boolean>>();
   readonly #failedMs = new Map<string, number>();
 
+  /** @param writes undefined only for another machine's engine, whose disk skepd can't flush */
   constructor(
     client: EngineClient,
     now: () => number,
     cluster: ClusterImageSource | undefined,
-    writes?: EngineWrites,
+    writes: EngineWrites | undefined,
   ) {
     this.#client = client;
     this.#now = now;
@@ -156,6 +164,7 @@ export class ImagePuller {
       return image;
     } catch (error) {
       signal.throwIfAborted();
+      if (error instanceof GuardFailed) throw error;
       if (await this.#isPresent(image, signal)) {
         for (const old of this.#failedMs.keys()) {
           if (!this.#failedLately(old)) this.#failedMs.delete(old);
@@ -279,13 +288,25 @@ export class ImagePuller {
     }
   }
 
-  #pullDurably(wanted: Pull, signal: AbortSignal): Promise<void> {
-    const pull = (): Promise<void> => this.#pull(wanted, signal);
-    return this.#writes?.during({ kind: "pull", image: wanted.image }, pull, signal) ?? pull();
+  async #pullDurably(wanted: Pull, signal: AbortSignal): Promise<void> {
+    const progress = new PullProgress();
+    if (this.#writes === undefined) return this.#pull(wanted, progress, signal);
+    const { image, present } = wanted;
+    const finish = await this.#writes.begin({ kind: "pull", image }, signal).catch(failGuard);
+    let isComplete = false;
+    try {
+      await this.#pull(wanted, progress, signal);
+      isComplete = true;
+    } finally {
+      // A pull that breaks off may leave layers which it has not reported.
+      const mayHaveLayers = !present || (isComplete ? progress.hasFetchedLayer : progress.hasBegun);
+      await untilAborted(finish({ mayHaveLayers }), signal).catch(failGuard);
+    }
   }
 
   async #pull(
     { image, credentials, present, onProgress }: Pull,
+    progress: PullProgress,
     signal: AbortSignal,
   ): Promise<void> {
     // Only Podman's own API pulls without TLS, and it refuses a tag beside a digest.
@@ -303,7 +324,6 @@ export class ImagePuller {
       signal,
     );
     response.socket.setTimeout(PULL_SILENCE_MS);
-    const progress = new PullProgress();
     let pauses = 1;
     let reportAt = this.#now() + backoffMs(REPORTS, pauses);
     for await (const line of jsonLines<EnginePullLine>(response)) {

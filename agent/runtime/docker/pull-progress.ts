@@ -41,9 +41,19 @@ export class LayerProgress {
 
 export class PullProgress {
   readonly #download = new LayerProgress("Downloading", ["Download complete", "Pull complete"]);
+  readonly #statuses = new Set<string | undefined>();
 
   note(line: EnginePullLine): void {
     this.#download.note(line);
+    this.#statuses.add(line.status);
+  }
+
+  get hasBegun(): boolean {
+    return this.#statuses.size > 0;
+  }
+
+  get hasFetchedLayer(): boolean {
+    return ["Downloading", "Extracting", "Pull complete"].some((one) => this.#statuses.has(one));
   }
 
   /** Undefined while no size is known. */

@@ -16,7 +16,12 @@ test("a long pull reports less and less often, since each report is a write of a
     call: async () => (isPulled ? {} : undefined),
     stream: async () => Object.assign(pull(), { socket: { setTimeout: () => {} } }),
   };
-  const puller = new ImagePuller(client as unknown as EngineClient, () => nowMs, undefined);
+  const puller = new ImagePuller(
+    client as unknown as EngineClient,
+    () => nowMs,
+    undefined,
+    undefined,
+  );
   const reportedMs: number[] = [];
   const onProgress = (): void => void reportedMs.push(nowMs);
   await puller.ensure({ image: "shop:7", onProgress }, new AbortController().signal);
@@ -32,7 +37,12 @@ test("forgets an image's failed pull at a later failure, so that old tags don't 
     throw new Error("no registry has it");
   };
   const client = { call: async () => ({}), stream };
-  const puller = new ImagePuller(client as unknown as EngineClient, () => nowMs, undefined);
+  const puller = new ImagePuller(
+    client as unknown as EngineClient,
+    () => nowMs,
+    undefined,
+    undefined,
+  );
   const pullsAfter = async (image: string, atMs: number): Promise<number> => {
     nowMs = atMs;
     await puller.ensure({ image }, new AbortController().signal);
