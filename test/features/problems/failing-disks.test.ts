@@ -1,6 +1,7 @@
 /** Nodes whose disks take no writes, with real duties and task loops on virtual time. */
 import { setMaxListeners } from "node:events";
 import { describe, expect, onTestFinished, test } from "vitest";
+import { networkFor } from "../../../manager/allocator/testing.ts";
 import { PROBLEMS } from "../../../manager/features/problems/feature.ts";
 import { PROBLEMS_VIEW } from "../../../manager/features/problems/source.ts";
 import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
@@ -50,6 +51,8 @@ async function start(spec = app(), hasImageVolume = false) {
   };
   elect();
   for (const id of ["b", "c", "d"]) await cluster.setAvailability(id, "drain");
+  const IPAM = { Config: [{ Subnet: "10.1.0.0/24" }] };
+  await store.update((tx) => tx.create("network", networkFor(tx, "back", { IPAM })));
   await cluster.create("web", spec);
   await cluster.run(3);
   await cluster.setAvailability("b", "active");
@@ -165,6 +168,17 @@ describe("a replica on a failing disk of the engine", () => {
     resume();
     await cluster.run(3);
     expect(wanted()).toEqual(["b running"]);
+  });
+
+  test.each([
+    ["stays if its address is fixed", { "skep.address": "back=10.1.0.53" }, "a running"],
+    ["moves if any address will do", {}, "b running"],
+  ])("%s", async (_what, Labels, expected) => {
+    const TaskTemplate = { Networks: [{ Target: "back" }] };
+    const { cluster, faults, wanted } = await start(app({ Labels, TaskTemplate }));
+    faults.a = "engine";
+    await cluster.run(60);
+    expect(wanted()).toEqual([expected]);
   });
 
   test("stays if the disk recovers first", async () => {
