@@ -90,6 +90,7 @@ export async function startEdge(
     reports,
     dial: kernel?.dial ?? dialDirectly,
     findClosedPorts: closedPortsReader(kernel, node.signal),
+    firewallMemory: saved,
     probe: openProbe(node, "site"),
   });
   return {

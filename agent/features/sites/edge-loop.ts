@@ -23,7 +23,7 @@ import type { Orders } from "./orders.ts";
 import { OversizedLog } from "./oversized-driver.ts";
 import { type PoolView, usedTasks } from "./plan-servers.ts";
 import { Processes } from "./processes-driver.ts";
-import { Entrance } from "./reach/entrance-loop.ts";
+import { Entrance, type FirewallMemory } from "./reach/entrance-loop.ts";
 import { SiteProbe } from "./reach/site-probe-driver.ts";
 import type { Reports } from "./reports.ts";
 import { DRAIN_MS, StopHolds } from "./stop-holds-driver.ts";
@@ -38,6 +38,7 @@ export interface EdgeLoopOptions {
   readonly probe: Probe;
   readonly dial: Dial;
   readonly findClosedPorts: () => Promise<readonly number[]>;
+  readonly firewallMemory: FirewallMemory;
   readonly holdStop: (taskId: TaskId) => () => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -180,7 +181,7 @@ export class EdgeLoop {
     this.#accessLog.follow(logged, isTick);
     this.#entrance.follow(this.#processes.current?.instance);
     this.status.reportPass(wanted, isTick);
-    await this.#siteProbe.follow(this.#processes.current, wanted);
+    await this.#siteProbe.follow(this.#processes.current, wanted, this.#entrance.mayBeClosed);
     if (!isDone) return clock.now();
     if (this.#holds.all.length > 0) return clock.now() + WATCH_MS;
     if (wanted.sites.size === 0 && this.#processes.all.length === 0) return null;

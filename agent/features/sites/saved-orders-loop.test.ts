@@ -22,3 +22,19 @@ test("a write that fails keeps the old file, unless that lacks a rule", async ()
   await expect(save({ ...unwritable, rules: { users: [] } })).rejects.toThrow("the disk is full");
   expect((await saved.load()).sites).toBeUndefined();
 });
+
+test("the next skepd learns whether the firewall was open", async () => {
+  const options = { folder: tempFolder(), clock: systemClock, logger: silentLogger };
+  const found = [];
+  for (const wasOpen of [true, true, false, false]) {
+    const saved = new SavedOrders({ ...options, signal: AbortSignal.abort() });
+    await saved.load();
+    found.push(saved.wasOpen);
+    saved.saveWasOpen(wasOpen);
+    for (const name of ["shop", "blog"]) {
+      saved.save({ sites: new Map([[name, {}]]) });
+      await saved.close();
+    }
+  }
+  expect(found).toEqual([false, true, true, false]);
+});

@@ -17,6 +17,9 @@ import type { Orders } from "./orders.ts";
 
 const SITES_FILE = "sites.json";
 const KEYS_FILE = "keys.json";
+/** Exists if the host's firewall was open. It has no rows. */
+const OPEN_FILE = "firewall-was-open.json";
+const NO_ROWS: Rows<object> = new Map();
 const RETRY_MS = 5_000;
 /** A write takes all sites, so the next one waits a millisecond for each, and this long at most. */
 const MOST_PAUSE_MS = 1_000;
@@ -45,6 +48,7 @@ export class SavedOrders {
   readonly #written = new Map<string, Rows<object>>();
   #writing: Promise<void> = Promise.resolve();
   #failure = "";
+  #wasOpen = false;
   #loaded: Rows<unknown> | undefined;
 
   constructor(options: SavedOrdersOptions) {
@@ -73,12 +77,23 @@ export class SavedOrders {
 
   /** The rows are unchecked. A damaged file counts as none, since the leader sends all again. */
   async load(): Promise<Record<"sites" | "certificates", Rows<unknown> | undefined>> {
+    this.#wasOpen = (await this.#read(OPEN_FILE)) !== undefined;
     this.#loaded = await this.#read(SITES_FILE);
     return { sites: this.#loaded, certificates: await this.#read(KEYS_FILE) };
   }
 
   save(orders: Orders): void {
     this.#orders = orders;
+    this.#passes.wake();
+  }
+
+  get wasOpen(): boolean {
+    return this.#wasOpen;
+  }
+
+  saveWasOpen(wasOpen: boolean): void {
+    if (wasOpen === this.#wasOpen) return;
+    this.#wasOpen = wasOpen;
     this.#passes.wake();
   }
 
@@ -118,6 +133,7 @@ export class SavedOrders {
     const mayKeepKeys = settings?.kind === "settings" && !settings.autolock;
     // A crash during a write leaves a temporary file, which may have keys too.
     const kept = mayKeepKeys ? [SITES_FILE, KEYS_FILE] : [SITES_FILE];
+    if (this.#wasOpen) kept.push(OPEN_FILE);
     for (const name of await readdir(folder)) {
       if (kept.includes(name)) continue;
       await rm(join(folder, name), { recursive: true, force: true });
@@ -135,6 +151,7 @@ export class SavedOrders {
       throw error;
     }
     if (mayKeepKeys && certificates !== undefined) await this.#writeRows(KEYS_FILE, certificates);
+    if (this.#wasOpen) await this.#writeRows(OPEN_FILE, NO_ROWS);
   }
 
   async #writeRows(name: string, rows: Rows<object>): Promise<void> {

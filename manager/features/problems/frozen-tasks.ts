@@ -27,6 +27,7 @@ export function frozenTaskFindings(scene: Scene): readonly Finding[] {
   const { tx, views, hasLasted } = scene;
   const frozen = [...(views.read(FROZEN_TASKS) ?? [])].flatMap(([nodeId, reports]) =>
     [...reports].flatMap(([id, report]) => {
+      if (report.how === "held") return [];
       const [task, node] = [tx.get("task", id as TaskId), tx.get("node", nodeId)];
       if (task?.nodeId !== nodeId || !runs(task) || !node || node.status.state === "down")
         return [];
@@ -39,6 +40,10 @@ export function frozenTaskFindings(scene: Scene): readonly Finding[] {
     const [service, first] = [tx.get("service", id), alike[0]];
     return service && first ? findingOf(scene, service, first, alike) : [];
   });
+}
+
+export function isPausedBySkep({ views }: Scene, { id, nodeId }: Task): boolean {
+  return views.read(FROZEN_TASKS)?.get(nodeId)?.get(id)?.how === "held";
 }
 
 function runs(task: Task): boolean {

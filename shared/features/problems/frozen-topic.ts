@@ -4,11 +4,11 @@ import { choice, conform, object } from "../../util/document.ts";
 
 /** A node has one report, with the task's id as its key, for each running task that is frozen. */
 export interface FrozenTask {
-  /** Absent until the node has looked. */
-  readonly how?: "paused" | "stopped";
+  /** Absent until the node has looked. `held` is Skep's own pause, and the seconds after it. */
+  readonly how?: "paused" | "stopped" | "held";
 }
 
-const REPORT = object({ how: choice("paused", "stopped") });
+const REPORT = object({ how: choice("paused", "stopped", "held") });
 
 export const FROZEN_TASKS_TOPIC: Topic<object, FrozenTask> = {
   name: "frozen-tasks",

@@ -9,7 +9,7 @@ export const SITE_FAILURES = [
   "unanswered",
 ] as const;
 /** The site works, or the edge cannot tell that it does not. */
-export const SITE_NOTICES = ["bypassed", "bad-gateway", "errors", "abandoned"] as const;
+export const SITE_NOTICES = ["busy", "bypassed", "bad-gateway", "errors", "abandoned"] as const;
 
 export type SiteCause = (typeof SITE_FAILURES)[number] | (typeof SITE_NOTICES)[number];
 
@@ -19,8 +19,15 @@ export const SITE_CAUSE_TEXTS: Readonly<Record<SiteCause, string>> = {
   frozen: "a task accepts connections, but never reads from them",
   broken: "a task gives no valid answer to any request, so visitors get 502 or 504",
   unanswered: "one task answers no request before its visitors give up, while other tasks do",
+  busy: "a task is busy or hangs, so its visitors wait",
   bypassed: "a task accepts no connections, so it gets no requests",
   "bad-gateway": "some requests get no valid answer from their task, so visitors get 502 or 504",
   errors: "the application answers some requests with a status of 500 or above",
   abandoned: "visitors give up before the application answers",
 };
+
+/** This cause is about the edge itself, which gives it for all of its sites. It makes a notice. */
+export const CLOSED_FIREWALL = {
+  cause: "firewall",
+  detail: "the firewall seems to block port 443, and no request has arrived since skepd started",
+} as const;

@@ -5,7 +5,7 @@ import { checkFreezes } from "./freeze-check-loop.ts";
 test.each([
   ["works", {}, undefined],
   ["is paused", { isPaused: true }, { how: "paused" }],
-  ["is paused for a backup", { isPaused: true, isBySkep: true }, undefined],
+  ["is paused for a backup", { isPaused: true, isBySkep: true }, { how: "held" }],
   ["is stopped by a signal", { isStopped: true }, { how: "stopped" }],
   ["runs in a virtual machine", { isStopped: true, list: undefined }, undefined],
   ["has no known process yet", { pid: undefined }, {}],

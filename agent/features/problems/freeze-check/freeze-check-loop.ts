@@ -42,7 +42,7 @@ async function look(ports: FreezePorts, id: TaskId, last: Look | undefined): Pro
   // A skepd that has just started learns its tasks' processes in a moment.
   if (!pid || !containerId) return { frozen: {} };
   // Skep itself pauses a task to copy its volumes.
-  if (runtime.wasPausedSince?.(id, clock.now() - PERIOD_MS)) return {};
+  if (runtime.wasPausedSince?.(id, clock.now() - PERIOD_MS)) return { frozen: { how: "held" } };
   if (worker.lastSeenOf(id)?.isPaused) return { frozen: { how: "paused" } };
   const processList = last?.processList ?? (await ports.findProcessList(pid, containerId));
   if (processList === undefined) return {};

@@ -12,12 +12,19 @@ import type { Traffic } from "../traffic.ts";
 import { FirewallWatch } from "./firewall-watch.ts";
 import { type KnockOutcome, type KnockPorts, knock } from "./knock-driver.ts";
 
+/** Keeps `FirewallWatch.wasOpen` through a restart. */
+export interface FirewallMemory {
+  readonly wasOpen: boolean;
+  saveWasOpen(wasOpen: boolean): void;
+}
+
 export interface EntranceOptions extends KnockPorts {
   /** The HTTPS port. */
   readonly port: number;
   readonly traffic: Traffic;
   readonly logger: Logger;
   readonly findClosedPorts: () => Promise<readonly number[]>;
+  readonly firewallMemory: FirewallMemory;
   readonly onRound: () => void;
 }
 
@@ -29,7 +36,7 @@ const LATE_PASS_MS = 2_000;
 
 export class Entrance {
   readonly #options: EntranceOptions;
-  readonly #firewall = new FirewallWatch();
+  readonly #firewall: FirewallWatch;
   readonly #rounds: Reconciler;
   #instance: Instance | undefined;
   #followedAt: Instant = 0;
@@ -38,6 +45,7 @@ export class Entrance {
 
   constructor(options: EntranceOptions) {
     this.#options = options;
+    this.#firewall = new FirewallWatch(options.firewallMemory.wasOpen);
     const onFailure = (error: unknown): void =>
       options.logger.warn({ err: messageOf(error) }, "cannot read the host's firewall");
     const pass = (): Promise<Instant | null> => this.#round();
@@ -47,6 +55,10 @@ export class Entrance {
 
   get trouble(): Trouble | undefined {
     return this.#trouble;
+  }
+
+  get mayBeClosed(): boolean {
+    return this.#firewall.mayKeepVisitorsOut;
   }
 
   /** The owner calls this after each pass. The process is checked while it has the HTTPS port. */
@@ -59,7 +71,7 @@ export class Entrance {
   }
 
   async #round(): Promise<Instant | null> {
-    const { port, clock, traffic, findClosedPorts, onRound } = this.#options;
+    const { port, clock, traffic, findClosedPorts, firewallMemory, onRound } = this.#options;
     const [instance, firewall] = [this.#instance, this.#firewall];
     if (!instance?.summary.openPorts.includes(port)) return null;
     const isSuspect = this.#trouble !== undefined || clock.now() - this.#followedAt > LATE_PASS_MS;
@@ -69,6 +81,7 @@ export class Entrance {
     try {
       if (firewall.isReadingDue(traffic.started))
         firewall.noteReading((await findClosedPorts()).includes(port));
+      firewallMemory.saveWasOpen(firewall.wasOpen);
     } finally {
       if (instance === this.#instance) this.#trouble = troubleOf(port, outcome, firewall);
       onRound();

@@ -12,11 +12,17 @@ const LINGER_ROUNDS = 60;
 
 export class FirewallWatch {
   /** `passable` rules look closed, but always did, or keep letting requests in. */
-  #rules: "open" | "closed" | "passable" = "passable";
+  #rules: "open" | "closed" | "passable";
+  #looksClosed = false;
   #closedRounds = 0;
   #requests = 0;
   #quietRounds = Number.POSITIVE_INFINITY;
   #unreadRounds = Number.POSITIVE_INFINITY;
+
+  /** @param wasOpen is what `wasOpen` last returned in the skepd before this one */
+  constructor(wasOpen: boolean) {
+    this.#rules = wasOpen ? "open" : "passable";
+  }
 
   /** Begins a round. */
   isReadingDue(requests: number): boolean {
@@ -31,10 +37,21 @@ export class FirewallWatch {
 
   noteReading(looksClosed: boolean): void {
     this.#unreadRounds = 0;
+    this.#looksClosed = looksClosed;
     if (!looksClosed) this.#rules = "open";
     else if (this.#rules === "open") this.#rules = "closed";
     else if (this.#quietRounds === 0 && this.#closedRounds > LINGER_ROUNDS)
       this.#rules = "passable";
+  }
+
+  /** True if the rules have looked open, and no requests have disproved a reading since. */
+  get wasOpen(): boolean {
+    return this.#rules !== "passable";
+  }
+
+  /** True if the rules always looked closed, and no request has come through yet. */
+  get mayKeepVisitorsOut(): boolean {
+    return this.#looksClosed && !this.wasOpen && this.#quietRounds === Number.POSITIVE_INFINITY;
   }
 
   get keepsVisitorsOut(): boolean {

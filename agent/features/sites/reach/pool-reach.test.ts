@@ -64,10 +64,9 @@ test("blames no task of a sticky site for its impatient visitor", () => {
 });
 
 test("knocks once for a long poll, and at a frozen task until it reacts", () => {
-  const pool = play(["aw", "aw", "aa"]);
+  const pool = play(["aw", "ag", "aa"]);
   expect(pool.doubted).toEqual(["t0", "t1"]);
   pool.noteKnock("t0", true);
-  pool.noteKnock("t1", false);
   pool.noteKnock("t1", false);
   expect(told(pool)).toBe("ok");
   pool.noteKnock("t1", false);
@@ -75,6 +74,19 @@ test("knocks once for a long poll, and at a frozen task until it reacts", () => 
   expect([pool.doubted, told(play(["a"]), pool)]).toEqual([["t1"], "failing frozen t1"]);
   pool.noteKnock("t1", true);
   expect([pool.doubted, told(pool)]).toEqual([[], "ok"]);
+});
+
+test.each([
+  ["still waits", ".", "ok busy t0"],
+  ["gets the answer", "a", "ok"],
+  ["gives up", "g", "failing frozen t0"],
+  ["gets a 504", "b", "failing frozen t0"],
+])("judges a silent worker whose visitor %s", (_what, round, result) => {
+  const pool = play(["ag"]);
+  pool.noteKnock("t0", true);
+  play(["w"], {}, pool);
+  for (let count = 0; count < 6; count++) pool.noteKnock("t0", false);
+  expect(told(play([round], {}, pool))).toBe(result);
 });
 
 test("believes an answer more than a knock", () => {

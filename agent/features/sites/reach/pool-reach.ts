@@ -29,6 +29,7 @@ const FRESH_ROUNDS = 12;
 const UNCONNECTED_ROUNDS = 3;
 /** Fewer abandoned requests in a row may have come to one task by chance. */
 const MIN_ABANDONED = 5;
+const SILENT_KNOCKS = 2;
 
 class ServerReach {
   readonly broken = new Streak();
@@ -42,10 +43,12 @@ class ServerReach {
   /** True if the task has shown no sign of life since a request that it has not answered. */
   isInDoubt = false;
   silentKnocks = 0;
+  /** True if a request was abandoned or has broken since the task's last sign of life. */
+  hasLostRequest = false;
 
   /** A server with one worker is silent during a slow request too, whose visitor still waits. */
   get isFrozen(): boolean {
-    return this.silentKnocks >= (this.abandonedCount > 0 ? 2 : 3);
+    return this.hasLostRequest && this.silentKnocks >= SILENT_KNOCKS;
   }
 
   note({ isUp, sent, answered, broken, abandoned }: ServerRound): void {
@@ -54,6 +57,7 @@ class ServerReach {
     this.broken.note(broken > abandoned);
     this.abandoned.note(abandoned > 0);
     this.abandonedCount += abandoned;
+    this.hasLostRequest ||= abandoned + broken > 0;
     this.answeredCount = abandoned > 0 ? 0 : this.answeredCount + answered;
     this.hasJustAnswered = answered > 0;
     if (this.hasJustAnswered) {
@@ -61,6 +65,7 @@ class ServerReach {
       this.abandoned.end();
       this.abandonedCount = 0;
       this.silentKnocks = 0;
+      this.hasLostRequest = false;
       this.isInDoubt = false;
     }
     this.isInDoubt ||= sent > answered || abandoned > 0;
@@ -110,7 +115,10 @@ export class PoolReach {
     if (server === undefined) return;
     // The task has thawed, and the requests that were abandoned meanwhile say nothing more.
     if (server.isFrozen && hasReacted) server.abandoned.end();
-    if (hasReacted) server.isInDoubt = false;
+    if (hasReacted) {
+      server.isInDoubt = false;
+      server.hasLostRequest = false;
+    }
     server.silentKnocks = server.isInDoubt && !server.hasJustAnswered ? server.silentKnocks + 1 : 0;
   }
 
@@ -140,6 +148,8 @@ export class PoolReach {
         return ifAny(this.#upAnd((one) => one.broken.isLasting));
       case "unanswered":
         return ifAny(this.#upAnd((one) => this.#isOddOneOut(one)));
+      case "busy":
+        return ifAny(this.#upAnd((one) => one.silentKnocks >= SILENT_KNOCKS));
       case "bypassed":
         return ifAny(this.#named((one) => one.downRounds >= UNCONNECTED_ROUNDS));
       case "bad-gateway":

@@ -1,5 +1,6 @@
 /** Gathers the evidence that this edge reaches each site's tasks, and reports it to the leader. */
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
+import { CLOSED_FIREWALL } from "../../../../shared/features/sites/reach.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import type { Probe } from "../../../capability/probe.ts";
 import type { ProxyCounts } from "../haproxy/answers.ts";
@@ -34,7 +35,7 @@ export class SiteProbe {
   }
 
   /** The owner calls this after each pass. Each full reading of the meter makes a round. */
-  async follow(process: Followed | undefined, wanted: Wanted): Promise<void> {
+  async follow(process: Followed | undefined, wanted: Wanted, mayBeClosed: boolean): Promise<void> {
     const { probe } = this.#options;
     if (process === undefined) {
       probe.skip(wanted.sites.size === 0 ? NO_SITES : "HAProxy does not run");
@@ -58,7 +59,11 @@ export class SiteProbe {
         if (pool.isAtRest) this.#pools.delete(key);
         return pool;
       });
-      results.set(site.id, siteResult(pools));
+      const result = siteResult(pools);
+      results.set(
+        site.id,
+        mayBeClosed && !result.cause ? { ...result, ...CLOSED_FIREWALL } : result,
+      );
     }
     probe.report(results);
   }

@@ -144,3 +144,22 @@ test("of two frozen services on a node, the site's own explains its failure", as
     { services: [{ name: "shop", isUnreachable: true }] },
   ]);
 });
+
+test("Skep's own pause excuses the silence of that task, while it lasts", async () => {
+  const { report, freeze, frozen, after } = await start();
+  freeze("shop", { how: "held" });
+  freeze("blog", { how: "held" }, "b");
+  report("frozen", { names: ["shop", "blog"] });
+  expect(await after(60)).toMatchObject([{ services: [{ name: "blog" }] }]);
+  frozen.clear();
+  expect(await after(6)).toHaveLength(2);
+});
+
+test("makes one notice of an edge whose firewall looks closed", async () => {
+  const { cluster, report, after } = await start();
+  for (const edge of ["a", "d"]) report("firewall", { edge, names: ["shop", "blog"], about: [] });
+  expect(await after(3)).toEqual([]);
+  expect(cluster.manager().list().notices).toMatchObject([
+    { kind: "site-firewall", nodes: [{ id: "a" }] },
+  ]);
+});

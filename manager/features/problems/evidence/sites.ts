@@ -9,6 +9,7 @@ import type { Notice, ProblemKind } from "../../../../shared/domain/verdict/prob
 import { PROBLEMS_OF_TASKS } from "../../../../shared/domain/verdict/verdict.ts";
 import { routesOf } from "../../../../shared/features/sites/labels.ts";
 import {
+  CLOSED_FIREWALL,
   SITE_CAUSE_TEXTS,
   SITE_FAILURES,
   SITE_NOTICES,
@@ -26,6 +27,7 @@ import {
   type Scene,
   serviceSubject,
 } from "../finding.ts";
+import { isPausedBySkep } from "../frozen-tasks.ts";
 import { areRebooting } from "../reboots.ts";
 import { counted, hashOf, namesOf, sentence } from "../wording.ts";
 import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
@@ -44,6 +46,8 @@ const NO_TASK_MS = 15_000;
 const CAUSES: readonly SiteCause[] = [...SITE_FAILURES, ...SITE_NOTICES];
 /** These lie between the edge and the tasks, so they may hit many sites at once. */
 const OF_THE_PATH: readonly SiteCause[] = ["no-task", "no-connection"];
+/** A paused task causes these. It takes no more connections once its backlog is full. */
+const OF_A_PAUSE: readonly SiteCause[] = ["frozen", "unanswered", "busy", "no-connection"];
 const OF_NODES: readonly ProblemKind[] = [
   "lost-node",
   "failing-disk",
@@ -71,7 +75,10 @@ export function checkSites(scene: Scene, board: EvidenceBoard): Judgement {
   const failures = groupBy(complaints.filter(isFailure), (one) => keyOf(scene, one));
   return {
     findings: [...failures].flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []),
-    notices: complaints.filter((one) => !isFailure(one)).map((one) => noticeOf(scene, one)),
+    notices: [
+      ...complaints.filter((one) => !isFailure(one)).map((one) => noticeOf(scene, one)),
+      ...firewallNotices(scene, results),
+    ],
   };
 }
 
@@ -87,7 +94,9 @@ function worstComplaint(
     const told = results.flatMap((result) => {
       const edge = result.cause === cause ? tx.get("node", result.nodeId) : undefined;
       if (edge === undefined || !isEdge(edge) || !isPresent(scene, edge)) return [];
-      const tasks = tasksIn(scene, id, result);
+      const tasks = tasksIn(scene, id, result).filter(
+        (task) => !(OF_A_PAUSE.includes(cause) && isPausedBySkep(scene, task)),
+      );
       return tasks.length > 0 ? { edge, tasks } : [];
     });
     if (told.length === 0) continue;
@@ -188,6 +197,16 @@ function noticeOf(scene: Scene, complaint: Complaint): Notice {
     nodes: nodes.map(nodeSubject),
     ...ownedBy([service.owner]),
   };
+}
+
+function firewallNotices(scene: Scene, results: readonly NodeResult[]): readonly Notice[] {
+  const closed = results.filter(({ cause }) => cause === CLOSED_FIREWALL.cause);
+  return [...new Set(closed.map(({ nodeId }) => nodeId))].flatMap((id) => {
+    const edge = scene.tx.get("node", id);
+    if (edge === undefined || !isEdge(edge) || !isPresent(scene, edge)) return [];
+    const text = `On ${edgesText([edge])}, ${CLOSED_FIREWALL.detail}.`;
+    return { kind: "site-firewall", text, services: [], nodes: [nodeSubject(edge)] };
+  });
 }
 
 function nodesOf({ tx }: Scene, tasks: readonly Task[]): readonly Node[] {
