@@ -13,6 +13,7 @@ const OLD_TEXTS = "shared/domain/old-texts/";
 const OTHERS: Readonly<Record<string, readonly string[]>> = {
   "a container engine": [
     "agent/engine-proxy/adapters/image-calls.ts",
+    "agent/images/repair/repair-images-driver.ts",
     "agent/runtime/docker/log-options-driver.ts",
     "agent/runtime/docker/rejection.ts",
     "agent/runtime/docker/start-probe-driver.ts",
@@ -23,11 +24,13 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "shared/features/logs/engine-errors.ts",
   ],
   "a registry": ["agent/images/choose-image.ts", "manager/features/problems/start-errors.ts"],
+  rsync: ["agent/features/volume-moves/rsync/rsync-command.ts"],
   restic: ["agent/features/volume-backups/restic-output.ts"],
   "nft, iptables, ip and bridge": [
     "agent/features/problems/engine-check/rules-driver.ts",
     "agent/features/sites/firewall.ts",
     "agent/network/kernel/commands/commands-driver.ts",
+    "agent/network/kernel/connections/plan-renewal.ts",
     "agent/network/kernel/overlay/guard-driver.ts",
     "agent/network/kernel/overlay/plan-filter.ts",
     "agent/network/support/nft-refusal.ts",

@@ -116,9 +116,11 @@ describe.skipIf(unavailable(...HOSTS_NEED))("failing sites", { ...LONG, timeout:
 
   test("names an edge whose firewall begins to keep the visitors out", async () => {
     await closeFirewall(edge, "policy");
-    await shows(/host-2 is broken.*firewall has closed port 443/).finally(() =>
-      openFirewall(edge, "policy"),
-    );
+    try {
+      await shows(/host-2 is broken.*firewall has closed port 443/);
+    } finally {
+      await openFirewall(edge, "policy");
+    }
     await shows();
   });
 

@@ -10,6 +10,7 @@ import { renewAdvice } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
 import { clusterCertificateFindings, siteCertificateFindings } from "./certificates.ts";
 import { PROBLEMS } from "./feature.ts";
+import { PROBLEMS_VIEW } from "./source.ts";
 
 const GIB = 2 ** 30;
 const DAY_MS = 86_400_000;
@@ -132,7 +133,10 @@ test("the list has at most eleven problems of a kind, and counts them in the met
   await cluster.run(30);
   expect(signs(cluster)).toBe("+".repeat(11));
   expect(cluster.problems().flatMap(({ services }) => services)).toHaveLength(40);
-  const views = { ...NO_VIEWS, read: () => cluster.manager() };
+  const views = {
+    ...NO_VIEWS,
+    read: (key) => (key === PROBLEMS_VIEW ? cluster.manager() : undefined),
+  };
   const [family] = cluster.store.view((tx) => PROBLEMS.metrics().families(tx, false, 0, views));
   expect(family.samples.filter(({ value }) => value > 0)).toMatchObject([
     { labels: { kind: "waiting-tasks", severity: "critical" }, value: 11 },

@@ -6,7 +6,7 @@ import type { Subject } from "./problem.ts";
 /** The evidence that nodes gather. */
 export const PROBE_KINDS = ["disk", "path", "network", "site", "loop"] as const;
 export type ProbeKind = (typeof PROBE_KINDS)[number];
-export type EvidenceKind = "commit" | ProbeKind;
+type EvidenceKind = "commit" | ProbeKind;
 
 /** The worst comes first. Evidence is overdue when its probe has stopped reporting. */
 export const EVIDENCE_STATES = ["failing", "overdue", "ok", "not-checked"] as const;

@@ -75,11 +75,17 @@ test("gives an edge time to learn of a task", async () => {
   expect(await after(8)).toMatchObject([{ kind: "unreachable-site" }]);
 });
 
-test("makes a notice of the application's own errors", async () => {
+test.each([
+  ["errors", "site-errors"],
+  ["bad-gateway", "site-bad-gateway"],
+  ["bypassed", "site-bypassed"],
+  ["abandoned", "site-abandoned"],
+  ["busy", "site-busy"],
+])("makes only a notice of the cause %s", async (cause, kind) => {
   const { cluster, report, after } = await start();
-  report("errors", { about: [] });
+  report(cause, { about: [] });
   expect(await after(3)).toEqual([]);
-  expect(cluster.manager().list().notices).toMatchObject([{ kind: "site-errors" }]);
+  expect(cluster.manager().list().notices).toMatchObject([{ kind }]);
 });
 
 test("ignores a node that is no edge, unknown causes, and tasks that are not the site's", async () => {
