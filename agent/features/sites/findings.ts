@@ -23,7 +23,7 @@ export function edgeFindings({ report, sites, unsaved, closed }: EdgeFacts): rea
     closed.length > 0 &&
       warning(
         SUBJECT,
-        `this host's firewall denies what no rule accepts: open ${ports} for the sites`,
+        `this host's firewall seems to block or redirect visitors: open ${ports} for the sites`,
       ),
   ]);
 }

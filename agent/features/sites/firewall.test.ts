@@ -48,3 +48,41 @@ test.each([
 ])("reads %s", (_name, text, closed) => {
   expect(closedPorts(text, [80, 443])).toEqual(closed);
 });
+
+const early = (...rules) => ruleset("prerouting", "accept", ...rules);
+const REDIRECT = `tcp dport 443 ${COUNTER} redirect to :8443`;
+const behindJump = (condition, name, ...rules) =>
+  early(`${condition} jump ${name}\n\t}\n\n\tchain ${name} {`, ...rules);
+
+test.each([
+  ["a redirect", early(REDIRECT)],
+  ["a redirect that nft cannot translate", early('tcp dport 443 xt target "REDIRECT"')],
+  [
+    "a redirect of an open port",
+    early(REDIRECT) + ruleset("input", "drop", "tcp dport 443 accept"),
+  ],
+  ["DNAT", early('iifname "eth0" tcp dport { 80, 443 } comment "we accept" dnat to 10.0.0.1:3')],
+  ["a transparent proxy", early(`tcp dport 443 ${COUNTER} tproxy to :3 accept`)],
+  ["dropped SYNs", early("tcp flags & (fin | syn | rst | ack) == syn tcp dport 443 drop")],
+  ["a rule behind a jump", behindJump("fib daddr type local", "old", REDIRECT)],
+  ["a last rule", early("ct state established accept", "tcp dport 22 accept", "drop")],
+])("finds that visitors are lost before the input chain to %s", (_name, text) => {
+  expect(closedPorts(text, [443])).toEqual([443]);
+});
+
+test.each([
+  ["Skep's own redirect", early(REDIRECT).replace("ip filter", "inet skep")],
+  ["Swarm's published port", behindJump("", "DOCKER-INGRESS", "tcp dport 443 dnat to 172.18.0.2")],
+  ["a redirect for one address", early(`ip daddr 192.0.2.1 ${REDIRECT}`)],
+  ["a jump for some senders", behindJump("ip saddr @banned", "trap", REDIRECT)],
+  ["a proxy for containers", early(`iifname "docker0" ${REDIRECT}`)],
+  ["a list of allowed senders", behindJump("tcp dport 443", "cdn", "ip saddr @cdn return", "drop")],
+  ["a map of verdicts", early("tcp dport vmap @ports", "drop")],
+  ["a rate limit", early("tcp dport 443 limit rate over 100/second drop")],
+  ["a filter for bad flags", early("tcp flags & (fin | syn) == fin | syn drop")],
+  ["a redirect to the port", early("tcp dport { 443, 8443 } redirect to :443")],
+  ["a redirect of other ports", early("tcp dport 4430 redirect to :1", "udp dport 443 drop")],
+  ["a redirect for IPv6 alone", early(REDIRECT).replace("ip filter", "ip6 nat")],
+])("finds that visitors get past %s", (_name, text) => {
+  expect(closedPorts(text, [443])).toEqual([]);
+});

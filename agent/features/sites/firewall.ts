@@ -1,4 +1,5 @@
 /** Guesses from the host's rules which of the edge's ports its firewall keeps closed. */
+import { isTakenBeforeInput, listsPort } from "./prerouting.ts";
 
 const OWN_TABLE = /^table \w+ skep(?:_\w+)? \{\n.*?^\}/gms;
 const CHAIN = /^\tchain \S+ \{\n(.*?)^\t\}/gms;
@@ -10,20 +11,24 @@ const CLOSES =
 /** The listing does not show the ports of such a rule. */
 const OPENS_UNSEEN = /(?:\bmultiport\b|\bdport @).*\baccept\b|\bdport vmap\b/;
 
+/** @param ruleset output of `nft --terse list ruleset`, which also shows the rules of iptables */
+export function closedPorts(ruleset: string, ports: readonly number[]): readonly number[] {
+  const foreign = ruleset.replaceAll(OWN_TABLE, "");
+  const refused = refusedAtInput(foreign, ports);
+  return ports.filter((port) => refused.includes(port) || isTakenBeforeInput(foreign, port));
+}
+
 /**
  * A port counts as open if any rule accepts it, because following every jump and condition would
  * take a firewall's whole logic.
- *
- * @param ruleset output of `nft --terse list ruleset`, which also shows the rules of iptables
  */
-export function closedPorts(ruleset: string, ports: readonly number[]): readonly number[] {
-  const foreign = ruleset.replaceAll(OWN_TABLE, "");
+function refusedAtInput(foreign: string, ports: readonly number[]): readonly number[] {
   const chains = [...foreign.matchAll(CHAIN)].map(([, body = ""]) => body.trim());
   const deniesByDefault = chains.some((body) => {
     const lastRule = body.split("\n").at(-1)?.trim() ?? "";
     return /\bhook input\b/.test(body) && (/policy drop/.test(body) || REFUSES_ALL.test(lastRule));
   });
-  const entering = chains.filter((body) => /\bhook (?:input|prerouting)\b/.test(body)).join("\n");
+  const entering = chains.filter((body) => /\bhook input\b/.test(body)).join("\n");
   const rules = foreign.replaceAll(/^.*\budp dport\b.*$/gm, "");
   if (OPENS_UNSEEN.test(rules)) return [];
   return ports.filter(
@@ -33,7 +38,5 @@ export function closedPorts(ruleset: string, ports: readonly number[]): readonly
 
 /** @param form captures a rule's port, range or list */
 function hasRule(rules: string, form: RegExp, port: number): boolean {
-  return [...rules.matchAll(form)]
-    .flatMap(([, listed = ""]) => [...listed.matchAll(/(\d+)(?:-(\d+))?/g)])
-    .some(([, low, high = low]) => Number(low) <= port && port <= Number(high));
+  return [...rules.matchAll(form)].some(([, listed = ""]) => listsPort(listed, port));
 }

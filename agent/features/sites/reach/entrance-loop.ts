@@ -100,10 +100,10 @@ function troubleOf(
     return { state: "failed", problem };
   }
   if (outcome === "unconnected") {
-    const problem = `port ${port} accepts no connections, not even from this host. Its firewall blocks the port, or HAProxy does not listen`;
+    const problem = `port ${port} accepts no connections, not even from this host. Its firewall blocks the port, HAProxy does not listen, or the host has no free source ports`;
     return { state: "failed", problem };
   }
   if (!keepsVisitorsOut) return undefined;
-  const problem = `this host's firewall has closed port ${port}, and no request arrives. Open the port again`;
+  const problem = `this host's firewall has closed port ${port} or redirects it, and no request arrives. Find the rule with \`nft list ruleset\`, and open the port again`;
   return { state: "running", problem };
 }
