@@ -26,6 +26,12 @@ const rule = (table: string, text: string): Kind => ({
   cause: ({ victim }) => addRule(victim, table, text),
 });
 
+/** Sets the soft limit as the process's own user, who needs no CAP_SYS_RESOURCE for that. */
+const limitFiles = (soft: string): string => `sh -ec '
+  owner=$(stat -c "--reuid=%u --regid=%g" /proc/$0)
+  hard=$(grep "open files" /proc/$0/limits | tr -s " " | cut -d " " -f 5)
+  setpriv $owner --clear-groups prlimit --pid $0 --nofile=${soft}:'`;
+
 export const MISHAPS: Kinds = {
   // A hardening script runs.
   "forwarding-off": setting("net.ipv4.ip_forward", "0"),
@@ -72,10 +78,7 @@ export const MISHAPS: Kinds = {
   },
   // The proxy runs, but has reached its limit of open files.
   "proxy-out-of-files": {
-    async cause({ victim }) {
-      const raise = `sh -c 'prlimit --pid $0 --nofile=$(prlimit --pid $0 -n -o HARD --noheadings --raw):'`;
-      return changeProcesses(victim, "haproxy", "prlimit --nofile=8: --pid", raise);
-    },
+    cause: ({ victim }) => changeProcesses(victim, "haproxy", limitFiles("8"), limitFiles("$hard")),
   },
   "frozen-name-server": frozen("name server"),
   // A backup script pauses the database for a snapshot, and dies.
