@@ -3,7 +3,8 @@
 import { isBind, plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
-import { isAtOrIn, isSystemPath, type PathNote } from "../../../shared/domain/volumes/folders.ts";
+import { isAtOrIn, type PathNote } from "../../../shared/domain/volumes/folders.ts";
+import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
 import type { Remark } from "../remark.ts";
 import type { Facts, PackedFolder, Project, ProjectFile } from "./facts.ts";
 

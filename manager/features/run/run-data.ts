@@ -7,13 +7,13 @@ import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { isOnNode, isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import {
-  isSystemPath,
   PATHS_LABEL,
   type PathNotes,
   parseFolderName,
 } from "../../../shared/domain/volumes/folders.ts";
 import { mountsOf, targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
 import type { RunRequest } from "../../../shared/features/run/api.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";

@@ -2,7 +2,7 @@
 
 import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { Mount } from "../../../shared/domain/spec.ts";
-import { isSystemPath } from "../../../shared/domain/volumes/folders.ts";
+import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";

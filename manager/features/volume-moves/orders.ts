@@ -5,7 +5,7 @@ import { deviceNeedsOf } from "../../../shared/domain/devices/node-devices.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { TaskNeed } from "../../../shared/domain/needs-topic.ts";
 import type { MovedVolume, MoveStep, VolumeMove } from "../../../shared/domain/objects.ts";
-import { isSystemPath } from "../../../shared/domain/volumes/folders.ts";
+import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
 import {
   type FillSource,
   type TransferOrder,

@@ -58,27 +58,6 @@ function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-const SYSTEM_TREES: readonly string[] = [
-  ...["/boot", "/dev", "/proc", "/run", "/sys", "/lib/modules", "/usr/lib/modules"],
-  ...["/usr/share/zoneinfo", "/etc/ssl/certs", "/var/lib/docker", "/var/lib/containerd"],
-  ...["/var/lib/containers", "/var/log/journal", "/tmp/.X11-unix"],
-];
-
-const SYSTEM_PATHS: readonly string[] = [
-  ...["/", "/etc", "/tmp", "/usr", "/var", "/var/log", "/var/tmp"],
-  ...["/etc/localtime", "/etc/timezone", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"],
-  ...["/etc/passwd", "/etc/group", "/etc/machine-id", "/etc/os-release"],
-];
-
-/** True if each machine has the path for its own purposes, so that it holds no service's data. */
-export function isSystemPath(path: string): boolean {
-  // Desktops mount disks there.
-  if (isInFolder(path, "/run/media")) return false;
-  return (
-    SYSTEM_PATHS.includes(plainPath(path)) || SYSTEM_TREES.some((tree) => isAtOrIn(path, tree))
-  );
-}
-
 export function isAtOrIn(path: string, folder: string): boolean {
   return plainPath(path) === plainPath(folder) || isInFolder(path, folder);
 }

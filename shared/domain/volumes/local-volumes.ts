@@ -7,7 +7,8 @@ import { ownerOfStep } from "../labels/step-label.ts";
 import type { Mount, ServiceSpec } from "../spec.ts";
 import { expandSpec } from "../specs/expand-spec.ts";
 import { TemplateError } from "../specs/template.ts";
-import { folderName, isSystemPath, PATHS_LABEL, type PathNote } from "./folders.ts";
+import { folderName, PATHS_LABEL, type PathNote } from "./folders.ts";
+import { isSystemPath } from "./system-paths.ts";
 
 export interface LocalVolume {
   /** Templates are expanded. `folderName` gives that of a folder. */

@@ -13,7 +13,7 @@ import {
   type NodeDisk,
   percentUsed,
 } from "../../../shared/features/problems/disks-topic.ts";
-import { formatRoundedDuration } from "../../../shared/util/duration.ts";
+import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatShortBytes } from "../../../shared/util/size.ts";
 import { moment } from "../../address-client.ts";
 import { Badge } from "../../parts/badge.tsx";
@@ -92,9 +92,7 @@ export function EvidenceCard({ node }: NodeProps): JSX.Element | null {
         {lines.map(({ what, state, ageMs, detail }) => (
           <Fact key={what} name={what}>
             <Badge tone={EVIDENCE_TONES[state]}>{state.replace("-", " ")}</Badge>{" "}
-            {ageMs !== undefined && (
-              <span class="muted">worked {formatRoundedDuration(ageMs)} ago</span>
-            )}
+            {ageMs !== undefined && <span class="muted">worked {formatDuration(ageMs)} ago</span>}
             {detail !== undefined && <div class="muted">{detail}</div>}
           </Fact>
         ))}

@@ -3,8 +3,9 @@
 import type { ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import type { KeptVolume, MigrationPlace } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { isSystemPath, PATHS_LABEL } from "../../../../shared/domain/volumes/folders.ts";
+import { PATHS_LABEL } from "../../../../shared/domain/volumes/folders.ts";
 import { isUnnamed, mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import {
   type ClusterName,

@@ -1,7 +1,8 @@
 /** Finds the services that must move together, so that no container is on both clusters' networks. */
 
 import type { ApiNetwork, ApiService } from "../../../../shared/domain/api/api-types.ts";
-import { isAtOrIn, isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
+import { isAtOrIn } from "../../../../shared/domain/volumes/folders.ts";
+import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { type Choice, chooseWay } from "./choice.ts";
 import {

@@ -13,7 +13,7 @@ import {
   rebootOf,
 } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { isOnNode, type TaskState } from "../../../../shared/domain/task-state.ts";
-import { isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
+import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import type { AddressStatus } from "../../../../shared/features/sites/floating/address-report.ts";
 import { formatExactDuration } from "../../../../shared/util/duration.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";

@@ -3,12 +3,12 @@
 import type { ApiService, ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import { parseCopyName } from "../../../../shared/domain/volumes/copy-names.ts";
-import { isSystemPath } from "../../../../shared/domain/volumes/folders.ts";
 import {
   IMAGE_VOLUMES_LABEL,
   isSingleReplica,
 } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import { CREATOR_LABEL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";

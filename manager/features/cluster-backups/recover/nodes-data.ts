@@ -6,7 +6,7 @@ import type {
   Task,
   VolumeHome,
 } from "../../../../shared/domain/objects.ts";
-import { isSystemPath, parseFolderName } from "../../../../shared/domain/volumes/folders.ts";
+import { parseFolderName } from "../../../../shared/domain/volumes/folders.ts";
 import {
   boundFolderOf,
   isLocalDriver,
@@ -14,6 +14,7 @@ import {
   mountsLocalVolume,
   withPlainVolumes,
 } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import type { UnsavedMount } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";

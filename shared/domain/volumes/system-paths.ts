@@ -1,0 +1,24 @@
+/** Tells the paths that belong to a machine from those that may hold the data of a service. */
+import { isInFolder, plainPath } from "../labels/api-access.ts";
+import { isAtOrIn } from "./folders.ts";
+
+const SYSTEM_TREES: readonly string[] = [
+  ...["/boot", "/dev", "/proc", "/run", "/sys", "/lib/modules", "/usr/lib/modules"],
+  ...["/usr/share/zoneinfo", "/etc/ssl/certs", "/var/lib/docker", "/var/lib/containerd"],
+  ...["/var/lib/containers", "/var/log/journal", "/tmp/.X11-unix"],
+];
+
+const SYSTEM_PATHS: readonly string[] = [
+  ...["/", "/etc", "/tmp", "/usr", "/var", "/var/log", "/var/tmp"],
+  ...["/etc/localtime", "/etc/timezone", "/etc/hosts", "/etc/hostname", "/etc/resolv.conf"],
+  ...["/etc/passwd", "/etc/group", "/etc/machine-id", "/etc/os-release"],
+];
+
+/** True if each machine has the path for its own purposes, so that it holds no service's data. */
+export function isSystemPath(path: string): boolean {
+  // Desktops mount disks there.
+  if (isInFolder(path, "/run/media")) return false;
+  return (
+    SYSTEM_PATHS.includes(plainPath(path)) || SYSTEM_TREES.some((tree) => isAtOrIn(path, tree))
+  );
+}
