@@ -57,7 +57,7 @@ export function elsewhereThan(listening: ListeningPorts, port: number): Elsewher
 }
 
 /** The kernel prints words of 32 bits in the machine's byte order, which is little-endian. */
-function addressesOf(hex: string): readonly BindAddress[] {
+export function addressesOf(hex: string): readonly BindAddress[] {
   const words = (hex.match(/.{8}/g) ?? []).map((word) => word.match(/../g)?.reverse().join(""));
   const bits = BigInt(`0x0${words.join("")}`);
   // Java opens its IPv4 sockets as `::ffff:ADDRESS`.

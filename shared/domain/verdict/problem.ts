@@ -88,7 +88,7 @@ export interface Subject {
   readonly name: string;
   /** Of a team's service. */
   readonly owner?: string;
-  /** Set on a site whose requests fail, also in the problem that explains the failures. */
+  /** Set on a service whose connections fail, also in the problem that explains the failures. */
   readonly isUnreachable?: boolean;
 }
 

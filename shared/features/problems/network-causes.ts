@@ -19,3 +19,6 @@ export type NetworkCause =
   | "task-mtu"
   /** The node has seen no harm from it. */
   | "remark";
+
+/** A task's own connections get no answer. This result of `network` is about the called tasks. */
+export const UNANSWERED = "unanswered";

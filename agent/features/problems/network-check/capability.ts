@@ -12,7 +12,7 @@ import { type Rounds, runRounds } from "./rounds-loop.ts";
 export const networkCheck: Capability = {
   name: "network-check",
   start(node) {
-    const { kernel, network, membership, model, signal } = node;
+    const { clock, kernel, network, membership, model, signal } = node;
     const [pathEvidence, hostEvidence] = [openProbe(node, "path"), openProbe(node, "network")];
     if (kernel === undefined) {
       const { lacking } = network.diagnose?.() ?? {};
@@ -35,7 +35,7 @@ export const networkCheck: Capability = {
       knock,
     });
     const hasTrouble = (peer: NodeId): boolean => paths.hasTrouble(peer);
-    const host = new HostProbe({ kernel, network, model, hasTrouble, signal });
+    const host = new HostProbe({ clock, kernel, network, model, hasTrouble, signal });
     const hasRoutes = kernel.namespace.pid === undefined;
     if (!hasRoutes) pathEvidence.skip(OUTSIDE);
     return {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { changesFirewall } from "../../../network/kernel/watch/monitor-line.ts";
-import { answerFaults, resultsOf, setupFaults } from "./faults.ts";
+import { answerFaults, mtuFaults, resultsOf, setupFaults } from "./faults.ts";
 import { Questions } from "./questions-loop.ts";
 import { TaskLinks } from "./task-links-loop.ts";
 
@@ -107,4 +107,15 @@ test.each([
   expect((await rounds(links, 1)).flatMap(({ about }) => about)).toEqual(cutOff);
   answer = "answered";
   expect(await rounds(links, 1)).toEqual([]);
+});
+
+test.each([
+  ["is above its network's", 1450, ["peer"], [{ cause: "task-mtu", about: ["web"] }]],
+  ["is its network's", 1350, ["peer"], []],
+  ["is unknown", 0, ["peer"], []],
+  ["is above that of a network without other nodes", 1450, [], []],
+])("judges a task whose MTU %s", (_name, mtu, peers, faults) => {
+  const overlay = { name: "back", mtu: 1350, entries: { origins: new Set(peers) } };
+  const task = { member: { serviceId: "web" }, overlay, mtu };
+  expect(mtuFaults([overlay], [task], 1400)).toMatchObject(faults);
 });

@@ -1,16 +1,24 @@
 /** Looks for what breaks the tasks' traffic on this host, even if the paths to other nodes work. */
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
+import type { Clock } from "../../../../shared/util/clock.ts";
 import type { KernelAccess } from "../../../network/choose-network-driver.ts";
 import { askTable } from "../../../network/kernel/container/probe-driver.ts";
 import type { NodeNetwork } from "../../../network/network.ts";
+import { Connections } from "./connections-loop.ts";
 import { type Fault, forwardingDevices, mtuFaults, resultsOf, setupFaults } from "./faults.ts";
 import { type LocalTask, localTasks } from "./local-tasks.ts";
-import { isForwardingOff, resolvedAddresses } from "./proc-driver.ts";
+import {
+  isForwardingOff,
+  resolvedAddresses,
+  retransmittedSegments,
+  socketTables,
+} from "./proc-driver.ts";
 import { askInside, type QuestionOptions } from "./question-driver.ts";
 import { Questions } from "./questions-loop.ts";
 import { TaskLinks } from "./task-links-loop.ts";
 
 export interface HostProbeOptions extends QuestionOptions {
+  readonly clock: Clock;
   readonly kernel: KernelAccess;
   readonly network: Pick<NodeNetwork, "diagnose">;
 }
@@ -21,11 +29,13 @@ export class HostProbe {
   readonly #options: HostProbeOptions;
   readonly #links: TaskLinks;
   readonly #questions: Questions;
+  readonly #connections: Connections;
   #roundsWithoutForwarding = 0;
 
   constructor(options: HostProbeOptions) {
     this.#options = options;
     const { hints } = options.kernel;
+    this.#connections = new Connections({ ...options, retransmittedSegments, socketTables });
     this.#links = new TaskLinks({ hints, askTable, resolvedAddresses });
     this.#questions = new Questions(hints, (task, all, round) =>
       askInside(options, task, all, round),
@@ -50,8 +60,10 @@ export class HostProbe {
     if (misfits.length > 0 && kernel.hints.has("devices")) kernel.recheck();
     const known = [...setupFaults(diagnosis), ...misfits];
     if (inForce.overlays.length === 0) return resultsOf(known, "the node is on no network");
-    if (kernel.namespace.pid === undefined)
-      return resultsOf([...known, ...(await this.#observe(tasks))]);
+    if (kernel.namespace.pid === undefined) {
+      const unanswered = await this.#connections.round(tasks);
+      return new Map([...resultsOf([...known, ...(await this.#observe(tasks))]), ...unanswered]);
+    }
     kernel.hints.clear();
     return resultsOf(known, OUTSIDE);
   }

@@ -1,8 +1,12 @@
-/** Reads the kernel's files about this process's network namespace. They are on no disk. */
-import { readFileSync } from "node:fs";
+/** Reads the kernel's files about the host's and the tasks' network namespaces. They are on no disk. */
+import { createReadStream, readFileSync } from "node:fs";
+import { text } from "node:stream/consumers";
+import { readKernelCounter } from "../../../runtime/usage/kernel-file-driver.ts";
 
 /** The flag of an ARP entry that has a hardware address. */
 const COMPLETE = 0x2;
+/** Holds about 7,000 sockets. Their order is that of a hash, so these are a fair sample. */
+const MAX_TABLE_BYTES = 1 << 20;
 
 export function resolvedAddresses(): ReadonlySet<string> {
   const rows = readFileSync("/proc/net/arp", "utf8")
@@ -21,4 +25,32 @@ export function isForwardingOff(device: string): boolean {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return false;
     throw error;
   }
+}
+
+/** Counts for the process's whole namespace. Returns 0 if the process has ended. */
+export function retransmittedSegments(pid: number): number {
+  try {
+    const [names = [], values = []] = readKernelCounter(`/proc/${pid}/net/snmp`)
+      .split("\n")
+      .filter((line) => line.startsWith("Tcp:"))
+      .map((line) => line.split(" "));
+    return Number(values[names.indexOf("RetransSegs")] ?? 0);
+  } catch (error) {
+    if (isGone(error)) return 0;
+    throw error;
+  }
+}
+
+/** Reads in the thread pool, because a table may be long. Without IPv6 there is only one. */
+export async function socketTables(pid: number): Promise<string> {
+  const read = (name: string): Promise<string> =>
+    text(createReadStream(`/proc/${pid}/net/${name}`, { end: MAX_TABLE_BYTES })).catch((error) => {
+      if (isGone(error)) return "";
+      throw error;
+    });
+  return `${await read("tcp")}\n${await read("tcp6")}`;
+}
+
+function isGone(error: unknown): boolean {
+  return ["ENOENT", "ESRCH", "ENXIO"].includes((error as NodeJS.ErrnoException).code ?? "");
 }

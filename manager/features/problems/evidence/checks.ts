@@ -3,6 +3,7 @@
 import type { Scene } from "../finding.ts";
 import { EVIDENCE } from "./board.ts";
 import type { EvidenceCheck, Judgement } from "./check.ts";
+import { checkConnections } from "./connections.ts";
 import { checkDisks } from "./disks.ts";
 import { checkLoops } from "./loops.ts";
 import { checkNetworks } from "./networks.ts";
@@ -13,6 +14,7 @@ import { checkSites } from "./sites.ts";
 const CHECKS: readonly EvidenceCheck[] = [
   checkPaths,
   checkNetworks,
+  checkConnections,
   checkDisks,
   checkSites,
   checkLoops,

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
+import { withCausesJoined } from "../causes.ts";
 import { Patience } from "../patience.ts";
 import { EvidenceBoard } from "./board.ts";
+import { checkConnections } from "./connections.ts";
 import { checkNetworks } from "./networks.ts";
 import { checkPaths } from "./paths.ts";
 
@@ -40,6 +42,7 @@ function start() {
   const [board, patience] = [new EvidenceBoard(), new Patience()];
   const hasLasted = (_kind, subject, graceMs, detail) =>
     patience.heldMs(`${subject} ${detail}`) >= graceMs;
+  const views = { read: () => undefined };
   let now = 0;
   const report = (kind, nodeId, subjects, cause, about) => {
     const results = subjects.map((subject) => [
@@ -56,10 +59,12 @@ function start() {
       let judged = [];
       for (const end = now + seconds * 1_000; now < end; now += 1_000) {
         patience.beginPass(now);
-        judged = [checkPaths, checkNetworks].map((check) => check({ tx, now, hasLasted }, board));
+        judged = [checkPaths, checkNetworks, checkConnections].map((check) =>
+          check({ tx, views, now, hasLasted }, board),
+        );
       }
       return {
-        findings: judged.flatMap(({ findings = [] }) => findings),
+        findings: withCausesJoined(judged.flatMap(({ findings = [] }) => findings)),
         notices: judged.flatMap(({ notices = [] }) => notices),
       };
     },
@@ -143,5 +148,43 @@ describe("faults of a node's networks", () => {
     const { finds, after } = start();
     finds(nodeId, cause, id);
     expect(after(20)).toMatchObject({ findings: [], notices: [{ text: `On ${nodeId}, why.` }] });
+  });
+});
+
+test.each([
+  ["its own broken paths", "b", 1],
+  ["no other node's broken paths", "c", 2],
+])("a node whose tasks are cut off explains %s", (_name, nodeId, count) => {
+  const { finds, loses, after } = start();
+  finds(nodeId, "task-link", "site.1", "db.1");
+  loses("b", "acd");
+  expect(after(25).findings).toHaveLength(count);
+});
+
+describe("unanswered connections", () => {
+  test("name the called service and the nodes at both ends", () => {
+    const { finds, after } = start();
+    finds("b", "unanswered", "db.1");
+    expect(after(5)).toEqual(NOTHING);
+    expect(after(20)).toMatchObject({
+      findings: [{ nodes: named("b", "c"), services: [{ name: "db", isUnreachable: true }] }],
+      notices: [],
+    });
+  });
+
+  test("are a consequence of a broken path", () => {
+    const { finds, loses, after } = start();
+    finds("b", "unanswered", "db.1");
+    loses("b", "c");
+    expect(after(25).findings).toMatchObject([{ key: "network paths" }]);
+  });
+
+  test("are nothing if a called task has gone, or its node is down", () => {
+    const { node, finds, after } = start();
+    finds("b", "unanswered", "db.1", "db.0");
+    expect(after(25)).toEqual(NOTHING);
+    finds("b", "unanswered", "db.1");
+    node("c").status.state = "down";
+    expect(after(25)).toEqual(NOTHING);
   });
 });

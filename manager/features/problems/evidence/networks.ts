@@ -2,6 +2,7 @@
 
 import type { Node } from "../../../../shared/domain/objects.ts";
 import type { Notice, Subject } from "../../../../shared/domain/verdict/problem.ts";
+import { UNANSWERED } from "../../../../shared/features/problems/network-causes.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
 import { reasonText } from "../wording.ts";
@@ -26,6 +27,7 @@ export function checkNetworks(scene: Scene, board: EvidenceBoard): Judgement {
   const use = new NetworkUse(scene.tx);
   const faults = board
     .failuresOf("network")
+    .filter(({ cause }) => cause !== UNANSWERED)
     .flatMap(({ nodeId, cause = "", detail = "", about = [] }): NodeFault | [] => {
       const node = scene.tx.get("node", nodeId);
       const key = `network ${cause} ${nodeId}`;
@@ -70,7 +72,7 @@ function findingOf(
     startedMs: now - GRACE_MS,
     evidence: {},
     consequences: [{ text: `Connections of ${listed(services)} fail there` }],
-    services,
+    services: services.map((service) => ({ ...service, isUnreachable: true })),
     nodes,
   };
 }

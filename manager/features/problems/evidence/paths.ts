@@ -50,7 +50,7 @@ export function checkPaths(scene: Scene, board: EvidenceBoard): Judgement {
   // Paths that have broken a little later count too, so that the first report names the right node.
   const harms = ({ services }: BrokenPath): boolean => services.length > 0;
   return lasting.some(harms)
-    ? { findings: [findingOf(scene, broken.filter(harms), broken)] }
+    ? { findings: [findingOf(scene, board, broken.filter(harms), broken)] }
     : { notices: broken.some(harms) ? [] : [noticeOf(lasting)] };
 }
 
@@ -125,7 +125,18 @@ function titleOf({ cause }: BrokenPath, nodes: readonly Subject[]): string {
   return `${LOST[cause]} of tasks are lost between ${listed(nodes)}${nodes.length === 1 ? " and other nodes" : ""}`;
 }
 
-function findingOf(scene: Scene, used: readonly BrokenPath[], all: readonly BrokenPath[]): Finding {
+/** A host that does not reach even its own tasks has a fault that also breaks its paths. */
+function hasCutOffEnd(board: EvidenceBoard, { from, to }: BrokenPath): boolean {
+  const cause: NetworkCause = "task-link";
+  return [from, to].some(({ id }) => board.probesOf("network").get(id)?.results.has(cause));
+}
+
+function findingOf(
+  scene: Scene,
+  board: EvidenceBoard,
+  used: readonly BrokenPath[],
+  all: readonly BrokenPath[],
+): Finding {
   const [worst, nodes] = [worstOf(used), nodesAtFault(used, all)];
   const services = distinct(used.flatMap((path) => path.services));
   const networks = namesOf(worst.networks.map(({ id, spec }) => spec.Name ?? id));
@@ -133,6 +144,7 @@ function findingOf(scene: Scene, used: readonly BrokenPath[], all: readonly Brok
     key: "network paths",
     aliases: [...new Set(used.map(({ key }) => key))],
     kind: "network",
+    explainedBy: used.every((path) => hasCutOffEnd(board, path)) ? ["network"] : [],
     severity: "critical",
     title: titleOf(worst, nodes),
     cause: `From ${hostnameOf(worst.from)} to ${hostnameOf(worst.to)}, on ${networks}: ${reasonText(worst.detail)}`,

@@ -120,18 +120,18 @@ function tasksIn(scene: Scene, id: ServiceId, { about = [] }: NodeResult): reado
   );
 }
 
-function serves(task: Task): boolean {
+export function serves(task: Task): boolean {
   return (
     isWanted(task) && task.status.state === "running" && !failsCheck(task) && !task.status.withdrawn
   );
 }
 
-function isPresent({ tx, now }: Scene, node: Node | undefined): boolean {
+export function isPresent({ tx, now }: Scene, node: Node | undefined): boolean {
   return node !== undefined && node.status.state !== "down" && !areRebooting(tx, [node], now);
 }
 
 /** Another service's problem may share a node with the site, and yet explains nothing. */
-function ownProblemsOf({ hasLasted }: Scene, { id }: Service): readonly ProblemKind[] {
+export function ownProblemsOf({ hasLasted }: Scene, { id }: Service): readonly ProblemKind[] {
   return OF_THE_SERVICE.filter((kind) => hasLasted(kind, id, Number.POSITIVE_INFINITY));
 }
 
