@@ -203,7 +203,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("after a power cut, a node", () => {
 
     test("runs a task again whose documents are empty", async () => {
       const runs = () => worker.runOk("pgrep", "-xf", "sleep 1d");
-      await createService("plain", "--no-resolve-image", "process", "sleep", "1d");
+      await createService("plain", "--no-resolve-image", "host", "sleep", "1d");
       await eventually("the task runs", WAIT_MS, runs);
       const { dataRoot } = worker.plan;
       await worker.runOk("sh", "-c", 'echo | dd of="$0/commit" conv=fsync', dataRoot);
