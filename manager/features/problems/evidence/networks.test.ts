@@ -55,7 +55,7 @@ function start() {
     node: (id) => tx.get("node", id),
     loses: (from, peers, about = ["in", "back"]) => report("path", from, [...peers], "dead", about),
     finds: (nodeId, cause, ...about) => report("network", nodeId, [cause], cause, about),
-    after(seconds: number) {
+    wait(seconds: number) {
       let judged = [];
       for (const end = now + seconds * 1_000; now < end; now += 1_000) {
         patience.beginPass(now);
@@ -76,58 +76,58 @@ const named = (...names) => names.map((name) => ({ name }));
 
 describe("broken paths", () => {
   test("of one node are one problem that names that node, after a grace period", () => {
-    const { loses, after } = start();
+    const { loses, wait } = start();
     loses("b", "acd");
     for (const id of "acd") loses(id, "b");
-    expect(after(15)).toEqual(NOTHING);
-    expect(after(10)).toMatchObject({
+    expect(wait(15)).toEqual(NOTHING);
+    expect(wait(10)).toMatchObject({
       findings: [{ nodes: named("b"), services: named("db", "site") }],
       notices: [],
     });
   });
 
   test("between two nodes name both, and the cluster's port", () => {
-    const { loses, after } = start();
+    const { loses, wait } = start();
     loses("b", "c", ["back"]);
-    expect(after(25).findings).toMatchObject([
+    expect(wait(25).findings).toMatchObject([
       { nodes: named("b", "c"), next: { text: expect.stringContaining("4790/udp") } },
     ]);
   });
 
   test("that no service uses are a notice", () => {
-    const { loses, after } = start();
+    const { loses, wait } = start();
     loses("d", "abc");
-    expect(after(25)).toMatchObject({ findings: [], notices: [{ nodes: named("d") }] });
+    expect(wait(25)).toMatchObject({ findings: [], notices: [{ nodes: named("d") }] });
   });
 
   test.each(["down", "unknown"])(
     "to a node that is %s are nothing, also just after its return",
     (state) => {
-      const { node, loses, after } = start();
+      const { node, loses, wait } = start();
       loses("b", "c");
       node("c").status.state = state;
-      expect(after(60)).toEqual(NOTHING);
+      expect(wait(60)).toEqual(NOTHING);
       node("c").status.state = "ready";
-      expect(after(15)).toEqual(NOTHING);
+      expect(wait(15)).toEqual(NOTHING);
     },
   );
 
   test("to the node itself, to an unknown node or to one without bridges are nothing", () => {
-    const { node, loses, after } = start();
+    const { node, loses, wait } = start();
     node("c").description.runtime = "process";
     loses("b", "bcx");
-    expect(after(60)).toEqual(NOTHING);
+    expect(wait(60)).toEqual(NOTHING);
   });
 });
 
 describe("faults of a node's networks", () => {
   test("with one cause are one problem, which also explains the paths to those nodes", () => {
-    const { finds, loses, after } = start();
+    const { finds, loses, wait } = start();
     for (const id of "ab") finds(id, "subnet", "in");
     loses("c", "ab", ["in"]);
     const command =
       "docker network rm ingress && docker network create -d overlay --ingress --opt encrypted= ingress";
-    expect(after(25)).toMatchObject({
+    expect(wait(25)).toMatchObject({
       findings: [
         {
           severity: "critical",
@@ -145,9 +145,9 @@ describe("faults of a node's networks", () => {
     ["another node's task", "b", "task-link", "db.1"],
     ["an unknown cause", "b", "constructor", "back"],
   ])("are a notice for %s", (_name, nodeId, cause, id) => {
-    const { finds, after } = start();
+    const { finds, wait } = start();
     finds(nodeId, cause, id);
-    expect(after(20)).toMatchObject({ findings: [], notices: [{ text: `On ${nodeId}, why.` }] });
+    expect(wait(20)).toMatchObject({ findings: [], notices: [{ text: `On ${nodeId}, why.` }] });
   });
 });
 
