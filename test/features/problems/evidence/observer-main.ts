@@ -18,7 +18,7 @@ interface Target {
 
 const TIMEOUT_MS = 5_000;
 const LARGE = "x".repeat(LARGE_BYTES);
-const targets: readonly Target[] = JSON.parse(process.argv[2]);
+const targets: readonly Target[] = JSON.parse(process.env["TARGETS"]);
 const tls = { servername: SITE, rejectUnauthorized: false, secureContext: createSecureContext() };
 
 async function answerTo(request: ClientRequest, body?: string): Promise<string> {

@@ -25,7 +25,9 @@ export class Recorder {
       socket: plan.socket,
     }));
     const [command, ...args] = [...outsider.enter, process.execPath, "--import", "tsx", OBSERVER];
-    this.#observer = spawn(command, [...args, JSON.stringify(targets)], {
+    this.#observer = spawn(command, args, {
+      // A power cut kills every process whose arguments name a file of that host.
+      env: { ...process.env, TARGETS: JSON.stringify(targets) },
       stdio: ["ignore", "pipe", "inherit"],
     });
     const end = (error: Error): void => {
