@@ -34,7 +34,7 @@ export interface Streak {
   readonly slot: string;
   readonly count: number;
   readonly sinceMs: Instant;
-  /** The longest that one of these tasks ran. Absent if none did. */
+  /** The longest that one of these tasks ran, without the first of a loop. Absent if none did. */
   readonly longestMs?: number;
   readonly last: Failure;
   /** The slot seems well again. Its next failure still continues the streak. */
@@ -99,7 +99,9 @@ export function failureOf(task: Task, spec: ServiceSpec): Failure {
 
 export function withFailure(before: Streak | undefined, slot: string, last: Failure): Streak {
   const streak = before && afterRun(before, last.template, last.upMs);
-  const runs = [streak?.longestMs, last.upMs].filter((ms) => ms !== undefined);
+  // The first task may have run for minutes before the fault began, which says nothing of the loop.
+  const earlierMs = streak?.count === 1 ? undefined : streak?.longestMs;
+  const runs = [earlierMs, last.upMs].filter((ms) => ms !== undefined);
   // A loop that seemed over begins anew. A first failure alone was never a problem.
   const goesOn = streak !== undefined && (!streak.isQuiet || streak.count === 1);
   return {
