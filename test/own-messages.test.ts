@@ -29,6 +29,7 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
   "nft, iptables, ip and bridge": [
     "agent/features/problems/engine-check/rules-driver.ts",
     "agent/features/sites/firewall.ts",
+    "agent/features/sites/prerouting.ts",
     "agent/network/kernel/commands/commands-driver.ts",
     "agent/network/kernel/connections/plan-renewal.ts",
     "agent/network/kernel/overlay/guard-driver.ts",

@@ -5,6 +5,8 @@ import { Reconciler } from "./reconciler.ts";
 
 const LOOP = { name: "sweeping" };
 const pass = (seconds) => vi.advanceTimersByTimeAsync(seconds * 1_000);
+/** Other test files share this process's record. */
+const reported = () => failingLoops().filter(({ name }) => ["sweeping", "placing"].includes(name));
 let end: AbortController;
 
 beforeEach(() => {
@@ -27,49 +29,49 @@ test("a loop is reported with its last error after a minute of failures, until i
   let error = "first";
   start(() => (error ? Promise.reject(new Error(error)) : Promise.resolve(null)));
   await pass(58);
-  expect(failingLoops()).toEqual([]);
+  expect(reported()).toEqual([]);
   error = "last";
   await pass(3);
-  expect(failingLoops()).toEqual([{ name: "sweeping", error: "last" }]);
+  expect(reported()).toEqual([{ name: "sweeping", error: "last" }]);
   error = "";
   await pass(1);
-  expect(failingLoops()).toEqual([]);
+  expect(reported()).toEqual([]);
 });
 
 test("a loop that seldom retries is reported only with its second failure, and not after its end", async () => {
   start(fail, { retryMs: 600_000 });
   await pass(599);
-  expect(failingLoops()).toEqual([]);
+  expect(reported()).toEqual([]);
   await pass(300);
-  expect(failingLoops()).toHaveLength(1);
+  expect(reported()).toHaveLength(1);
   end.abort();
-  expect(failingLoops()).toEqual([]);
+  expect(reported()).toEqual([]);
 });
 
 test("a pass that never ends is reported if services need the loop", async () => {
   start(() => new Promise(() => {}));
   start(() => new Promise(() => {}), { loop: { name: "placing", neededBy: "cluster" } });
   await pass(119);
-  expect(failingLoops()).toEqual([]);
+  expect(reported()).toEqual([]);
   await pass(2);
-  expect(failingLoops()).toMatchObject([{ name: "placing", neededBy: "cluster" }]);
+  expect(reported()).toMatchObject([{ name: "placing", neededBy: "cluster" }]);
 });
 
 test("failures that are far apart are no streak, and a streak ends with its failures", async () => {
   noteFailure(LOOP, "no");
   await pass(200);
   noteFailure(LOOP, "no");
-  expect(failingLoops()).toEqual([]);
+  expect(reported()).toEqual([]);
   await pass(70);
   noteFailure(LOOP, "no");
-  expect(failingLoops()).toHaveLength(1);
+  expect(reported()).toHaveLength(1);
   await pass(121);
-  expect(failingLoops()).toEqual([]);
+  expect(reported()).toEqual([]);
 });
 
 test("what a loop has left out is reported at once, and stays", async () => {
   noteLeftOut(LOOP, "taken");
-  expect(failingLoops()).toHaveLength(1);
+  expect(reported()).toHaveLength(1);
   await pass(3_600);
-  expect(failingLoops()).toEqual([{ name: "sweeping", error: "taken" }]);
+  expect(reported()).toEqual([{ name: "sweeping", error: "taken" }]);
 });

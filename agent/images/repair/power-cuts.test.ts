@@ -24,10 +24,12 @@ const flush = vi.fn(async () => {});
 const writeFile = vi.fn(writeFileAtomic);
 
 /** Other test files share this process's record of failing loops. */
+const reported = () => failingLoops().filter(({ name }) => /repairing|power cut/.test(name));
+
 function reset(): void {
   flush.mockReset();
   writeFile.mockReset();
-  for (const loop of failingLoops()) clearFailures(loop);
+  for (const loop of reported()) clearFailures(loop);
 }
 
 beforeEach(reset);
@@ -45,7 +47,7 @@ async function machine() {
   /** Replaces the answers to the paths that begin with a key. */
   const answers = new Map<string, () => readonly [number, object]>();
   const clock = new HandClock();
-  const client = await engine(({ method, url = "" }, response) => {
+  const respond = ({ method, url = "" }, response) => {
     const path = decodeURIComponent(url).replace(/^\/v[\d.]+/, "");
     const send = (status: number, body: object) =>
       response.writeHead(status).end(JSON.stringify(body));
@@ -62,6 +64,10 @@ async function machine() {
     if (method === "DELETE") images.delete(id);
     const message = images.get(id);
     return message === undefined ? send(404, {}) : send(message ? 500 : 200, { message });
+  };
+  // An earlier answer would break off the upload of an archive.
+  const client = await engine((request, response) => {
+    request.resume().on("end", () => respond(request, response));
   });
   const startEngine = async () => void changes.push("start");
   async function skepd(boot: string): Promise<EngineWrites> {
@@ -96,9 +102,7 @@ async function machineWithTag() {
 }
 
 function expectNotice(text: string): void {
-  expect(failingLoops()).toMatchObject([
-    { neededBy: undefined, error: expect.stringContaining(text) },
-  ]);
+  expect(reported()).toMatchObject([{ neededBy: undefined, error: expect.stringContaining(text) }]);
 }
 
 test("keeps a note for as long as a call runs, even if it fails", async () => {
@@ -255,10 +259,10 @@ test("ends the problem of a failed repair without waiting for a pull", async () 
   await (await skepd("a")).begin({ kind: "load" }, signal);
   images.set("new", "no space left on device");
   await expect((await skepd("b")).repair()).rejects.toThrow("no space left");
-  expect(failingLoops()).toMatchObject([{ neededBy: "node" }]);
+  expect(reported()).toMatchObject([{ neededBy: "node" }]);
   images.set("new", "");
   await clock.advance(5_000);
-  await expect.poll(failingLoops, { timeout: 20_000 }).toEqual([]);
+  await expect.poll(reported, { timeout: 20_000 }).toEqual([]);
   expect(notes()).toEqual([]);
 });
 

@@ -155,36 +155,36 @@ test.each([
   ["its own broken paths", "b", 1],
   ["no other node's broken paths", "c", 2],
 ])("a node whose tasks are cut off explains %s", (_name, nodeId, count) => {
-  const { finds, loses, after } = start();
+  const { finds, loses, wait } = start();
   finds(nodeId, "task-link", "site.1", "db.1");
   loses("b", "acd");
-  expect(after(25).findings).toHaveLength(count);
+  expect(wait(25).findings).toHaveLength(count);
 });
 
 describe("unanswered connections", () => {
   test("name the called service and the nodes at both ends", () => {
-    const { finds, after } = start();
+    const { finds, wait } = start();
     finds("b", "unanswered", "db.1");
-    expect(after(5)).toEqual(NOTHING);
-    expect(after(20)).toMatchObject({
+    expect(wait(5)).toEqual(NOTHING);
+    expect(wait(20)).toMatchObject({
       findings: [{ nodes: named("b", "c"), services: [{ name: "db", isUnreachable: true }] }],
       notices: [],
     });
   });
 
   test("are a consequence of a broken path", () => {
-    const { finds, loses, after } = start();
+    const { finds, loses, wait } = start();
     finds("b", "unanswered", "db.1");
     loses("b", "c");
-    expect(after(25).findings).toMatchObject([{ key: "network paths" }]);
+    expect(wait(25).findings).toMatchObject([{ key: "network paths" }]);
   });
 
   test("are nothing if a called task has gone, or its node is down", () => {
-    const { node, finds, after } = start();
+    const { node, finds, wait } = start();
     finds("b", "unanswered", "db.1", "db.0");
-    expect(after(25)).toEqual(NOTHING);
+    expect(wait(25)).toEqual(NOTHING);
     finds("b", "unanswered", "db.1");
     node("c").status.state = "down";
-    expect(after(25)).toEqual(NOTHING);
+    expect(wait(25)).toEqual(NOTHING);
   });
 });
