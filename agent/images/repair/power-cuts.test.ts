@@ -243,6 +243,36 @@ test.for([
   expect(load).toHaveBeenCalledTimes(loads);
 });
 
+test("leaves a tag with the newer image when it loads an earlier attempt's archive", async () => {
+  const { skepd, root, images, answers, changes } = await machine();
+  let tagged = "rebuilt";
+  images.set("rebuilt", "");
+  answers.set("/images/json", () => [200, [{ Id: tagged, RepoTags: ["host:5000/app:1"] }]]);
+  answers.set("/images/load", () => {
+    tagged = "old";
+    return [200, {}];
+  });
+  await (await skepd("a")).begin({ kind: "load" }, signal);
+  writeFileSync(join(root, "notes", "old.tar"), "archive");
+  answers.set("/info", () => [200, {}]);
+  await (await skepd("b")).repair();
+  expect(changes).toEqual(["POST /images/rebuilt:latest/tag?repo=host:5000/app&tag=1"]);
+});
+
+test("does not remove a build that takes a torn image's tag during the repair", async () => {
+  const { skepd, images, answers, changes } = await machine();
+  await (await skepd("a")).begin({ kind: "load" }, signal);
+  images.set("torn", TORN);
+  let RepoTags = ["app:1"];
+  answers.set("/images/json", () => [200, images.has("torn") ? [{ Id: "torn", RepoTags }] : []]);
+  answers.set("/images/get", () => {
+    RepoTags = [];
+    return [500, { message: TORN }];
+  });
+  await (await skepd("b")).repair();
+  expect(changes).toEqual(["DELETE /images/torn:latest"]);
+});
+
 test("flushes for a client's container once an open build has made an image", async () => {
   const { skepd, images } = await machine();
   const writes = await skepd("a");

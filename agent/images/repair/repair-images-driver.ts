@@ -1,8 +1,8 @@
 /** Removes what interrupted pulls, loads and builds may have torn, so that the engine unpacks it again. */
 import { createReadStream, createWriteStream } from "node:fs";
-import { readdir, rename, rm } from "node:fs/promises";
+import { readdir, rename, rm, stat } from "node:fs/promises";
 import { devNull } from "node:os";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { syncDirectory } from "../../../shared/node/atomic-file.ts";
@@ -27,22 +27,51 @@ function listImages(engine: EngineClient, signal: AbortSignal): Promise<readonly
 
 /** May be called again after a crash at any point. */
 export async function repairImages(repair: Repair): Promise<void> {
-  const { engine, info, notes, folder, logger, signal } = repair;
+  const { notes, logger } = repair;
   logger.warn({ calls: notes.map(({ write }) => write) }, "checking images after a power cut");
   try {
     await removeTorn(repair);
   } finally {
-    for (const name of (await readdir(folder)).filter((name) => name.endsWith(".tar"))) {
-      await loadArchive(engine, createReadStream(join(folder, name)), signal);
-      await flushEngine(info);
-      await rm(join(folder, name));
-    }
+    await reloadArchives(repair);
   }
+}
+
+/** An archive of an earlier attempt may have a tag that a newer image has by now. That image keeps it. */
+async function reloadArchives({ engine, info, folder, signal }: Repair): Promise<void> {
+  const names = (await readdir(folder)).filter((name) => name.endsWith(".tar"));
+  const files = names.map((name) => join(folder, name));
+  const dated = await Promise.all(
+    files.map(async (file) => ({ file, at: (await stat(file)).mtimeMs })),
+  );
+  for (const { file } of dated.sort((a, b) => b.at - a.at)) {
+    const before = await idsByTag(engine, signal);
+    await loadArchive(engine, createReadStream(file), signal);
+    for (const [name, id] of await idsByTag(engine, signal)) {
+      const newer = before.get(name) ?? id;
+      if (newer === id || basename(file) !== `${id}.tar`) continue;
+      const colon = name.lastIndexOf(":");
+      const query = { repo: name.slice(0, colon), tag: name.slice(colon + 1) };
+      await engine.call("POST", `${imagePath(newer)}/tag`, { query }, signal);
+    }
+    await flushEngine(info);
+    await rm(file);
+  }
+}
+
+async function idsByTag(engine: EngineClient, signal: AbortSignal): Promise<Map<string, string>> {
+  const images = await listImages(engine, signal);
+  return new Map(images.flatMap((image) => tagsOf(image).map((tag) => [tag, image.Id])));
+}
+
+function tagsOf(image: EngineImage): readonly string[] {
+  return referencesOf({ ...image, RepoDigests: [] });
 }
 
 async function removeTorn(repair: Repair): Promise<void> {
   const { engine, notes, signal } = repair;
   await removeSuspects(repair);
+  if (notes.some(({ earlierImages }) => earlierImages === undefined))
+    repair.report("the images of an interrupted call were not checked");
   if (notes.some(({ write }) => write.kind === "build")) {
     // BuildKit would make new layers of torn files, with checksums that fit. Podman has no such cache.
     const request = { query: { all: true }, expected: [404], timeoutMs: 0 };
@@ -56,14 +85,19 @@ async function removeSuspects(repair: Repair): Promise<void> {
   const used = await imagesWithContainer(engine, signal);
   const suspects = (await listImages(engine, signal)).filter(({ Id }) => isSuspect(Id, notes));
   const kept: string[] = [];
-  for (const image of suspects) {
+  // Exports take minutes, in which a build at the engine's socket may take a suspect's tag.
+  const current = async (id: string): Promise<EngineImage | undefined> =>
+    (await listImages(engine, signal)).find(({ Id }) => Id === id);
+  for (const { Id: id } of suspects) {
+    const image = await current(id);
+    if (image === undefined) continue;
     if (used.includes(image.Id)) {
       await checkUsed(repair, image);
       continue;
     }
     if (!(await prepareRemoval(repair, image))) continue;
-    if (!(await removeNames(engine, image.Id, referencesOf(image), logger, signal)))
-      kept.push(image.Id);
+    const left = await current(id);
+    if (left && !(await removeNames(engine, id, referencesOf(left), logger, signal))) kept.push(id);
   }
   // A parent goes only with its last child.
   const torn = (await listImages(engine, signal)).find(({ Id }) => kept.includes(Id));
@@ -88,7 +122,7 @@ async function prepareRemoval(repair: Repair, image: EngineImage): Promise<boole
   if (!hasContainerdStore(repair.info)) return isTorn(repair, image);
   // containerd exports the packed layers, which it has synced, and can't check the unpacked ones.
   if (await isPulled(repair, image)) return true;
-  const names = referencesOf({ ...image, RepoDigests: [] });
+  const names = tagsOf(image);
   const part = join(repair.folder, "image.part");
   const open = (): Writable => createWriteStream(part, { mode: 0o600, flush: true });
   try {
