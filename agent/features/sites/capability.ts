@@ -100,7 +100,7 @@ export async function startEdge(
     async diagnose() {
       const report = loop.status.state;
       if (report === undefined) return [];
-      const closed = await findClosedPorts(kernel?.namespace.pid, node.signal);
+      const closed = (await findClosedPorts(kernel?.namespace.pid, node.signal)) ?? [];
       return edgeFindings({
         report,
         sites: loop.status.figures.length,

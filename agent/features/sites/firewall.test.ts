@@ -50,6 +50,14 @@ test.each([
 });
 
 const early = (...rules) => ruleset("prerouting", "accept", ...rules);
+
+test.each(["ip protocol icmp accept", 'iifname "docker0" return'])(
+  "looks past the rule %s",
+  (rule) => {
+    expect(closedPorts(early(rule, "tcp dport 443 drop"), [443])).toEqual([443]);
+  },
+);
+
 const REDIRECT = `tcp dport 443 ${COUNTER} redirect to :8443`;
 const behindJump = (condition, name, ...rules) =>
   early(`${condition} jump ${name}\n\t}\n\n\tchain ${name} {`, ...rules);

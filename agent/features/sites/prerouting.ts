@@ -15,7 +15,8 @@ const REMARKS = /\bcomment "[^"]*"|xt match "?comment"?|\bcounter packets \d+ by
 const RULE =
   /^(.*?)\s(?:xt target "?)?(accept|return|jump|goto|drop|reject|redirect|dnat|tproxy)\b(?!;)(.*)/i;
 const PORTS = /\b(?:tcp|th) dport (\{[^}]*\}|[\d-]+)/;
-const FITS_NO_VISITOR = /\biif(?:name)? "lo"|\budp [sd]port\b|\bct state (?!!|\{|\S*new)/;
+const FITS_NO_VISITOR =
+  /\biif(?:name)? "(?:lo"|docker)|(?<![{,=] )\b(?<!-)icmp(?:v6)?\b|\budp [sd]port\b|\bct state (?!!|\{|\S*new)/;
 const FITS_ALL_VISITORS = [
   PORTS,
   /\biif(?:name)? (?:!= "lo"|"e[nt]\S*")/,

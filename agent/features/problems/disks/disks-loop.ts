@@ -21,6 +21,8 @@ import { SpaceMeter } from "./space-driver.ts";
 import { SpaceWatch } from "./space-loop.ts";
 
 const PERIOD_MS = 5_000;
+/** Docker starts several processes to answer `/info`, so the loop asks only every five minutes. */
+const ROUNDS_PER_QUESTION = 60;
 
 export async function reportDisks(
   { config, runtime, clock, logger, signal }: CapabilityNode,
@@ -85,7 +87,13 @@ export async function reportDisks(
     if (told.has("engine")) [volumesPath, imagesPath] = [undefined, undefined];
     failed(error);
   };
-  while (!signal.aborted) {
+  for (let round = 1; !signal.aborted; round++) {
+    // The old folder may remain when the engine's data have moved.
+    if (round % ROUNDS_PER_QUESTION === 0 && volumesPath !== undefined) {
+      const named = await volumes?.basePath(withTimeout(signal, PERIOD_MS)).catch(failed);
+      if (named !== undefined && named !== volumesPath)
+        [volumesPath, imagesPath] = [named, undefined];
+    }
     const device = await measureEngine().catch(lostFolder);
     if (device !== undefined) imagesPath ??= await findImages(engine(), signal).catch(failed);
     if (imagesPath !== undefined) onEngineFolder("images", imagesPath);

@@ -41,7 +41,9 @@ export function nextStreak(
   last: Streak | undefined,
   sockets: readonly Socket[],
 ): Streak | undefined {
-  const isNew = ({ local }: Socket): boolean => !last?.known.has(local);
+  // An attempt that gets its answer late counts as a new answer.
+  const keyOf = ({ local, isAnswered }: Socket): string => `${local} ${isAnswered}`;
+  const isNew = (socket: Socket): boolean => !last?.known.has(keyOf(socket));
   const answers = last !== undefined && sockets.some((one) => one.isAnswered && isNew(one));
   const waiting = sockets
     .filter((one) => !one.isAnswered && one.retransmissions > 0)
@@ -58,6 +60,6 @@ export function nextStreak(
     sightings,
     wasIdle: false,
     isFailing: isProven || last?.isFailing === true,
-    known: new Set(counted.map(({ local }) => local)),
+    known: new Set(counted.map(keyOf)),
   };
 }

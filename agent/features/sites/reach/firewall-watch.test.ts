@@ -20,7 +20,8 @@ test.each([
   ["a port that opens again", "OOccoo", false, 3],
   ["a port that closes a second time", "OOccOcc", true, 4],
   ["a late request on an old connection", "OOccCcc", true, 4],
-  ["rules that let requests in after all", `OOcc${"C".repeat(61)}cc`, false, 64],
+  ["rules that let requests in after all", `OOcc${"C".repeat(66)}cc`, false, 69],
+  ["a single request long after the port has closed", `OOcc${"c".repeat(70)}Ccc`, true, 39],
   ["rules that always looked closed", "CCcccc", false, 2],
   ["a port that closes without visitors", `o${"c".repeat(60)}`, true, 2],
 ])("judges %s", (_what, rounds, keepsOut, expectedReadings) => {
@@ -35,7 +36,7 @@ test.each([
   ["a port that the reboot has opened", "OOcc", "o", [false, false]],
   ["rules that always looked closed", "cc", "c", [false, true]],
   ["such rules once a request has come", "cc", "cCccc", [false, false]],
-  ["rules that had let requests in after all", `OOcc${"C".repeat(61)}`, "c", [false, true]],
+  ["rules that had let requests in after all", `OOcc${"C".repeat(66)}`, "c", [false, true]],
 ])("after a restart, judges %s", (_what, before, after, expected) => {
   const earlier = new FirewallWatch(false);
   play(earlier, before);

@@ -9,12 +9,15 @@ const QUIET_ROUNDS = 2;
 const ROUNDS_PER_READING = 60;
 /** Connections that were open before the change bring requests for some minutes. */
 const LINGER_ROUNDS = 60;
+/** A few later requests may come from the host itself, as when an operator tries the site. */
+const DISPROVING_ROUNDS = 6;
 
 export class FirewallWatch {
   /** `passable` rules look closed, but always did, or keep letting requests in. */
   #rules: "open" | "closed" | "passable";
   #looksClosed = false;
   #closedRounds = 0;
+  #lateRounds = 0;
   #requests = 0;
   #quietRounds = Number.POSITIVE_INFINITY;
   #unreadRounds = Number.POSITIVE_INFINITY;
@@ -26,10 +29,13 @@ export class FirewallWatch {
 
   /** Begins a round. */
   isReadingDue(requests: number): boolean {
-    this.#quietRounds = requests === this.#requests ? this.#quietRounds + 1 : 0;
+    // The sum falls when a site is removed.
+    this.#quietRounds = requests <= this.#requests ? this.#quietRounds + 1 : 0;
     this.#requests = requests;
     this.#unreadRounds += 1;
     this.#closedRounds = this.#rules === "closed" ? this.#closedRounds + 1 : 0;
+    if (this.#closedRounds <= LINGER_ROUNDS) this.#lateRounds = 0;
+    else if (this.#quietRounds === 0) this.#lateRounds++;
     if (this.#rules !== "closed")
       return this.#quietRounds === QUIET_ROUNDS || this.#unreadRounds >= ROUNDS_PER_READING;
     return this.#quietRounds === 0 || this.#unreadRounds >= QUIET_ROUNDS;
@@ -40,8 +46,7 @@ export class FirewallWatch {
     this.#looksClosed = looksClosed;
     if (!looksClosed) this.#rules = "open";
     else if (this.#rules === "open") this.#rules = "closed";
-    else if (this.#quietRounds === 0 && this.#closedRounds > LINGER_ROUNDS)
-      this.#rules = "passable";
+    else if (this.#lateRounds >= DISPROVING_ROUNDS) this.#rules = "passable";
   }
 
   /** True if the rules have looked open, and no requests have disproved a reading since. */
