@@ -85,6 +85,21 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("faults of net
     await shows();
   }, 120_000);
 
+  test("the status, its JSON and the leader's metrics show that evidence", async () => {
+    await eventually("the evidence is shown", WAIT_MS, async () => {
+      const { stdout } = await hosts.first.skep("status", "--verbose");
+      expect(stdout).toMatch(/^host-1 +paths: host-2, host-3 +ok +\d+ seconds? ago/m);
+      const json = await hosts.first.skep("status", "--verbose", "--json");
+      expect(JSON.parse(json.stdout).evidence[0]).toMatchObject({ kind: "commit", state: "ok" });
+      const scrapes = hosts.nodes.map(({ plan }) =>
+        hosts.client.curl(`http://${plan.metricsAddr}/metrics`),
+      );
+      const metrics = (await Promise.all(scrapes)).join("");
+      expect(metrics).toMatch(/^skep_evidence_ok\{kind="disk",checked_by="host-2".*\} 1$/m);
+      return true;
+    });
+  }, 120_000);
+
   test.for([
     ["a closed VXLAN port", "udp dport 4789", "All", "shop_web", "4789/udp"],
     [

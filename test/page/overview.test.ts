@@ -138,6 +138,8 @@ describe.skipIf(unavailable("chromium"))("the overview", () => {
   test("a node's view shows its problem and its machine, and drains it after a question", async () => {
     server.stage("disk");
     await region("Nodes").getByRole("link", { name: "manager-2" }).click();
+    await region("Evidence").getByText("disks: engine, skepd").waitFor();
+    expect(await region("Evidence").textContent()).toMatch(/worked 4 s ago.*not checked/s);
     await region("Machine").getByText("Docker 28.5.2").waitFor();
     await page.getByText("138 GiB free").waitFor();
     await region("Network").getByText("3.3 GiB received").waitFor();
