@@ -1,6 +1,7 @@
 /** Plays the draws: causes each fault or load, waits for a ruling, repairs, and waits again. */
 import { setTimeout as pause } from "node:timers/promises";
 import type { Host, Hosts } from "../../../lib/hosts.ts";
+import { ACCIDENTS } from "./accidents.ts";
 import type { Draw } from "./draws.ts";
 import { FAULTS } from "./faults.ts";
 import type { Kind, Kinds, Target } from "./kind.ts";
@@ -31,6 +32,7 @@ import {
 export const GROUPS: Readonly<Record<string, Kinds>> = {
   faults: FAULTS,
   mishaps: MISHAPS,
+  accidents: ACCIDENTS,
   loads: LOADS,
 };
 export const KINDS: Kinds = Object.assign({}, ...Object.values(GROUPS));
