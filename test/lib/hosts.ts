@@ -6,7 +6,7 @@ import { buildTestImages } from "./engine.ts";
 import type { DiskLayout } from "./hosts/disk.ts";
 import type { EngineName } from "./hosts/engines.ts";
 import { Host, type Orchestrator } from "./hosts/host.ts";
-import { Lan, Station } from "./hosts/lan.ts";
+import { type Hoster, Lan, Station } from "./hosts/lan.ts";
 import { Sandbox } from "./hosts/sandbox.ts";
 import { findCommand, type ToolName } from "./machine.ts";
 
@@ -24,6 +24,8 @@ export interface HostsOptions {
   readonly program?: string;
   /** "skep" by default. */
   readonly orchestrator?: Orchestrator;
+  /** Adds a hoster's private network in 10.0.0.0/16, which has the name server. */
+  readonly hoster?: Hoster;
   /** Puts the data roots on disks that can fail, and that lose unsynced data in a power cut. */
   readonly disks?: DiskLayout;
 }
@@ -56,7 +58,7 @@ export class Hosts {
     const sandbox = this.#sandbox;
     this.folder = sandbox.folder;
     try {
-      const lan = new Lan(sandbox);
+      const lan = new Lan(sandbox, options.hoster);
       this.enterRouter = lan.enter;
       this.client = new Station(sandbox, "client", CLIENT);
       this.outsider = new Station(sandbox, "outsider", CLIENT, false);

@@ -11,7 +11,7 @@ import { RELEASES_FOLDER } from "../release.ts";
 import { CACHE, debianRoot } from "./debian.ts";
 import { type Disk, type DiskLayout, type DiskUser, planDisks } from "./disk.ts";
 import { ENGINES, type EngineName } from "./engines.ts";
-import { type Lan, outputOf, ROUTER_ADDRESS, Station } from "./lan.ts";
+import { type Lan, outputOf, Station } from "./lan.ts";
 import { powerOff, type Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
 
@@ -46,7 +46,8 @@ export class Host extends TestNode {
     const name = `host-${options.number}`;
     const station = new Station(sandbox, name, options.number);
     const folder = join(sandbox.folder, name);
-    super(planHost(folder, station, options));
+    const address = lan.hoster === undefined ? station.address : station.hosterAddress;
+    super(planHost(folder, { name, address }, options));
     this.station = station;
     this.folder = folder;
     this.#lan = lan;
@@ -135,7 +136,7 @@ export class Host extends TestNode {
       disk: join(this.folder, "disk"),
       shared: [dirname(this.folder), ...this.#programs, RELEASES_FOLDER],
       network: this.station.enter,
-      resolver: `nameserver ${ROUTER_ADDRESS}\n`, // refuses at once
+      resolver: this.#lan.resolver,
     });
     for (const disk of this.#allDisks) disk.mount(this.#system);
   }
@@ -249,7 +250,11 @@ function engineSocket(folder: string): string {
   return join(folder, "docker.sock");
 }
 
-function planHost(folder: string, station: Station, options: HostOptions): LocalNode {
+function planHost(
+  folder: string,
+  station: Pick<Station, "name" | "address">,
+  options: HostOptions,
+): LocalNode {
   const { name, address } = station;
   const socket =
     options.orchestrator === "swarm" ? engineSocket(folder) : join(folder, "skep.sock");

@@ -5,7 +5,8 @@
  *   host-2 ─┼─ bridge 203.0.113.254 ── router ── 198.51.100.254 ── outsider
  *   client ─┘
  *
- * A station may have a second cable, to a private network without a router.
+ * A station may have a second cable, to a private network without a router. At a hoster, each
+ * station on the bridge has one, and that network has a router and a name server.
  */
 import { spawnSync } from "node:child_process";
 import { type CommandResult, runCommand } from "../cluster.ts";
@@ -19,6 +20,13 @@ const OUTSIDE = { v4: "198.51.100", v6: "2001:db8:2::" };
 const PRIVATE = "10.0.0";
 const ROUTER = 254;
 export const ROUTER_ADDRESS = `${INSIDE.v4}.${ROUTER}`;
+const HOSTER = { subnet: "10.0.9", range: "10.0.0.0/16", nameServer: "10.0.0.2" };
+
+/** A hoster's private network. See README.md. */
+export interface Hoster {
+  /** 1450 is usual, and Tailscale's tunnel has 1280. */
+  readonly mtu: number;
+}
 
 /** systemd's defaults; the rest are the kernel's. */
 const HOST_SETTINGS = [
@@ -46,6 +54,8 @@ export class Station {
   readonly address6: string;
   /** In use if the station is attached with a second cable. */
   readonly privateAddress: string;
+  /** Replaces `privateAddress` at a hoster. */
+  readonly hosterAddress: string;
   readonly mac: string;
   /** The cable's end at the switch. */
   readonly port: string;
@@ -58,6 +68,7 @@ export class Station {
     this.address = `${net.v4}.${number}`;
     this.address6 = `${net.v6}${number}`;
     this.privateAddress = `${PRIVATE}.${number}`;
+    this.hosterAddress = `${HOSTER.subnet}.${number}`;
     this.mac = `02:00:00:00:0${inside ? 1 : 2}:${number.toString(16).padStart(2, "0")}`;
     this.port = `${inside ? "in" : "out"}${number}`;
     this.inside = inside;
@@ -101,12 +112,14 @@ interface Fault {
 }
 
 export class Lan {
+  readonly hoster: Hoster | undefined;
   readonly #switch: string;
   /** The stations with a second cable. */
   readonly #private = new Set<Station>();
   #faults: readonly Fault[] = [];
 
-  constructor(sandbox: Sandbox) {
+  constructor(sandbox: Sandbox, hoster?: Hoster) {
+    this.hoster = hoster;
     this.#switch = sandbox.namespace("switch");
     ip("netns", "add", this.#switch);
     configure(this.#switch, ROUTER_SETTINGS);
@@ -120,6 +133,16 @@ export class Lan {
       "route add local 0.0.0.0/0 dev lo table main",
       "route add local ::/0 dev lo table main",
     ]);
+    if (hoster === undefined) return;
+    this.#batch([`addr add ${HOSTER.subnet}.${ROUTER}/24 dev br1`]);
+    this.#nft(`add table ip hoster
+      add chain ip hoster names { type nat hook prerouting priority -100; }
+      add rule ip hoster names iifname br1 ip daddr ${HOSTER.nameServer} dnat to ${ROUTER_ADDRESS}\n`);
+  }
+
+  /** The machines' /etc/resolv.conf. Their server refuses at once, until `startInternet` runs. */
+  get resolver(): string {
+    return `nameserver ${this.hoster === undefined ? ROUTER_ADDRESS : HOSTER.nameServer}\n`;
   }
 
   /** The command prefix that enters the router's network. */
@@ -142,13 +165,26 @@ export class Lan {
       `route add default via ${net.v4}.${ROUTER}`,
       `route add default via ${net.v6}${ROUTER}`,
     ]);
-    if (hasPrivateCable) {
-      this.#private.add(station);
-      const peer = `peer name eth1 netns ${namespace} address ${mac}`;
-      this.#batch([`link add ${port}p up master br1 type veth ${peer}`]);
-      batch(namespace, ["link set eth1 up", `addr add ${station.privateAddress}/24 dev eth1`]);
-    }
+    if (hasPrivateCable || (inside && this.hoster !== undefined)) this.#attachPrivate(station);
     if (this.#faults.length > 0) this.#program();
+  }
+
+  #attachPrivate(station: Station): void {
+    const { namespace, port, mac } = station;
+    this.#private.add(station);
+    const mtu = `mtu ${this.hoster?.mtu ?? 1500}`;
+    const peer = `peer name eth1 ${mtu} netns ${namespace} address ${mac}`;
+    this.#batch([`link add ${port}p ${mtu} up master br1 type veth ${peer}`]);
+    if (this.hoster === undefined) {
+      batch(namespace, ["link set eth1 up", `addr add ${station.privateAddress}/24 dev eth1`]);
+      return;
+    }
+    batch(namespace, [
+      // A veth would pass a batch of TCP segments whole, whatever their size.
+      "link set eth1 up gso_max_segs 1",
+      `addr add ${station.hosterAddress}/24 dev eth1`,
+      `route add ${HOSTER.range} via ${HOSTER.subnet}.${ROUTER}`,
+    ]);
   }
 
   /** Call before removing the namespace, which removes cables slowly. */
@@ -192,7 +228,10 @@ export class Lan {
     });
     const table = `table netdev faults {\n${chains.join("\n")}\n}\n`;
     // Deleting a missing table would fail, so declare it first.
-    const rules = `table netdev faults\ndelete table netdev faults\n${table}`;
+    this.#nft(`table netdev faults\ndelete table netdev faults\n${table}`);
+  }
+
+  #nft(rules: string): void {
     const [nsenter = "", ...words] = [...enter(this.#switch), findCommand("nft") ?? "nft"];
     must(nsenter, [...words, "-f", "-"], rules);
   }

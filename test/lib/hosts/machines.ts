@@ -12,7 +12,7 @@ import {
   TRIXIE,
   TRIXIE_PODMAN,
 } from "./engines.ts";
-import { Lan } from "./lan.ts";
+import { type Hoster, Lan } from "./lan.ts";
 import { Laptop } from "./laptop.ts";
 import { Sandbox } from "./sandbox.ts";
 import { StockMachine, type StockPlan } from "./stock-machine.ts";
@@ -46,6 +46,8 @@ export interface MachinesOptions {
   readonly machines: readonly MachineOptions[];
   /** Each machine also gets an address in 10.0.0.0/24. */
   readonly privateNetwork?: boolean;
+  /** Adds a hoster's private network in 10.0.0.0/16, which has the name server. */
+  readonly hoster?: Hoster;
   /** A power cut loses what a machine has not synced, in all of its files. */
   readonly realDisks?: boolean;
   /** More folders of `aptRepository` to serve, by the name for `aptSources`. */
@@ -110,7 +112,7 @@ export async function startMachines(options: MachinesOptions): Promise<Machines>
   const sandbox = new Sandbox();
   try {
     const { folder } = sandbox;
-    const lan = new Lan(sandbox);
+    const lan = new Lan(sandbox, options.hoster);
     const repositories = new Map<string, string | undefined>(options.repositories);
     for (const [at, { system }] of options.machines.entries())
       repositories.set(system, systems[at][1]);

@@ -6,7 +6,7 @@ import { eventually } from "../wait.ts";
 import { debianRoot } from "./debian.ts";
 import { Disk } from "./disk.ts";
 import { type DebianRelease, TRIXIE } from "./engines.ts";
-import { Lan, outputOf, ROUTER_ADDRESS, Station } from "./lan.ts";
+import { Lan, outputOf, Station } from "./lan.ts";
 import { powerOff, Sandbox } from "./sandbox.ts";
 import { System } from "./system.ts";
 
@@ -85,7 +85,7 @@ export class StockMachine {
       disk: this.#disk,
       shared: [this.folder],
       network: this.station.enter,
-      resolver: `nameserver ${ROUTER_ADDRESS}\n`,
+      resolver: this.#lan.resolver,
       systemd: true,
     });
     this.realDisk?.mountedIn(this.#system);
