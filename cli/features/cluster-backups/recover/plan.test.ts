@@ -136,3 +136,35 @@ test("of two snapshots that are named for one folder, none is restored", () => {
   const waits = { kind: "wait", reason: expect.stringContaining("Name only one") };
   expect(steps).toMatchObject([waits, waits]);
 });
+
+const NONE = { Snapshot: undefined };
+const DOUBTED = { Choices: [Snapshot] };
+const FAULTY = { ...NONE, IsFaulty: true, Note: "wrong password" };
+const TAKES_WEB = { take: ["web:/srv"] };
+
+// Each row gives the step of its first volume, or a part of the reason to wait.
+test.each([
+  ["A: a dump", [volume("data", { Dump: "restored", Move: "m" })], { alive: ["a"] }, "dump"],
+  ["B: under way", [volume("data", { Move: "m" })], { alive: ["a"] }, "restore"],
+  ["C: its own node", [volume("data", DOUBTED)], { alive: ["a", "b"] }, "host-a may have newer"],
+  ["C: another node", [volume("data")], { alive: ["b"] }, "host-b may have newer"],
+  ["D: not replaced", [volume("data", DOUBTED)], { only: ["b"] }, "--only leaves it"],
+  ["E: in doubt", [volume("data", { ...FAULTY, ...DOUBTED })], {}, "ask"],
+  ["F: faulty", [shared("app", FAULTY), shared("web")], {}, "wrong password"],
+  ["G: a twin in doubt", [shared("app"), shared("web", DOUBTED)], {}, "web:/srv has the same"],
+  ["H: taken twice", [shared("a"), shared("b")], { take: ["a:/srv", "b:/srv"] }, "Name only one"],
+  ["I: a volume", [volume("data")], {}, "restore"],
+  ["I: its node is removed", [volume("data", { NodeIDs: ["x"] })], { only: ["b"] }, "restore"],
+  ["I: taken beside a twin in doubt", [shared("web"), shared("app", DOUBTED)], TAKES_WEB, "folder"],
+  ["I: in doubt, but yields", [shared("app", DOUBTED), shared("web")], TAKES_WEB, "folder"],
+  ["J: faulty, but yields", [shared("app", FAULTY), shared("web")], TAKES_WEB, "part"],
+  ["J: inside another", [folder("/srv/a", NONE), folder("/srv")], {}, "part"],
+  ["K: only read", [shared("app:ro", NONE)], {}, "read-only"],
+  ["L: no backup", [volume("data", { ...NONE, Note: "no label" })], {}, "no backup: no label"],
+])("%s", (_name, Volumes, { take = [], ...choices }, expected) => {
+  const Nodes = [node("b"), node("a")];
+  const isTaken = ({ Name }) => take.includes(Name);
+  const steps = planVolumes({ Nodes, Volumes }, planNodes(Nodes, choices), isTaken);
+  const { kind, reason } = steps.find((step) => step.volume === Volumes[0]);
+  expect(reason ?? kind).toContain(expected);
+});

@@ -75,64 +75,145 @@ export type VolumeStep = { readonly volume: MissingVolume } & (
   | { readonly kind: "wait"; readonly reason: string }
 );
 
-/**
- * Outer folders come before inner ones. Of those with one path, only the first is restored: the one
- * whose snapshot a person has named, or else the one with the newest.
- */
+/** True if `--take` names a snapshot for the volume. */
+type IsTaken = (volume: MissingVolume) => boolean;
+
+interface NodeFacts {
+  /** A node that may still exist, preferably one that had the volume. */
+  readonly rival: OldNode | undefined;
+  /** True if this machine replaces none of the nodes that had the volume. */
+  readonly isForOtherMachine: boolean;
+}
+
+/** A twin is another service's folder at the same path of the same node. */
+interface FolderFacts {
+  /** True if `--take` names a twin that comes first, so this folder's own backups don't matter. */
+  readonly yieldsToTwin: boolean;
+  /** A twin that needs a choice of a snapshot, which `--take` has not made. */
+  readonly doubtedTwin: MissingVolume | undefined;
+  /** The names of this folder and its twins for which `--take` has found a snapshot. */
+  readonly taken: readonly string[];
+  /** The name of the first twin, or else the nearest outer folder, that is restored before it. */
+  readonly inside: string | undefined;
+  /** The paths at or below it that have backups of their own. */
+  readonly without: readonly string[];
+}
+
 export function planVolumes(
   { Volumes, Nodes }: Pick<Survey, "Volumes" | "Nodes">,
-  { awaited, replaced }: NodePlan,
-  isTaken: (volume: MissingVolume) => boolean = () => false,
+  nodePlan: NodePlan,
+  isTaken: IsTaken = () => false,
 ): readonly VolumeStep[] {
+  const sorted = inRestoreOrder(Volumes, isTaken);
+  return sorted.map((volume) =>
+    decideStep(volume, nodeFacts(volume, Nodes, nodePlan), folderFacts(volume, sorted, isTaken)),
+  );
+}
+
+/**
+ * Takes the first row that applies. E and F don't apply to a folder that yields to a twin.
+ *
+ * |   | the volume or folder                               | step                |
+ * |---|----------------------------------------------------|---------------------|
+ * | A | is restored, but only its dump is reliable         | `dump`              |
+ * | B | is being restored                                  | `restore`           |
+ * | C | may have newer data on a node that still exists    | `wait`              |
+ * | D | was on nodes that this machine does not replace    | `wait`              |
+ * | E | has several snapshots to choose from               | `ask`               |
+ * | F | has a faulty repository                            | `wait`              |
+ * | G | has a twin that needs a choice                     | `wait`              |
+ * | H | and its twins get several snapshots from `--take`  | `wait`              |
+ * | I | has a snapshot                                     | `restore`, `folder` |
+ * | J | is in the backup of another folder                 | `part`              |
+ * | K | is only read                                       | `read-only`         |
+ * | L | is anything else                                   | `wait`              |
+ */
+function decideStep(
+  volume: MissingVolume,
+  { rival, isForOtherMachine }: NodeFacts,
+  { yieldsToTwin, doubtedTwin, taken, inside, without }: FolderFacts,
+): VolumeStep {
+  const wait = (reason: string): VolumeStep => ({ volume, kind: "wait", reason });
+  if (volume.Dump === "restored") return { volume, kind: "dump" };
+  if (volume.Move !== undefined) return { volume, kind: "restore" };
+  if (rival !== undefined) return wait(`${rival.Hostname} may have newer data than any backup`);
+  if (isForOtherMachine) return wait("--only leaves it to another machine");
+  if (needsChoice(volume) && !yieldsToTwin) return { volume, kind: "ask" };
+  if (volume.IsFaulty && !yieldsToTwin) return wait(volume.Note ?? "");
+  if (doubtedTwin !== undefined)
+    return wait(`${doubtedTwin.Name} has the same path, and needs your choice of a snapshot`);
+  if (taken.length > 1) {
+    const names = taken.join(" and ");
+    return wait(`--take names snapshots of ${names}, which are one folder. Name only one`);
+  }
+  if (volume.Snapshot !== undefined) {
+    if (volume.Path === undefined) return { volume, kind: "restore" };
+    return { volume, kind: "folder", without, ...(inside !== undefined && { inside }) };
+  }
+  if (inside !== undefined) return { volume, kind: "part", inside };
+  if (parseFolderName(volume.Name)?.writes === false) return { volume, kind: "read-only" };
+  return wait(["it has no backup", volume.Note].filter(Boolean).join(": "));
+}
+
+/**
+ * Outer folders come before inner ones, and volumes last. Of twins, only the first is restored: the
+ * one whose snapshot a person has named, or else the one with the newest.
+ */
+function inRestoreOrder(
+  volumes: readonly MissingVolume[],
+  isTaken: IsTaken,
+): readonly MissingVolume[] {
+  const lengthOf = ({ Path }: MissingVolume): number => Path?.length ?? Number.MAX_SAFE_INTEGER;
   const timeOf = ({ Snapshot }: MissingVolume): number => Date.parse(Snapshot?.Time ?? "") || 0;
   const byChoice = (a: MissingVolume, b: MissingVolume): number =>
     Number(isTaken(b)) - Number(isTaken(a)) || timeOf(b) - timeOf(a);
-  const sorted = Volumes.toSorted(
-    (a, b) => (a.Path?.length ?? 1e6) - (b.Path?.length ?? 1e6) || (a.Path ? byChoice(a, b) : 0),
-  );
-  const hasBackups = ({ Snapshot, Choices, IsFaulty }: MissingVolume): boolean =>
-    (Snapshot ?? Choices ?? IsFaulty) !== undefined;
-  const holds = (outer: MissingVolume, inner: MissingVolume): boolean =>
-    outer !== inner &&
-    outer.Path !== undefined &&
-    inner.Path !== undefined &&
-    isAtOrIn(inner.Path, outer.Path) &&
-    inner.NodeIDs.some((id) => outer.NodeIDs.includes(id));
-  return sorted.map((volume, at): VolumeStep => {
-    const wait = (reason: string): VolumeStep => ({ volume, kind: "wait", reason });
-    if (volume.Dump === "restored") return { volume, kind: "dump" };
-    if (volume.Move !== undefined) return { volume, kind: "restore" };
-    const had = Nodes.filter(({ ID }) => volume.NodeIDs.includes(ID));
-    const rival = awaited.find((node) => had.includes(node)) ?? awaited[0];
-    if (rival !== undefined) return wait(`${rival.Hostname} may have newer data than any backup`);
-    if (had.length > 0 && !had.some((node) => replaced.includes(node)))
-      return wait("--only leaves it to another machine");
-    const twins = sorted.filter((one) => one.Path === volume.Path && holds(one, volume));
-    const isChosen = twins.some((one) => isTaken(one) && sorted.indexOf(one) < at);
-    if (!isChosen && volume.Choices?.length) return { volume, kind: "ask" };
-    if (!isChosen && volume.IsFaulty) return wait(volume.Note ?? "");
-    const doubted = twins.find(({ Choices }) => Choices?.length);
-    if (doubted !== undefined && !isChosen && !isTaken(volume))
-      return wait(`${doubted.Name} has the same path, and needs your choice of a snapshot`);
-    const named = [volume, ...twins].filter((one) => isTaken(one) && one.Snapshot !== undefined);
-    if (named.length > 1) {
-      const names = named.map(({ Name }) => Name).join(" and ");
-      return wait(`--take names snapshots of ${names}, which are one folder. Name only one`);
-    }
-    const around = sorted.slice(0, at).filter((other) => hasBackups(other) && holds(other, volume));
-    const inside = (around.find((one) => twins.includes(one)) ?? around.at(-1))?.Name;
-    if (volume.Snapshot !== undefined && volume.Path === undefined)
-      return { volume, kind: "restore" };
-    if (volume.Snapshot !== undefined) {
-      const without = sorted.flatMap(
-        (one) => (hasBackups(one) && holds(volume, one) && one.Path) || [],
-      );
-      return { volume, kind: "folder", without, ...(inside !== undefined && { inside }) };
-    }
-    if (inside !== undefined) return { volume, kind: "part", inside };
-    if (parseFolderName(volume.Name)?.writes === false) return { volume, kind: "read-only" };
-    return wait(["it has no backup", volume.Note].filter(Boolean).join(": "));
-  });
+  return volumes.toSorted((a, b) => lengthOf(a) - lengthOf(b) || (a.Path ? byChoice(a, b) : 0));
+}
+
+function nodeFacts(
+  { NodeIDs }: MissingVolume,
+  nodes: readonly OldNode[],
+  { awaited, replaced }: NodePlan,
+): NodeFacts {
+  const hadVolume = ({ ID }: OldNode): boolean => NodeIDs.includes(ID);
+  return {
+    rival: awaited.find(hadVolume) ?? awaited[0],
+    isForOtherMachine: nodes.some(hadVolume) && !replaced.some(hadVolume),
+  };
+}
+
+function folderFacts(
+  volume: MissingVolume,
+  sorted: readonly MissingVolume[],
+  isTaken: IsTaken,
+): FolderFacts {
+  const isTwin = (other: MissingVolume): boolean =>
+    other.Path === volume.Path && contains(other, volume);
+  const twins = sorted.filter(isTwin);
+  const earlier = sorted.slice(0, sorted.indexOf(volume));
+  const outer = earlier.filter((other) => hasBackups(other) && contains(other, volume));
+  const inner = sorted.filter((other) => hasBackups(other) && contains(volume, other));
+  const taken = [volume, ...twins].filter(isTaken);
+  return {
+    yieldsToTwin: earlier.filter(isTwin).some(isTaken),
+    doubtedTwin: taken.length === 0 ? twins.find(needsChoice) : undefined,
+    taken: taken.filter(({ Snapshot }) => Snapshot !== undefined).map(({ Name }) => Name),
+    inside: (outer.find(isTwin) ?? outer.at(-1))?.Name,
+    without: inner.flatMap(({ Path }) => Path ?? []),
+  };
+}
+
+function needsChoice({ Choices = [] }: MissingVolume): boolean {
+  return Choices.length > 0;
+}
+
+function hasBackups({ Snapshot, Choices, IsFaulty }: MissingVolume): boolean {
+  return (Snapshot ?? Choices ?? IsFaulty) !== undefined;
+}
+
+function contains(outer: MissingVolume, inner: MissingVolume): boolean {
+  if (outer === inner || outer.Path === undefined || inner.Path === undefined) return false;
+  return isAtOrIn(inner.Path, outer.Path) && inner.NodeIDs.some((id) => outer.NodeIDs.includes(id));
 }
 
 /** Names the other folder at the same path whose backup is restored in place of this one's. */
