@@ -1,5 +1,6 @@
 /**
- * Holds a node's list of its copies against the records.
+ * Holds a node's list of its copies against the records. In each table, the first row that applies
+ * decides.
  *
  * INVARIANT: a list never changes a home. It keeps tasks from starting only in a node's first list
  * after a restore of the cluster, when the managers can't know better.
@@ -77,54 +78,155 @@ function belongsToMove(
   });
 }
 
+/** A node's list, and the facts that apply to all of its copies. */
+interface NodeList {
+  readonly node: Node;
+  readonly holdings: Holdings;
+  readonly records: VolumeRecords;
+  /** A node that has joined since can have no task that the managers have forgotten. */
+  readonly predatesRestore: boolean;
+  /** True for the first list after a restore of the cluster, unless the node joined much later. */
+  readonly mayDispute: boolean;
+  /** False if a service has a volume of this name on each of its nodes. */
+  readonly isKeptAtHome: (volume: string) => boolean;
+}
+
 export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly CopyChange[] {
-  const records = recordsOf(tx);
-  const restoredMs = [...tx.all("cluster")][0]?.restored?.atMs ?? 0;
-  // A node that has joined since can have no task that the managers have forgotten.
-  const hasTaskOn = (holding: Holding | undefined, { role }: Pick<FoundCopy, "role">): boolean =>
-    holding?.hasUnknownTask === true && role === "other" && node.meta.createdMs < restoredMs;
-  const inherited = [...holdings].flatMap(([volume, holding]) =>
-    records.recordedCopiesOf(volume).filter((copy) => {
-      if (copy.nodeId === node.id || !isAt(copy, node.id, records.nodeOf)) return false;
-      const isOurTask = copy.isDisputed && !copy.isInUse && hasTaskOn(holding, copy);
-      return isOurTask || !isReachable(records.nodeOf(copy.nodeId));
-    }),
-  );
-  const own = [...tx.by("volumeCopy", "node", node.id), ...inherited];
-  const mayDispute = disputeTest(tx, node, restoredMs);
+  const list = nodeList(tx, node, holdings);
+  const own = [...tx.by("volumeCopy", "node", node.id), ...inheritedRecords(list)];
   const twins = twinsIn(own);
-  const changes = own.flatMap((stored): CopyChange | never[] => {
-    if (twins.has(stored)) return { kind: "remove", copy: stored };
-    // Another node of the same engine takes a record over, as when a machine has joined again.
-    const copy = stored.nodeId === node.id ? stored : { ...stored, ...placeOf(node) };
-    const { volume, name, identity } = copy;
-    const holding = holdings.get(volume);
-    const found = holding?.copies.find((one) => one.name === name && one.identity === identity);
-    const isGone = found === undefined || isHomesCopy(records.homeOf(volume), copy, records.nodeOf);
-    // The answer to the order that carries out a fate ends that record.
-    if (isGone && copy.fate === undefined && !belongsToMove(records, volume, node.id, copy))
-      return { kind: "remove", copy };
-    const hasTask = hasTaskOn(holding, copy);
-    if (found !== undefined && !isGone && mayDispute(volume, found, hasTask)) {
-      const { size: _, ...unmeasured } = copy;
-      return { kind: "update", copy: { ...unmeasured, isDisputed: true, isInUse: hasTask } };
-    }
-    const isInUse = (copy.isInUse || copy.isDisputed) && hasTask;
-    // The task that has ended may have written since the last measurement.
-    const { size: _, ...unmeasured } = copy;
-    const known = copy.isInUse && !isInUse ? unmeasured : copy;
-    const next = { ...known, isTorn: found?.isTorn ?? copy.isTorn, isInUse };
-    const isSame = next.isTorn === copy.isTorn && next.isInUse === copy.isInUse;
-    return isSame && copy === stored ? [] : { kind: "update", copy: next };
-  });
-  const added = [...holdings].flatMap(([volume, holding]) =>
-    holding.copies.flatMap((found) => {
-      return recordFor(records, node, volume, found, hasTaskOn(holding, found), mayDispute) ?? [];
-    }),
+  const changes = own.flatMap((stored) => decideChange(list, stored, twins.has(stored)) ?? []);
+  const added = [...holdings].flatMap(([volume, { copies }]) =>
+    copies.flatMap((found) => decideNewRecord(list, volume, found) ?? []),
   );
   const room = Math.max(0, MAX_RECORDS_PER_NODE - own.length);
   const chosen = added.sort((a, b) => Number(b.isInUse) - Number(a.isInUse)).slice(0, room);
   return [...changes, ...chosen.map((copy): CopyChange => ({ kind: "create", copy }))];
+}
+
+function nodeList(tx: ReadTx, node: Node, holdings: Holdings): NodeList {
+  const records = recordsOf(tx);
+  const joinedAfterMs = node.meta.createdMs - (records.restored?.atMs ?? 0);
+  let view: VolumeView | undefined;
+  return {
+    node,
+    holdings,
+    records,
+    predatesRestore: joinedAfterMs < 0,
+    mayDispute: joinedAfterMs <= REJOIN_MS && unheardRestore(tx, node) !== undefined,
+    isKeptAtHome: (name) => {
+      view ??= VolumeView.of(tx);
+      return view.mountersOf(name).every(({ service, volume }) => needsHome(service.spec, volume));
+    },
+  };
+}
+
+/**
+ * |   | the record                                             | change                      |
+ * |---|--------------------------------------------------------|-----------------------------|
+ * | A | repeats another                                        | remove                      |
+ * | B | has lost its copy, and no fate or move will settle it  | remove                      |
+ * | C | has a copy that disputes the home                      | disputed, and measure again |
+ * | D | is in use, but the forgotten task has ended            | unused, and measure again   |
+ * | E | is disputed and unused, but has a forgotten task       | in use                      |
+ * | F | is inherited, or its copy has become torn or whole     | as the list says            |
+ * | G | is anything else                                       | none                        |
+ */
+function decideChange(list: NodeList, stored: VolumeCopy, isTwin: boolean): CopyChange | undefined {
+  const { node, holdings, records } = list;
+  const isInherited = stored.nodeId !== node.id;
+  const copy = isInherited ? { ...stored, ...placeOf(node) } : stored;
+  const { volume } = copy;
+  const found = holdings.get(volume)?.copies.find((listed) => isSameCopy(listed, copy));
+  const isGone = found === undefined || isHomesCopy(records.homeOf(volume), copy, records.nodeOf);
+  // The answer to the order that carries out a fate ends that record.
+  const isPending = copy.fate !== undefined || belongsToMove(records, volume, node.id, copy);
+  const hasTask = hasForgottenTask(list, volume, copy);
+  const isTorn = found?.isTorn ?? copy.isTorn;
+  const { size: _, ...unmeasured } = copy;
+  const update = (next: VolumeCopy): CopyChange => ({ kind: "update", copy: next });
+
+  if (isTwin) return { kind: "remove", copy: stored };
+  if (isGone && !isPending) return { kind: "remove", copy };
+  if (!isGone && disputesHome(list, volume, found, hasTask))
+    return update({ ...unmeasured, isDisputed: true, isInUse: hasTask });
+  if (copy.isInUse && !hasTask) return update({ ...unmeasured, isTorn, isInUse: false });
+  if (copy.isDisputed && !copy.isInUse && hasTask)
+    return update({ ...copy, isTorn, isInUse: true });
+  return isInherited || isTorn !== copy.isTorn ? update({ ...copy, isTorn }) : undefined;
+}
+
+/**
+ * K leaves out the volumes of replicas on each node, and those that are not Skep's.
+ *
+ * |   | the listed copy                                               | new record |
+ * |---|---------------------------------------------------------------|------------|
+ * | H | is the home's own                                             | none       |
+ * | I | has a record, or belongs to a move                            | none       |
+ * | J | disputes the home                                             | disputed   |
+ * | K | has the name of a volume without a home and without records   | none       |
+ * | L | is anything else                                              | plain      |
+ */
+function decideNewRecord(list: NodeList, volume: string, found: FoundCopy): VolumeCopy | undefined {
+  const { node, records } = list;
+  const { nodeOf } = records;
+  const home = records.homeOf(volume);
+  const known = records.recordedCopiesOf(volume);
+  // The record of a machine's earlier node counts too, because this node inherits it.
+  const isRecorded = known.some((copy) => isSameCopy(found, copy) && isAt(copy, node.id, nodeOf));
+  const hasTask = hasForgottenTask(list, volume, found);
+  const transferId = found.role === "other" ? "" : (parseCopyName(found.name)?.transferId ?? "");
+  const fields = { id: "", volume, ...found, ...placeOf(node), transferId };
+
+  if (isHomesCopy(home, fields, nodeOf)) return undefined;
+  if (isRecorded || belongsToMove(records, volume, node.id, found)) return undefined;
+  if (disputesHome(list, volume, found, hasTask))
+    return newCopy({ ...fields, isDisputed: true, isInUse: hasTask }, nodeOf);
+  if (found.role === "other" && home === undefined && known.length === 0) return undefined;
+  return newCopy(fields, nodeOf);
+}
+
+/**
+ * A dispute ends again if the copy turns out to have no write after the backup (measured.ts).
+ *
+ * |   | the listed copy                                              | disputes |
+ * |---|--------------------------------------------------------------|----------|
+ * | M | is incoming, or its list may not dispute                     | no       |
+ * | N | has a forgotten task                                         | yes      |
+ * | O | has a home that was chosen after the restore                 | no       |
+ * | P | has no home, and was not made by Skep                        | no       |
+ * | Q | has a service that keeps such a volume on each of its nodes  | no       |
+ * | R | is anything else                                             | yes      |
+ */
+function disputesHome(list: NodeList, volume: string, found: FoundCopy, hasTask: boolean): boolean {
+  const home = list.records.homeOf(volume);
+  const isMadeBySkep = found.role === "old" || isMarked(found.identity);
+
+  if (found.role === "incoming" || !list.mayDispute) return false;
+  if (hasTask) return true;
+  if (binds(home) && !home.isRestored) return false;
+  if (!binds(home) && !isMadeBySkep) return false;
+  return list.isKeptAtHome(volume);
+}
+
+/** True if a task that the restored managers don't know runs with the copy. */
+function hasForgottenTask(
+  { holdings, predatesRestore }: NodeList,
+  volume: string,
+  { role }: Pick<FoundCopy, "role">,
+): boolean {
+  return predatesRestore && role === "other" && holdings.get(volume)?.hasUnknownTask === true;
+}
+
+/** A node takes records over from another node of its engine, as when a machine joins again. */
+function inheritedRecords(list: NodeList): readonly VolumeCopy[] {
+  const { node, holdings, records } = list;
+  const isInherited = (copy: VolumeCopy): boolean => {
+    if (copy.nodeId === node.id || !isAt(copy, node.id, records.nodeOf)) return false;
+    const isOurTask = copy.isDisputed && !copy.isInUse && hasForgottenTask(list, copy.volume, copy);
+    return isOurTask || !isReachable(records.nodeOf(copy.nodeId));
+  };
+  return [...holdings.keys()].flatMap((name) => records.recordedCopiesOf(name).filter(isInherited));
 }
 
 /**
@@ -142,45 +244,6 @@ function placeOf(node: Node): Pick<VolumeCopy, "nodeId" | "hostname"> {
   return { nodeId: node.id, hostname: hostnameOf(node) };
 }
 
-type DisputeTest = (volume: string, found: FoundCopy, hasTask: boolean) => boolean;
-
-/** Leaves out the volumes that have no home: those of replicas on each node, and other people's. */
-function recordFor(
-  records: VolumeRecords,
-  node: Node,
-  volume: string,
-  found: FoundCopy,
-  hasTask: boolean,
-  mayDispute: DisputeTest,
-): VolumeCopy | undefined {
-  const { nodeOf } = records;
-  const home = records.homeOf(volume);
-  const place = placeOf(node);
-  if (isHomesCopy(home, { ...found, ...place }, nodeOf)) return undefined;
-  const known = records.recordedCopiesOf(volume);
-  // The record of a machine's earlier node counts too, because this node takes it over.
-  const isThis = (copy: VolumeCopy): boolean =>
-    copy.name === found.name && copy.identity === found.identity && isAt(copy, node.id, nodeOf);
-  if (known.some(isThis) || belongsToMove(records, volume, node.id, found)) return undefined;
-  const isDisputed = mayDispute(volume, found, hasTask);
-  if (found.role === "other" && home === undefined && known.length === 0 && !isDisputed)
-    return undefined;
-  const transferId = found.role === "other" ? "" : (parseCopyName(found.name)?.transferId ?? "");
-  const isInUse = isDisputed && hasTask;
-  return newCopy({ id: "", volume, ...found, ...place, transferId, isDisputed, isInUse }, nodeOf);
-}
-
-/** A dispute ends again if the copy turns out to have no write after the backup (measured.ts). */
-function disputeTest(tx: ReadTx, node: Node, restoredMs: number): DisputeTest {
-  const isNewcomer = node.meta.createdMs > restoredMs + REJOIN_MS;
-  if (isNewcomer || unheardRestore(tx, node) === undefined) return () => false;
-  let view: VolumeView | undefined;
-  return (volume, { role, identity }, hasTask) => {
-    if (role === "incoming") return false;
-    const home = tx.get("volumeHome", volume);
-    const isOpen = binds(home) ? home.isRestored === true : role === "old" || isMarked(identity);
-    if (hasTask || !isOpen) return hasTask;
-    view ??= VolumeView.of(tx);
-    return view.mountersOf(volume).every((one) => needsHome(one.service.spec, one.volume));
-  };
+function isSameCopy(found: FoundCopy, copy: VolumeCopy): boolean {
+  return found.name === copy.name && found.identity === copy.identity;
 }
