@@ -283,6 +283,7 @@ const SWARM = object({
   }),
   EncryptionConfig: object({ AutoLockManagers: boolean }),
   NetworkDefaults: atLevel(4, object({ Encrypted: boolean })),
+  ClientDefaults: atLevel(6, object({ Careful: boolean })),
 });
 
 const IPAM_POOL = object({

@@ -59,11 +59,17 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
     ...ca
   } = { ...current.CAConfig, ...given(wanted.CAConfig) };
   const { LogLimit = {}, ...defaults } = { ...current.TaskDefaults, ...wanted.TaskDefaults };
-  const { NetworkDefaults: _networks, ...rest } = { ...current, ...wanted };
+  const {
+    NetworkDefaults: _networks,
+    ClientDefaults: _clients,
+    ...rest
+  } = { ...current, ...wanted };
   const isEncrypted = wanted.NetworkDefaults?.Encrypted ?? current.NetworkDefaults?.Encrypted;
+  const isCareful = wanted.ClientDefaults?.Careful ?? current.ClientDefaults?.Careful;
   return {
     ...rest,
     ...(isEncrypted === true && { NetworkDefaults: { Encrypted: true } }),
+    ...(isCareful === true && { ClientDefaults: { Careful: true } }),
     Name: CLUSTER_NAME,
     Labels: wanted.Labels ?? current.Labels ?? {},
     Orchestration: { ...current.Orchestration, ...wanted.Orchestration },

@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
+import { levelOfVersion } from "../../../shared/domain/feature-level.ts";
 import { mergeSwarmSpec, parseSwarmSpec } from "../../../shared/domain/swarm-spec.ts";
 import { programFor } from "../../program/program.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** A manager's routes for settings, and a `skep` that talks to them. */
-function openCluster({ SkepVersion = "0.5.0" } = {}) {
+function openCluster({ SkepVersion = "0.6.0" } = {}) {
   const state = {
     spec: {
       Labels: { own: "label" },
@@ -21,7 +22,13 @@ function openCluster({ SkepVersion = "0.5.0" } = {}) {
     "/swarm": () => ({ Version: { Index: 1 }, Spec: state.spec }),
     "/swarm/unlockkey": () => ({ UnlockKey: "SWMKEY-1-key" }),
     "/nodes": () => [
-      { Description: { Hostname: "m1" }, ManagerStatus: {}, Status: {}, SkepVersion },
+      {
+        Description: { Hostname: "m1" },
+        ManagerStatus: {},
+        Status: {},
+        SkepVersion,
+        FeatureLevel: levelOfVersion(SkepVersion),
+      },
     ],
     "/skep/v1/http": () => ({ AccessLog: state.Enabled }),
     "/skep/v1/volumes/policy": () => ({ Policy: state.Policy, Warnings: [] }),
@@ -60,6 +67,7 @@ const EXAMPLES = {
   "task-history-limit": ["-1", "all"],
   "log-limit": ["3x100m", "0x1m", "3x100", "100m"],
   "volume-policy": ["anywhere", "away"],
+  careful: ["on", "yes"],
   "network-encryption": ["on", "yes"],
   "network-ingress": ["open", "on"],
   "http-access-log": ["on", "ON"],
@@ -143,4 +151,11 @@ test.for([
   const before = await values();
   expect((await skep(line)).stdout).toBe(output);
   expect(await values()).toEqual({ ...before, ...changes });
+});
+
+test("careful is refused while a manager would ignore it", async () => {
+  const { skep, requests } = openCluster({ SkepVersion: "0.5.0" });
+  await expect(skep("settings set careful on")).rejects.toThrow("needs Skep 0.6.0 on all managers");
+  await skep("settings set careful off");
+  expect(requests).not.toContain("/swarm/update");
 });

@@ -23,7 +23,7 @@ import {
 import { CLUSTER_NAME } from "../../../shared/domain/swarm-spec.ts";
 import type { HttpReport } from "../../../shared/features/sites/http-report.ts";
 import { formatGoDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
-import { requirePeers } from "../../api/node-versions.ts";
+import { requireLevel, requirePeers } from "../../api/node-versions.ts";
 import { parseCount, parseInteger, usageError } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { printUnlockKey } from "../cluster.ts";
@@ -125,6 +125,12 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
       for (const warning of Warnings) warn(context, warning);
     },
   },
+  careful: {
+    about: "Whether skep acts as with --careful, unless a command has --yes",
+    values: ON_OFF,
+    read: fromSpec(({ ClientDefaults }) => onOff(ClientDefaults?.Careful)),
+    write: (context, value) => setCareful(context, value === "on"),
+  },
   "network-encryption": {
     about: "Whether new overlay networks are encrypted by default",
     values: ON_OFF,
@@ -222,4 +228,11 @@ async function setEncryption(context: CliContext, Encrypted: boolean): Promise<v
   if (Encrypted === (Spec.NetworkDefaults?.Encrypted === true)) return;
   await changeSpec(context, () => ({ NetworkDefaults: { Encrypted } }));
   context.note("Networks that exist, such as ingress, stay as they are.\n");
+}
+
+async function setCareful(context: CliContext, Careful: boolean): Promise<void> {
+  const { Spec } = await context.api().call<Swarm>("/swarm");
+  if (Careful === (Spec.ClientDefaults?.Careful === true)) return;
+  await requireLevel(context, 6, "the setting careful");
+  await changeSpec(context, () => ({ ClientDefaults: { Careful } }));
 }
