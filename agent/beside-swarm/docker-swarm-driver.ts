@@ -6,7 +6,7 @@ import { hostNetworks } from "../../shared/node/host-networks.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
 import { EngineClient } from "../engine/client-driver.ts";
 import { NetCommands } from "../network/kernel/commands/commands-driver.ts";
-import type { LinkView, RouteView } from "../network/kernel/commands/links.ts";
+import type { LinkView } from "../network/kernel/commands/links.ts";
 import type { EntryOptions } from "../node/entry-driver.ts";
 import type { Runtime } from "../runtime/runtime.ts";
 import {
@@ -39,7 +39,7 @@ async function findDockerSwarm(engine: string): Promise<DockerSwarm | undefined>
       networks,
       vxlanPort: await vxlanPort(networks.filter(isOverlay), signal),
       hostPorts: await boundPorts(),
-      hostSubnets: [...hostNetworks(), ...(await routedSubnets(signal))],
+      hostSubnets: hostNetworks(),
     });
   } finally {
     client.close();
@@ -68,9 +68,4 @@ async function boundPorts(): Promise<readonly number[]> {
   const files = ["tcp", "tcp6", "udp", "udp6"].map((name) => readFileIfAny(`/proc/net/${name}`));
   const sockets = (await Promise.all(files)).join("\n").matchAll(/^ *\d+: \w+:(\w{4}) 0+:0000 /gm);
   return [...new Set([...sockets].map(([, port = ""]) => Number.parseInt(port, 16)))];
-}
-
-async function routedSubnets(signal: AbortSignal): Promise<readonly string[]> {
-  const routes = await new NetCommands([]).listIfAny<RouteView>("ip", ["route", "show"], signal);
-  return routes.flatMap(({ dst }) => dst ?? []);
 }

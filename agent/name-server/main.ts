@@ -4,6 +4,7 @@
  */
 import { randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { nameServersOf } from "../../shared/domain/network/resolv-conf.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { compactHeapAtRest } from "../../shared/node/resting-heap.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -13,7 +14,6 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import { NetCommands } from "../network/kernel/commands/commands-driver.ts";
 import type { LinkView } from "../network/kernel/commands/links.ts";
 import { isOverlayDevice, isVxlan } from "../network/kernel/names.ts";
-import { nameServersOf } from "../network/resolv-conf.ts";
 import { forwardQuestion } from "./forward-driver.ts";
 import { dnsListeners } from "./listeners-driver.ts";
 import { NameResolver } from "./name-resolver-driver.ts";

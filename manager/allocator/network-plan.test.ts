@@ -34,6 +34,11 @@ test.each<[string, Partial<NetworkPlanContext>, string]>([
     { nodeNetworks: ["10.0.0.0/8", "10.0.0.0/24", "10.0.1.0/24"] },
     "10.0.2.0/24",
   ],
+  [
+    "skips the name servers of all machines even if a route covers the pool",
+    { hostNetworks: ["10.0.0.0/8", "10.0.0.2/32"], nodeNetworks: ["10.0.0.0/8", "10.0.1.2/32"] },
+    "10.0.2.0/24",
+  ],
   ["skips addresses that tasks hold", { lingering: ["10.0.0.7/24"] }, "10.0.1.0/24"],
 ])("chooses a subnet from the pool: %s", (_name, around, expected) => {
   expect(subnetsOf({ Name: "n" }, around)).toEqual([expected]);

@@ -47,8 +47,8 @@ export interface NetworkPlanContext {
   /** Addresses of running tasks whose network was removed; their nodes still use the subnet. */
   readonly lingering: readonly string[];
   /**
-   * Machines' networks (CIDR), avoided while any other subnet is free: a cluster subnet is a route
-   * on every node.
+   * This machine's networks, routes and name servers (CIDR), avoided while any other subnet is
+   * free: a cluster subnet is a route on every node.
    */
   readonly hostNetworks: readonly string[];
   /** These count as much: a network around a node's address would cut that node off. */
@@ -164,17 +164,21 @@ function freeIpv4(
 
 /**
  * What to avoid, in the order of attempts. The nodes' widest networks are given up first: an
- * engine's address pool may cover the cluster's, while the engine uses little of it.
+ * engine's address pool may cover the cluster's, while the engine uses little of it. So may a
+ * host's route, and its name server must be avoided all the same.
  */
 function* fewerAndFewer(
   hosts: readonly Subnet[],
   nodes: readonly Subnet[],
 ): Iterable<readonly Subnet[]> {
-  const prefixes = [...new Set(nodes.map(({ prefix }) => prefix))].sort((a, b) => a - b);
-  for (const widest of prefixes) {
-    yield [...hosts, ...nodes.filter(({ prefix }) => prefix >= widest)];
+  for (const ofHosts of narrowerAndNarrower(hosts)) {
+    for (const ofNodes of narrowerAndNarrower(nodes)) yield [...ofHosts, ...ofNodes];
   }
-  yield hosts;
+}
+
+function* narrowerAndNarrower(subnets: readonly Subnet[]): Iterable<readonly Subnet[]> {
+  const prefixes = [...new Set(subnets.map(({ prefix }) => prefix))].sort((a, b) => a - b);
+  for (const widest of prefixes) yield subnets.filter(({ prefix }) => prefix >= widest);
   yield [];
 }
 

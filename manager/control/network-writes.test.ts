@@ -40,3 +40,16 @@ test("a new network avoids the address that a node has now", async () => {
   await store.update((tx) => tx.update("node", at(tx.get("node", "a"), "10.0.2.9")));
   expect([await create("second"), await create("third")]).toEqual(["10.0.0.0/24", "10.0.3.0/24"]);
 });
+
+test.each([
+  ["10.0.5.0/24", ["overlaps 10.0.0.0/16"]],
+  ["10.7.0.0/24", ["overlaps 10.7.0.2/32"]],
+  ["10.8.0.0/24", []],
+])("warns if the subnet %s hides what a machine uses", async (Subnet, parts) => {
+  const { store } = await cluster();
+  const description = { ...node("a").description, hostNetworks: ["10.7.0.2/32"] };
+  await store.update((tx) => tx.create("node", { ...node("a"), description }));
+  const spec = { Name: "n", IPAM: { Config: [{ Subnet }] } };
+  const warnings = await store.update((tx) => createNetwork(tx, "n", spec, ["10.0.0.0/16"]));
+  expect(warnings).toEqual(parts.map((part) => expect.stringContaining(part)));
+});

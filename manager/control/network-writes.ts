@@ -9,13 +9,14 @@ import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ErrorReason } from "../../shared/util/error-reason.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
+import { formatCidr } from "../../shared/util/ip.ts";
 import { joinsIngress } from "../allocator/needs.ts";
 import {
   type NetworkPlan,
   type NetworkPlanContext,
   planNetwork,
 } from "../allocator/network-plan.ts";
-import { dataSubnetsOf, type Subnet } from "../allocator/subnets.ts";
+import { dataSubnetsOf, meet, parseSubnets, type Subnet } from "../allocator/subnets.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { EVERY_STOPPING } from "../store/schema.ts";
 import { shown, shownTask } from "../store/shown.ts";
@@ -55,19 +56,34 @@ export function createNetwork(
     return [];
   }
   const cluster = onlyCluster(tx);
+  const around = aroundNodes(tx);
   const plan = planNetwork(spec, {
     cluster,
     networks,
     lingering: lingering(tx),
     hostNetworks,
-    ...aroundNodes(tx),
+    ...around,
   });
   if (plan.kind !== "planned") refusePlan(tx, plan, spec, cluster);
   const { driverState, pools } = plan;
   const ipam = { pools };
   const network = { id, meta: newMeta(), spec: withDefaultEncryption(spec, cluster.spec) };
   tx.create("network", { ...network, driverState, ipam, pendingDelete: false });
-  return networkWarnings(spec);
+  const used = [...hostNetworks, ...around.nodeNetworks];
+  return [...networkWarnings(spec), ...overlapWarnings(spec, used)];
+}
+
+/** @param used the machines' networks, routes and name servers (CIDR) */
+function overlapWarnings({ IPAM }: NetworkSpec, used: readonly string[]): readonly string[] {
+  const given = parseSubnets((IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet || []));
+  return given.flatMap((subnet) => {
+    const other = parseSubnets(used).find((range) => meet(range, subnet));
+    if (other === undefined) return [];
+    return (
+      `the subnet ${formatCidr(subnet)} overlaps ${formatCidr(other)}, which is a network, a route ` +
+      "or a name server of a node. That node can't use both. Leave the subnet out to get a free one"
+    );
+  });
 }
 
 function refusePlan(

@@ -100,9 +100,9 @@ test.each<[string, DoctorFacts, string]>([
   ["none for bridges", withKernel({ nftBridge: "not supported" }), "no tables for bridges"],
   ["no bridge", withNetwork({ hasBridge: false }), "its bridge skbfront is missing"],
   ["no device", withNetwork({ hasVxlan: false }), "its device skxfront is missing"],
-  ["MTU too large", withNetwork({ mtu: 1500 }), "do not fit the 1500"],
+  ["MTU too large over IPv6", { ...WELL, nodeAddr: "2001:db8::1" }, "do not fit the 1500"],
   ["strict filter", withNetwork({ rpFilter: 1 }), "rp_filter of skbfront is strict"],
-  ["MTU too large, encrypted", withNetwork({ mtu: 1371, encrypted: true }), "WireGuard's 130"],
+  ["MTU too large, encrypted", withNetwork({ mtu: 1371, encrypted: true }), "above 1370 bytes"],
   [
     "no WireGuard",
     encrypted({ lacking: "wireguard-go is not installed" }),

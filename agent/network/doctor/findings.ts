@@ -2,6 +2,7 @@
 
 import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import type { NetworkDiagnosis } from "../network.ts";
+import { type Link, misfitOf } from "../packet-sizes.ts";
 import { type AskedFact, containerFindings } from "./containers.ts";
 import { type SwarmFacts, swarmFinding } from "./docker-swarm.ts";
 import { type EncryptionFacts, encryptionFindings } from "./encryption.ts";
@@ -65,10 +66,6 @@ export interface DoctorFacts extends Required<Omit<NetworkDiagnosis, "encryption
   readonly encryption: EncryptionFacts | undefined;
 }
 
-/** Headers over IPv4; IPv6 takes 20 bytes more. */
-const VXLAN_BYTES = 50;
-const WIREGUARD_BYTES = 130;
-
 /** @param ofCapabilities are the findings of the node's capabilities */
 export function findingsOf(
   facts: DoctorFacts,
@@ -118,6 +115,7 @@ function kernelFindings(
   { nodeAddr, asked, addressProblem = "" }: DoctorFacts,
   { vxlan, nft, nftBridge, ipForward, bridgeFilter, underlay, networks, blocking }: KernelFacts,
 ): readonly Finding[] {
+  const link = underlay && { mtu: underlay.mtu, address: nodeAddr };
   const findings = foundBy([
     vxlan !== "" && problem("kernel", `no VXLAN devices: ${vxlan}`),
     nft !== "" && problem("kernel", `nftables does not work: ${nft}`),
@@ -154,30 +152,18 @@ function kernelFindings(
             "need forwarded ports",
         ),
     ]),
-    ...networks.flatMap((one) => networkFindings(one, underlay?.mtu ?? Number.POSITIVE_INFINITY)),
+    ...networks.flatMap((one) => networkFindings(one, link)),
   ];
 }
 
-/** Returns why the network's full-size packets don't fit the host's device, if they don't. */
-export function misfitOf(
-  { mtu, encrypted }: Pick<NetworkFact, "mtu" | "encrypted">,
-  underlayMtu: number,
-): string | undefined {
-  const [bytes, whose] = encrypted
-    ? [WIREGUARD_BYTES, "VXLAN's and WireGuard's"]
-    : [VXLAN_BYTES, "VXLAN's"];
-  if (mtu <= underlayMtu - bytes) return undefined;
-  return `packets of ${mtu} bytes and ${whose} ${bytes} do not fit the ${underlayMtu} of this node's network`;
-}
-
-function networkFindings(network: NetworkFact, underlayMtu: number): readonly Finding[] {
+function networkFindings(network: NetworkFact, link: Link | undefined): readonly Finding[] {
   const { name, bridge, hasBridge, vxlan, hasVxlan, mtu, rpFilter } = network;
-  const misfit = misfitOf(network, underlayMtu);
+  const misfit = link && misfitOf(network, link);
   const subject = `network ${name}`;
   const findings = foundBy([
     !hasBridge && problem(subject, `its bridge ${bridge} is missing or down`),
     !hasVxlan && problem(subject, `its device ${vxlan} is missing or down`),
-    hasVxlan && misfit !== undefined && problem(subject, `${misfit}: large packets are lost`),
+    hasVxlan && misfit !== undefined && problem(subject, misfit),
     rpFilter === 1 &&
       problem(subject, `rp_filter of ${bridge} is strict: set net.ipv4.conf.${bridge}.rp_filter=2`),
   ]);

@@ -1,7 +1,7 @@
 /** Reads which name servers a container uses. */
 import { constants } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
-import { nameServersOf } from "../resolv-conf.ts";
+import { nameServersOf } from "../../../shared/domain/network/resolv-conf.ts";
 
 /** The container controls this file, so it may be huge or a pipe. */
 const LONGEST = 4096;

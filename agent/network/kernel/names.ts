@@ -23,7 +23,7 @@ export const isOverlayDevice = (device: string): boolean =>
 
 /** On the host and in containers. */
 export const TABLE: CommandText = cmd`inet skep`;
-/** On the host, for replies into the ingress bridge. */
+/** On the host, for replies into the ingress bridge, and for narrow links. */
 export const RETURNS_TABLE: CommandText = cmd`bridge skep`;
 /** On the host and in containers, for what must outlast the other tables. */
 export const CONNECTIONS_TABLE: CommandText = cmd`inet skep_tcp`;
@@ -43,6 +43,8 @@ export const MARK_MASK = 0xff000000;
 export const MARK_FORWARDED = 0x5b000000;
 export const MARK_MASQUERADED = 0x5b010000;
 export const MARK_RETURN = 0x5c000000;
+/** The packet mark of a frame that does not cross the nodes' link in one piece. */
+export const MARK_LARGE = 0x5d000000;
 
 /** iptables' filter chains, before and after the engine's. */
 export const FILTER_CHAIN: CommandText = cmd`SKEP-FORWARD`;

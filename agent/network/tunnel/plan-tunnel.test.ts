@@ -7,12 +7,10 @@ import {
   birthOf,
   type DevicePlan,
   diffDevice,
-  encryptedMtu,
   parseDump,
   planTunnel,
   type SeenDevice,
   tunnelDevice,
-  tunnelMtu,
 } from "./plan-tunnel.ts";
 import { tunnelAddress } from "./tunnel-address.ts";
 import type { Keyring } from "./wireguard-keys.ts";
@@ -151,14 +149,6 @@ describe("during key rotation", () => {
 
 test("a device's name fits the kernel's 15 characters", () => {
   expect(tunnelDevice("boot/4294967295", 1).length).toBeLessThanOrEqual(15);
-});
-
-test.each([
-  ["over IPv4", 1500, false, 1440, 1370],
-  ["over IPv6", 1500, true, 1420, 1350],
-  ["as much as IPv6 takes", 1300, false, 1280, 1210],
-])("MTU: %s", (_, underlay, ipv6, tunnel, inside) => {
-  expect([tunnelMtu(underlay, ipv6), encryptedMtu(underlay, ipv6)]).toEqual([tunnel, inside]);
 });
 
 describe("a tunnel address", () => {

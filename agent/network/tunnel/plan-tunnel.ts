@@ -43,27 +43,14 @@ export interface DesiredTunnel {
   readonly mtu: number;
 }
 
-/** IP, UDP and WireGuard headers; then VXLAN's, whose outer IP header is the tunnel's. */
-const WIREGUARD_BYTES = { v4: 60, v6: 80 };
-const VXLAN_IN_TUNNEL_BYTES = 70;
 /** Keeps firewalls open, and reveals a silent peer within one session. */
 const KEEPALIVE_S = 25;
-/** The minimum for IPv6; larger packets are fragmented outside. */
-const LEAST_MTU = 1280;
 
 export const inodeOf = (networkHost: string): string => networkHost.split("/")[1] ?? "0";
 /** The inode keeps names of wireguard-go's sockets unique. */
 export const tunnelDevice = (networkHost: string, slot: KeySlot): CommandText =>
   identifier(`skw${inodeOf(networkHost)}${slot === 0 ? "a" : "b"}`);
 export const tunnelNamespace = (networkHost: string): string => `sk-${inodeOf(networkHost)}`;
-
-export function tunnelMtu(underlayMtu: number, overIpv6: boolean): number {
-  return Math.max(LEAST_MTU, underlayMtu - (overIpv6 ? WIREGUARD_BYTES.v6 : WIREGUARD_BYTES.v4));
-}
-
-export function encryptedMtu(underlayMtu: number, overIpv6: boolean): number {
-  return tunnelMtu(underlayMtu, overIpv6) - VXLAN_IN_TUNNEL_BYTES;
-}
 
 /** Null: no network is encrypted. */
 export function planTunnel({

@@ -12,11 +12,12 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { Underlay } from "../kernel/overlay/plan-overlay.ts";
-import { isIpv6, type Topology } from "../kernel/topology.ts";
+import type { Topology } from "../kernel/topology.ts";
 import type { EncryptionStatus, NetworkDescription } from "../network.ts";
+import { tunnelMtu } from "../packet-sizes.ts";
 import { type TunnelAbility, tunnelAbility } from "./ability-driver.ts";
 import { KeyStore, newKeyPair } from "./key-store-driver.ts";
-import { answering, planTunnel, type TunnelPlan, tunnelDevice, tunnelMtu } from "./plan-tunnel.ts";
+import { answering, planTunnel, type TunnelPlan, tunnelDevice } from "./plan-tunnel.ts";
 import { TunnelSpace } from "./space-driver.ts";
 import { Tunnel } from "./tunnel-driver.ts";
 import {
@@ -199,8 +200,7 @@ export class Tunnels {
     if (this.#ability.kind === "none") return null;
     const ring = after ?? this.#keys.ring;
     const { networkHost, port } = this.#options;
-    const mtu = tunnelMtu(underlay.mtu, isIpv6(underlay.address));
-    return planTunnel({ ring, topology, networkHost, port, mtu });
+    return planTunnel({ ring, topology, networkHost, port, mtu: tunnelMtu(underlay) });
   }
 
   async #bring(plan: TunnelPlan, signal: AbortSignal): Promise<void> {

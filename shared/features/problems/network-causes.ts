@@ -8,6 +8,8 @@ export type PathCause = (typeof PATH_CAUSES)[number];
 export type NetworkCause =
   /** A network's subnet has an address that the host depends on. */
   | "subnet"
+  /** A network is in force, and its subnet has all of the host's name servers. */
+  | "hidden-name-server"
   /** A network, a service's ports or a task's rules could not be set up. */
   | "not-applied"
   | "forwarding"

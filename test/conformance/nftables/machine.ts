@@ -17,6 +17,7 @@ import {
 } from "../../../agent/network/kernel/overlay/plan-overlay.ts";
 import { type Topology, topologyOf } from "../../../agent/network/kernel/topology.ts";
 import { NetworkModel } from "../../../agent/network/model.ts";
+import type { Link } from "../../../agent/network/packet-sizes.ts";
 import type { skep } from "../../../proto/messages.ts";
 import { type Logger, silentLogger } from "../../../shared/util/logger.ts";
 import { Station } from "../../lib/hosts/lan.ts";
@@ -52,14 +53,20 @@ export class Container extends Station {
 
 export class Machine {
   readonly station: Station;
+  readonly #link: Link;
   readonly #commands: NetCommands;
   readonly #plane: HostPlane;
   readonly #enter: (station: Station) => NetCommands;
   #topology: Topology | undefined;
   #plans: readonly OverlayPlan[] = [];
 
-  constructor(station: Station, path: string) {
+  constructor(
+    station: Station,
+    path: string,
+    link: Link = { address: station.address, mtu: 1500 },
+  ) {
     this.station = station;
+    this.#link = link;
     this.#enter = ({ enter }) =>
       new NetCommands([...enter, "env", `PATH=${path}:${process.env["PATH"]}:/usr/sbin:/sbin`]);
     this.#commands = this.#enter(station);
@@ -84,8 +91,8 @@ export class Machine {
     const topology = withIngressIpv6(
       withLost(topologyOf(model), new Map(lost.map((one) => [one.id, one]))),
     );
-    const address = ip(this.station.address);
-    const underlay = { networkHost: this.networkHost, address, mtu: 1500, ipv6: true };
+    const address = ip(this.#link.address);
+    const underlay = { networkHost: this.networkHost, address, mtu: this.#link.mtu, ipv6: true };
     this.#plans = topology.networks.flatMap((one) => planOverlay(one, topology, underlay) ?? []);
     this.#topology = topology;
     const failures = await this.#plane.apply(this.#plans, topology, AbortSignal.timeout(BOUND_MS));
@@ -115,7 +122,7 @@ export class Machine {
   async connect(container: Container): Promise<void> {
     const { last, namespace } = container;
     await container.run("ip", "link", "set", "lo", "up");
-    for (const { bridge, subnets, ingress } of this.#plans) {
+    for (const { bridge, subnets, ingress, mtu } of this.#plans) {
       const port = `veth${last}${ingress ? "i" : "f"}`;
       const own = subnets.map(({ subnet, gateway }) => {
         const base = gateway.replace(/[^.:]+$/, "");
@@ -124,7 +131,7 @@ export class Machine {
       });
       const mac = macOf(own.map(({ address }) => address));
       const device = ingress ? "eth1" : "eth0";
-      const peer = ["peer", "name", device, "address", mac, "netns", namespace];
+      const peer = ["peer", "name", device, "mtu", `${mtu}`, "address", mac, "netns", namespace];
       await this.station.runOk("ip", "link", "add", port, "type", "veth", ...peer);
       await this.station.runOk("ip", "link", "set", port, "master", bridge, "up");
       for (const { cidr } of own) {

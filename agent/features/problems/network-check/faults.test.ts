@@ -117,5 +117,5 @@ test.each([
 ])("judges a task whose MTU %s", (_name, mtu, peers, faults) => {
   const overlay = { name: "back", mtu: 1350, entries: { origins: new Set(peers) } };
   const task = { member: { serviceId: "web" }, overlay, mtu };
-  expect(mtuFaults([overlay], [task], 1400)).toMatchObject(faults);
+  expect(mtuFaults([overlay], [task], { mtu: 1400, address: "192.0.2.1" })).toMatchObject(faults);
 });

@@ -3,10 +3,10 @@ import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.
 import type { NetworkCause } from "../../../../shared/features/problems/network-causes.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { AskedFact } from "../../../network/doctor/containers.ts";
-import { misfitOf } from "../../../network/doctor/findings.ts";
 import type { RouteView } from "../../../network/kernel/commands/links.ts";
 import type { OverlayPlan } from "../../../network/kernel/overlay/plan-overlay.ts";
 import type { NetworkDiagnosis } from "../../../network/network.ts";
+import { type Link, misfitOf } from "../../../network/packet-sizes.ts";
 import type { LocalTask } from "./local-tasks.ts";
 
 export interface Fault {
@@ -40,10 +40,10 @@ export function setupFaults({
 export function mtuFaults(
   overlays: readonly OverlayPlan[],
   tasks: readonly LocalTask[],
-  underlayMtu: number,
+  link: Link | undefined,
 ): readonly Fault[] {
   const misfits = overlays.filter(hasPeers).flatMap((overlay) => {
-    const misfit = misfitOf(overlay, underlayMtu);
+    const misfit = link && misfitOf(overlay, link);
     return misfit === undefined ? [] : remark(`network ${overlay.name}: ${misfit}`);
   });
   const outdated = tasks

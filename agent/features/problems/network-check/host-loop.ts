@@ -1,5 +1,6 @@
 /** Looks for what breaks the tasks' traffic on this host, even if the paths to other nodes work. */
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
+import { hostNameServers } from "../../../../shared/node/host-networks.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import type { KernelAccess } from "../../../network/choose-network-driver.ts";
 import { askTable } from "../../../network/kernel/container/probe-driver.ts";
@@ -7,6 +8,7 @@ import type { NodeNetwork } from "../../../network/network.ts";
 import { Connections } from "./connections-loop.ts";
 import { type Fault, forwardingDevices, mtuFaults, resultsOf, setupFaults } from "./faults.ts";
 import { type LocalTask, localTasks } from "./local-tasks.ts";
+import { overlapFaults } from "./overlaps.ts";
 import {
   isForwardingOff,
   resolvedAddresses,
@@ -51,14 +53,11 @@ export class HostProbe {
     const { inForce, facts } = kernel.lastPass;
     const diagnosis = network.diagnose?.() ?? {};
     const tasks = localTasks(model, inForce, diagnosis.containers ?? []);
-    const misfits = mtuFaults(
-      inForce.overlays,
-      tasks,
-      facts?.underlay.mtu ?? Number.POSITIVE_INFINITY,
-    );
+    const misfits = mtuFaults(inForce.overlays, tasks, facts?.underlay);
     // At rest, a pass may take 30 s to notice that the host's device has its MTU back.
     if (misfits.length > 0 && kernel.hints.has("devices")) kernel.recheck();
-    const known = [...setupFaults(diagnosis), ...misfits];
+    const overlaps = overlapFaults(inForce.overlays, facts?.routes ?? [], hostNameServers());
+    const known = [...setupFaults(diagnosis), ...misfits, ...overlaps];
     if (inForce.overlays.length === 0) return resultsOf(known, "the node is on no network");
     if (kernel.namespace.pid === undefined) {
       const unanswered = await this.#connections.round(tasks);

@@ -34,6 +34,7 @@ import {
   rightBridge,
   type SeenOverlayEntries,
 } from "../overlay/plan-overlay.ts";
+import { WideRoute } from "../overlay/wide-route-driver.ts";
 import type { Topology } from "../topology.ts";
 import { networkLeftOut } from "../troubles.ts";
 import type { BridgePort, Removed } from "../watch/monitor-line.ts";
@@ -64,6 +65,7 @@ export class HostPlane {
   readonly #filter: HostFilter;
   readonly #mesh: Mesh;
   readonly #guard: Guard;
+  readonly #wideRoute: WideRoute;
   /** The last `apply` was given these overlays. Some of them may have failed. */
   #wanted: readonly OverlayPlan[] = [];
   /** The entries in force, by overlay. An overlay is absent if its entries are unknown. */
@@ -81,6 +83,7 @@ export class HostPlane {
     this.#filter = new HostFilter(commands, logger);
     this.#mesh = new Mesh(commands, networkHost, logger);
     this.#guard = new Guard(commands, tunnels.commands);
+    this.#wideRoute = new WideRoute(commands);
   }
 
   async apply(
@@ -102,6 +105,7 @@ export class HostPlane {
       }
     }
     await this.#applySettings(overlays, signal);
+    await this.#wideRoute.apply(overlays, signal);
     // The path to the name server comes first, because the mesh's table drops the queries that a
     // name server of release 0.2.0 would still answer.
     const unnamed = await this.#applyNames(overlays, signal);
@@ -156,6 +160,7 @@ export class HostPlane {
     await this.#guard.verify(overlays, signal);
     await this.#filter.verify(signal);
     await this.names.verify(signal);
+    this.#wideRoute.forget();
     this.#settings = "";
     await this.#mesh.lookForPorts(topology, signal);
   }
@@ -220,7 +225,7 @@ export class HostPlane {
 
   /** Lists the features that this kernel does not support. */
   get leftOut(): readonly LeftOut[] {
-    return this.#mesh.connections.leftOut;
+    return [...this.#mesh.connections.leftOut, ...this.#wideRoute.leftOut];
   }
 
   /** True if a removed entry is still wanted. The monitor reports our own removals too. */
@@ -319,6 +324,7 @@ export class HostPlane {
     await this.#mesh.removeAll(signal);
     await this.#filter.removeAll(signal);
     await this.names.removeAll(signal);
+    await this.#wideRoute.apply([], signal);
     await this.removeDevices([], signal);
     // The guard is removed last, so that no device is ever unguarded.
     await this.#guard.removeAll(signal);

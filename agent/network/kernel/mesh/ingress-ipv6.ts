@@ -7,6 +7,7 @@
 import { parseSubnet } from "../../../../shared/domain/network/subnet.ts";
 import { formatIp, type IpAddress, parseIp, parseIpAddress } from "../../../../shared/util/ip.ts";
 import type { NetworkSubnet } from "../../model.ts";
+import { IPV6_MIN_MTU } from "../../packet-sizes.ts";
 import type { Overlay } from "../../segments.ts";
 import { isIpv6, type Topology } from "../topology.ts";
 
@@ -14,7 +15,6 @@ import { isIpv6, type Topology } from "../topology.ts";
 const PREFIX = 0xfd53_6b65_7000n << 80n;
 const PREFIX_BITS = 96;
 const MTU_OPTION = "com.docker.network.driver.mtu";
-const LEAST_MTU = 1280;
 
 export function ingressIpv6(ipv4: IpAddress): IpAddress | undefined {
   return parseIpAddress(within(ipv4));
@@ -29,7 +29,7 @@ export function withIngressIpv6(topology: Topology): Topology {
   const ingress = topology.networks.find((network) => network.ingress);
   if (ingress === undefined || ingress.subnets.some(({ subnet }) => isIpv6(subnet)))
     return topology;
-  if (Number(ingress.options[MTU_OPTION] ?? LEAST_MTU) < LEAST_MTU) return topology;
+  if (Number(ingress.options[MTU_OPTION] ?? IPV6_MIN_MTU) < IPV6_MIN_MTU) return topology;
   const both = (addresses: readonly IpAddress[]): readonly IpAddress[] => [
     ...addresses,
     ...addresses.flatMap((address) => ingressIpv6(address) ?? []),

@@ -26,6 +26,7 @@ import {
   nftMapInParts,
   nftSet,
 } from "../nft/nft-table.ts";
+import { planNarrowLink } from "../overlay/plan-narrow-link.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "../topology.ts";
 import {
@@ -82,6 +83,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const admission = planAdmission(ingress, topology, networkHost);
   const virtual = planIngressVirtual(ingress, open);
   const lost = planLost(topology);
+  const narrow = planNarrowLink(overlays);
   const chains = open.flatMap(({ name, rules, zones }) => [
     [cmd`p_${name}`, { rules }] as const,
     ...(zones.length === 0 ? [] : [[cmd`z_${name}`, { rules: zones }] as const]),
@@ -111,9 +113,13 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
         ...admission.chains,
         ...virtual.chains,
         ...lost.chains,
+        ...narrow.inet,
       ]),
     },
-    returns: returns.table,
+    returns: {
+      ...returns.table,
+      chains: new Map([...returns.table.chains, ...narrow.bridge]),
+    },
     ...listed,
     slots: balancer.slots,
   };

@@ -8,8 +8,8 @@ import { engineNetworkName } from "../../../../shared/domain/network/engine-name
 import { type MacAddress, macOfIpv4, macOfIpv6 } from "../../../../shared/domain/network/mac.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import type { NetworkSubnet } from "../../model.ts";
+import { packetSizes } from "../../packet-sizes.ts";
 import type { Overlay } from "../../segments.ts";
-import { encryptedMtu } from "../../tunnel/plan-tunnel.ts";
 import { tunnelAddress } from "../../tunnel/tunnel-address.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { bridgeName, vxlanName } from "../names.ts";
@@ -30,6 +30,8 @@ export interface OverlayPlan extends Omit<Overlay, "subnets" | "options" | "data
   readonly vxlan: CommandText;
   readonly port: number;
   readonly mtu: number;
+  /** The largest packet that reaches another node in one piece. */
+  readonly wholeBytes: number;
   /** The bridge has this hardware address. Peers derive it from the gateway address. */
   readonly mac: MacAddress;
   readonly subnets: readonly OverlaySubnet[];
@@ -62,9 +64,6 @@ export interface Underlay {
 }
 
 const DEFAULT_PORT = 4789;
-/** Outer IP, UDP and VXLAN headers, and the inner Ethernet header. */
-const VXLAN_BYTES = { v4: 50, v6: 70 };
-const SMALLEST_MTU = 1280;
 const MTU_OPTION = "com.docker.network.driver.mtu";
 
 /** Returns null while this node has no address on the overlay. */
@@ -78,6 +77,8 @@ export function planOverlay(
   );
   if (subnets.length === 0 || overlay.vni === 0) return null;
   const { id, networkId, name, vni, internal, ingress, encrypted } = overlay;
+  const sizes = packetSizes(underlay, encrypted);
+  const askedMtu = Number(overlay.options[MTU_OPTION] ?? "");
   return {
     ...{ id, networkId, name, vni, internal, ingress, encrypted, subnets },
     ...(overlay.closed === true && { closed: true }),
@@ -85,7 +86,8 @@ export function planOverlay(
     bridge: bridgeName(id),
     vxlan: vxlanName(id),
     port: overlay.dataPathPort || DEFAULT_PORT,
-    mtu: mtuOf(overlay, underlay),
+    mtu: Number.isInteger(askedMtu) && askedMtu > 0 ? askedMtu : sizes.mtu,
+    wholeBytes: sizes.whole,
     mac: macOf(subnets.map(({ gateway }) => gateway)),
     local: encrypted ? "" : underlay.address,
     entries: entriesOf(overlay, topology, underlay.networkHost),
@@ -93,15 +95,6 @@ export function planOverlay(
       .filter((other) => other.networkId === networkId && other.id !== id)
       .map((other) => ({ bridge: bridgeName(other.id), subnets: other.subnets })),
   };
-}
-
-function mtuOf(overlay: Overlay, underlay: Underlay): number {
-  const asked = Number(overlay.options[MTU_OPTION] ?? "");
-  if (Number.isInteger(asked) && asked > 0) return asked;
-  const overIpv6 = isIpv6(underlay.address);
-  if (overlay.encrypted) return Math.max(SMALLEST_MTU, encryptedMtu(underlay.mtu, overIpv6));
-  const overhead = overIpv6 ? VXLAN_BYTES.v6 : VXLAN_BYTES.v4;
-  return Math.max(SMALLEST_MTU, underlay.mtu - overhead);
 }
 
 /** Derives an interface's hardware address from its IPv4 address, or else from its IPv6 address. */

@@ -1,4 +1,5 @@
 /** Chooses the address with which each machine joins, and the pool for the cluster's subnets. */
+import { isSpecific } from "../../../../shared/domain/network/kernel-routes.ts";
 import {
   contains,
   type IpNetwork,
@@ -12,10 +13,12 @@ import type { Probe, Surveyed } from "../survey/survey.ts";
 /** 100.64.0.0/10 is what Tailscale uses, and some providers. */
 const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"];
 
-/** The engine's networks begin at 172.17.0.0. */
+/**
+ * Hosters number their private networks from the start of 10.0.0.0/8, and a user may attach one
+ * later. The engine's networks begin at 172.17.0.0.
+ */
 const POOLS = [
-  "10.0.0.0/8",
-  ...Array.from({ length: 16 }, (_, at) => `10.${240 - 16 * at}.0.0/12`),
+  ...Array.from({ length: 15 }, (_, at) => `10.${240 - 16 * at}.0.0/12`),
   "172.16.0.0/16",
   "198.18.0.0/16",
 ];
@@ -111,14 +114,14 @@ function commonBits(a: string, b: string): number {
 }
 
 /**
- * Returns a pool that no machine has a route to, or undefined if the default will do or none does.
+ * Returns a pool in which no machine has a route or a name server. Returns undefined if there is
+ * none, or if the first machine, which creates the cluster, has one in skepd's configuration.
  */
 export function choosePool(machines: readonly Surveyed[]): string | undefined {
-  // A VPN's routes to half of all addresses stand for a default route.
-  const taken = machines.flatMap(({ facts }) => facts.networks).filter(({ prefix }) => prefix >= 8);
-  const free = POOLS.find((cidr) => {
+  if (machines[0]?.facts.hasOwnPool) return undefined;
+  const taken = machines.flatMap(({ facts }) => facts.networks).filter(isSpecific);
+  return POOLS.find((cidr) => {
     const pool = parseCidr(cidr);
     return pool !== undefined && !taken.some((network) => overlap(network, pool));
   });
-  return free === POOLS[0] ? undefined : free;
 }

@@ -28,8 +28,7 @@ export function planText(plan: Plan): string {
     plan.machines[0]?.entry === "recover"
       ? "The cluster keeps the networks and the encryption of its backup, which is read once Skep is installed."
       : networkText(plan),
-    plan.pool &&
-      `Networks get their subnets from ${plan.pool}, because the machines use parts of 10.0.0.0/8.`,
+    plan.pool && `Networks get their subnets from ${plan.pool}, which the machines don't use.`,
   ];
   return `${table(rows, COLUMNS)}\n${joinLines(sentences.filter((text) => text !== undefined))}`;
 }

@@ -46,7 +46,7 @@ describe("a new cluster", () => {
 
   test("on public addresses is encrypted, and gets WireGuard", () => {
     const plan = planOf([machine("a"), machine("b", "has dockerd", "has wg", "has wireguard")]);
-    expect(plan).toMatchObject({ isEncrypted: true, pool: undefined });
+    expect(plan).toMatchObject({ isEncrypted: true, pool: "10.240.0.0/12" });
     expect(plan.machines.map(({ entry, packages }) => [entry, ...packages])).toEqual([
       ["init", "docker.io", "wireguard-tools", "wireguard-go"],
       ["join"],
@@ -57,6 +57,17 @@ describe("a new cluster", () => {
     expect(planOf(bare("a"), { version: "0.4.0" }).refusals.get("root@a")).toContain(
       "sets up Skep 0.5.0 or later",
     );
+  });
+
+  test.each([
+    ["route 10.250.0.0/16 dev tailscale0 table 52", "10.224.0.0/12"],
+    ["route 10.240.0.1 dev eth1 scope link", "10.224.0.0/12"],
+    ["resolver  10.255.255.2", "10.224.0.0/12"],
+    ["route 10.0.0.0/8 via 10.0.0.1 dev eth1", "172.16.0.0/16"],
+    ["route 0.0.0.0/1 dev tun0", "10.240.0.0/12"],
+    ['config { "default-address-pools": [{ "base": "10.20.0.0/16", "size": 24 }] }', undefined],
+  ])("chooses the pool for a machine with %s", (line, pool) => {
+    expect(planOf([machine("a", line)]).pool).toBe(pool);
   });
 
   test("prefers a private network, and keeps its own subnets out of it", () => {

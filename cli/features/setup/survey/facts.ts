@@ -33,8 +33,10 @@ export interface Facts {
   /** With swap. */
   readonly memoryBytes: number;
   readonly addresses: readonly HostAddress[];
-  /** What it has addresses in, or routes to. */
+  /** What it has addresses in, or routes to, and its name servers. */
   readonly networks: readonly IpNetwork[];
+  /** skepd's configuration names a pool for the cluster's subnets. */
+  readonly hasOwnPool: boolean;
   /** Like "2377/tcp". */
   readonly usedPorts: ReadonlySet<string>;
   readonly raftPort: number;
@@ -88,10 +90,11 @@ grep -E '^(Mem|Swap)Total:' /proc/meminfo | say memory
 df -Pk /var/lib | tail -n 1 | say disk
 if has ip; then
   ip -o address show up scope global | say address
-  ip -4 route show | say route
+  ip -4 route show table all | say route
 else
   hostname -I | tr ' ' '\\n' | say ip
 fi
+sed -n 's/^nameserver//p' /etc/resolv.conf /run/systemd/resolve/resolv.conf | say resolver
 grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 | say tcp
 grep -h ' 07 ' /proc/net/udp /proc/net/udp6 | say udp
 for program in docker dockerd wg wireguard-go; do has $program && echo "has $program"; done
@@ -141,7 +144,6 @@ export function parseFacts(output: string, timeMs: number): Facts {
   const isPodman = Number(/version (\d+)/.exec(one("podman"))?.[1]) >= 5;
   const isDocker = has("dockerd") || (engine !== undefined && !isPodman);
   const isWhole = ["", "installed", "not-installed"].includes(one("package"));
-  const cidrs = [...all("address"), ...all("route")].map((line) => /[\da-f:.]+\/\d+/.exec(line));
   const memoryKib = all("memory").map((line) => Number(/\d+/.exec(line)));
   const getsOldDocker =
     !isDocker && !isPodman && os("ID") === "debian" && os("VERSION_ID") === "12";
@@ -163,7 +165,8 @@ export function parseFacts(output: string, timeMs: number): Facts {
       .filter(({ device }) => !LOCAL_DEVICE.test(device))
       .toSorted((a, b) => Number(a.ip.includes(":")) - Number(b.ip.includes(":")))
       .slice(0, MAX_ADDRESSES),
-    networks: cidrs.flatMap((match) => parseCidr(match?.[0] ?? "") ?? []),
+    networks: ["address", "route", "resolver"].flatMap(all).flatMap(networkIn),
+    hasOwnPool: (setting("default-address-pools") ?? "[]") !== "[]",
     usedPorts: new Set(["tcp", "udp"].flatMap((protocol) => portsIn(all(protocol), protocol))),
     raftPort: portIn(setting("raft-port")),
     wireguardPort: portIn(setting("wireguard-port")),
@@ -196,6 +199,12 @@ function word(text: unknown, most = MAX_WORD): string {
 function addressIn(line: string): readonly HostAddress[] {
   const [, device = "", ip = ""] = /^\d+: (\S+)\s+inet6? ([\da-f:.]+)/.exec(line) ?? [];
   return / (?:temporary|deprecated|tentative) /.test(line) ? [] : hostAddress(ip, device);
+}
+
+/** A name server, and a route to a single address, have no prefix length. */
+function networkIn(line: string): IpNetwork | readonly [] {
+  const cidr = /[\da-f:.]+\/\d+/.exec(line)?.[0] ?? `${/^[\d.]+/.exec(line)?.[0]}/32`;
+  return parseCidr(cidr) ?? [];
 }
 
 function portsIn(lines: readonly string[], protocol: string): readonly string[] {

@@ -16,12 +16,19 @@ interface Harmed {
   readonly networks: readonly Network[];
 }
 
-type Words = Pick<Finding, "title" | "next">;
+type Words = Pick<Finding, "title" | "next"> &
+  Partial<Pick<Finding, "severity" | "consequences" | "services">>;
 
 const WORDINGS: Readonly<Record<HarmfulCause, (where: string, harmed: Harmed) => Words>> = {
   subnet: (where, { networks }) => ({
     title: `The subnet of ${namesOf(networks.map(({ id, spec }) => spec.Name ?? id))} collides with a network of ${where}`,
     next: newSubnet(networks),
+  }),
+  "hidden-name-server": (where, harmed) => ({
+    ...WORDINGS.subnet(where, harmed),
+    severity: "warning",
+    consequences: [{ text: "Names outside the cluster don't resolve there, so pulls fail too" }],
+    services: [],
   }),
   "not-applied": (where) => ({
     title: `A part of the networks cannot be set up on ${where}`,

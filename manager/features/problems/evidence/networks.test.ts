@@ -188,3 +188,11 @@ describe("unanswered connections", () => {
     expect(wait(25)).toEqual(NOTHING);
   });
 });
+
+test("a hidden name server is a warning with the steps to another subnet", () => {
+  const cluster = start();
+  cluster.finds("b", "hidden-name-server", "in");
+  const [finding] = cluster.wait(20).findings;
+  expect(finding).toMatchObject({ severity: "warning", nodes: named("b"), services: [] });
+  expect(finding.next.command).toContain("docker network rm ingress");
+});

@@ -67,13 +67,13 @@ function findingOf(
     aliases: faults.map(({ key }) => key),
     kind: "network",
     severity: "critical",
-    ...wordsOf(cause, { nodes, services, networks }),
     cause: `On ${nodes[0]?.name}, ${reasonText(first?.detail ?? "")}`,
     startedMs: now - GRACE_MS,
     evidence: {},
     consequences: [{ text: `Connections of ${listed(services)} fail there` }],
     services: services.map((service) => ({ ...service, isUnreachable: true })),
     nodes,
+    ...wordsOf(cause, { nodes, services, networks }),
   };
 }
 
