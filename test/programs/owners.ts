@@ -188,8 +188,8 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     scenarios: ["sim-churn", "plugs"],
     tests: [
       ...e2e("networks", "encrypted-networks", "names", "several-subnets", "traffic-check"),
-      ...e2e("lost-tasks", "network-faults"),
-      ...conformance("nftables/nftables"),
+      ...e2e("lost-tasks", "network-faults", "hoster-network"),
+      ...conformance("nftables/nftables", "nftables/narrow-link"),
       ...security("overlay-networks"),
       ...sim("network-churn", "traffic-check"),
     ],

@@ -25,7 +25,10 @@ import {
 } from "../../../shared/features/problems/engine-topic.ts";
 import { FROZEN_TASKS_TOPIC } from "../../../shared/features/problems/frozen-topic.ts";
 import { SILENT_MOUNTS_TOPIC } from "../../../shared/features/problems/mounts-topic.ts";
-import { CLOSED_PORTS_TOPIC } from "../../../shared/features/problems/ports-topic.ts";
+import {
+  CLOSED_PORTS_TOPIC,
+  IPV4_ONLY_TOPIC,
+} from "../../../shared/features/problems/ports-topic.ts";
 import { NEEDS_REBOOT_TOPIC } from "../../../shared/features/problems/reboot-topic.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
@@ -48,6 +51,7 @@ import { evidenceOf } from "./evidence/items.ts";
 import { evidenceFamilies } from "./evidence/metrics.ts";
 import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
 import { FROZEN_TASKS } from "./frozen-tasks.ts";
+import { IPV4_ONLY } from "./ipv4-only.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
 import { forLevel5 } from "./older-managers.ts";
 import { OOM_KILLS } from "./oom-kills.ts";
@@ -123,6 +127,7 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
   const engineFaults = keepReports(ENGINE_FAULTS_TOPIC, ENGINE_FAULTS, (id) => examine(id));
   const silentMounts = keepReports(SILENT_MOUNTS_TOPIC, SILENT_MOUNTS);
   const closedPorts = keepReports(CLOSED_PORTS_TOPIC, CLOSED_PORTS);
+  const ipv4Only = keepReports(IPV4_ONLY_TOPIC, IPV4_ONLY);
   const oomKills = keepReports(OOM_KILLS_TOPIC, OOM_KILLS);
   const frozenTasks = keepReports(FROZEN_TASKS_TOPIC, FROZEN_TASKS);
   const shuttingDown = new Map<NodeId, Rows<ShutdownOrder>>();
@@ -174,6 +179,7 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     engineFaults,
     silentMounts,
     closedPorts,
+    ipv4Only,
     oomKills,
     frozenTasks,
     shuttingDown,

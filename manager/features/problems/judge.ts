@@ -39,6 +39,7 @@ import { type Finding, serviceSubject } from "./finding.ts";
 import { floatingAddressFindings } from "./floating-addresses.ts";
 import { frozenTaskFindings } from "./frozen-tasks.ts";
 import { diskFindings } from "./full-disks.ts";
+import { ipv4OnlyNotices } from "./ipv4-only.ts";
 import { fewNotices, type Ledger, record } from "./ledger.ts";
 import { leftDataFindings } from "./left-data.ts";
 import { localBackupFindings } from "./local-backups.ts";
@@ -189,7 +190,11 @@ export class Judge {
     const { needReboot = [], notices = [] } = this.#isSettled
       ? {
           needReboot: nodesNeedingReboot(scene),
-          notices: fewNotices([...observed.notices, ...oomKillNotices(scene)]),
+          notices: fewNotices([
+            ...observed.notices,
+            ...oomKillNotices(scene),
+            ...ipv4OnlyNotices(scene),
+          ]),
         }
       : this.#ledger;
     this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled), needReboot, notices };

@@ -1,6 +1,6 @@
 /** The labels of a service that managers send to each node on the service's networks. */
 
-import { parseIp } from "../../util/ip.ts";
+import { type IpNumber, parseIp } from "../../util/ip.ts";
 import type { Unclear } from "../../util/typed-text.ts";
 import { type Label, SWITCH } from "../labels/service-labels.ts";
 
@@ -28,7 +28,7 @@ function respellAddress(text: string): string | Unclear {
     : text;
 }
 
-export const ADDRESS_LABEL: Label = {
+export const ADDRESS_LABEL: Label<IpNumber> = {
   name: "skep.publish.address",
   expected: "an address of a host",
   examples: ["192.0.2.1"],

@@ -1,10 +1,10 @@
-/** The topic between manager/features/problems and agent/features/problems/port-check. It has no orders. */
+/** The topics between manager/features/problems and agent/features/problems/port-check. They have no orders. */
 import { parseBindAddress } from "../../domain/network/bind-address.ts";
 import type { Port } from "../../domain/objects.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 import { portOf } from "../../domain/specs/published-ports.ts";
 import type { Topic } from "../../domain/topic.ts";
-import { conform, list, object, refuse, string } from "../../util/document.ts";
+import { conform, integer, list, object, refuse, string } from "../../util/document.ts";
 
 /**
  * A node has one report, with the task's id as its key, for each running task that listens for
@@ -27,6 +27,24 @@ export const CLOSED_PORTS_TOPIC: Topic<object, ClosedPorts> = {
     if (addresses.length > MAX_ADDRESSES || !addresses.every((one) => parseBindAddress(one)))
       refuse("addresses", `expected at most ${MAX_ADDRESSES} IP addresses`);
     return { addresses };
+  },
+};
+
+/** A node with IPv6 reports, by task, the published TCP ports' targets that take only IPv4. */
+export interface Ipv4Only {
+  readonly ports: readonly number[];
+}
+
+export const MAX_PORTS = 16;
+const PORTS_REPORT = object({ ports: list(integer(1, 65_535, "a port")) });
+
+export const IPV4_ONLY_TOPIC: Topic<object, Ipv4Only> = {
+  name: "ipv4-only",
+  maxReports: 1_000,
+  parseReport(document) {
+    const { ports = [] } = conform(document, PORTS_REPORT, "");
+    if (ports.length > MAX_PORTS) refuse("ports", `expected at most ${MAX_PORTS} ports`);
+    return { ports };
   },
 };
 

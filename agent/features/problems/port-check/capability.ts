@@ -1,5 +1,9 @@
-/** Tells the leader which running tasks listen on none of their published TCP ports. */
-import { CLOSED_PORTS_TOPIC } from "../../../../shared/features/problems/ports-topic.ts";
+/** Tells the leader which running tasks listen on none of their published TCP ports, or only on IPv4. */
+import {
+  CLOSED_PORTS_TOPIC,
+  IPV4_ONLY_TOPIC,
+} from "../../../../shared/features/problems/ports-topic.ts";
+import { hostAddresses } from "../../../../shared/node/host-networks.ts";
 import type { Capability } from "../../../capability/capability.ts";
 import { seesProcess, tcpPortsOf, tcpSocketCountsOf } from "../../../sockets/listening-driver.ts";
 import { checkPorts } from "./port-check-loop.ts";
@@ -10,7 +14,8 @@ export const portCheck: Capability = {
     // Only a container has sockets that are all its own.
     if (runtime.name !== "docker") return undefined;
     const { report } = session.topics.follow(CLOSED_PORTS_TOPIC, () => {});
-    const kernel = { seesProcess, tcpSocketCountsOf, tcpPortsOf };
-    return { run: () => checkPorts({ worker, clock, signal, report, ...kernel }) };
+    const reportIpv4Only = session.topics.follow(IPV4_ONLY_TOPIC, () => {}).report;
+    const kernel = { hostAddresses, seesProcess, tcpSocketCountsOf, tcpPortsOf };
+    return { run: () => checkPorts({ worker, clock, signal, report, reportIpv4Only, ...kernel }) };
   },
 };

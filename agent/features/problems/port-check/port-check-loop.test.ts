@@ -29,6 +29,8 @@ async function start(given = {}) {
       task.looks++;
       return new Map(Object.entries(task.sockets));
     },
+    hostAddresses: () => ["203.0.113.1/24", "::1/128", task.hostAddress ?? "fe80::1/64"],
+    reportIpv4Only: (_id, row) => Object.assign(task, { ipv4Only: row }),
     report: (id, row) => (row ? reports.set(id, row) : reports.delete(id)),
   });
   const after = async (seconds: number) => {
@@ -70,4 +72,18 @@ test("the table of a task that listens is read every ten minutes while its socke
   task.sockets = { "82/tcp": ["0.0.0.0"] };
   expect([await after(580), task.looks]).toEqual([undefined, 1]);
   expect(await after(25)).toEqual({ addresses: [] });
+});
+
+test.each([
+  ["2001:db8::1/64", { ports: [80] }],
+  ["fd7a::1/128", { ports: [80] }],
+  ["fe80::1/64", undefined],
+])("reports the ports without IPv6 on a node with %s", async (hostAddress, report) => {
+  const sockets = { "80/tcp": ["0.0.0.0"], "81/tcp": ["0.0.0.0", "::"], "82/tcp": ["0.0.0.0"] };
+  const { task, after } = await start({ hostAddress, sockets });
+  await after(70);
+  expect(task.ipv4Only).toEqual(report);
+  task.sockets = { "80/tcp": ["0.0.0.0", "::"] };
+  await after(60);
+  expect(task.ipv4Only).toBeUndefined();
 });

@@ -1,10 +1,12 @@
 /** Reads the sockets of the running tasks that publish TCP ports, now and then. */
 import { engineOptionsOf } from "../../../../shared/domain/devices/engine-options.ts";
-import { isWildcard } from "../../../../shared/domain/network/bind-address.ts";
+import { type BindAddress, isWildcard } from "../../../../shared/domain/network/bind-address.ts";
 import { portKey } from "../../../../shared/domain/specs/published-ports.ts";
 import {
   type ClosedPorts,
+  type Ipv4Only,
   MAX_ADDRESSES,
+  MAX_PORTS,
   tcpPortsIn,
 } from "../../../../shared/features/problems/ports-topic.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
@@ -18,6 +20,15 @@ interface CheckPorts extends Pick<CapabilityNode, "worker" | "clock" | "signal">
   tcpSocketCountsOf(pid: number): Promise<string>;
   tcpPortsOf(pid: number): Promise<ListeningPorts>;
   report(task: TaskId, closed: ClosedPorts | undefined): void;
+  reportIpv4Only(task: TaskId, ports: Ipv4Only | undefined): void;
+  hostAddresses(): readonly string[];
+}
+
+interface TaskPorts {
+  readonly closed?: ClosedPorts;
+  readonly ipv4Only?: Ipv4Only;
+  /** The counts of sockets with which the task was last seen to listen. */
+  readonly counts?: string;
 }
 
 const PERIOD_MS = 5_000;
@@ -29,24 +40,24 @@ const PASSES_PER_RECHECK = 12;
  */
 const PASSES_PER_READ = 120;
 
-/** The counts of sockets with which a task was last seen to listen. */
-type Counts = Map<TaskId, string>;
+/** Matches a global or a unique local IPv6 address, at which other machines reach a node. */
+const REACHABLE_IPV6 = /^(?:[23].|f[cd])..:/;
 
 export async function checkPorts(ports: CheckPorts): Promise<void> {
-  const { worker, clock, signal, report } = ports;
-  let before = new Map<TaskId, ClosedPorts | undefined>();
-  const counts: Counts = new Map();
+  const { worker, clock, signal, report, reportIpv4Only } = ports;
+  let before = new Map<TaskId, TaskPorts>();
   for (let pass = 0; !signal.aborted; pass++) {
-    if (pass % PASSES_PER_READ === 0) counts.clear();
     const found: typeof before = new Map();
     for (const [id, { state }] of [...worker.statuses()]) {
       if (state !== "running") continue;
-      const isOpen = before.has(id) && before.get(id) === undefined;
-      const isDue = !isOpen || pass % PASSES_PER_RECHECK === 0;
-      found.set(id, isDue ? await look(ports, id, counts) : undefined);
+      const last = pass % PASSES_PER_READ === 0 ? undefined : before.get(id);
+      const isOpen = last !== undefined && last.closed === undefined;
+      found.set(id, isOpen && pass % PASSES_PER_RECHECK !== 0 ? last : await look(ports, id, last));
     }
     for (const id of new Set([...before.keys(), ...found.keys()])) {
-      if (!isSame(before.get(id), found.get(id))) report(id, found.get(id));
+      const [old, now] = [before.get(id), found.get(id)];
+      if (!isSame(old?.closed, now?.closed)) report(id, now?.closed);
+      if (!isSame(old?.ipv4Only, now?.ipv4Only)) reportIpv4Only(id, now?.ipv4Only);
     }
     before = found;
     await sleep(clock, PERIOD_MS, signal);
@@ -56,26 +67,33 @@ export async function checkPorts(ports: CheckPorts): Promise<void> {
 async function look(
   ports: CheckPorts,
   id: TaskId,
-  counts: Counts,
-): Promise<ClosedPorts | undefined> {
+  last: TaskPorts | undefined,
+): Promise<TaskPorts> {
   const { worker } = ports;
   const spec = worker.withSpec(id)?.spec ?? {};
   const published = tcpPortsIn(spec);
   const { Runtime } = engineOptionsOf(spec.TaskTemplate?.ContainerSpec?.FromLabels?.EngineOptions);
   // A runtime like gVisor or Kata keeps the sockets in a kernel of its own.
-  if (published.length === 0 || Runtime) return undefined;
+  if (published.length === 0 || Runtime) return {};
   const [pid, containerId] = [worker.pidOf(id), worker.described(id)?.containerId];
   // A skepd that has just started learns its tasks' processes in a moment.
-  if (!pid || !containerId) return {};
-  if (!(await ports.seesProcess(pid, containerId))) return undefined;
-  const count = await ports.tcpSocketCountsOf(pid);
-  if (counts.get(id) === count) return undefined;
-  counts.delete(id);
+  if (!pid || !containerId) return { closed: {} };
+  if (!(await ports.seesProcess(pid, containerId))) return {};
+  const counts = await ports.tcpSocketCountsOf(pid);
+  if (last?.counts === counts) return last;
   const listening = await ports.tcpPortsOf(pid);
-  const all = published.flatMap(
-    ({ targetPort }) => listening.get(portKey(targetPort, "tcp")) ?? [],
+  const addressesAt = (port: number): readonly BindAddress[] =>
+    listening.get(portKey(port, "tcp")) ?? [];
+  const targets = [...new Set(published.map(({ targetPort }) => targetPort))];
+  const all = targets.flatMap(addressesAt);
+  if (!all.some(isWildcard))
+    return { closed: { addresses: [...new Set(all)].slice(0, MAX_ADDRESSES) } };
+  const ipv4Only = targets.filter(
+    (port) => addressesAt(port).includes("0.0.0.0") && !addressesAt(port).includes("::"),
   );
-  if (!all.some(isWildcard)) return { addresses: [...new Set(all)].slice(0, MAX_ADDRESSES) };
-  counts.set(id, count);
-  return undefined;
+  const refusesClients =
+    ipv4Only.length > 0 && ports.hostAddresses().some((address) => REACHABLE_IPV6.test(address));
+  return refusesClients
+    ? { counts, ipv4Only: { ports: ipv4Only.slice(0, MAX_PORTS) } }
+    : { counts };
 }
