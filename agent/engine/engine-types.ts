@@ -9,7 +9,9 @@ interface EngineProbe {
 
 export interface EngineContainer {
   readonly Id: string;
-  readonly Mounts?: readonly { readonly Type?: string; readonly RW?: boolean }[] | null;
+  readonly Mounts?:
+    | readonly { readonly Type?: string; readonly Name?: string; readonly RW?: boolean }[]
+    | null;
   readonly Name?: string;
   /** The image's id. */
   readonly Image?: string;

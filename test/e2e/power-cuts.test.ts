@@ -62,6 +62,13 @@ async function expectWhole({ name, payload }: LayeredImage): Promise<void> {
   expect(await run(name, "cat", `/${payload}`)).toBe(payload);
 }
 
+/** The load never ends, so skepd keeps its note. */
+async function beginLoad(archive: string): Promise<void> {
+  const endless = '{ head -c 100 "$1"; sleep 1d; } | docker -H "$0" load';
+  void worker.run("sh", "-c", endless, worker.host, archive);
+  await eventually("the load has begun", WAIT_MS, () => notes().length > 0);
+}
+
 function testImages(): void {
   test("runs the true files of an image whose pull was cut", async () => {
     const { name, archive, payload } = await layeredImage(hosts.folder, MANY_FILES);
@@ -83,9 +90,7 @@ function testImages(): void {
 
   test("keeps the whole images of a cut load, and replaces the torn ones", LONG, async () => {
     const [whole, torn] = [await layeredImage(hosts.folder), await layeredImage(hosts.folder)];
-    const endless = '{ head -c 100 "$1"; sleep 1d; } | docker -H "$0" load';
-    void worker.run("sh", "-c", endless, worker.host, torn.archive);
-    await eventually("the load has begun", WAIT_MS, () => notes().length > 0);
+    await beginLoad(torn.archive);
     await worker.engine("load", "-i", whole.archive);
     worker.syncDisks();
     await worker.engine("load", "-i", torn.archive);
@@ -129,6 +134,67 @@ function testBuild(): void {
     await worker.dockerOk(...build, "WAIT=0");
     expect(await run("built", "cat", "/copied")).toBe("text");
     await expect.poll(notes).toEqual([]);
+  });
+}
+
+function testNewVolumes(): void {
+  test("fills a new volume again whose filling from the image was cut", async () => {
+    const { name, archive, payload } = await layeredImage(hosts.folder, MANY_FILES);
+    await worker.dockerOk("load", "-i", archive);
+    const flags = [`--mount=src=filled,dst=/last-${payload}`, "--no-resolve-image"];
+    await Promise.all([createService("filled", ...flags, name), cutAt(worker, "1001")]);
+    const size = await worker.runOk("stat", "-c%s", `${worker.engineRoot}/volumes/filled/_data/0`);
+    await resume();
+    expect(size).toBe("0");
+    const bytes = await inTask("filled", "sh", "-c", "cd /last-* && cat * | wc -c");
+    expect(Number(bytes)).toBe(MANY_FILES);
+  });
+
+  test("backs up a new volume whose repository's creation was cut", async () => {
+    const place = join(worker.plan.dataRoot, "backups");
+    const labels = ["--label=skep.backup=manual"];
+    for (const [name, value] of Object.entries({ repository: place, password: "secret" })) {
+      writeFileSync(join(hosts.folder, name), value);
+      await hosts.first.dockerOk("secret", "create", name, join(hosts.folder, name));
+      labels.push(`--label=skep.backup.${name}=${name}`);
+    }
+    // restic syncs the key before it writes the config.
+    const cutInit = 'RESTIC_PASSWORD=secret restic --no-cache -r "$0" init && rm "$0/config"';
+    await worker.runOk("sh", "-c", cutInit, join(place, "saved"));
+    await createService(
+      "saved",
+      "--mount=src=saved,dst=/data",
+      ...labels,
+      BUSYBOX_IMAGE,
+      "sleep",
+      "1d",
+    );
+    await inTask("saved", "sh", "-c", "echo rows >/data/table");
+    await eventually("a backup succeeds", WAIT_MS, () =>
+      hosts.first.skepOk("volume", "backup", "saved"),
+    );
+    expect(await worker.runOk("ls", join(place, "saved"))).toContain("keys.unused");
+  });
+}
+
+function testUsedImage(): void {
+  test("reports a service whose torn image has a container, and heals by the advice", async () => {
+    const { name, archive, payload } = await layeredImage(hosts.folder);
+    await beginLoad(archive);
+    await worker.engine("load", "-i", archive);
+    await cutAt(worker);
+    await worker.startEngine();
+    const id = (await worker.engine("create", name)).slice(0, 12);
+    await worker.start();
+    await createService("held", "--no-resolve-image", name);
+    const status = () => hosts.first.skep("status");
+    const stdout = expect.stringMatching(new RegExp(`held.*docker rm -f ${id}`, "s"));
+    await expect
+      .poll(status, { timeout: 90_000, interval: 2_000 })
+      .toMatchObject({ code: 5, stdout });
+    await worker.dockerOk("rm", "-f", id);
+    await worker.dockerOk("load", "-i", archive);
+    expect(await inTask("held", "cat", `/${payload}`)).toBe(payload);
   });
 }
 
@@ -195,6 +261,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("after a power cut, a node", () => {
       withWorker(engine);
       testImages();
       if (engine !== "podman") testBuild();
+      if (engine !== "docker-28") return;
+      testNewVolumes();
+      testUsedImage();
     });
   }
 

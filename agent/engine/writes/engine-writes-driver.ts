@@ -12,9 +12,18 @@ import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { type EngineClient, EngineError } from "../client-driver.ts";
 import type { EngineInfo } from "../engine-types.ts";
-import { unlessHidden } from "../storage-driver.ts";
+import { isEmptyFolder, unlessHidden } from "../storage-driver.ts";
 import { repairOptionFiles, syncOptionFiles } from "./option-files-driver.ts";
-import { type EngineWrite, isSuspect, type WriteNote } from "./write-note.ts";
+import {
+  type DamagedImage,
+  damageText,
+  type EngineWrite,
+  filledBy,
+  isSuspect,
+  makesImages,
+  volumeFolder,
+  type WriteNote,
+} from "./write-note.ts";
 
 export interface Repair {
   readonly engine: EngineClient;
@@ -23,8 +32,10 @@ export interface Repair {
   /** Holds the archives of images while they are out of the engine. */
   readonly folder: string;
   readonly logger: Logger;
-  /** Tells the operator of damage that the repair can neither rule out nor remove. */
+  /** Tells the operator of damage that the repair can neither rule out nor undo. */
   readonly report: (doubt: string) => void;
+  /** Stores a note that outlasts this repair. */
+  readonly keep: (note: WriteNote) => void;
   readonly signal: AbortSignal;
 }
 
@@ -49,17 +60,20 @@ type Finish = (outcome?: { readonly mayHaveLayers: boolean }) => Promise<void>;
 
 const RETRY: Backoff = { firstMs: 5_000, mostMs: 120_000 };
 const REPAIR_TIMEOUT_MS = 3_600_000;
+const RECHECK_MS = 30_000;
 const NOTE_TIMEOUT_MS = 20_000;
 const REPAIRING = { name: "repairing the engine's images", neededBy: "node" } as const;
 const CHECKING = { name: "checking images after a power cut" };
+const DAMAGED = { name: "removing images that a power cut has damaged" };
 const ADVICE = 'See "After a power cut" in the runbook';
 
 export class EngineWrites {
   readonly #options: EngineWritesOptions;
-  /** The notes of calls for images that have ended without a flush, by their files. */
+  /** The notes of damaged images, and of calls that have ended without a flush, by their files. */
   readonly #left = new Map<string, WriteNote>();
   /** The calls that have begun, and are not flushed yet. */
   readonly #open = new Map<WriteNote, EngineInfo>();
+  readonly #doubts = new Set<string>();
   #repair: Promise<void> | undefined;
   #retry: Timer | undefined;
   #failures = 0;
@@ -113,11 +127,10 @@ export class EngineWrites {
   /** The caller must call the returned function once, when the engine's work has ended. */
   async begin(write: EngineWrite, signal: AbortSignal): Promise<Finish> {
     const { engine, folder, boot, clock } = this.#options;
-    const makesImages = write.kind !== "volumes";
-    if (makesImages) await untilAborted(this.repair(), signal);
+    if (makesImages(write)) await untilAborted(this.repair(), signal);
     const [info, earlierImages] = await Promise.all([
       engine.call<EngineInfo>("GET", "/info", {}, signal),
-      makesImages ? this.#listImages(signal) : undefined,
+      makesImages(write) ? this.#listImages(signal) : undefined,
     ]);
     const note: WriteNote = {
       write,
@@ -133,17 +146,24 @@ export class EngineWrites {
     this.#open.set(note, info);
     return async ({ mayHaveLayers } = { mayHaveLayers: true }) => {
       try {
-        if (!makesImages) await syncOptionFiles(note);
+        if (write.kind === "volumes") await syncOptionFiles(note);
+        else if (write.kind === "fill") await this.#flushFilled(note, info);
         else if (mayHaveLayers || (await this.#mayHaveNewImage(note, signal)))
           await this.#options.flush(info);
       } catch (error) {
-        if (makesImages) this.#left.set(file, note);
+        if (write.kind !== "volumes") this.#left.set(file, note);
         throw error;
       } finally {
         this.#open.delete(note);
       }
       if (written !== undefined) await this.#awaitOwnDisk(written.then(() => this.#drop(file)));
     };
+  }
+
+  async #flushFilled(note: WriteNote, info: EngineInfo): Promise<void> {
+    for (const name of filledBy(note)) {
+      if (!(await isEmptyFolder(volumeFolder(note, name)))) return this.#options.flush(info);
+    }
   }
 
   /** One broken image can make the list fail, and that must not block every pull. */
@@ -187,8 +207,10 @@ export class EngineWrites {
 
   /** Call this before a client creates a container, because no repair can remove its image. */
   async flushNewImages(signal: AbortSignal): Promise<void> {
+    // A repair that fails must not keep clients from running the other images.
+    await untilAborted(this.#tryRepair(), signal);
     for (const [note, info] of [...this.#open]) {
-      if (note.write.kind === "volumes") continue;
+      if (!makesImages(note.write)) continue;
       if (await this.#mayHaveNewImage(note, signal))
         return untilAborted(this.#options.flush(info), signal);
     }
@@ -197,17 +219,36 @@ export class EngineWrites {
   /**
    * Waits while the image's files may be unsynced, or torn by a power cut.
    * @returns true if a repair may have removed the image meanwhile
+   * @throws EngineError if the image is damaged, and can't be removed
    */
   async awaitImage(imageId: string, signal: AbortSignal): Promise<boolean> {
     const [, info] = [...this.#open].find(([note]) => isSuspect(imageId, [note])) ?? [];
     if (info !== undefined) await untilAborted(this.#options.flush(info), signal);
     if (!isSuspect(imageId, [...this.#left.values()])) return false;
     await untilAborted(this.repair(), signal);
+    const damaged = this.#damaged().find((image) => image.imageId === imageId);
+    if (damaged !== undefined) throw new EngineError(500, damageText(damaged));
     return true;
   }
 
+  /** Waits while an image's files in these volumes may be unsynced or torn. A repair removes their unstarted containers. */
+  async awaitVolumes(names: readonly string[], signal: AbortSignal): Promise<void> {
+    const fills = (note: WriteNote): boolean => filledBy(note).some((name) => names.includes(name));
+    const open = [...this.#open].find(([note]) => fills(note));
+    if (open !== undefined) await untilAborted(this.#flushFilled(...open), signal);
+    if ([...this.#left.values()].some(fills)) await untilAborted(this.repair(), signal);
+  }
+
+  #damaged(): readonly DamagedImage[] {
+    return [...this.#left.values()].flatMap(({ write }) => (write.kind === "damaged" ? write : []));
+  }
+
   repairInBackground(): void {
-    this.repair().catch((error: unknown) => {
+    void this.#tryRepair();
+  }
+
+  #tryRepair(): Promise<void> {
+    return this.repair().catch((error: unknown) => {
       this.#options.logger.error({ error: messageOf(error) }, "cannot repair the engine's images");
     });
   }
@@ -222,21 +263,10 @@ export class EngineWrites {
   }
 
   async #repairLeft(): Promise<void> {
-    const { engine, repairImages, folder, boot, clock, logger } = this.#options;
+    const { clock } = this.#options;
     this.#retry?.cancel();
-    const signal = AbortSignal.timeout(REPAIR_TIMEOUT_MS);
-    // If only skepd has ended, the kernel still has all data.
-    const notes = [...this.#left.values()].filter((note) => note.boot !== boot);
-    const doubts: string[] = [];
-    const report = (doubt: string): void => {
-      logger.warn({ doubt }, "images may still be damaged");
-      doubts.push(doubt);
-    };
     try {
-      const info = await engine.call<EngineInfo>("GET", "/info", {}, signal);
-      if (notes.length > 0)
-        await repairImages({ engine, info, notes, folder, logger, report, signal });
-      await this.#options.flush(info);
+      await this.#repairDue(AbortSignal.timeout(REPAIR_TIMEOUT_MS));
     } catch (error) {
       const pauseMs = backoffMs(RETRY, ++this.#failures);
       this.#retry = clock.after(pauseMs, () => this.repairInBackground());
@@ -249,11 +279,44 @@ export class EngineWrites {
       noteLeftOut(REPAIRING, failure);
       throw failure;
     }
-    for (const file of this.#left.keys()) await this.#awaitOwnDisk(this.#drop(file));
-    this.#left.clear();
     this.#failures = 0;
     clearFailures(REPAIRING);
-    if (doubts.length > 0) noteLeftOut(CHECKING, `${doubts.join("; ")}. ${ADVICE}`);
+    const damaged = this.#damaged();
+    if (damaged.length === 0) return clearFailures(DAMAGED);
+    noteLeftOut(DAMAGED, damaged.map(damageText).join("; "));
+    this.#retry = clock.after(RECHECK_MS, () => this.repairInBackground());
+  }
+
+  async #repairDue(signal: AbortSignal): Promise<void> {
+    const { engine, repairImages, folder, boot, logger } = this.#options;
+    const due = new Map(this.#left);
+    for (const [file, { write }] of due) {
+      if (write.kind !== "damaged") continue;
+      const path = `/containers/${write.containerId}/json`;
+      if (await engine.call("GET", path, { expected: [404] }, signal)) due.delete(file);
+    }
+    if (due.size === 0) return;
+    const report = (doubt: string): void => {
+      logger.warn({ doubt }, "a power cut may have left damage");
+      noteLeftOut(CHECKING, `${[...this.#doubts.add(doubt)].join("; ")}. ${ADVICE}`);
+    };
+    const kept = new Map<string, WriteNote>();
+    const keep = (note: WriteNote): void =>
+      void kept.set(join(folder, `${randomUUID()}.json`), note);
+    // If only skepd has ended, the kernel still has all data.
+    const notes = [...due.values()].filter((note) => note.boot !== boot);
+    const info = await engine.call<EngineInfo>("GET", "/info", {}, signal);
+    if (notes.length > 0)
+      await repairImages({ engine, info, notes, folder, logger, report, keep, signal });
+    await this.#options.flush(info);
+    for (const [file, note] of kept) {
+      await untilAborted(this.#write(file, note), signal);
+      this.#left.set(file, note);
+    }
+    for (const file of due.keys()) {
+      await this.#awaitOwnDisk(this.#drop(file));
+      this.#left.delete(file);
+    }
   }
 
   async #write(file: string, note: WriteNote): Promise<void> {

@@ -6,7 +6,18 @@ export interface NotedVolume {
   readonly options: Readonly<Record<string, string>>;
 }
 
+/** A torn image that can't be removed while this container exists. */
+export interface DamagedImage {
+  readonly kind: "damaged";
+  readonly imageId: string;
+  readonly name: string;
+  readonly containerId: string;
+}
+
 export type EngineWrite =
+  | DamagedImage
+  /** The creation of a task's container, at which Docker copies the image's files into these empty volumes. */
+  | { readonly kind: "fill"; readonly names: readonly string[] }
   /** A pull for a task. */
   | { readonly kind: "pull"; readonly image: string }
   /** A client's build, or any other call of a client that brings an image. */
@@ -41,9 +52,29 @@ export function writeOfVolume(document: unknown): EngineWrite | undefined {
   return { kind: "volumes", volumes: [{ name, options: Object.fromEntries(entries) }] };
 }
 
-/** True if the image has appeared since one of these calls began. */
+/** True if the image has appeared since one of these calls began, or is known to be damaged. */
 export function isSuspect(imageId: string, notes: readonly WriteNote[]): boolean {
-  return notes.some(({ earlierImages }) => earlierImages?.includes(imageId) === false);
+  return notes.some(({ write, earlierImages }) =>
+    write.kind === "damaged"
+      ? write.imageId === imageId
+      : earlierImages?.includes(imageId) === false,
+  );
+}
+
+export function makesImages({ kind }: EngineWrite): boolean {
+  return kind !== "volumes" && kind !== "fill";
+}
+
+export function filledBy({ write }: WriteNote): readonly string[] {
+  return write.kind === "fill" ? write.names : [];
+}
+
+export function volumeFolder({ root }: WriteNote, name: string): string {
+  return `${root}/volumes/${encodeURIComponent(name)}/_data`;
+}
+
+export function damageText({ name, containerId }: DamagedImage): string {
+  return `a power cut has damaged the image ${name}. Remove its container with \`docker rm -f ${containerId.slice(0, 12)}\`, then pull, build or load the image again`;
 }
 
 /** Returns the `opts.json` that Docker's local driver writes for each volume of the call. */

@@ -20,6 +20,7 @@ import {
   type ResticSnapshot,
   seriesTag,
 } from "./restic-output.ts";
+import { moveUnusedKeys } from "./unfinished-init-driver.ts";
 
 export type OnBytes = (doneBytes: number, totalBytes: number) => void;
 
@@ -64,6 +65,7 @@ export class Series {
     if (fault !== undefined) throw refusal(fault);
     if (history === undefined) {
       await requirePlace(host, target, signal);
+      await moveUnusedKeys(target.access.location);
       await series.restic.run(["init"], SHORT_CALL, signal);
     } else await series.restic.unlock(target.deadHosts, signal);
     return series;

@@ -4,6 +4,7 @@ import {
   mkdirSync,
   readdirSync,
   readFileSync,
+  utimesSync,
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
@@ -16,6 +17,7 @@ import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { engine } from "../../engine/testing.ts";
 import { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
+import { TASK_LABEL } from "../../runtime/docker/container-plan.ts";
 import { ImagePuller } from "../../runtime/docker/pull-driver.ts";
 import { DeclaredVolumes } from "../declared-volumes-driver.ts";
 import { repairImages } from "./repair-images-driver.ts";
@@ -53,7 +55,8 @@ async function machine() {
       response.writeHead(status).end(JSON.stringify(body));
     for (const [start, answer] of answers) if (path.startsWith(start)) return send(...answer());
     if (path === "/info") return send(200, { DockerRootDir: root });
-    if (path.startsWith("/containers/json")) return send(200, [{ ImageID: "used" }]);
+    if (path.startsWith("/containers/json")) return send(200, [{ Id: "c1", ImageID: "used" }]);
+    if (path === "/containers/c1/json") return send(200, {});
     if (path.startsWith("/images/json"))
       return send(
         200,
@@ -118,8 +121,82 @@ test("removes only the torn and unused images that came during a call which a bo
   images.set("torn", TORN).set("whole", "").set("used", TORN);
   expect(await (await skepd("b")).awaitImage("torn", signal)).toBe(true);
   expect(changes).toEqual(["DELETE /images/torn:latest"]);
-  expectNotice("used has a container, and is damaged");
+  expectNotice("damaged the image used");
+  expect(notes()).toHaveLength(1);
+});
+
+test("refuses a damaged image across restarts, and removes it once its container is gone", async () => {
+  const { skepd, images, answers, clock, notes } = await machine();
+  await (await skepd("a")).begin({ kind: "load" }, signal);
+  images.set("used", TORN);
+  await (await skepd("b")).repair();
+  reset();
+  const writes = await skepd("b");
+  await expect(writes.awaitImage("used", signal)).rejects.toThrow("docker rm -f c1");
+  expectNotice("damaged the image used");
+  await writes.during({ kind: "load" }, async () => images.set("later", ""), signal);
+  expect(await writes.awaitImage("later", signal)).toBe(false);
+  answers.set("/containers/json", () => [200, []]).set("/containers/c1", () => [404, {}]);
+  await clock.advance(30_000);
+  await expect.poll(reported, { timeout: 20_000 }).toEqual([]);
+  await writes.repair();
+  expect([...images.keys(), ...notes()]).toEqual(["earlier", "later"]);
+});
+
+test.for([
+  ["names a removed image that can't be pulled", [], [expect.stringContaining("app:1; build")]],
+  ["is silent about a removed image of a registry", [`app@sha256:${"a".repeat(64)}`], []],
+] as const)("repairs before a client's container, and %s", async ([, RepoDigests, notices]) => {
+  const { skepd, images, answers } = await machine();
+  await (await skepd("a")).begin({ kind: "load" }, signal);
+  images.set("app", TORN);
+  const image = { Id: "app", RepoTags: ["app:1"], RepoDigests };
+  answers.set("/images/json", () => [200, images.has("app") ? [image] : []]);
+  await (await skepd("b")).flushNewImages(signal);
+  expect(images.has("app")).toBe(false);
+  expect(reported().map(({ error }) => error)).toEqual(notices);
+});
+
+/** Docker has copied a file into the volume `data`, and skepd has not flushed yet. */
+async function machineThatFills(container: object = {}) {
+  const made = await machine();
+  await made.clock.advance(Date.now() - 1_000 - made.clock.now());
+  const finish = await (await made.skepd("a")).begin({ kind: "fill", names: ["data"] }, signal);
+  const data = join(made.root, "volumes/data/_data");
+  mkdirSync(data, { recursive: true });
+  writeFileSync(join(data, "seed"), "text");
+  utimesSync(join(data, "seed"), 1, 1);
+  const user = { Id: "c1", State: "created", Labels: { [TASK_LABEL]: "t1" }, ...container };
+  made.answers.set("/volumes/data", () => [200, {}]).set("/containers/json", () => [200, [user]]);
+  return { ...made, data, finish };
+}
+
+test("flushes a volume that Docker has filled", async () => {
+  const { finish, notes } = await machineThatFills();
+  await finish();
+  expect(flush).toHaveBeenCalledOnce();
   expect(notes()).toEqual([]);
+});
+
+test("moves the files of a cut filling aside, and removes the unstarted container", async () => {
+  const { skepd, root, clock, data, changes } = await machineThatFills();
+  await (await skepd("b")).awaitVolumes(["data"], signal);
+  expect(readdirSync(data)).toEqual([]);
+  expect(readdirSync(join(root, "skep-torn-volumes", `data-${clock.now()}`))).toEqual(["seed"]);
+  expect(changes).toEqual(["DELETE /containers/c1"]);
+});
+
+test.for([
+  ["a task has run on it", { State: "exited" }, ""],
+  ["a user's container mounts it", { Labels: {} }, ""],
+  ["somebody has written to it", {}, "rows"],
+] as const)("only reports the volume of a cut filling if %s", async ([, container, text]) => {
+  const { skepd, data, changes } = await machineThatFills(container);
+  writeFileSync(join(data, "table"), text);
+  await (await skepd("b")).awaitVolumes(["data"], signal);
+  expect(readdirSync(data)).toEqual(["seed", "table"]);
+  expect(changes).toEqual([]);
+  expectNotice("the volume data may have empty copies");
 });
 
 test.for([
@@ -245,18 +322,17 @@ test.for([
 
 test("leaves a tag with the newer image when it loads an earlier attempt's archive", async () => {
   const { skepd, root, images, answers, changes } = await machine();
-  let tagged = "rebuilt";
-  images.set("rebuilt", "");
-  answers.set("/images/json", () => [200, [{ Id: tagged, RepoTags: ["host:5000/app:1"] }]]);
+  images.set("old", "");
   answers.set("/images/load", () => {
-    tagged = "old";
+    answers.set("/images/json", () => [200, [{ Id: "rebuilt", RepoTags: ["app:2"] }]]);
     return [200, {}];
   });
   await (await skepd("a")).begin({ kind: "load" }, signal);
   writeFileSync(join(root, "notes", "old.tar"), "archive");
+  writeFileSync(join(root, "notes", "old.tar.tags"), "host:5000/app:1\napp:2");
   answers.set("/info", () => [200, {}]);
   await (await skepd("b")).repair();
-  expect(changes).toEqual(["POST /images/rebuilt:latest/tag?repo=host:5000/app&tag=1"]);
+  expect(changes).toEqual(["POST /images/old:latest/tag?repo=host:5000/app&tag=1"]);
 });
 
 test("does not remove a build that takes a torn image's tag during the repair", async () => {

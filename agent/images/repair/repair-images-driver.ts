@@ -5,16 +5,17 @@ import { devNull } from "node:os";
 import { basename, join } from "node:path";
 import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
-import { syncDirectory } from "../../../shared/node/atomic-file.ts";
+import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import { imagePath, parseImageReference } from "../../engine/image-reference.ts";
 import { flushEngine, hasContainerdStore } from "../../engine/storage-driver.ts";
 import type { Repair } from "../../engine/writes/engine-writes-driver.ts";
-import { isSuspect } from "../../engine/writes/write-note.ts";
+import { isSuspect, makesImages } from "../../engine/writes/write-note.ts";
 import { referencesOf } from "../brought.ts";
-import { imagesWithContainer, removeNames } from "../brought-driver.ts";
+import { removeNames } from "../brought-driver.ts";
 import type { EngineImage } from "../record-origins.ts";
+import { emptyFilledVolumes } from "./filled-volumes-driver.ts";
 import { loadArchive, removeLooseLayers } from "./loose-layers-driver.ts";
 
 /** An export's errors for a layer that lacks data. Others, such as a full disk, say nothing about the image. */
@@ -25,18 +26,31 @@ function listImages(engine: EngineClient, signal: AbortSignal): Promise<readonly
   return engine.call("GET", "/images/json", { query: { all: true } }, signal);
 }
 
+/** Exports take minutes, in which a build at the engine's socket may take an image's tag. */
+async function currentImage(
+  { engine, signal }: Repair,
+  id: string,
+): Promise<EngineImage | undefined> {
+  return (await listImages(engine, signal)).find(({ Id }) => Id === id);
+}
+
 /** May be called again after a crash at any point. */
 export async function repairImages(repair: Repair): Promise<void> {
-  const { notes, logger } = repair;
-  logger.warn({ calls: notes.map(({ write }) => write) }, "checking images after a power cut");
+  await emptyFilledVolumes(repair);
+  const notes = repair.notes.filter(({ write }) => makesImages(write));
+  if (notes.length === 0) return;
+  repair.logger.warn(
+    { calls: notes.map(({ write }) => write) },
+    "checking images after a power cut",
+  );
   try {
-    await removeTorn(repair);
+    await removeTorn({ ...repair, notes });
   } finally {
     await reloadArchives(repair);
   }
 }
 
-/** An archive of an earlier attempt may have a tag that a newer image has by now. That image keeps it. */
+/** An archive holds no tags, because its load would take them from an image that is newer. */
 async function reloadArchives({ engine, info, folder, signal }: Repair): Promise<void> {
   const names = (await readdir(folder)).filter((name) => name.endsWith(".tar"));
   const files = names.map((name) => join(folder, name));
@@ -44,27 +58,25 @@ async function reloadArchives({ engine, info, folder, signal }: Repair): Promise
     files.map(async (file) => ({ file, at: (await stat(file)).mtimeMs })),
   );
   for (const { file } of dated.sort((a, b) => b.at - a.at)) {
-    const before = await idsByTag(engine, signal);
     await loadArchive(engine, createReadStream(file), signal);
-    for (const [name, id] of await idsByTag(engine, signal)) {
-      const newer = before.get(name) ?? id;
-      if (newer === id || basename(file) !== `${id}.tar`) continue;
+    for (const name of await savedTags(file)) {
+      if ((await listImages(engine, signal)).flatMap(tagsOf).includes(name)) continue;
       const colon = name.lastIndexOf(":");
       const query = { repo: name.slice(0, colon), tag: name.slice(colon + 1) };
-      await engine.call("POST", `${imagePath(newer)}/tag`, { query }, signal);
+      await engine.call("POST", `${imagePath(basename(file, ".tar"))}/tag`, { query }, signal);
     }
     await flushEngine(info);
     await rm(file);
+    await rm(`${file}.tags`, { force: true });
   }
 }
 
-async function idsByTag(engine: EngineClient, signal: AbortSignal): Promise<Map<string, string>> {
-  const images = await listImages(engine, signal);
-  return new Map(images.flatMap((image) => tagsOf(image).map((tag) => [tag, image.Id])));
+async function savedTags(archive: string): Promise<readonly string[]> {
+  return (await readFileIfAny(`${archive}.tags`))?.match(/\S+/g) ?? [];
 }
 
 function tagsOf(image: EngineImage): readonly string[] {
-  return referencesOf({ ...image, RepoDigests: [] });
+  return referencesOf({ ...image, RepoDigests: [] }).filter((name) => !name.includes("@"));
 }
 
 async function removeTorn(repair: Repair): Promise<void> {
@@ -82,35 +94,48 @@ async function removeTorn(repair: Repair): Promise<void> {
 
 async function removeSuspects(repair: Repair): Promise<void> {
   const { engine, notes, logger, signal } = repair;
-  const used = await imagesWithContainer(engine, signal);
+  type Containers = readonly { readonly Id: string; readonly ImageID: string }[];
+  const request = { query: { all: true } };
+  const containers = await engine.call<Containers>("GET", "/containers/json", request, signal);
   const suspects = (await listImages(engine, signal)).filter(({ Id }) => isSuspect(Id, notes));
   const kept: string[] = [];
-  // Exports take minutes, in which a build at the engine's socket may take a suspect's tag.
-  const current = async (id: string): Promise<EngineImage | undefined> =>
-    (await listImages(engine, signal)).find(({ Id }) => Id === id);
   for (const { Id: id } of suspects) {
-    const image = await current(id);
+    const image = await currentImage(repair, id);
     if (image === undefined) continue;
-    if (used.includes(image.Id)) {
-      await checkUsed(repair, image);
+    const container = containers.find(({ ImageID }) => ImageID === id);
+    if (container !== undefined) {
+      await checkUsed(repair, image, container.Id);
       continue;
     }
     if (!(await prepareRemoval(repair, image))) continue;
-    const left = await current(id);
-    if (left && !(await removeNames(engine, id, referencesOf(left), logger, signal))) kept.push(id);
+    const left = await currentImage(repair, id);
+    if (left === undefined) continue;
+    const lost = (await comesBack(repair, left)) ? [] : tagsOf(left);
+    if (!(await removeNames(engine, id, referencesOf(left), logger, signal))) kept.push(id);
+    for (const name of lost)
+      repair.report(`removed the damaged image ${name}; build or load it again`);
   }
   // A parent goes only with its last child.
   const torn = (await listImages(engine, signal)).find(({ Id }) => kept.includes(Id));
   if (torn !== undefined) throw new Error(`the engine does not remove the image ${torn.Id}`);
 }
 
+/** True if an archive or a registry has the image. Podman gives digests to local builds too. */
+async function comesBack(repair: Repair, image: EngineImage): Promise<boolean> {
+  if (hasContainerdStore(repair.info)) return true;
+  if (await repair.engine.isPodman(repair.signal)) return isPulled(repair, image);
+  return referencesOf(image).some((name) => name.includes("@"));
+}
+
 /** skepd flushes before each container that it sees, but the engine and its builder make others. */
-async function checkUsed(repair: Repair, image: EngineImage): Promise<void> {
+async function checkUsed(repair: Repair, image: EngineImage, containerId: string): Promise<void> {
   const [name = image.Id] = referencesOf(image);
   const report = (state: string): void => repair.report(`${name} has a container, and ${state}`);
   if (hasContainerdStore(repair.info)) return report("containerd can't check its files");
   try {
-    if (await isTorn(repair, image)) report("is damaged");
+    const cause = repair.notes.find((note) => isSuspect(image.Id, [note]));
+    if (cause !== undefined && (await isTorn(repair, image)))
+      repair.keep({ ...cause, write: { kind: "damaged", imageId: image.Id, name, containerId } });
   } catch (error) {
     report(`its check failed: ${messageOf(error)}`);
   }
@@ -122,12 +147,16 @@ async function prepareRemoval(repair: Repair, image: EngineImage): Promise<boole
   if (!hasContainerdStore(repair.info)) return isTorn(repair, image);
   // containerd exports the packed layers, which it has synced, and can't check the unpacked ones.
   if (await isPulled(repair, image)) return true;
-  const names = tagsOf(image);
+  const archive = join(repair.folder, `${image.Id}.tar`);
   const part = join(repair.folder, "image.part");
   const open = (): Writable => createWriteStream(part, { mode: 0o600, flush: true });
   try {
-    await exportImage(repair, names.length > 0 ? names : [image.Id], open);
-    await rename(part, join(repair.folder, `${image.Id}.tar`));
+    await exportImage(repair, image.Id, open);
+    const tags = tagsOf((await currentImage(repair, image.Id)) ?? image);
+    // An earlier attempt may have removed some of the tags.
+    const all = new Set([...(await savedTags(archive)), ...tags]);
+    await writeFileAtomic(`${archive}.tags`, [...all].join("\n"), 0o600);
+    await rename(part, archive);
   } finally {
     await rm(part, { force: true });
   }
@@ -152,7 +181,7 @@ async function isPulled({ engine, notes, signal }: Repair, { Id }: EngineImage):
 /** Also true for an image that has gone with its child. */
 async function isTorn(repair: Repair, { Id: id }: EngineImage): Promise<boolean> {
   try {
-    await exportImage(repair, [id], () => createWriteStream(devNull));
+    await exportImage(repair, id, () => createWriteStream(devNull));
     return false;
   } catch (error) {
     if (!(error instanceof EngineError)) throw error;
@@ -164,10 +193,10 @@ async function isTorn(repair: Repair, { Id: id }: EngineImage): Promise<boolean>
 
 async function exportImage(
   { engine, signal }: Repair,
-  names: readonly string[],
+  id: string,
   open: () => Writable,
 ): Promise<void> {
-  const query = new URLSearchParams(names.map((name): [string, string] => ["names", name]));
-  const archive = await engine.stream("GET", `/images/get?${query}`, { timeoutMs: 0 }, signal);
+  const request = { query: { names: id }, timeoutMs: 0 };
+  const archive = await engine.stream("GET", "/images/get", request, signal);
   await pipeline(archive, open());
 }

@@ -263,6 +263,8 @@ export class DockerRuntime implements Runtime {
     if (before.state !== "created") return before;
     if (before.isUnusable) throw new PartRemoved(before.error || noContainer(taskId).message);
     requireBoundFiles(container);
+    const volumes = container.Mounts?.flatMap(({ Name }) => Name ?? []) ?? [];
+    await this.#options.writes?.awaitVolumes(volumes, signal);
     return this.#inTurn(signal, async () => {
       this.#starting.add(taskId);
       try {

@@ -302,6 +302,8 @@ export class ImagePuller {
       const mayHaveLayers = !present || (isComplete ? progress.hasFetchedLayer : progress.hasBegun);
       await untilAborted(finish({ mayHaveLayers }), signal).catch(failGuard);
     }
+    // Throws if the pull has only given another name to a damaged image.
+    await this.#idOf(image, signal);
   }
 
   async #pull(

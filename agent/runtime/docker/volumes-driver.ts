@@ -20,6 +20,7 @@ import { hostRoot } from "../../../shared/node/host-root.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import { isEmptyFolder } from "../../engine/storage-driver.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import type { NotedVolume } from "../../engine/writes/write-note.ts";
 import { type RunnableTask, TaskRejected } from "../runtime.ts";
@@ -152,7 +153,29 @@ export class EngineVolumes implements RuntimeVolumes {
       const { Name: driver, Options: options = {} } = VolumeOptions?.DriverConfig ?? {};
       return name && (driver || "local") === "local" ? [{ name, options }] : [];
     });
-    return this.#createDurably(local, create, signal);
+    return this.#createDurably(local, () => this.#fillDurably(runnable, create, signal), signal);
+  }
+
+  /** Docker copies the image's files into each empty volume, and never finishes a copy that was cut. */
+  async #fillDurably<Result>(
+    runnable: RunnableTask,
+    create: () => Promise<Result>,
+    signal: AbortSignal,
+  ): Promise<Result> {
+    if (this.#writes === undefined) return create();
+    const names: string[] = [];
+    const { Mounts = [] } = taskTemplate(runnable).ContainerSpec ?? {};
+    for (const { Type, Source, VolumeOptions } of Mounts) {
+      if (Type !== "volume" || !Source || VolumeOptions?.NoCopy) continue;
+      await this.#writes.awaitVolumes([Source], signal);
+      const found = await this.#inspect(Source, signal);
+      const { Name, Options } = VolumeOptions?.DriverConfig ?? {};
+      const volume = found ?? { Driver: Name || "local", Options };
+      if (volume.Driver !== "local" || volume.Options?.["device"] !== undefined) continue;
+      if (!found || (await isEmptyFolder(this.root + found.Mountpoint))) names.push(Source);
+    }
+    if (names.length === 0) return create();
+    return this.#writes.during({ kind: "fill", names }, create, signal);
   }
 
   /** The engine syncs all of a new volume but its options. */
