@@ -164,7 +164,7 @@ function repairOf({ tx }: Scene, { cause, networks, to }: BrokenPath): string {
   if (cause === "loss")
     return "Look for a faulty or overloaded link, or a firewall that limits the rate of UDP.";
   if (cause === "large-packets") {
-    return "Give the nodes' devices and the links between them one MTU, or create the networks again with a smaller com.docker.network.driver.mtu.";
+    return "Give the nodes' devices and the links between them one MTU, and let firewalls pass IP fragments. Or create the networks again with a smaller com.docker.network.driver.mtu.";
   }
   const ports = networks.map(({ spec }) =>
     isEncrypted(spec)
