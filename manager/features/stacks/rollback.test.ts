@@ -166,6 +166,15 @@ describe("a rollback", () => {
     expect(shop.index()).toBe(before);
   });
 
+  test("does without a removed secret that no service of that version used", async () => {
+    const shop = await shopForTest();
+    await shop.deploy({ ...pair(1), Secrets: [file("npmrc", "token")] });
+    await shop.deploy(pair(2));
+    await shop.ok("DELETE", "/secrets/shop_npmrc");
+    expect(await shop.rollBack()).toMatchObject({ To: 1, Refusals: [] });
+    expect(await shop.rollBack()).toMatchObject({ Refusals: [] });
+  });
+
   test("keeps the newest data of a secret from outside the stack", async () => {
     const shop = await shopForTest();
     const cert = (text: string) => ({ Name: "cert", Data: btoa(text) });

@@ -28,6 +28,7 @@ import {
   uint64,
 } from "../../../shared/util/document.ts";
 import type { ClusterAct, ClusterAction } from "../../api/action.ts";
+import type { FileId } from "../../control/file-versions.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -94,7 +95,7 @@ function apply(write: StackWrite, { To, EndSteps = false }: Arguments): StackRol
   for (const network of version.networks.filter((one) => stackOf(one) === stack)) {
     outcome.attempt("network", nameOf(network), () => ensureNetwork(write, network.spec));
   }
-  const files = version.files.flatMap(
+  const files = neededFiles(write, version).flatMap(
     (file) => outcome.attempt(file.kind, file.name, () => fileAfter(write, history, file)) ?? [],
   );
   const wanted = version.services
@@ -124,6 +125,21 @@ function apply(write: StackWrite, { To, EndSteps = false }: Arguments): StackRol
   const objects = [...files, ...wanted.map((one) => ({ kind: "service", name: nameOf(one) }))];
   noteCommand(write, { kind: "rollback", version: next, objects, prunes: true });
   return { ...outcome.result(next), To: version.version };
+}
+
+/** Leaves out a removed secret or config that no service of the version mounts or names in a label. */
+function neededFiles({ tx }: StackWrite, version: StackVersion): readonly StackFile[] {
+  const isUsed = ({ kind, name }: StackFile, spec: ServiceSpec): boolean =>
+    filesOf(spec).some((file) => file.kind === kind && file.name === name) ||
+    Object.entries(spec.Labels ?? {})
+      .filter(([label]) => label.startsWith("skep."))
+      .map(([, value]) => value.replace(/^secret:/, ""))
+      .some((named) => name === named || name === `${version.stack}_${named}`);
+  return version.files.filter(
+    (file) =>
+      tx.get(file.kind, file.id as FileId) !== undefined ||
+      version.services.some(({ spec }) => isUsed(file, spec)),
+  );
 }
 
 /**
