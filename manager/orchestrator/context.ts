@@ -23,6 +23,7 @@ import { ANY_NODE, newTask } from "./new-task.ts";
 import type { ActionGroup } from "./orchestrator-actions.ts";
 import { isPerNode } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
+import type { Dependent } from "./stop-order.ts";
 
 /** The state that a service's tasks are to reach. */
 export type Goal = "running" | "complete";
@@ -40,6 +41,8 @@ export interface PlanContext extends FailoverContext {
   readonly isAwaited?: (service: Service) => boolean;
   /** Finds another service by its name. */
   readonly viewOf?: (name: string) => ServiceView | undefined;
+  /** Returns the services that stop before this one. */
+  readonly dependentsOf?: (service: Service) => readonly Dependent[];
   /** True if a move of its volumes stops the service's task when that must leave its node. */
   readonly leavesByMove?: (service: Service) => boolean;
   /** Returns the home of a volume that can't make that move. */

@@ -18,6 +18,7 @@ import { allTasks, isIncoming, noNodeFor, planOutgoing } from "./outgoing.ts";
 import type { Slot, Touched } from "./service-view.ts";
 import { planSlot, planStart } from "./slot-plan.ts";
 import { holderFor } from "./slot-successor.ts";
+import { isHeldInDrain } from "./stop-order.ts";
 import { takeTurn } from "./turns.ts";
 import { planUpdate } from "./update.ts";
 import { putService, withStatus } from "./update-status.ts";
@@ -145,6 +146,7 @@ function planNode(plan: Plan, service: Service, nodeId: string): void {
   const node = plan.context.nodes.get(nodeId);
   const slot = plan.view.slots.get(nodeId);
   const part = participation(node, service);
+  if (slot?.tasks.some((task) => isHeldInDrain(plan, service, task))) return;
   if (part === "none" && takeTurn(plan, slot?.tasks ?? [])) {
     for (const task of slot?.tasks ?? []) {
       if (isWanted(task)) plan.act(desire(task, node === undefined ? "remove" : "shutdown"));

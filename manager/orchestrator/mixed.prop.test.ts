@@ -11,6 +11,7 @@ import { NO_BYTES } from "../api/requests.ts";
 import { SERVICE_ACTIONS } from "../control/service-actions.ts";
 import { SETTLE_MS } from "../features/rebalance/rebalance-loop.ts";
 import { FEATURES } from "../process/features.ts";
+import { NO_VIEWS } from "../topics/duty-views.ts";
 
 const REPLICAS = 4;
 const NODES = ["n1", "n2", "n3"] as const;
@@ -124,7 +125,7 @@ async function ask(model: ModelCluster, action: string): Promise<void> {
   const request = { serviceId: "s", action, argumentsJson: NO_BYTES, client: "" };
   const ofFeatures = FEATURES.map(({ serviceActions = {} }) => serviceActions);
   const run = parseAction([SERVICE_ACTIONS, ...ofFeatures], request);
-  const context = { now: model.clock.now(), client: "", features: FEATURES };
+  const context = { now: model.clock.now(), client: "", features: FEATURES, views: NO_VIEWS };
   const service = model.service("s");
   await model.store.update((tx) => run(tx, service, context)).catch(() => {});
   await model.clock.advance(0);

@@ -190,6 +190,7 @@ export class OrchestratorLoop {
         const [service] = store.view((tx) => tx.by("service", "name", name));
         return service && this.#view.services.get(service.id);
       },
+      dependentsOf: (service) => this.#view.dependentsOf(service),
       leavesByMove: (service) => this.#view.followers.takeAlong(service),
       stuckHomeOf: (service) => this.#view.stuckHomeOf(service),
       isRoomComing: () => {

@@ -10,6 +10,7 @@ import { homedVolumesOf } from "../volumes/policy.ts";
 import { deepEqual } from "./dirty.ts";
 import { ServiceView } from "./service-view.ts";
 import { freesRoom } from "./slot-successor.ts";
+import { type Dependent, Dependents } from "./stop-order.ts";
 
 export class OrchestratorView {
   readonly services: Map<ServiceId, ServiceView> = new Map();
@@ -21,6 +22,8 @@ export class OrchestratorView {
   readonly homes: Map<string, VolumeHome> = new Map();
   /** The homes whose volumes should follow their services, and can't. */
   readonly #stuck = new Map<string, VolumeHome>();
+  /** Made when a plan first needs it after a change of the specs. */
+  #dependents: Dependents<Dependent> | undefined;
   historyLimit: number | undefined;
   waitsForVolumes = false;
 
@@ -45,6 +48,7 @@ export class OrchestratorView {
       case "service":
         if (change.kind === "remove") this.#open(change.before.id).setService(undefined);
         else this.#open(change.after.id).setService(change.after);
+        if (change.before?.specVersion !== change.after?.specVersion) this.#dependents = undefined;
         this.#putFollower((change.after ?? change.before).id, change.after);
         break;
       case "specRevision": {
@@ -94,6 +98,17 @@ export class OrchestratorView {
     return [...this.services.values()].some(
       ({ service }) => service && awaitsCompletion(dependenciesOf(service.spec), spec.Name),
     );
+  }
+
+  /** A removed service counts while its tasks keep a revision of its spec. */
+  dependentsOf(service: Service): readonly Dependent[] {
+    this.#dependents ??= new Dependents(
+      [...this.services.values()].flatMap((view) => {
+        const spec = (view.service ?? [...view.revisions.values()].at(-1))?.spec;
+        return spec === undefined ? [] : { spec, view };
+      }),
+    );
+    return this.#dependents.of(service);
   }
 
   /** True if some task is about to give up what it holds. It reads all tasks. */

@@ -41,6 +41,7 @@ import { planMove } from "./slot-move.ts";
 import { needsRescue, planRescue, runsOnFailingDisk } from "./slot-rescue.ts";
 import { maybeLeave, standsInFor, wouldRunTwice } from "./slot-sick.ts";
 import { excludesPredecessor, holderFor, maybeRefuse, planTakeover } from "./slot-successor.ts";
+import { isHeldInDrain } from "./stop-order.ts";
 import { planResume } from "./stopped.ts";
 import { takeTurn } from "./turns.ts";
 
@@ -68,6 +69,7 @@ export function planSlot(plan: Plan, service: Service, slot: Slot, goal: Goal): 
     } else if (isStranded && runsUntilReplaced(plan, service, task)) {
       planHandover(plan, service, slot, task);
     } else if (isTerminal(task.status.state) || isStranded) {
+      if (isHeldInDrain(plan, service, task)) continue;
       if (takeTurn(plan, [task])) planRestart(plan, service, slot, task, isStranded, goal);
     } else if (runsOnFailingDisk(plan, task)) {
       planRescue(plan, service, slot, task);

@@ -20,6 +20,7 @@ import { changeTask, desire } from "./orchestrator-actions.ts";
 import { endedByItself, isJob, isPaused, restartRulesOf, shouldRestart } from "./policy.ts";
 import { planScale } from "./replicated.ts";
 import { awaitsStart, type Slot, type Touched } from "./service-view.ts";
+import { heldInStop } from "./stop-order.ts";
 
 export function planStopped(plan: Plan, service: Service, { slots }: Touched): void {
   const { view } = plan;
@@ -27,9 +28,17 @@ export function planStopped(plan: Plan, service: Service, { slots }: Touched): v
   view.update = undefined;
   if (view.mode === "replicated" && view.occupied > wantedReplicas(service))
     planScale(plan, service);
+  const held = new Set(
+    heldInStop(
+      plan,
+      service,
+      slots.flatMap(({ tasks }) => tasks),
+    ),
+  );
   for (const { key, tasks } of slots) {
     if (plan.changed.has(key)) continue;
-    plan.act(...tasks.filter(isWanted).flatMap((task) => stop(plan, service, task)));
+    const due = tasks.filter((task) => isWanted(task) && !held.has(task));
+    plan.act(...due.flatMap((task) => stop(plan, service, task)));
   }
 }
 

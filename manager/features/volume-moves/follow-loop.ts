@@ -11,19 +11,22 @@ import { updateInParts } from "../../store/update-in-parts.ts";
 import { hasFollowingVolumes } from "../../volumes/policy.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { countBusy } from "./advance.ts";
-import { departureOf, departuresOf, planDeparture } from "./follow.ts";
+import { awaitsDependents, departureOf, departuresOf, planDeparture } from "./follow.ts";
 import { LazyView } from "./lazy-view.ts";
 
 /** More moves at once would only share the same disks and links, and lengthen each last pass. */
 const MOVES_AT_ONCE = 4;
 /** While a volume can't move, the duty looks this often whether other tasks have left room. */
 const RETRY_MS = 30_000;
+const HELD_RETRY_MS = 1_000;
 
 interface Round {
   /** The volume whose move begins. Each plan begins one, because it changes the room for the next. */
   readonly leaving?: string;
   readonly notes: readonly { readonly name: string; readonly note: string | undefined }[];
   readonly isBlocked: boolean;
+  /** A volume leaves once the services that depend on its users have left the node. */
+  readonly isHeld?: boolean;
 }
 
 const IDLE: Round = { notes: [], isBlocked: false };
@@ -49,7 +52,8 @@ export function startFollowing(ports: DutyPorts, signal: AbortSignal): void {
     const moves = [...tx.all("volumeMove")].filter(isUnderWay);
     if (countBusy(tx, view, moves) >= MOVES_AT_ONCE) return { ...IDLE, isBlocked: true };
     const notes = new Map<string, string | undefined>(noted.map(({ id }) => [id, undefined]));
-    const departures = departuresOf(tx, view);
+    const all = departuresOf(tx, view);
+    const departures = all.filter((one) => !awaitsDependents(tx, view, one, clock.now()));
     let scheduler: SchedulerView | undefined;
     for (const departure of departures) {
       scheduler ??= SchedulerView.of(tx, clock.now());
@@ -63,6 +67,7 @@ export function startFollowing(ports: DutyPorts, signal: AbortSignal): void {
     return {
       notes: changed.map(([name, note]) => ({ name, note })),
       isBlocked: departures.length > 0,
+      isHeld: departures.length < all.length,
     };
   };
 
@@ -87,7 +92,7 @@ export function startFollowing(ports: DutyPorts, signal: AbortSignal): void {
       return isConcerned || follows;
     },
     plan,
-    execute: async ({ leaving, notes, isBlocked }) => {
+    execute: async ({ leaving, notes, isBlocked, isHeld }) => {
       if (leaving !== undefined) {
         await store.update((tx) => begin(tx, leaving), signal);
         return clock.now();
@@ -95,6 +100,7 @@ export function startFollowing(ports: DutyPorts, signal: AbortSignal): void {
       await updateInParts(store, notes, signal, (tx, { name, note }) => writeNote(tx, name, note));
       for (const { name, note } of notes)
         if (note !== undefined) logger.warn({ volume: name }, note);
+      if (isHeld) return clock.now() + HELD_RETRY_MS;
       return isBlocked ? clock.now() + RETRY_MS : null;
     },
     failure: "cannot move the volumes of skep.volume=follow yet",

@@ -5,8 +5,10 @@ import { rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
 import type { Node, Service, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
-import { isWanted } from "../../../shared/domain/task-state.ts";
+import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { Dependents, maxWaitMs } from "../../orchestrator/stop-order.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
@@ -91,4 +93,23 @@ export function planDeparture(
   if (choice.node === undefined) return gaveUp ?? stays(`no node can take it (${choice.refusal})`);
   const move = planMove(tx, view, { name: home.id, target: choice.node, cause, causers }, context);
   return typeof move === "string" ? stays(move) : move;
+}
+
+/** True while the drained node has tasks that must end before the move stops the volume's services. */
+export function awaitsDependents(
+  tx: ReadTx,
+  { followers }: VolumeView,
+  { source, cause, causers }: Departure,
+  now: Instant,
+): boolean {
+  if (cause !== "drain") return false;
+  const all = new Dependents(tx.all("service"));
+  // The tasks of a follower run until its own move.
+  const dependents = [...new Set(causers.flat().flatMap((service) => all.of(service)))].filter(
+    (service) => !followers.takeAlong(service),
+  );
+  if (Math.abs(now - source.meta.updatedMs) >= maxWaitMs(dependents)) return false;
+  return tx
+    .by("task", "node", source.id)
+    .some((task) => isOnNode(task) && dependents.some(({ id }) => id === task.serviceId));
 }
