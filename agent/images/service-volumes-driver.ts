@@ -14,7 +14,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { nodeFrom } from "../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
-import { isEngineName, parseVolumePaths } from "../../shared/domain/volumes/image-volumes.ts";
+import { anonymousVolumesIn, parseVolumePaths } from "../../shared/domain/volumes/image-volumes.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { conform, map, object, refuse, show, string } from "../../shared/util/document.ts";
@@ -121,12 +121,7 @@ export class ServiceVolumes {
     const asked = this.#options.nodes.inspect(ID, withTimeout(signal, INSPECT_TIMEOUT_MS));
     const { Mounts, Config } = Object(await this.#orNone(`task ${ID}`, asked));
     if (!Array.isArray(Mounts)) return undefined;
-    const anonymous = Mounts.map(Object).flatMap(({ Type, Name, Destination }) =>
-      Type === "volume" && isEngineName(String(Name))
-        ? parseVolumePaths([Destination]).map((path) => [path, String(Name)] as const)
-        : [],
-    );
-    const container = { TaskID: ID, Volumes: Object.fromEntries(anonymous) };
+    const container = { TaskID: ID, Volumes: anonymousVolumesIn(Mounts) };
     return { container, paths: volumesIn(Config) };
   }
 

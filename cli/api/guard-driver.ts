@@ -1,45 +1,66 @@
 /**
  * Guards a command that works but is probably a mistake: a terminal asks first, a script gets a
- * warning, and `--careful` refuses before any change.
+ * warning, and `--careful` or the cluster's setting `careful` refuses before any change.
  */
 import { type Command, Option } from "commander";
-import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import { GUARD_LEVEL, type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
+import { SELF_PATH, type SelfAnswer } from "../../shared/features/access/api.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
 import { confirm } from "../context/confirm-driver.ts";
 import { type CliContext, warn } from "../context/context.ts";
-import { managersLevel } from "./api-verdict.ts";
+import { requireLevel } from "./node-versions.ts";
 
 export interface GuardOptions {
+  /** If false, the cluster's setting decides. Absent for a command without the two flags. */
   readonly careful?: boolean;
   readonly yes?: boolean;
 }
 
-export function carefulOption(): Option {
-  return new Option("--careful", "Refuse what is probably a mistake, instead of warning of it");
-}
-
-export function withGuards(command: Command): Command {
+/** @param ownYes the help of a `--yes` that also answers another question, and so suits `--careful` */
+export function withGuards(command: Command, ownYes?: string): Command {
+  const help = "Refuse what is probably a mistake, instead of warning of it";
   return command
-    .addOption(carefulOption().conflicts("yes"))
-    .option("--yes", "Accept what is probably a mistake, without a question");
+    .addOption(new Option("--careful", help).conflicts(ownYes === undefined ? "yes" : []))
+    .option("-y, --yes", ownYes ?? "Accept what is probably a mistake, without a question")
+    .setOptionValueWithSource("careful", false, "default");
 }
 
-/** `skep plan` sets this variable. */
+export async function isCareful(context: CliContext, options: GuardOptions): Promise<boolean> {
+  if (options.careful !== false || options.yes) return options.careful === true;
+  try {
+    const self = await context.api().call<SelfAnswer>(SELF_PATH, { signal: context.signal });
+    return self.Careful === true;
+  } catch (error) {
+    // An older plan lacks the route, and a proxy may pass only Docker's routes.
+    if (error instanceof RefusalError && error.exitCode !== EXIT.unavailable) return false;
+    throw error;
+  }
+}
+
+/** A CI job may have a terminal that nobody watches. `skep plan` sets the other variable. */
 function mayAsk({ interactive }: CliContext): boolean {
-  return interactive && process.stdin.isTTY === true && process.env["SKEP_PLAN"] === undefined;
+  const { CI, SKEP_PLAN } = process.env;
+  return interactive && process.stdin.isTTY === true && !CI && SKEP_PLAN === undefined;
+}
+
+function withWayAhead(refusal: string, { careful }: GuardOptions): string {
+  const how = careful
+    ? "To go ahead, run the command with --yes instead of --careful."
+    : "The cluster's setting careful is on. To go ahead, add --yes.";
+  return `${refusal}\n${how}`;
 }
 
 /** For the doubts that the CLI has found itself. */
 export async function guard(
   context: CliContext,
-  { careful, yes }: GuardOptions,
+  options: GuardOptions,
   doubts: readonly string[],
   question = "Go on?",
 ): Promise<void> {
   if (doubts.length === 0) return;
-  if (careful) throw new CliError(EXIT.failed, guardRefusal(doubts).message);
-  const asks = !yes && mayAsk(context);
+  if (await isCareful(context, options))
+    throw new CliError(EXIT.failed, withWayAhead(guardRefusal(doubts).message, options));
+  const asks = !options.yes && mayAsk(context);
   // `--quiet` drops notes, and would leave the person before a question that nobody can see.
   const shown = asks ? { ...context, note: context.rawNote } : context;
   for (const doubt of doubts) warn(shown, doubt);
@@ -48,26 +69,31 @@ export async function guard(
 
 /** Call it before any change. An older leader would go on without a word. */
 export async function requireGuards(context: CliContext, { careful }: GuardOptions): Promise<void> {
-  if (!careful) return;
-  const nodes = await context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal });
-  if (managersLevel(nodes) >= GUARD_LEVEL) return;
-  throw new CliError(EXIT.failed, "--careful needs Skep 0.5.0 on all managers. Upgrade them first");
+  if (careful) await requireLevel(context, GUARD_LEVEL, "--careful");
 }
 
 /** For the doubts that the leader finds. `send` puts its argument into the request's query. */
 export async function guarded<Answer>(
   context: CliContext,
-  { careful, yes }: GuardOptions,
+  options: GuardOptions,
   send: (query: { readonly guard?: Guard }) => Promise<Answer>,
 ): Promise<Answer> {
-  if (yes) return send({ guard: "accept" });
-  if (!careful && !mayAsk(context)) return send({});
+  const refuses = await isCareful(context, options);
+  if (!refuses && options.yes) return send({ guard: "accept" });
+  if (!refuses && !mayAsk(context)) return send({});
   try {
     return await send({ guard: "refuse" });
   } catch (error) {
-    const reason = error instanceof RefusalError ? error.reason : undefined;
-    if (careful || reason?.kind !== "guarded" || reason.doubts.length === 0) throw error;
-    await guard(context, {}, reason.doubts);
+    if (!(error instanceof RefusalError) || error.reason?.kind !== "guarded") throw error;
+    const { exitCode, message, reason } = error;
+    if (refuses) throw new RefusalError(exitCode, withWayAhead(message, options), reason);
+    if (error.reason.doubts.length === 0) throw error;
+    await guard(context, {}, error.reason.doubts);
   }
   return send({ guard: "accept" });
+}
+
+/** Returns a context in which a guard warns or refuses, but never asks. */
+export function unasked(context: CliContext): CliContext {
+  return { ...context, interactive: false };
 }

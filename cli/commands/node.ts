@@ -7,7 +7,9 @@ import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { nodeTroubleOf } from "../api/api-verdict.ts";
+import { type GuardOptions, guarded, unasked, withGuards } from "../api/guard-driver.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
+import { requireLevel } from "../api/node-versions.ts";
 import { addTasks } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { capital, type OutputRow } from "../base/output.ts";
@@ -59,43 +61,14 @@ export function registerNode(program: Command, context: CliContext): void {
 }
 
 function registerUpdates(node: Command, context: CliContext): void {
-  node
-    .command("update")
+  withGuards(node.command("update"))
     .description("Change a node's role, availability or labels")
     .argument("<node>")
     .option("--role <role>", "worker or manager")
     .option("--availability <state>", "active, pause or drain")
     .option("--label-add <key=value>", "Set a label; can be repeated", gather)
     .option("--label-rm <key>", "Remove a label; can be repeated", gather)
-    .action(
-      async (
-        name: string,
-        options: { role?: string; availability?: string; labelAdd?: string[]; labelRm?: string[] },
-      ) => {
-        await updateNode(context, name, (spec) => {
-          const labels = { ...spec.Labels, ...parsePairs(options.labelAdd ?? [], "--label-add") };
-          for (const key of options.labelRm ?? []) {
-            if (!Object.hasOwn(labels, key)) {
-              throw new CliError(
-                EXIT.failed,
-                `--label-rm: node ${name} has no label "${escapedLine(key)}". \`skep node inspect ${name}\` shows its labels.`,
-              );
-            }
-            delete labels[key];
-          }
-          return {
-            ...spec,
-            Labels: labels,
-            ...(options.role === undefined ? {} : { Role: options.role }),
-            ...(options.availability === undefined ? {} : { Availability: options.availability }),
-          };
-        });
-        const edge = parsePairs(options.labelAdd ?? [], "--label-add")[EDGE_LABEL];
-        const warning = edge === undefined ? undefined : edgeLabelWarning(edge);
-        if (warning !== undefined) warn(context, warning);
-        context.write(`${name}\n`);
-      },
-    );
+    .action((name: string, options: UpdateOptions) => update(context, name, options));
   for (const [verb, role, done] of [
     ["promote", "manager", "promoted to a manager in the swarm"],
     ["demote", "worker", "demoted in the swarm"],
@@ -111,6 +84,43 @@ function registerUpdates(node: Command, context: CliContext): void {
         }
       });
   }
+}
+
+interface UpdateOptions extends GuardOptions {
+  readonly role?: string;
+  readonly availability?: string;
+  readonly labelAdd?: readonly string[];
+  readonly labelRm?: readonly string[];
+}
+
+async function update(context: CliContext, name: string, options: UpdateOptions): Promise<void> {
+  const { role, availability, labelAdd = [], labelRm = [] } = options;
+  const added = parsePairs(labelAdd, "--label-add");
+  if (options.careful) await requireLevel(context, 6, "--careful");
+  // A drain loses no data, so a terminal does not ask.
+  const answer = await guarded(unasked(context), options, async (guard) => {
+    const { ID, Version, Spec } = await getNode(context, name);
+    const Labels = { ...Spec.Labels, ...added };
+    for (const key of labelRm) {
+      if (!Object.hasOwn(Labels, key)) {
+        throw new CliError(
+          EXIT.failed,
+          `--label-rm: node ${name} has no label "${escapedLine(key)}". \`skep node inspect ${name}\` shows its labels.`,
+        );
+      }
+      delete Labels[key];
+    }
+    const Availability = availability ?? Spec.Availability;
+    return context.api().call<{ Warnings?: readonly string[] } | undefined>(`/nodes/${ID}/update`, {
+      method: "POST",
+      query: { version: Version.Index, warnings: 1, ...guard },
+      body: { ...Spec, Labels, Role: role ?? Spec.Role, Availability },
+    });
+  });
+  const edge = added[EDGE_LABEL];
+  const ofEdge = edge === undefined ? undefined : edgeLabelWarning(edge);
+  for (const warning of [...(answer?.Warnings ?? []), ofEdge]) if (warning) warn(context, warning);
+  context.write(`${name}\n`);
 }
 
 /** Scripts need the bare id and state. */

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
-import { requireGuards, withGuards } from "../api/guard-driver.ts";
+import { isCareful, requireGuards, withGuards } from "../api/guard-driver.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
@@ -68,7 +68,8 @@ async function scale(
   options: WaitOptions,
 ): Promise<void> {
   // `skep plan` sets the variable. Nothing changes there, and a plan has no plans.
-  if (options.careful && wanted.length > 1 && process.env["SKEP_PLAN"] === undefined) {
+  const mayStopHalfway = wanted.length > 1 && process.env["SKEP_PLAN"] === undefined;
+  if (mayStopHalfway && (await isCareful(context, options))) {
     await rehearse(context, wanted, options);
   }
   for (const before of await send(context, wanted, options)) await settle(context, before, options);

@@ -11,7 +11,7 @@ test.each([
 ])("service create with %j has the health check %j", async (flags, expected) => {
   const sent: unknown[] = [];
   const call = async (_path: string, { body }: CallOptions): Promise<object> => {
-    sent.push(body);
+    if (body) sent.push(body);
     return { ID: "s" };
   };
   const program = new Command().enablePositionalOptions();

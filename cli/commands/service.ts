@@ -15,6 +15,7 @@ import { changedServiceSpec, newServiceSpec, textsOf } from "../flags/apply-flag
 import { readAsDocker } from "../flags/docker-arguments.ts";
 import { withEnvironment, withFileIds, withNetworkNames } from "../flags/lookups-driver.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "../flags/service-flags.ts";
+import { fullServiceName } from "../project/names/named-services.ts";
 import { act, getService, settle, type WaitOptions, withWait } from "../waiting/service-action.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 import { registerServiceScale } from "./scale.ts";
@@ -67,10 +68,12 @@ export function registerService(program: Command, context: CliContext): void {
     .description("Accept that services run without their earlier data. Nothing is deleted")
     .argument("<service...>")
     .action(async (names: string[]) => {
-      for (const name of names) await act(context, name, "accept-data", { detach: true });
+      for (const name of names)
+        await act(context, await fullServiceName(context, name), "accept-data", { detach: true });
     });
   registerHistory(service, context);
-  withWait(service.command("restart").description("Replace all tasks, by the update policy"))
+  withGuards(withWait(service.command("restart")))
+    .description("Replace all tasks, by the update policy")
     .argument("<service...>")
     .action(async (names: string[], options: WaitOptions) => {
       for (const name of names) await act(context, name, "restart", options);
@@ -176,7 +179,7 @@ function registerUpdate(service: Command, context: CliContext): void {
 /** A rollback would silently drop every flag that changes the spec. */
 function refuseChanges(flags: FlagValues): void {
   const harmless =
-    /^(?:rollback|detach|quiet|careful|yes|healthcheck|(?:no-)?resolve-image|with-registry-auth)$/;
+    /^(?:rollback|detach|quiet|yes|healthcheck|(?:no-)?(?:careful|resolve-image)|with-registry-auth)$/;
   const other = Object.keys(flags).find((name) => !harmless.test(name));
   if (other !== undefined) throw new CliError(EXIT.usage, `--rollback conflicts with --${other}`);
 }

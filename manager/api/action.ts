@@ -46,6 +46,19 @@ export type ClusterAct = (
 /** Parses the arguments of an action that concerns no single service. */
 export type ClusterAction = (document: unknown) => ClusterAct;
 
+/**
+ * An action throws this if it needs answers from nodes, for which no transaction may wait. The
+ * leader calls `ask`, and runs the action again.
+ */
+export class AskFirst extends Error {
+  readonly ask: (signal: AbortSignal) => Promise<unknown>;
+
+  constructor(ask: AskFirst["ask"]) {
+    super("the action needs answers from nodes");
+    this.ask = ask;
+  }
+}
+
 /** Makes an action whose arguments have this shape. */
 export function serviceAction<Arguments>(
   shape: Shape<Arguments>,

@@ -1,6 +1,7 @@
 /** On the leader: validates each request that writes, and stores its result. */
 
 import { parseApiCaller } from "../../shared/domain/api/api-caller.ts";
+import { passGuard } from "../../shared/domain/api/guard.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import { notFound } from "../../shared/domain/api/refusals.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
@@ -17,7 +18,7 @@ import {
   type ServiceId,
 } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import { parseAction } from "../api/action.ts";
+import { AskFirst, parseAction } from "../api/action.ts";
 import { type ClientWrite, labelsOf, type ManagerFeature } from "../api/feature.ts";
 import {
   type ClusterActionRequest,
@@ -40,6 +41,7 @@ import type { Store, WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import { setTaskLimit, withinTaskLimit } from "../task-limit/limit-writes.ts";
 import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
+import { drainWarnings } from "./drain-warnings.ts";
 import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts";
 import { find } from "./find.ts";
 import { named } from "./generated-name.ts";
@@ -196,7 +198,12 @@ export class LeaderWrites {
       case "node": {
         const spec = parseNodeSpec(document);
         const id = request.id as NodeId;
-        return (tx) => updateNode(tx, id, request.versionIndex, spec, this.#membership());
+        return (tx, { guard }) => {
+          const before = tx.get("node", id);
+          updateNode(tx, id, request.versionIndex, spec, this.#membership());
+          const drains = spec.Availability === "drain" && before?.spec.Availability !== "drain";
+          return passGuard(before && drains ? drainWarnings(tx, before) : [], guard);
+        };
       }
       case "cluster":
         return this.#planSwarmUpdate(request, parseSwarmSpec(document));
@@ -314,6 +321,10 @@ export class LeaderWrites {
       );
       if (this.#skipsQueue(what)) return store.dryRun(whole).result;
       return store.update(whole, signal, overtakes);
+    }).catch(async (error: unknown) => {
+      if (!(error instanceof AskFirst)) throw error;
+      await error.ask(signal);
+      return this.#store(sender, what, write, signal, overtakes);
     });
   }
 

@@ -39,7 +39,7 @@ describe("services", () => {
     const unknown = await client.ask("POST", "/skep/v1/services/web/explode", {});
     expect([unknown.status, unknown.json.message]).toEqual([
       404,
-      expect.stringMatching("^action: explode: expected one of restart"),
+      expect.stringMatching("^action: explode: expected one of .*restart"),
     ]);
   });
 

@@ -66,13 +66,13 @@ const inspectNode: Handler = (request, ports) =>
 const updateNode: Handler = async (request, ports) => {
   const versionIndex = versionOf(request.query, "node");
   const node = await read(ports, request.signal, (tx) => lookUpNode(tx, idOf(request)));
-  await write(
+  const { warnings } = await write(
     ports.control.update(
       updateRequest({ kind: "node", id: node.id, versionIndex, specJson: request.body }),
       request.signal,
     ),
   );
-  return empty(200);
+  return request.query.get("warnings") === "1" ? json({ Warnings: warnings }) : empty(200);
 };
 
 const removeNode: Handler = async (request, ports) => {

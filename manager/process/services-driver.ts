@@ -25,6 +25,7 @@ import { Control } from "../control/control-server.ts";
 import { fullDisksText, storeForClients } from "../control/full-disk-driver.ts";
 import type { FreshSecrets } from "../control/swarm-writes.ts";
 import { Dispatcher } from "../dispatcher/dispatcher-server.ts";
+import { CONTAINERS, containersOver } from "../features/image-volumes/containers-driver.ts";
 import { readOverGrpc } from "../features/logs/broker/leader-logs-driver.ts";
 import { LogBroker } from "../features/logs/broker/log-broker-server.ts";
 import { PlanThreads } from "../features/plan/plans-driver.ts";
@@ -151,6 +152,7 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
     transferEnds: (transferId) => store.view((tx) => transferEnds(tx, transferId)),
     isFollower: () => dispatcher.leading === undefined,
   });
+  common.views.publish(CONTAINERS, containersOver(taskStreams), signal);
   const logs = new LogBroker({
     ...common,
     agents: () => dispatcher.leading,

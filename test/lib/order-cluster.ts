@@ -8,6 +8,7 @@ import { createService, updateService } from "../../manager/control/service-writ
 import { explainName } from "../../manager/features/plan/why.ts";
 import { deployStack } from "../../manager/features/stacks/deploy.ts";
 import { rollBackStack } from "../../manager/features/stacks/rollback.ts";
+import { STOP } from "../../manager/features/stop/feature.ts";
 import { FEATURES } from "../../manager/process/features.ts";
 import type { WriteTx } from "../../manager/store/types.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
@@ -99,8 +100,9 @@ export class OrderCluster extends VirtualCluster {
 
   async act(name: string, action: string): Promise<void> {
     const argumentsJson = new TextEncoder().encode("{}");
-    const act = parseAction([SERVICE_ACTIONS], { action, argumentsJson });
-    await this.store.update((tx) => act(tx, this.service(name), { ...this.context, client: "" }));
+    const act = parseAction([SERVICE_ACTIONS, STOP.serviceActions], { action, argumentsJson });
+    const context = { ...this.context, client: "", views: new DutyViews() };
+    await this.store.update((tx) => act(tx, this.service(name), context));
   }
 
   /** Sets a secret of the stack, as a deploy does or as `skep secret set` does. Returns its reference. */

@@ -104,7 +104,9 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     await press("Run now: shop_export");
     await press("Run now");
     await page.locator("[aria-label='Run now: shop_export']:focus").waitFor();
-    expect(server.calls).toEqual([{ path: "/skep/v1/services/job-export/run", body: {} }]);
+    expect(server.calls).toEqual([
+      { path: "/skep/v1/services/job-export/run?warnings=1", body: {} },
+    ]);
     await page.getByRole("link", { name: "shop_export", exact: true }).click();
     await region("Runs").getByText("exit code 2").waitFor();
   });

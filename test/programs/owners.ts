@@ -136,7 +136,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   stop: {
     onHosts: 'skepOk("stop")',
-    scenarios: ["stacks", "daily"],
+    scenarios: ["stacks", "daily", "sequences"],
     paths: ["shared/domain/specs/stopped.ts"],
   },
   succession: { onHosts: "stop for a new cluster", scenarios: ["comeback"] },

@@ -30,8 +30,7 @@ import { awaitStack } from "../../waiting/await-stack.ts";
 import { changeLine, deployProject } from "../stacks/compose/deploy-driver.ts";
 import { askStart } from "../stacks/order-driver.ts";
 import { sendStack } from "../stacks/send-stack.ts";
-import { keepBeforeStart } from "../stop/anonymous-volumes.ts";
-import { changeServices } from "../stop/stop-driver.ts";
+import { changeServices, checkChange } from "../stop/stop-driver.ts";
 import { type Dependency, dependenciesIn, isMet, partOf } from "./dependencies.ts";
 
 interface PartChoice extends ProjectChoice, GuardOptions {
@@ -60,7 +59,6 @@ export async function startDependencies(
     stored: deployed.find(({ Spec }) => Spec.Name === one.service),
   }));
   const Services = found.flatMap(({ stored }) => (stored?.SkepStoppedAt ? stored.ID : []));
-  if (Services.length > 0) await keepBeforeStart(context, Services, "run", choice);
   const changes: StackChange[] = [];
   for (const { stored, service: Name, condition } of found) {
     if (stored === undefined) continue;
@@ -72,6 +70,7 @@ export async function startDependencies(
   }
   const missing = found.flatMap((one) => (one.stored === undefined && one.key ? one.key : []));
   if (file && key && missing.length > 0) {
+    await checkChange(context, "start", { Services }, choice);
     const { Changes } = await deployPart(
       context,
       file,
@@ -84,7 +83,7 @@ export async function startDependencies(
     changes.push(...made);
   }
   // After the deploy, whose guards may refuse.
-  if (Services.length > 0) await changeServices(context, "start", { Services });
+  if (Services.length > 0) await changeServices(context, "start", { Services }, choice);
   if (changes.length === 0) return;
   const result = { Changes: changes, Warnings: [], Refusals: [] };
   const headline = "The dependencies are up.";

@@ -1,20 +1,19 @@
 /** `skep stop`, `start` and `restart`. manager/features/stop/README.md says what they keep. */
 import type { Command } from "commander";
-import { carefulOption, type GuardOptions } from "../../api/guard-driver.ts";
+import { withGuards } from "../../api/guard-driver.ts";
 import { type CliContext, parsed } from "../../context/context.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { type ProjectChoice, withProjectChoice } from "../../project/names/read-project-driver.ts";
-import {
-  type DiscardOption,
-  discardOption,
-  findUnkept,
-  keepBeforeStart,
-  keepVolumes,
-} from "./anonymous-volumes.ts";
 import { chooseServices } from "./chosen-services.ts";
-import { awaitStarted, changeServices, stopInOrder } from "./stop-driver.ts";
+import {
+  awaitStarted,
+  changeServices,
+  discardOption,
+  type StopOptions,
+  stopAndWait,
+} from "./stop-driver.ts";
 
-interface Options extends ProjectChoice, DiscardOption, GuardOptions {
+interface Options extends ProjectChoice, StopOptions {
   readonly detach?: boolean;
   /** Nanoseconds. */
   readonly timeout?: number;
@@ -28,32 +27,26 @@ const ABOUT = {
 
 export function registerStop(program: Command, context: CliContext): void {
   for (const verb of ["stop", "start", "restart"] as const) {
-    const detach = verb === "stop" ? "Do not wait, and stop all services at once" : "Do not wait";
-    withProjectChoice(program.command(verb))
+    withGuards(withProjectChoice(program.command(verb)))
       .description(ABOUT[verb])
       .argument("[service|stack...]", "Default: the stack of this folder's Compose file")
-      .option("-d, --detach", detach)
+      .option("-d, --detach", "Do not wait")
       .addOption(discardOption())
-      .addOption(carefulOption())
       .addOption(parsed("--timeout <duration>", "Wait at most this long. Default: 10m"))
       .action(async (names: readonly string[], options: Options) => {
         const { services, named } = await chooseServices(context, names, options);
-        const ids = services.map(({ ID }) => ID);
-        if (verb === "start") await keepBeforeStart(context, ids, verb, options);
-        const asked = verb === "start" || options.discardAnonVolumes ? [] : services;
-        const { unkept, unchecked } = await findUnkept(context, asked, verb, options);
-        await keepVolumes(context, unkept);
         const timeoutMs =
           options.timeout === undefined ? DEFAULT_TIMEOUT_MS : options.timeout / 1e6;
         // `skep plan` sets this variable. In a plan the end is reached at once, or never.
         const waits = options.detach !== true && process.env["SKEP_PLAN"] === undefined;
-        if (verb === "stop" && waits) return stopInOrder(context, services, timeoutMs, unchecked);
         const request = {
-          Services: ids,
+          Services: services.map(({ ID }) => ID),
           Again: named,
-          ...(verb === "stop" && { Unchecked: unchecked }),
+          Discard: options.discardAnonVolumes === true,
         };
-        const changed = await changeServices(context, verb, request);
+        if (verb === "stop" && waits)
+          return stopAndWait(context, { services, request, guards: options, timeoutMs });
+        const changed = await changeServices(context, verb, request, options);
         if (waits) await awaitStarted(context, changed, timeoutMs, named.length === 0);
       });
   }

@@ -1,5 +1,6 @@
 /** Asks the managers to stop, start or restart services, and waits until they have. */
 
+import { Option } from "commander";
 import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import type {
   ChangedService,
@@ -8,7 +9,9 @@ import type {
 } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
+import { type GuardOptions, guarded, unasked } from "../../api/guard-driver.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, filtersQuery, warn } from "../../context/context.ts";
@@ -17,55 +20,95 @@ import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { awaitStack } from "../../waiting/await-stack.ts";
 import { waitUntilConverged } from "../../waiting/converge.ts";
 import { isWanted } from "../../waiting/rollout.ts";
-import { findUnkept, keepVolumes } from "./anonymous-volumes.ts";
+import { keepForOlderLeader } from "./older-leader-driver.ts";
 import { stopOrder } from "./order.ts";
 
 const DOING = { stop: "Stopping", start: "Starting", restart: "Restarting" } as const;
+
+export interface StopOptions extends GuardOptions {
+  readonly discardAnonVolumes?: boolean;
+}
+
+export function discardOption(): Option {
+  return new Option("--discard-anon-volumes", "Go on if the data of an anonymous volume are lost");
+}
 
 /** Prints a line for each service that changes. */
 export async function changeServices(
   context: CliContext,
   verb: keyof typeof DOING,
-  body: StopRequest,
+  request: StopRequest,
+  guards: GuardOptions = {},
 ): Promise<readonly ChangedService[]> {
-  const { Services } = await context
-    .api()
-    .call<StopResult>(`/skep/v1/${verb}`, { method: "POST", body });
-  for (const { Action, Name } of Services)
-    if (Action !== "none") context.write(`${DOING[Action]} service ${Name}\n`);
-  return Services;
+  const older = await keepForOlderLeader(context, request.Before ?? verb, request, guards);
+  // That leader knows no check, and would stop all services at once.
+  if (older && (request.Check || request.Before === "down")) return [];
+  return send(context, verb, older ?? request, guards);
 }
 
-export async function stopInOrder(
+/** Throws the request's refusal, for a command that does something else first. */
+export async function checkChange(
   context: CliContext,
-  services: readonly ApiService[],
-  timeoutMs: number,
-  unchecked: readonly string[],
+  verb: keyof typeof DOING,
+  request: StopRequest,
+  guards: GuardOptions,
 ): Promise<void> {
-  const unseen = await stopGroups(context, services, timeoutMs, unchecked);
-  refuseUnseen(unseen);
+  if (request.Services.length === 0) return;
+  await changeServices(unasked(context), verb, { ...request, Check: true }, guards);
+}
+
+async function send(
+  context: CliContext,
+  verb: keyof typeof DOING,
+  request: StopRequest,
+  guards: GuardOptions,
+): Promise<readonly ChangedService[]> {
+  const body = { ...request, Strict: true };
+  const result = await guarded(context, guards, (query) =>
+    context.api().call<StopResult>(`/skep/v1/${verb}`, { method: "POST", query, body }),
+  );
+  for (const note of result.Notes ?? []) context.note(`${escapedLine(note)}\n`);
+  for (const warning of request.Check ? [] : (result.Warnings ?? [])) warn(context, warning);
+  for (const { Action, Name } of result.Services)
+    if (Action !== "none") context.write(`${DOING[Action]} service ${Name}\n`);
+  return result.Services;
+}
+
+interface Stop {
+  readonly services: readonly ApiService[];
+  readonly request: Omit<StopRequest, "Services">;
+  readonly guards: GuardOptions;
+  readonly timeoutMs: number;
+}
+
+export async function stopAndWait(context: CliContext, stop: Stop): Promise<void> {
+  const { services } = stop;
+  refuseUnseen(await endTasks(context, stop));
   context.write(`${namesOf(services)} ${services.length === 1 ? "is" : "are"} stopped.\n`);
 }
 
-/** A database runs until the services that depend on it have ended. Returns what `awaitEnd` does. */
-async function stopGroups(
+/** Returns what `awaitEnd` does. */
+async function endTasks(
   context: CliContext,
-  services: readonly ApiService[],
-  timeoutMs: number,
-  Unchecked: readonly string[] = [],
+  { services, request, guards, timeoutMs }: Stop,
 ): Promise<readonly string[]> {
+  if (services.length === 0) return [];
+  const whole = { ...request, Services: services.map(({ ID }) => ID) };
+  const older = await keepForOlderLeader(context, request.Before ?? "stop", whole, guards);
   const deadline = context.now() + timeoutMs;
   const groups = stopOrder(services);
   const unseen: string[] = [];
-  for (const [at, group] of groups.entries()) {
-    await changeServices(context, "stop", { Services: group.map(({ ID }) => ID), Unchecked });
-    const later = groups.slice(at + 1).flat();
-    const rest = later.length === 0 ? "" : `. Run the command again to stop ${namesOf(later)}`;
+  // Only an older leader needs a request for each group.
+  for (const group of older ? groups : [groups.flat()]) {
+    const Services = group.map(({ ID }) => ID);
+    await send(context, "stop", { ...(older ?? whole), Services }, guards);
+    const next = older ? "Run the command again to stop the rest" : "The stop continues";
     try {
       unseen.push(...(await awaitEnd(context, group, deadline)));
     } catch (error) {
-      if (context.signal.aborted) throw new CliError(EXIT.interrupted, `stopped waiting${rest}`);
-      throw error instanceof CliError ? new CliError(error.exitCode, error.message + rest) : error;
+      if (context.signal.aborted) throw new CliError(EXIT.interrupted, `stopped waiting. ${next}`);
+      if (!(error instanceof CliError)) throw error;
+      throw new CliError(error.exitCode, `${error.message}. ${next}`);
     }
   }
   return unseen;
@@ -170,6 +213,7 @@ interface StackToStop {
   readonly services: readonly ApiService[];
   /** The user has confirmed with `--home-is-off` that the nodes that are down run no task. */
   readonly isOff: boolean;
+  readonly guards?: GuardOptions;
 }
 
 /** A node that is only cut off from the managers still runs its tasks, and they may write. */
@@ -187,12 +231,15 @@ export async function whileStopped(
   subject: StackToStop,
   work: () => Promise<void>,
 ): Promise<void> {
-  const { stack, services, isOff } = subject;
+  const { stack, services, isOff, guards = {} } = subject;
   if (!isOff) await requireOff(context, subject);
   const running = services.filter(({ SkepStoppedAt }) => SkepStoppedAt === undefined);
-  await keepVolumes(context, (await findUnkept(context, running, "restore")).unkept);
+  const Services = running.map(({ ID }) => ID);
+  const request = { Services, Before: "restore" } as const;
+  await checkChange(context, "stop", request, guards);
+  const stop = { services: running, request, guards, timeoutMs: DEFAULT_TIMEOUT_MS };
   try {
-    const unseen = await stopGroups(context, running, DEFAULT_TIMEOUT_MS);
+    const unseen = await endTasks(context, stop);
     // A node may have gone down during the stop.
     if (!isOff) await requireOff(context, subject);
     else if (unseen.length > 0)
@@ -204,7 +251,6 @@ export async function whileStopped(
   }
   if (running.length === 0) return;
   // A migration that had failed must not write the data that `work` has left.
-  const request = { Services: running.map(({ ID }) => ID), OnlyResume: true };
-  const started = await changeServices(context, "start", request);
+  const started = await changeServices(context, "start", { Services, OnlyResume: true });
   await awaitStarted(context, started, DEFAULT_TIMEOUT_MS, running.length === services.length);
 }

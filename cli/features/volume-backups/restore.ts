@@ -25,7 +25,7 @@ import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { managersLevel } from "../../api/api-verdict.ts";
-import { carefulOption, type GuardOptions, guard } from "../../api/guard-driver.ts";
+import { type GuardOptions, guard, withGuards } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
@@ -96,8 +96,8 @@ export function registerRestore(volume: Command, context: CliContext): void {
       if (Warning !== undefined) warn(context, Warning);
     },
   );
-  const restore = volume
-    .command("restore")
+  const yesHelp = "Do not ask about a snapshot that relies on a dump, or a new volume";
+  const restore = withGuards(volume.command("restore"), yesHelp)
     .summary("Bring a volume back from a backup")
     .description(
       "Fill a new volume from a backup, stop the tasks, and start them with it. The present data " +
@@ -112,8 +112,6 @@ export function registerRestore(volume: Command, context: CliContext): void {
       "Take its snapshots, one for each volume. With --stack, a stack",
       gather,
     )
-    .option("-y, --yes", "Do not ask about a snapshot that relies on a dump, or a new volume")
-    .addOption(carefulOption())
     .option("--node <node>", "The new home. Default: the present one, or the best for the services")
     .option("--home-is-off", "You confirm that the home, which is down, runs no task any more")
     .option("--dry-run", "Check the repository and the node; stop nothing")
@@ -355,7 +353,7 @@ async function restoreStack(
     // Otherwise the application would run with one home's old data and another one's new data.
     await whileStopped(
       json ? { ...context, write: context.note } : context,
-      { stack: name, services, isOff: options.homeIsOff === true },
+      { stack: name, services, isOff: options.homeIsOff === true, guards: options },
       restoreAll,
     );
   }

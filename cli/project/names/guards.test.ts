@@ -4,7 +4,6 @@ import { join } from "node:path";
 import { Command } from "commander";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { registerDown } from "../../features/stacks/down/command.ts";
-import { findUnkept } from "../../features/stop/anonymous-volumes.ts";
 import { fullVolumeName } from "./volume-names.ts";
 
 let bin: string;
@@ -58,19 +57,3 @@ test.each(["data", "./data"])(
     expect(await fullVolumeName(contextWith(), name)).toBe(name);
   },
 );
-
-test("down and restart refuse if the node that knows of anonymous volumes is down", async () => {
-  const Status = { State: "running", ContainerStatus: { ContainerID: "c" } };
-  const context = contextWith({
-    "/tasks": [{ ID: "t", ServiceID: "s", NodeID: "n", Status }],
-    "/nodes": [{ ID: "n", Spec: { Name: "node-2" }, Status: { State: "down" } }],
-    "/images/db/json": { Config: { Volumes: { "/data": {} } } },
-  });
-  const TaskTemplate = { ContainerSpec: { Image: "db" } };
-  const services = [
-    { ID: "s", Spec: { Name: "db", Mode: { Replicated: { Replicas: 1 } }, TaskTemplate } },
-  ];
-  for (const verb of ["down", "restart"])
-    await expect(findUnkept(context, services, verb)).rejects.toThrow("node-2 is down");
-  expect((await findUnkept(context, services, "stop")).unkept).toEqual([]);
-});

@@ -32,6 +32,13 @@ export async function projectServiceName(
   return project && servicesCalled(project, name)[0]?.name;
 }
 
+/** Takes a name of this folder's Compose file too. The cluster's service of that very name comes first. */
+export async function fullServiceName(context: CliContext, name: string): Promise<string> {
+  const service = await context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`);
+  if (service?.Spec.Name === name || service?.ID === name) return name;
+  return (await projectServiceName(context, name)) ?? name;
+}
+
 /** Returns a service of the project by its full name, or says that it is not deployed. */
 export async function deployedService(context: CliContext, name: string): Promise<ApiService> {
   const service = await context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`);

@@ -1,4 +1,5 @@
 /** A gateway with one stack, `shop`, for the tests of this folder. */
+
 import { onTestFinished } from "vitest";
 import type { StackResult, StackSpec } from "../../../shared/domain/api/stack.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
@@ -7,6 +8,7 @@ import { filesOf } from "../../../shared/domain/specs/spec-parts.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { gatewayForTest } from "../../gateway/testing/gateway.ts";
 import { listen } from "../../gateway/testing/http-client.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
 
 export const LABELS = { "com.docker.stack.namespace": "shop" };
 export const NETWORK = { Name: "shop_default", Labels: LABELS };
@@ -40,8 +42,8 @@ export function changesOf({ Changes }: StackResult): readonly string[] {
   return Changes.filter(({ Action }) => Action !== "none").map((c) => `${c.Action} ${c.Name}`);
 }
 
-export async function shopForTest(features?: readonly ManagerFeature[]) {
-  const gateway = await gatewayForTest(features);
+export async function shopForTest(features?: readonly ManagerFeature[], views?: ViewReader) {
+  const gateway = await gatewayForTest(features, views);
   const { store } = gateway;
   const { ask, close } = await listen(gateway.listener);
   onTestFinished(close);

@@ -11,9 +11,19 @@ import {
   type StopResult,
 } from "../../../shared/domain/specs/stopped.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
-import { boolean, conform, list, object, refuse, string } from "../../../shared/util/document.ts";
+import type { Verb } from "../../../shared/features/stop/keeping.ts";
+import {
+  boolean,
+  choice,
+  conform,
+  list,
+  object,
+  refuse,
+  string,
+  type TypeOf,
+} from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import type { ClusterAction, ClusterActionContext } from "../../api/action.ts";
+import type { ClusterAction, ClusterActionContext, ServiceAction } from "../../api/action.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { lookUp } from "../../api/lookup.ts";
 import { writeSpec } from "../../control/service-writes.ts";
@@ -24,86 +34,104 @@ import { isUpToDate } from "../../orchestrator/up-to-date.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { endedRun } from "../cron/schedule.ts";
 import { membersOf, nameOf, stackOf } from "../stacks/members.ts";
-import { hasCompleted, startInOrder } from "./start.ts";
+import { type Kept, settleVolumes } from "./anonymous-volumes.ts";
+import { hasCompleted, isAwaited, startInOrder } from "./start.ts";
+import { Survey } from "./survey-driver.ts";
 
 const MAX_SERVICES = 1_000;
 const NAMES = list(string);
-const REQUEST = object({ Services: NAMES, Again: NAMES, OnlyResume: boolean, Unchecked: NAMES });
+const REQUEST = object({
+  Services: NAMES,
+  Again: NAMES,
+  OnlyResume: boolean,
+  Discard: boolean,
+  Strict: boolean,
+  Before: choice("down", "restore"),
+  Check: boolean,
+  Unchecked: NAMES,
+});
 
+type Request = TypeOf<typeof REQUEST>;
 type Actions = ReadonlyMap<ServiceId, ChangedService["Action"]>;
 type Act = (
   tx: WriteTx,
   services: readonly Service[],
   context: ClusterActionContext & {
+    readonly request: Request;
     readonly again: ReadonlySet<ServiceId>;
-    readonly onlyResumes: boolean;
-    readonly unchecked: readonly string[] | undefined;
+    readonly kept: Kept;
   },
 ) => Actions;
 
-function action(act: Act): ClusterAction {
+function action(route: "stop" | "start" | "restart", act: Act): ClusterAction {
   return (document) => {
-    const {
-      Services = [],
-      Again = [],
-      OnlyResume: onlyResumes = false,
-      Unchecked: unchecked,
-    } = conform(document, REQUEST, "");
+    const request = conform(document, REQUEST, "");
+    const { Services = [], Again = [], Strict: isStrict = false, Check: isCheck = false } = request;
     if (Services.length === 0 || Services.length > MAX_SERVICES)
       refuse("Services", `expected the names or ids of 1 to ${MAX_SERVICES} services`);
+    const verb = (route === "stop" && request.Before) || route;
+    const survey = new Survey();
     return (tx, _now, context) => {
       const idsOf = (names: readonly string[]): Set<ServiceId> =>
         new Set(names.map((name) => lookUp(tx, "service", name).id));
       const asked = idsOf(Services);
-      const services = read(tx, asked);
-      for (const service of services) {
-        refuseMigrating(service);
-        refuseRun(service);
+      for (const service of verb === "down" ? [] : read(tx, asked)) {
+        const obstacle = obstacleOf(service);
+        if (obstacle) refuse("", `${nameOf(service)} ${obstacle}`, "FAILED_PRECONDITION");
       }
-      const actions = act(tx, services, {
-        ...context,
-        again: idsOf(Again),
-        onlyResumes,
-        unchecked,
-      });
+      const keeping = { ...context, verb, survey, isStrict, isCheck };
+      const kept = settleVolumes(tx, keepersOf(tx, asked, route, request), keeping);
+      // The removal ends the services that `skep down` can't stop.
+      const services = isCheck ? [] : read(tx, asked).filter((one) => !obstacleOf(one));
+      const actions = act(tx, services, { ...context, request, again: idsOf(Again), kept });
       const rows = read(tx, new Set([...asked, ...actions.keys()])).map((service) => {
         const Stack = stackOf(service);
         const Action = actions.get(service.id) ?? "none";
         return { ID: service.id, Name: nameOf(service), ...(Stack && { Stack }), Action };
       });
-      return { answer: { Services: rows } satisfies StopResult };
+      const answer: StopResult = { Services: rows, Notes: kept.notes, Warnings: kept.warnings };
+      return { answer };
     };
   };
 }
 
-function read(tx: ReadTx, ids: ReadonlySet<ServiceId>): readonly Service[] {
+/** Returns the services whose anonymous volumes the request must keep. */
+function keepersOf(
+  tx: ReadTx,
+  asked: ReadonlySet<ServiceId>,
+  route: Verb,
+  { Discard, OnlyResume, Unchecked }: Request,
+): readonly Service[] {
+  if (route === "stop" && Unchecked !== undefined) return [];
+  const named = Discard ? [] : read(tx, asked);
+  if (route !== "start") return named;
+  if (OnlyResume) return named.filter(isStopped);
+  const others = withDependencies(tx, read(tx, asked)).filter((id) => !asked.has(id));
+  // A step that others await, like a migration with a database's image, has no data to keep.
+  return [...named, ...read(tx, others).filter((one) => isStopped(one) || !isAwaited(tx, one))];
+}
+
+function read(tx: ReadTx, ids: Iterable<ServiceId>): readonly Service[] {
   return [...ids].flatMap((id) => tx.get("service", id) ?? []);
 }
 
-/** Skep can neither end a Swarm's tasks, nor may it start its own beside them. */
-function refuseMigrating(service: Service): void {
+/** Says why the service can't be stopped or started. */
+function obstacleOf(service: Service): string | undefined {
+  // Skep can neither end a Swarm's tasks, nor may it start its own beside them.
   const { heading } = service.migration ?? {};
-  const isOnItsWay = heading === "skep" || heading === "swarm";
-  if (!isOnItsWay && !isHeldForMigration(service)) return;
-  const why = isOnItsWay ? "is on its way between a Swarm and Skep" : HELD_REASON;
-  refuse("", `${nameOf(service)} ${why}`, "FAILED_PRECONDITION");
+  if (heading === "skep" || heading === "swarm") return "is on its way between a Swarm and Skep";
+  if (isHeldForMigration(service)) return HELD_REASON;
+  // A start would run its command a second time.
+  if (runOf(service.spec) === undefined) return undefined;
+  return `is a one-off run. \`skep service rm ${nameOf(service)}\` ends it`;
 }
 
-/** A start would run its command a second time. */
-function refuseRun(service: Service): void {
-  if (runOf(service.spec) === undefined) return;
-  const name = nameOf(service);
-  refuse(
-    "",
-    `${name} is a one-off run. \`skep service rm ${name}\` ends it`,
-    "FAILED_PRECONDITION",
-  );
-}
-
-export const stopServices: ClusterAction = action((tx, services, { now, unchecked }) => {
+export const stopServices: ClusterAction = action("stop", (tx, services, context) => {
+  const { now, request, kept } = context;
   const running = services.filter((service) => !isStopped(service));
   for (const { hasUncheckedVolumes: was = false, ...service } of services) {
-    const hasUncheckedVolumes = unchecked?.includes(service.id) ?? was;
+    const isUnchecked = !request.Discard && (was || kept.unchecked.includes(service.id));
+    const hasUncheckedVolumes = request.Unchecked?.includes(service.id) ?? isUnchecked;
     if (isStopped(service) && hasUncheckedVolumes === was) continue;
     const schedule = service.schedule && endedRun(service.schedule, "stopped", now);
     const stopped = { stoppedMs: now, ...service, ...(schedule && { schedule }) };
@@ -112,8 +140,9 @@ export const stopServices: ClusterAction = action((tx, services, { now, unchecke
   return new Map(running.map(({ id }) => [id, "stop"]));
 });
 
-export const startServices: ClusterAction = action((tx, services, context) => {
-  const { now, client, again, onlyResumes } = context;
+export const startServices: ClusterAction = action("start", (tx, services, context) => {
+  const { now, client, again, request } = context;
+  const onlyResumes = request.OnlyResume === true;
   const reruns = services.filter((one) => again.has(one.id) && hasCompleted(tx, one));
   for (const service of reruns) writeSpec(tx, restartedService(service, now, "start"), client);
   const ids = onlyResumes ? services.map(({ id }) => id) : withDependencies(tx, services);
@@ -122,7 +151,8 @@ export const startServices: ClusterAction = action((tx, services, context) => {
 });
 
 /** Running services replace their tasks by their rules for updates, which also keep their order. */
-export const restartServices: ClusterAction = action((tx, services, { now, client, again }) => {
+export const restartServices: ClusterAction = action("restart", (tx, services, context) => {
+  const { now, client, again } = context;
   const replaced = services.filter((one) =>
     hasCompleted(tx, one) ? again.has(one.id) : !isStopped(one) && one.schedule === undefined,
   );
@@ -134,6 +164,18 @@ export const restartServices: ClusterAction = action((tx, services, { now, clien
     ...startInOrder(tx, stopped, now).map((id) => [id, "start"] as const),
   ]);
 });
+
+/** Replaces all tasks by the service's update rules, for `skep service restart` and the page. */
+export const restartService: ServiceAction = (document) => {
+  conform(document, object({}), "");
+  const keeping = { verb: "restart", survey: new Survey(), isStrict: false } as const;
+  return (tx, service, context) => {
+    const { notes, warnings } = settleVolumes(tx, [service], { ...context, ...keeping });
+    const kept = tx.get("service", service.id) ?? service;
+    writeSpec(tx, restartedService(kept, context.now, "restart"), context.client);
+    return [...notes, ...warnings];
+  };
+};
 
 /** A restart would bring the new spec to all replicas, and make it the one that a rollback returns to. */
 function refuseUnfinished(tx: ReadTx, service: Service): void {

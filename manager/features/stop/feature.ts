@@ -3,7 +3,13 @@ import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { asking } from "../../api/ask-leader.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { restartServices, startServices, staysStopped, stopServices } from "./actions.ts";
+import {
+  restartService,
+  restartServices,
+  startServices,
+  staysStopped,
+  stopServices,
+} from "./actions.ts";
 import { startDeployed } from "./start.ts";
 
 export const STOP: ManagerFeature = {
@@ -17,8 +23,8 @@ export const STOP: ManagerFeature = {
       handler: asking("stop-services"),
       plan: true,
       about:
-        "Stops the `Services` at once, and keeps their specs (`skep stop`). `Unchecked` has the ids " +
-        "of those whose node has yet to name their anonymous volumes.",
+        "Stops the `Services`, each before those that it depends on, and keeps their specs (`skep " +
+        "stop`). Like a start and a restart, it [keeps anonymous volumes](run-and-stop.md#anonymous-volumes).",
     },
     {
       method: "POST",
@@ -39,6 +45,7 @@ export const STOP: ManagerFeature = {
       about: "Replaces the tasks of the `Services`, and starts the stopped ones (`skep restart`).",
     },
   ],
+  serviceActions: { restart: restartService },
   clusterActions: {
     "stop-services": stopServices,
     "start-services": startServices,

@@ -78,9 +78,7 @@ function isOutOfAttempts(tx: ReadTx, service: Service): boolean {
 }
 
 function start(tx: WriteTx, service: Service, now: Instant, revives: boolean): boolean {
-  const ended = (revives && !isSpareStep(tx, service) ? endedTasksOf(tx, service) : []).filter(
-    (task) => !isDone(tx, service, task),
-  );
+  const ended = revives ? revivedTasksOf(tx, service) : [];
   for (const task of ended) tx.update("task", { ...task, runsAgain: true });
   if (!isStopped(service)) return ended.length > 0;
   const { stoppedMs: _, hasUncheckedVolumes: __, ...running } = service;
@@ -89,6 +87,12 @@ function start(tx: WriteTx, service: Service, now: Instant, revives: boolean): b
   tx.update("service", { ...running, ...(schedule && { schedule }) });
   cancelBackups(tx, service, now);
   return true;
+}
+
+/** Returns the tasks that a start replaces although no stop has ended them. */
+export function revivedTasksOf(tx: ReadTx, service: Service): readonly Task[] {
+  if (isSpareStep(tx, service)) return [];
+  return endedTasksOf(tx, service).filter((task) => !isDone(tx, service, task));
 }
 
 /** Returns the last task of each slot that has no task to come. */
@@ -103,7 +107,10 @@ function endedTasksOf(tx: ReadTx, service: Service): readonly Task[] {
   });
 }
 
-function slotsOf(tx: ReadTx, { id, spec, jobIteration }: Service): readonly (readonly Task[])[] {
+export function slotsOf(
+  tx: ReadTx,
+  { id, spec, jobIteration }: Service,
+): readonly (readonly Task[])[] {
   const tasks = tx
     .by("task", "service", id)
     .filter((task) => task.desiredState !== "remove" && task.jobIteration === jobIteration);
@@ -112,12 +119,15 @@ function slotsOf(tx: ReadTx, { id, spec, jobIteration }: Service): readonly (rea
 }
 
 /** True if the task has done a command's work. A server that exits with 0 has only ended. */
-function isDone(tx: ReadTx, { spec }: Service, { status }: Task): boolean {
+export function isDone(tx: ReadTx, service: Service, { status }: Task): boolean {
+  const { spec } = service;
   if (status.state !== "complete" || status.message === KILLED) return false;
-  const name = nameKey(spec.Name);
-  const isAwaited = (): boolean =>
-    [...tx.all("service")].some((other) => awaitedBy(other.spec).includes(name));
-  return roleOf(spec) === "command" || roleOf(spec, isAwaited()) === "command";
+  return roleOf(spec) === "command" || roleOf(spec, isAwaited(tx, service)) === "command";
+}
+
+/** True if another service waits for this one to complete. */
+export function isAwaited(tx: ReadTx, { spec }: Service): boolean {
+  return [...tx.all("service")].some((other) => awaitedBy(other.spec).includes(nameKey(spec.Name)));
 }
 
 /** True for a job or a one-off command whose present spec has nothing left to do. */

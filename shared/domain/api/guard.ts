@@ -16,3 +16,12 @@ export function guardRefusal(
   const message = ["nothing was changed, because of what would follow:", ...doubts].join("\n  ");
   return new ClusterError(code, message, { reason: { kind: "guarded", doubts } });
 }
+
+/** An error's text must fit into the headers of gRPC. */
+const MAX_DOUBTS = 5;
+
+/** Returns the doubts as warnings, or throws if the request asks for a refusal. */
+export function passGuard(doubts: readonly string[], guard: Guard | undefined): readonly string[] {
+  if (guard === "refuse" && doubts.length > 0) throw guardRefusal(doubts.slice(0, MAX_DOUBTS));
+  return doubts;
+}

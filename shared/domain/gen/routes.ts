@@ -49,7 +49,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/access/port", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/access/port", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/access/port/certificate", answeredBy: "manager", access: "admin" },
-  { method: "GET", path: "/skep/v1/access/self", answeredBy: "manager", access: "read", page: "read-only" },
+  { method: "GET", path: "/skep/v1/access/self", answeredBy: "manager", access: "read", page: "read-only", plan: true },
   { method: "POST", path: "/skep/v1/access/stacks/:id/grants", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/access/tasks/:id", answeredBy: "manager", access: "read" },
   { method: "GET", path: "/skep/v1/audit", answeredBy: "manager", access: "read", page: "read-only" },

@@ -9,7 +9,18 @@ export interface StopRequest {
   readonly Again?: readonly string[];
   /** A start only undoes the stop: it starts no dependency, and nothing that had ended before. */
   readonly OnlyResume?: boolean;
-  /** A stop sets `Service.hasUncheckedVolumes` of the `Services` with these ids, and clears it of the others. */
+  /** Gives up the anonymous volumes of the `Services`, but not those of their dependencies. */
+  readonly Discard?: boolean;
+  /** The loss of an anonymous volume is refused, and not only guarded. */
+  readonly Strict?: boolean;
+  /** What follows a stop. Neither can leave the question of anonymous volumes to the next start. */
+  readonly Before?: "down" | "restore";
+  /** The leader refuses as usual, but changes nothing. */
+  readonly Check?: boolean;
+  /**
+   * From a client that has asked the nodes itself. A stop sets `Service.hasUncheckedVolumes` of the
+   * `Services` with these ids, and clears it of the others.
+   */
   readonly Unchecked?: readonly string[];
 }
 
@@ -24,6 +35,9 @@ export interface ChangedService {
 /** The answer of the three routes. A start also lists the dependencies that it starts. */
 export interface StopResult {
   readonly Services: readonly ChangedService[];
+  /** These name the anonymous volumes that the services now keep. */
+  readonly Notes?: readonly string[];
+  readonly Warnings?: readonly string[];
 }
 
 export function isStopped({ stoppedMs }: Pick<Service, "stoppedMs">): boolean {

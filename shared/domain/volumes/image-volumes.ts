@@ -72,6 +72,18 @@ export function parseVolumePaths(values: readonly unknown[]): readonly string[] 
   return [...new Set(paths)].sort().slice(0, MAX_PATHS);
 }
 
+/** The names of a container's volumes. */
+export type VolumesByPath = Readonly<Record<string, string>>;
+
+/** @param mounts `Mounts` of a container, as its node has sent them */
+export function anonymousVolumesIn(mounts: unknown): VolumesByPath {
+  const anonymous = (Array.isArray(mounts) ? mounts : [])
+    .map(Object)
+    .filter(({ Type, Name }) => Type === "volume" && typeof Name === "string" && isEngineName(Name))
+    .flatMap(({ Name, Destination }) => parseVolumePaths([Destination]).map((at) => [at, Name]));
+  return Object.fromEntries(anonymous.slice(0, MAX_PATHS));
+}
+
 /**
  * True if the spec puts something other than an anonymous volume at this very path. A mount inside
  * or around the path does not count: the engine still makes its anonymous volume.

@@ -29,6 +29,11 @@ export interface SelfReport extends LoginRights {
   readonly ExpiresAt?: string;
 }
 
+export interface SelfAnswer extends SelfReport {
+  /** Present while the cluster's setting `careful` is on. A login can't read the cluster's spec. */
+  readonly Careful?: true;
+}
+
 export interface TrustSettings {
   readonly Issuer: string;
   /** `NAME=VALUE`. A token needs one of the values of each name. A final `*` matches any rest. */

@@ -94,9 +94,9 @@ describe("stop and down", () => {
     const running = task("t", service("shop_web").id, { nodeId, state: "running" });
     await store.update((tx) => tx.create("task", running));
     await expect(skep("stop", "shop", "--timeout", "1ms")).rejects.toThrow(
-      "tasks of shop_web are still stopping. Run the command again to stop shop_db",
+      "tasks of shop_web are still stopping. The stop continues",
     );
-    expect(service("shop_db").stoppedMs).toBeUndefined();
+    expect(service("shop_db").stoppedMs).toBeDefined();
     await expect(down("shop", "--yes", "--timeout", "1ms")).rejects.toThrow("still stopping");
     expect([service("shop_web"), service("shop_db")?.spec.Name]).toEqual([undefined, "shop_db"]);
   });

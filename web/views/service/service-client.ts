@@ -9,6 +9,8 @@ import { templateOf } from "./spec-change.ts";
 /** The time limit for an update to a new image. The API answers once most managers have it. */
 const NEW_IMAGE_MS = 30 * 60_000;
 
+type Answer = { readonly Warnings: readonly string[] | null } | undefined;
+
 /** Applies `change` to the service's current spec. Returns the API's warnings. */
 export async function changeSpec(
   id: string,
@@ -17,14 +19,21 @@ export async function changeSpec(
   const { Version, Spec } = await api<ApiService>("GET", `/services/${id}`);
   const body = change(Spec);
   const path = `/services/${id}/update?version=${Version.Index}`;
-  type Answer = { readonly Warnings: readonly string[] | null } | undefined;
   const answer = await (templateOf(body).image === templateOf(Spec).image
     ? api<Answer>("POST", path, { body })
     : api<Answer>("POST", `${path}&${RESOLVE_IMAGE}=always`, { body, waitMs: NEW_IMAGE_MS }));
   return answer?.Warnings ?? [];
 }
 
-/** @param action the name of a service action, such as "restart" or "pause-schedule" */
-export async function actOn(id: string, action: string, body: object = {}): Promise<void> {
-  await api("POST", `/skep/v1/services/${id}/${action}`, { body });
+/**
+ * Returns the API's warnings.
+ * @param action the name of a service action, such as "restart" or "pause-schedule"
+ */
+export async function actOn(
+  id: string,
+  action: string,
+  body: object = {},
+): Promise<readonly string[]> {
+  const path = `/skep/v1/services/${id}/${action}?warnings=1`;
+  return (await api<Answer>("POST", path, { body }))?.Warnings ?? [];
 }

@@ -2,8 +2,9 @@
 import type { Command } from "commander";
 import type { ApiService } from "../../../../shared/domain/api/api-types.ts";
 import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
+import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { carefulOption, type GuardOptions, guard } from "../../../api/guard-driver.ts";
+import { guard, unasked, withGuards } from "../../../api/guard-driver.ts";
 import { listMembers } from "../../../api/stack-api.ts";
 import { runsOfStack } from "../../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -22,23 +23,23 @@ import {
   withProjectChoice,
 } from "../../../project/names/read-project-driver.ts";
 import type { Project } from "../../../project/read/model.ts";
-import {
-  type DiscardOption,
-  discardOption,
-  findUnkept,
-  keepVolumes,
-} from "../../stop/anonymous-volumes.ts";
 import { stopOrder } from "../../stop/order.ts";
-import { readLeft, refuseUnseen } from "../../stop/stop-driver.ts";
+import {
+  changeServices,
+  checkChange,
+  discardOption,
+  readLeft,
+  refuseUnseen,
+  type StopOptions,
+} from "../../stop/stop-driver.ts";
 import { announceRemoval } from "../order-driver.ts";
 import { foreignStackDoubt } from "../other-repository.ts";
 import { removeStack } from "../remove-stack.ts";
 import { deleteVolumes, readStackVolumes, spareForeign } from "./volumes-driver.ts";
 import { keptText, questionText, volumeText } from "./words.ts";
 
-interface DownOptions extends ProjectChoice, DiscardOption, GuardOptions {
+interface DownOptions extends ProjectChoice, StopOptions {
   readonly volumes?: boolean;
-  readonly yes?: boolean;
   /** Nanoseconds. */
   readonly timeout?: number;
 }
@@ -53,14 +54,12 @@ interface Chosen {
 }
 
 export function registerDown(program: Command, context: CliContext): void {
-  withProjectChoice(program.command("down"))
+  withGuards(withProjectChoice(program.command("down")), "Do not ask; needed without a terminal")
     .description("Remove a stack, and list the volumes that stay. It asks first")
     .argument("[stack]", "Default: the project's name, as for docker compose")
     .option("-v, --volumes", "Also delete the volumes that it created and nothing else mounts")
-    .option("-y, --yes", "Do not ask; needed without a terminal")
     .option("--remove-orphans", "Also remove services that the file lacks, which it always does")
     .addOption(discardOption())
-    .addOption(carefulOption())
     .addOption(parsed("--timeout <duration>", "Wait at most this long for tasks. Default: 10m"))
     .action(async (name: string | undefined, options: DownOptions) => {
       await down(context, await chooseStack(context, name, options), options);
@@ -139,19 +138,26 @@ async function down(
     );
   let listed = await read();
   const foreign = exists ? listed.Repository : undefined;
+  const guards = { careful, yes };
   // This command has a question of its own.
-  if (foreign) await guard(context, { careful, yes: true }, [foreignStackDoubt(stack, foreign)]);
+  if (foreign) await guard(unasked(context), guards, [foreignStackDoubt(stack, foreign)]);
   const discards = (deletes && !foreign) || discardAnonVolumes === true;
-  const { unkept } = await findUnkept(context, discards ? [] : services, "down", { yes, careful });
+  const order = stopOrder(services).map((group) => group.map(({ ID }) => ID));
+  const stop = { Services: order.flat(), Before: "down", Discard: discards } as const;
   const doomed = deletes ? listed.Volumes.filter(({ Kept }) => Kept === undefined) : [];
   if (!yes && (exists || doomed.length > 0)) {
+    await checkChange(context, "stop", stop, guards);
     const names = exists ? members.map(({ Spec }) => Spec.Name ?? "") : undefined;
     await ask(context, questionText(stack, names, doomed, discards && exists));
   }
-  await keepVolumes(context, unkept, true);
-  if (unkept.length > 0) listed = await read();
+  if (services.length > 0) {
+    // From here on the leader ends all tasks, even if this command is killed.
+    await changeServices({ ...context, write() {} }, "stop", stop, guards);
+    // The stop may have named anonymous volumes.
+    const stopped = await listMembers<ApiService>(context, "service", stack);
+    if (countMounts(stopped) > countMounts(services)) listed = await read();
+  }
   const { unseen } = await readLeft(context, members);
-  const order = stopOrder(services).map((group) => group.map(({ ID }) => ID));
   if (exists) await removeStack(context, stack, timeoutMs, order);
   else {
     await announceRemoval(context, stack);
@@ -162,6 +168,10 @@ async function down(
   context.write(keptText(kept, deletes));
   if (deletes) refuseLeftovers({ ...listed, Volumes: kept });
   refuseUnseen(unseen);
+}
+
+function countMounts(services: readonly ApiService[]): number {
+  return services.flatMap(({ Spec }) => mountsOf(Spec)).length;
 }
 
 /** The stack may have made a volume that its file has declared external since, to protect it. */

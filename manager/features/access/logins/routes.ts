@@ -4,6 +4,7 @@ import {
   CONFIRM_PATH,
   LOGINS_PATH,
   SELF_PATH,
+  type SelfAnswer,
   type SelfReport,
   STACK_GRANTS_PATH,
   type WrittenLogin,
@@ -80,10 +81,15 @@ const confirmLogins: Handler = (request, ports) => {
 const showSelf: Handler = async ({ caller }, { store }) => {
   const { name } = caller;
   const admin: SelfReport = { Name: name, Role: "admin", Stacks: [], Grants: [] };
-  if (caller.kind !== "login") return json(admin);
-  return store.view((tx) =>
-    json(selfOf(tx, tx.get("access", caller.accessId) ?? refuseUnknown(name))),
-  );
+  return store.view((tx) => {
+    const self =
+      caller.kind === "login"
+        ? selfOf(tx, tx.get("access", caller.accessId) ?? refuseUnknown(name))
+        : admin;
+    const [cluster] = tx.all("cluster");
+    const Careful = cluster?.spec.ClientDefaults?.Careful;
+    return json({ ...self, ...(Careful && { Careful }) } satisfies SelfAnswer);
+  });
 };
 
 export const LOGIN_ROUTES: readonly Route[] = [
@@ -142,7 +148,9 @@ export const LOGIN_ROUTES: readonly Route[] = [
     path: SELF_PATH,
     access: "read",
     handler: showSelf,
+    plan: true,
     page: "read-only",
-    about: "Shows the caller's name, role, stacks, grants and expiry (`skep access whoami`).",
+    about:
+      "Shows the caller's name, role, stacks, grants and expiry (`skep access whoami`), and `Careful` if that setting is on.",
   },
 ];

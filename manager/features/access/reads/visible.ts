@@ -146,7 +146,10 @@ function withoutKeys(cluster: Cluster, { tx, rights }: Sight): Cluster {
   return {
     id,
     meta,
-    spec: { Name: spec.Name ?? "default" },
+    spec: {
+      Name: spec.Name ?? "default",
+      ...(spec.ClientDefaults && { ClientDefaults: spec.ClientDefaults }),
+    },
     rootCa: {
       certPem: "",
       keyPem: "",

@@ -8,6 +8,7 @@ import { Control } from "../../../../manager/control/control-server.ts";
 import { leaveNode } from "../../../../manager/control/node-writes.ts";
 import { Dispatcher } from "../../../../manager/dispatcher/dispatcher-server.ts";
 import { adoptState } from "../../../../manager/features/cluster-backups/restored-state.ts";
+import { CONTAINERS } from "../../../../manager/features/image-volumes/containers-driver.ts";
 import { PlanThreads } from "../../../../manager/features/plan/plans-driver.ts";
 import { ProblemsLoop } from "../../../../manager/features/problems/problems-loop.ts";
 import { PROBLEMS_VIEW } from "../../../../manager/features/problems/source.ts";
@@ -29,6 +30,7 @@ import { VolumeCluster } from "../../../lib/volume-cluster.ts";
 import { Host, MANAGER_ADDR } from "./host.ts";
 import { Ledger } from "./ledger.ts";
 import { Programs } from "./programs.ts";
+import { containersOf } from "./project/skepd.ts";
 
 /** A message takes this long, so that each step of a move lasts a while. */
 const LATENCY_MS = 100;
@@ -119,6 +121,7 @@ export class DataCluster extends VolumeCluster {
     const now = (): number => this.clock.now();
     const more = { consensus: this.#consensus, features: FEATURES, views: new DutyViews(), now };
     const common = { ...ports, ...more };
+    more.views.publish(CONTAINERS, containersOf(this.hosts), signal);
     if (this.#judgesProblems) this.#startProblems(common, signal);
     const telemetry = { recordUsage: () => {}, recordHealth: () => {} };
     this.#dispatcher = new Dispatcher({ ...common, telemetry });

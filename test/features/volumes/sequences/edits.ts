@@ -28,7 +28,7 @@ async function isGreen(stage: Stage): Promise<void> {
 
 /** Runs `skep up` on a terminal, and types the answer. */
 function upOnTerminal({ manager }: Stage, folder: string, answer: string) {
-  const up = `env -C ${folder} ${process.execPath} ${SKEP} -H ${manager.host} up`;
+  const up = `env -u CI -C ${folder} ${process.execPath} ${SKEP} -H ${manager.host} up`;
   const type = `until grep -qs 'y/N' ${folder}/${answer}; do sleep 0.2; done; echo ${answer}`;
   return manager.run("sh", "-c", `(${type}) | script -qefc '${up}' ${folder}/${answer}`);
 }

@@ -14,7 +14,7 @@ const ON_WORKER = { placement: { constraints: ["node.role==worker"] } };
 const DOCKERFILE = `FROM ${BUSYBOX_IMAGE}\nVOLUME /uploads\n`;
 
 /** Gives the hosts an image with `VOLUME /uploads`. */
-async function makeImage(hosts: readonly Host[], image: string): Promise<void> {
+export async function makeImage(hosts: readonly Host[], image: string): Promise<void> {
   for (const host of hosts) {
     const id = await host.engine("create", BUSYBOX_IMAGE);
     await host.engine("commit", "--change", "VOLUME /uploads", id, image);

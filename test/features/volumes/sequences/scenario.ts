@@ -7,12 +7,14 @@ import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { MIGRATION } from "./migration.ts";
 import { RECIPES } from "./recipes.ts";
 import { sequenceProgram } from "./runner.ts";
+import { STOPS } from "./stops.ts";
 import { UPDATES } from "./updates.ts";
 
 export const program = sequenceProgram({
   copies: COPIES,
   "copy-commands": COPY_COMMANDS,
   "image-volumes": IMAGE_VOLUMES,
+  stops: STOPS,
   updates: UPDATES,
   backups: BACKUPS,
   migration: MIGRATION,

@@ -10,6 +10,7 @@ import type { SeenVolumes, StackDeploy } from "../../../../../shared/domain/api/
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import { imageOf } from "../../../../../shared/domain/specs/spec-parts.ts";
 import {
+  anonymousVolumesIn,
   discardsImageVolumes,
   isSingleReplica,
 } from "../../../../../shared/domain/volumes/image-volumes.ts";
@@ -101,6 +102,17 @@ export class Skepd {
     const seen = deploy.Spec.Services.map(async (spec) => [spec.Name, await see(spec)]);
     return { ...deploy, SeenVolumes: Object.fromEntries(await Promise.all(seen)) };
   }
+}
+
+/** Stands in for the leader's streams to the nodes. */
+export function containersOf(hosts: readonly Host[]) {
+  return {
+    async volumesOf({ id, nodeId }) {
+      const { machine } = reached(hosts.find((one) => one.nodeId === nodeId));
+      return anonymousVolumesIn(machine.containers.get(id)?.mounts.map(toMountPoint));
+    },
+    pathsOf: async (image: string) => volumesOfImage(image),
+  };
 }
 
 function reached(host: Host | undefined): Host {

@@ -1,9 +1,9 @@
-/** The anonymous volumes of a service whose node did not answer at its stop. */
+/** The commands keep anonymous volumes under a leader of 0.5.0 too. */
 import { Command } from "commander";
 import { describe, expect, test, vi } from "vitest";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
-import { findUnkept, keepBeforeStart } from "./anonymous-volumes.ts";
 import { registerStop } from "./command.ts";
+import { keepForOlderLeader } from "./older-leader-driver.ts";
 import { whileStopped } from "./stop-driver.ts";
 
 const VOLUME = "a".repeat(64);
@@ -23,21 +23,22 @@ function db({ isStopped = true, SkepUncheckedVolumes = true, Replicas = 1, Mount
 function task(number: number, NodeID: string, State: string) {
   const Status = { State, ContainerStatus: { ContainerID: `c${number}` } };
   const CreatedAt = `2026-03-0${number}T00:00:00Z`;
-  return { ID: `t${number}`, ServiceID: "db", NodeID, CreatedAt, Status };
+  return { ID: `t${number}`, ServiceID: "db", NodeID, CreatedAt, Status, DesiredState: "shutdown" };
 }
 
 /** The node `cut` is silent, but not yet down. */
 function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...more } = {}) {
-  const { tasks = [task(1, node, "running")], refusal, FeatureLevel = 5 } = more;
+  const { tasks = [task(1, node, "running")], refusal } = more;
   const [kept, notes, requests] = [[], [], []];
   const call = async (path, { body, query } = {}) => {
     if (path === "/services") return query?.filters ? [] : services;
     if (path === "/services/db") return services[0];
     if (/v1\/(stop|start)$/.test(path)) return { Services: [], length: requests.push(body) };
-    if (path === "/tasks") return tasks;
+    if (path.endsWith("/self")) return {};
+    if (path === "/tasks") return query.filters.includes("db") ? tasks : [];
     if (path === "/nodes") {
       const states = Object.entries({ up: "ready", cut: "ready", down: "down" });
-      const manager = { ManagerStatus: {}, FeatureLevel };
+      const manager = { ManagerStatus: {}, FeatureLevel: 5 };
       return states.map(([ID, State]) => ({
         ID,
         Spec: { Name: ID },
@@ -46,16 +47,18 @@ function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...m
       }));
     }
     if (path.startsWith("/images/")) {
-      if (image === null || path.includes("sha256"))
-        throw new CliError(EXIT.notFound, "no such image");
-      return image;
+      return path.includes("sha256") ? undefined : image;
     }
     if (refusal) throw new RefusalError(EXIT.failed, refusal);
     return { Warnings: [], length: kept.push(body) };
   };
   const find = async (path) => {
     if (path.startsWith("/services/")) return services[0];
-    if (node === "cut") throw new CliError(EXIT.unavailable, "no answer");
+    if (path.startsWith("/images/")) return call(path);
+    const { NodeID } = tasks.find(({ Status }) =>
+      path.includes(Status.ContainerStatus.ContainerID),
+    );
+    if (NodeID !== "up") throw new CliError(EXIT.unavailable, "no answer");
     return { Mounts: [{ Type: "volume", Name: VOLUME, Destination: "/data" }] };
   };
   const { signal } = new AbortController();
@@ -71,11 +74,10 @@ function clusterWith({ node = "up", services = [db()], image = WITH_VOLUME, ...m
     kept,
     notes,
     requests,
-    start: (id = "db", verb = "start") => keepBeforeStart(context, [id], verb),
+    start: (id = "db", verb = "start") => keepForOlderLeader(context, verb, { Services: [id] }, {}),
   };
 }
 
-const NOTHING = { unkept: [], unchecked: [] };
 const RUNNING = [db({ isStopped: false })];
 
 function type(context, ...words) {
@@ -96,21 +98,16 @@ test.for(["down", "cut"])("a stop records that the node is %s", async (node) => 
     expect(await stop({ node, services })).toEqual([["db"]]);
     expect(await stop({ node, services }, "--discard-anon-volumes")).toEqual([[]]);
   }
-  expect(await stop({ node, image: {} })).toEqual([[]]);
-});
-
-test("a stop that a manager of 0.4.0 can't record warns, or is refused as by 0.4.0", async () => {
-  const warning = expect.stringContaining("its start loses them");
-  expect(await stop({ node: "down", FeatureLevel: 4 })).toEqual([[], warning]);
-  await expect(stop({ node: "cut", FeatureLevel: 4 })).rejects.toThrow("Try again");
+  expect(await stop({ node, image: { Config: {} } })).toEqual([[]]);
 });
 
 test.for(["up", "down"])(
   "nothing is asked after any other stop, on a node that is %s",
   async (node) => {
     const services = [db({ SkepUncheckedVolumes: false })];
-    for (const verb of ["start", "restart", "down"])
-      expect(await findUnkept(clusterWith({ node }).context, services, verb)).toEqual(NOTHING);
+    const { start, kept } = clusterWith({ node, services });
+    for (const verb of ["start", "restart", "down"]) await start("db", verb);
+    expect(kept).toEqual([]);
   },
 );
 
@@ -122,27 +119,13 @@ test("a restore goes on without the node that is off, and starts what it has sto
     tasks: [{ ...task(1, "down", "running"), DesiredState: "shutdown" }],
   });
   await whileStopped(context, { stack: "shop", services, isOff: true }, async () => {});
-  expect(requests.at(-1)).toEqual({ Services: ["db"], OnlyResume: true });
+  expect(requests.at(-1)).toMatchObject({ Services: ["db"], OnlyResume: true });
 });
 
-test.for([
-  ["stop", "stop"],
-  ["down", "stop"],
-  ["restore", "stop"],
-  ["start", "start"],
-  ["run", "start"],
-  ["restart", "restart"],
-])("a refused %s names the %s that gives up the data of one service", async ([verb, alone]) => {
-  const { context } = clusterWith({ tasks: [task(1, "up", "failed")] });
-  const refusal = findUnkept(context, [db({ isStopped: false, Replicas: 2 })], verb);
-  await expect(refusal).rejects.toThrow(`\`skep ${alone} --discard-anon-volumes db\``);
-});
-
-test("the stop of several replicas is refused, because no start can keep their volumes", async () => {
-  const several = [db({ isStopped: false, Replicas: 2 })];
-  const stop = (image) => findUnkept(clusterWith({ node: "down", image }).context, several, "stop");
-  await expect(stop(WITH_VOLUME)).rejects.toThrow("down is down");
-  expect(await stop({})).toEqual(NOTHING);
+test("the stop of several replicas is refused", async () => {
+  await expect(stop({ services: [db({ isStopped: false, Replicas: 2 })] })).rejects.toThrow(
+    "would lose",
+  );
 });
 
 test.for(["running", "shutdown"])("a start keeps the volume of a %s task", async (State) => {
@@ -173,12 +156,12 @@ test.for(["up", "down"])(
   },
 );
 
-describe.for(["start", "run"])("a %s of a service whose dependency is not stopped", (verb) => {
+describe("a start of a service whose dependency is not stopped", () => {
   const web = { ID: "web", Spec: { Name: "web", Labels: { "skep.after": "db:started" } } };
   const failedOn = (node) => ({ ...task(1, node, "failed"), DesiredState: "shutdown" });
   async function keptWith(tasks, more = {}) {
     const { start, kept } = clusterWith({ services: [web, ...RUNNING], tasks, ...more });
-    await start("web", verb);
+    await start("web");
     return kept;
   }
 
@@ -188,14 +171,9 @@ describe.for(["start", "run"])("a %s of a service whose dependency is not stoppe
     expect(await keptWith([failedOn("down")], { image: {} })).toEqual([]);
   });
 
-  test("leaves alone a step, and a global one without a node", async () => {
-    const [one] = RUNNING;
+  test("leaves a step alone", async () => {
     const awaits = { ...web, Spec: { ...web.Spec, Labels: { "skep.after": "DB:completed" } } };
-    expect(await keptWith([failedOn("up")], { services: [awaits, one] })).toEqual([]);
-    const services = [web, { ...one, Spec: { ...one.Spec, Mode: { Global: {} } } }];
-    for (const last of [task(1, "up", "shutdown"), task(1, "down", "orphaned")])
-      expect(await keptWith([{ ...last, DesiredState: "shutdown" }], { services })).toEqual([]);
-    await expect(keptWith([failedOn("up")], { services })).rejects.toThrow("db would lose");
+    expect(await keptWith([failedOn("up")], { services: [awaits, ...RUNNING] })).toEqual([]);
   });
 
   test("leaves it alone if it runs, or has a task to come", async () => {
@@ -214,28 +192,9 @@ test("a start asks the last task, and not one that it had replaced", async () =>
 
 test.for(["start", "restart", "down"])("%s is refused until the node answers", async (verb) => {
   for (const node of ["down", "cut"]) {
-    const asked = findUnkept(clusterWith({ node }).context, [db()], verb);
+    const asked = clusterWith({ node }).start("db", verb);
     await expect(asked).rejects.toThrow("Try again when its node answers");
   }
-});
-
-test("a spec's anonymous volume needs no image to be known", async () => {
-  const services = [db({ Mounts: [{ Type: "volume", Target: "/data" }] })];
-  await expect(clusterWith({ node: "down", services, image: null }).start()).rejects.toThrow(
-    "down",
-  );
-});
-
-test.for([
-  ["no VOLUME", { image: { Config: { Volumes: null } } }],
-  [
-    "a mount there",
-    { services: [db({ Mounts: [{ Type: "volume", Source: "v", Target: "/data" }] })] },
-  ],
-])("a service with %s starts without its node", async ([, given]) => {
-  const { start, notes } = clusterWith({ node: "down", ...given });
-  await start();
-  expect(notes).toEqual([]);
 });
 
 test("a script's start gets a warning if nobody can tell", async () => {
@@ -246,5 +205,5 @@ test("a script's start gets a warning if nobody can tell", async () => {
 
 test("a start is refused if the leader does not keep the volume", async () => {
   const { start } = clusterWith({ refusal: "its update has not finished" });
-  await expect(start()).rejects.toThrow("db would lose the data");
+  await expect(start()).rejects.toThrow("its update has not finished");
 });

@@ -1,0 +1,70 @@
+/** Asks nodes for the anonymous volumes of a container, and for the `VOLUME` paths of an image. */
+
+import type { Duplex } from "node:stream";
+import type { Task } from "../../../shared/domain/objects.ts";
+import {
+  anonymousVolumesIn,
+  parseVolumePaths,
+  type VolumesByPath,
+} from "../../../shared/domain/volumes/image-volumes.ts";
+import { isRefusal, readText } from "../../../shared/node/docker-client/answers.ts";
+import { type ApiRequest, DockerClient } from "../../../shared/node/docker-client/docker-client.ts";
+import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import type { DutyView } from "../../topics/duty-views.ts";
+
+/** Each call rejects if the node does not answer within a few seconds. */
+export interface Containers {
+  /** A container that is gone has no volumes. */
+  volumesOf(task: Task, signal: AbortSignal): Promise<VolumesByPath>;
+  /** Also rejects if the node lacks the image. */
+  pathsOf(image: string, nodeId: NodeId, signal: AbortSignal): Promise<readonly string[]>;
+}
+
+/** Every manager has this view, but no plan. */
+export const CONTAINERS: DutyView<Containers> = { name: "containers" };
+
+interface Target {
+  readonly nodeId: NodeId;
+  readonly taskId?: TaskId;
+}
+
+/** Three questions in a row must fit into a client's request. */
+const ANSWER_TIMEOUT_MS = 5_000;
+const LIMIT = { maxBytes: 4 << 20, tooLong: (): Error => new Error("its answer is too long") };
+
+export function containersOver(streams: {
+  open(target: Target, signal: AbortSignal): Promise<Duplex>;
+}): Containers {
+  const ask = async (target: Target, request: ApiRequest, outer: AbortSignal): Promise<unknown> => {
+    const signal = withTimeout(outer, ANSWER_TIMEOUT_MS);
+    let stream: Duplex | undefined;
+    try {
+      signal.throwIfAborted();
+      const opened = await streams.open(target, signal);
+      stream = opened;
+      const client = new DockerClient({ address: { kind: "dial", dial: async () => opened } });
+      const answer = await client.send({ ...request, signal });
+      const text = await readText(answer, LIMIT);
+      if (answer.statusCode === 404) return undefined;
+      if (isRefusal(answer)) throw new Error(`it answered with the status ${answer.statusCode}`);
+      return JSON.parse(text);
+    } catch (error) {
+      throw signal.aborted ? new Error("it does not answer", { cause: error }) : error;
+    } finally {
+      stream?.destroy();
+    }
+  };
+  return {
+    async volumesOf({ id: taskId, nodeId }, signal) {
+      const request = { method: "GET", path: `/containers/${taskId}/json` };
+      return anonymousVolumesIn(Object(await ask({ nodeId, taskId }, request, signal)).Mounts);
+    },
+    async pathsOf(name, nodeId, signal) {
+      const request = { method: "POST", path: "/volumes", query: { name }, document: {} };
+      const paths = await ask({ nodeId }, request, signal);
+      if (!Array.isArray(paths)) throw new Error(`it lacks the image ${name}`);
+      return parseVolumePaths(paths);
+    },
+  };
+}

@@ -1,0 +1,107 @@
+/** What the routes do with anonymous volumes, whichever client calls them. */
+import { expect, test } from "vitest";
+import { task } from "../../../test/lib/objects.ts";
+import { nodeForTest } from "../../gateway/testing/gateway.ts";
+import { FEATURES } from "../../process/features.ts";
+import { CONTAINERS } from "../image-volumes/containers-driver.ts";
+import { app, shopForTest } from "../stacks/testing.ts";
+
+const volumeOf = (slot: number) => `a${slot}`.repeat(32);
+
+/** The database has a replica in each of these states, and `web` depends on it. */
+async function shopWith(...states: string[]) {
+  const node = { isSilent: false, asked: [], empty: [] };
+  const containers = {
+    async volumesOf({ slot }) {
+      node.asked.push(slot);
+      if (node.isSilent) throw new Error("it does not answer");
+      return { "/data": volumeOf(slot) };
+    },
+    pathsOf: async () => ["/data"],
+  };
+  const views = new Map([[CONTAINERS, containers]]);
+  const shop = await shopForTest(FEATURES, { read: (key) => views.get(key) });
+  await shop.stockDeploy(app("db", {}, { Mode: { Replicated: { Replicas: states.length } } }));
+  await shop.stockDeploy(app("web", {}, { Labels: { "skep.after": "db:started" } }));
+  const db = () => shop.service("shop_db");
+  await shop.store.update((tx) => {
+    tx.create("node", nodeForTest("w"));
+    for (const [at, state] of states.entries()) {
+      const desired = state === "running" ? state : "shutdown";
+      const made = task(`t${at}`, db().id, { nodeId: "w", slot: at + 1, state, desired });
+      const container = { containerId: `c${at}`, pid: 1, exitCode: 0 };
+      tx.create("task", { ...made, status: { ...made.status, container } });
+    }
+  });
+  const post = (path: string, more = {}) =>
+    shop.ok("POST", `/skep/v1/${path}`, { Services: ["shop_db"], ...more });
+  const isKept = () => JSON.stringify(db().spec).includes(volumeOf(1));
+  return { shop, node, db, post, isKept };
+}
+
+test.for([
+  ["stop", "running"],
+  ["restart", "running"],
+  ["services/shop_db/restart", "running"],
+  ["start", "failed"],
+  ["start", "complete"],
+])("%s keeps the volume of a single %s replica", async ([path, state]) => {
+  const { post, isKept } = await shopWith(state);
+  await post(path);
+  expect(isKept()).toBe(true);
+});
+
+test.for([{ Discard: true }, { Unchecked: [] }, { Check: true }])(
+  "a stop with %j keeps nothing",
+  async (more) => {
+    const { post, isKept, db } = await shopWith("running");
+    await post("stop", more);
+    expect(db().stoppedMs === undefined).toBe("Check" in more);
+    await post("start");
+    expect(isKept()).toBe(false);
+  },
+);
+
+test("a start gives up no volume of a dependency", async () => {
+  const { post, isKept } = await shopWith("failed");
+  const { Notes } = await post("start", { Services: ["shop_web"], Discard: true });
+  expect([isKept(), Notes]).toEqual([true, [expect.stringContaining("shop_db keeps the data")]]);
+});
+
+test("the start of a replica beside a running one is guarded", async () => {
+  const { shop, post, node } = await shopWith("failed", "running");
+  const before = shop.index();
+  await expect(post("start?guard=refuse", { Strict: true })).rejects.toThrow("shop_db loses");
+  expect(shop.index()).toBe(before);
+  const { Services, Warnings } = await post("start", { Strict: true });
+  expect([Services[0].Action, Warnings.length]).toEqual(["start", 1]);
+  expect(node.asked).not.toContain(2);
+});
+
+test("only a strict request is refused for two replicas", async () => {
+  const { post } = await shopWith("running", "running");
+  await expect(post("restart", { Strict: true })).rejects.toThrow("shop_db would lose");
+  for (const path of ["restart", "services/shop_db/restart?warnings=1"])
+    expect((await post(path)).Warnings).toEqual([expect.stringContaining("shop_db loses")]);
+});
+
+test("a stop leaves a silent node to the start, which a removal can't", async () => {
+  const { post, node, db, isKept } = await shopWith("running");
+  node.isSilent = true;
+  await expect(post("stop", { Strict: true, Before: "down" })).rejects.toThrow("does not answer");
+  await post("stop", { Strict: true });
+  await post("stop", { Strict: true });
+  expect(db().hasUncheckedVolumes).toBe(true);
+  await expect(post("start", { Strict: true })).rejects.toThrow("Try again when its node answers");
+  node.isSilent = false;
+  await post("start", { Strict: true });
+  expect([isKept(), db().hasUncheckedVolumes]).toEqual([true, undefined]);
+});
+
+test("a restore goes on without a node that is down", async () => {
+  const { shop, post } = await shopWith("running", "running");
+  const status = { state: "down", message: "", addr: "" };
+  await shop.store.update((tx) => tx.update("node", { ...tx.get("node", "w"), status }));
+  await expect(post("stop", { Strict: true })).rejects.toThrow("host-w is down");
+  expect((await post("stop", { Strict: true, Before: "restore" })).Warnings).toEqual([]);
+});
