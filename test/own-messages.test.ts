@@ -23,7 +23,10 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "shared/domain/task-reasons/engine-error.ts",
     "shared/features/logs/engine-errors.ts",
   ],
-  "a registry": ["agent/images/choose-image.ts", "manager/features/problems/start-errors.ts"],
+  "a registry": [
+    "shared/domain/images/registry-refusals.ts",
+    "manager/features/problems/start-errors.ts",
+  ],
   rsync: ["agent/features/volume-moves/rsync/rsync-command.ts"],
   restic: ["agent/features/volume-backups/restic-output.ts"],
   "nft, iptables, ip and bridge": [

@@ -16,6 +16,7 @@
  * | H | unknown origin | refuses, and nothing says it had one | candidate  | yes                |
  * | I | unknown origin | refuses, and may have had one        | none       | yes                |
  */
+import { isRateLimited } from "../../shared/domain/images/registry-refusals.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { Digest } from "../../shared/util/ids.ts";
 import { hasHost } from "./image-names.ts";
@@ -157,10 +158,9 @@ function weighUnknown(
   return { isChosen, warning: `${name}: ${verdict}. ${remedy}` };
 }
 
-/** The engine reports most refusals as 500, so the text decides. */
 function isRateLimit(registry: RegistryWord): boolean {
   if (registry.kind !== "refusal") return false;
-  return registry.status === 429 || /too ?many ?requests/i.test(registry.message);
+  return registry.status === 429 || isRateLimited(registry.message);
 }
 
 function warnOfNodes({ name, candidates, silent }: Survey, newest: Candidate): readonly string[] {

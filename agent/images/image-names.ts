@@ -40,3 +40,15 @@ export function ownName(port: number, image: string, digest: Digest): string {
 export function isOwn(port: number, name: string): boolean {
   return name.startsWith(`${HOST}:${port}/`);
 }
+
+/** No registry can have this host, so no team can name a copy. */
+const COPY_HOST = "skep.invalid";
+
+/** Names a registry's image that came from another node, which knows it by this id. */
+export function copyName(image: string, id: string): string {
+  return `${COPY_HOST}/${repositoryOf(image)}:${id.replace(":", "-")}`;
+}
+
+export function isCopyName(name: string): boolean {
+  return name.startsWith(`${COPY_HOST}/`);
+}

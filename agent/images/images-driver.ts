@@ -22,6 +22,7 @@ import type { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import type {
   ClusterImageSource,
   CopyUnderway,
+  ImageHolders,
   PullRecords,
 } from "../runtime/docker/pull-driver.ts";
 import { type Amount, LayerProgress } from "../runtime/docker/pull-progress.ts";
@@ -97,6 +98,8 @@ export class Images implements ClusterImageSource {
   spareBuilds: () => Pruner | undefined = () => undefined;
   /** Undefined where tasks are processes. */
   client: EngineClient | undefined;
+  writes: EngineWrites | undefined;
+  holders: ImageHolders | undefined;
   readonly #options: ImagesOptions;
   readonly #store: ContentStore;
   readonly #registry: Registry;
@@ -141,6 +144,7 @@ export class Images implements ClusterImageSource {
   /** @param engine must reach this machine's loopback */
   exchangeWith(engine: EngineClient, writes: EngineWrites): void {
     this.client = engine;
+    this.writes = writes;
     this.#engine = new EngineImages(engine);
     const { dataRoot, clock, logger } = this.#options;
     this.#brought = new BroughtImages({
@@ -173,7 +177,8 @@ export class Images implements ClusterImageSource {
     signal: AbortSignal,
     dropped: ReadonlySet<string>,
   ): Promise<number> {
-    return (await this.#brought?.sweep(needed, signal, dropped)) ?? 0;
+    const copies = (await this.holders?.sweep(needed)) ?? [];
+    return (await this.#brought?.sweep([...needed, ...copies], signal, dropped)) ?? 0;
   }
 
   /** @param cluster undefined after leaving it */

@@ -3,7 +3,7 @@
 import type { Duplex } from "node:stream";
 import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import type { Indispensable } from "../../shared/features/plan/loss.ts";
+import type { Indispensable, SoleImage } from "../../shared/features/plan/loss.ts";
 import type { AddressStatus } from "../../shared/features/sites/floating/address-report.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
@@ -73,7 +73,12 @@ export type PlanQuestion = {
     }
   | { readonly kind: "report" }
   | { readonly kind: "why"; readonly name: string }
-  | { readonly kind: "loss"; readonly node: string; readonly addresses: readonly AddressStatus[] }
+  | {
+      readonly kind: "loss";
+      readonly node: string;
+      readonly soleImages?: readonly SoleImage[];
+      readonly addresses: readonly AddressStatus[];
+    }
 );
 
 export type LossQuestion = PlanQuestion & { readonly kind: "loss" };
@@ -84,7 +89,7 @@ export interface Plans {
   ask(id: string, question: PlanQuestion): Promise<ApiAnswer>;
   close(id: string, caller: ApiCaller): Promise<void>;
   /** Lists the nodes that the cluster can't lose. It opens no plan. */
-  indispensable(caller: ApiCaller): Indispensable;
+  indispensable(caller: ApiCaller, soleImages?: readonly SoleImage[]): Indispensable;
 }
 
 /** Something for the audit that is no change of the cluster's state. */

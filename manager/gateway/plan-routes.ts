@@ -8,6 +8,7 @@ import { askLeader } from "../api/ask-leader.ts";
 import type { GatewayPorts, PlanQuestion, Plans } from "../api/ports.ts";
 import { NO_BYTES } from "../api/requests.ts";
 import { type ApiAnswer, empty, type Handler, idOf, json, type Route } from "../api/route.ts";
+import { askSoleImages } from "../api/sole-images.ts";
 
 /** Its own gateway answers what follows in the path. */
 const DOCKER = "/docker";
@@ -70,7 +71,12 @@ const why: Handler = async ({ params: { name = "" }, signal, caller }, ports) =>
 const loss: Handler = async ({ params: { id: node = "" }, signal, caller }, ports) => {
   const asked = { action: "list-floating-addresses", argumentsJson: NO_BYTES };
   const { Addresses: addresses } = (await askLeader(ports, asked, signal)) as AddressesReport;
-  return await askOnce(plansOf(ports), { kind: "loss", caller, node, addresses }, signal);
+  const soleImages = await askSoleImages(ports, signal);
+  return await askOnce(
+    plansOf(ports),
+    { kind: "loss", caller, node, addresses, soleImages },
+    signal,
+  );
 };
 
 export const PLAN_ROUTES: readonly Route[] = [
@@ -93,7 +99,8 @@ export const PLAN_ROUTES: readonly Route[] = [
     method: "GET",
     path: INDISPENSABLE_PATH,
     access: "read",
-    handler: async ({ caller }, ports) => json(plansOf(ports).indispensable(caller)),
+    handler: async ({ caller, signal }, ports) =>
+      json(plansOf(ports).indispensable(caller, await askSoleImages(ports, signal))),
     page: "read-only",
     about: "Lists the nodes that the cluster can't lose.",
   },

@@ -17,6 +17,7 @@ import { CLUSTER_BACKUPS } from "../features/cluster-backups/feature.ts";
 import { RECOVERY } from "../features/cluster-backups/recover/feature.ts";
 import { CRON } from "../features/cron/feature.ts";
 import { DEVICES } from "../features/devices/feature.ts";
+import { IMAGE_COPIES } from "../features/image-copies/feature.ts";
 import { IMAGE_VOLUMES } from "../features/image-volumes/feature.ts";
 import { LOGS } from "../features/logs/feature.ts";
 import { MIGRATION } from "../features/migration/feature.ts";
@@ -76,6 +77,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   PROBLEMS,
   MIGRATION,
   IMAGE_VOLUMES,
+  IMAGE_COPIES,
   NOTIFY,
   LOGS,
 ];

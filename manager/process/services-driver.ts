@@ -25,6 +25,7 @@ import { Control } from "../control/control-server.ts";
 import { fullDisksText, storeForClients } from "../control/full-disk-driver.ts";
 import type { FreshSecrets } from "../control/swarm-writes.ts";
 import { Dispatcher } from "../dispatcher/dispatcher-server.ts";
+import { IMAGE_COPIES_VIEW } from "../features/image-copies/copies-loop.ts";
 import { CONTAINERS, containersOver } from "../features/image-volumes/containers-driver.ts";
 import { readOverGrpc } from "../features/logs/broker/leader-logs-driver.ts";
 import { LogBroker } from "../features/logs/broker/log-broker-server.ts";
@@ -149,7 +150,9 @@ export async function openServices(base: ManagerBase): Promise<ManagerServices> 
     rng,
     serveImages,
     handOver: base.handOver,
-    transferEnds: (transferId) => store.view((tx) => transferEnds(tx, transferId)),
+    transferEnds: (transferId) =>
+      common.views.read(IMAGE_COPIES_VIEW)?.transfers.get(transferId) ??
+      store.view((tx) => transferEnds(tx, transferId)),
     isFollower: () => dispatcher.leading === undefined,
   });
   common.views.publish(CONTAINERS, containersOver(taskStreams), signal);

@@ -1,13 +1,13 @@
 /**
- * Joins the streams of a volume's old and new home (agent/volumes). Both nodes call this manager,
- * so neither needs an open port.
+ * Joins the streams of a volume's old and new home (agent/volumes), or of two nodes that exchange
+ * an image. Both nodes call this manager, so neither needs an open port.
  */
 import { joinStreams } from "../../shared/node/join-streams.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { NodeConnection, type NodeStream } from "./node-stream-driver.ts";
 
-/** Returns the two nodes of a transfer that the store has, while they may exchange its data. */
+/** Returns the two nodes of a transfer, while they may exchange its data. */
 export type TransferEnds = (
   transferId: string,
 ) => { readonly source: NodeId; readonly target: NodeId } | undefined;

@@ -284,6 +284,7 @@ const SWARM = object({
   EncryptionConfig: object({ AutoLockManagers: boolean }),
   NetworkDefaults: atLevel(4, object({ Encrypted: boolean })),
   ClientDefaults: atLevel(6, object({ Careful: boolean })),
+  ImageCopies: atLevel(6, object({ Off: boolean })),
 });
 
 const IPAM_POOL = object({

@@ -62,13 +62,16 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
   const {
     NetworkDefaults: _networks,
     ClientDefaults: _clients,
+    ImageCopies: _copies,
     ...rest
   } = { ...current, ...wanted };
   const isEncrypted = wanted.NetworkDefaults?.Encrypted ?? current.NetworkDefaults?.Encrypted;
+  const areCopiesOff = wanted.ImageCopies?.Off ?? current.ImageCopies?.Off;
   const isCareful = wanted.ClientDefaults?.Careful ?? current.ClientDefaults?.Careful;
   return {
     ...rest,
     ...(isEncrypted === true && { NetworkDefaults: { Encrypted: true } }),
+    ...(areCopiesOff === true && { ImageCopies: { Off: true } }),
     ...(isCareful === true && { ClientDefaults: { Careful: true } }),
     Name: CLUSTER_NAME,
     Labels: wanted.Labels ?? current.Labels ?? {},

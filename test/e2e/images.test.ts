@@ -349,6 +349,32 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
     });
   });
 
+  test("a node that the registry refuses fetches the image from a holder", async () => {
+    const image = `${registry.address}/held:1`;
+    await build(worker, image, "held");
+    await worker.engine("push", "--quiet", image);
+    const [from, to] = [worker, hosts.node(1)].map(({ name }) => `node.hostname==${name}`);
+    const flags = ["--name", "held", "--with-registry-auth", "--constraint", from, ...QUIET];
+    await builder.dockerOk("service", "create", ...flags, image);
+    await runs("held", "held");
+    registry.revokePassword();
+    await builder.dockerOk(
+      "service",
+      "update",
+      "-d",
+      "--constraint-rm",
+      from,
+      "--constraint-add",
+      to,
+      "held",
+    );
+    await eventually("it runs on the other node", BOUND_MS, async () =>
+      (await hosts.node(1).engine("ps")).includes("skep.invalid/held"),
+    );
+    registry.restorePassword();
+    await builder.dockerOk("service", "rm", "held");
+  });
+
   test("an image that no service uses leaves the nodes, unless a user has named it", async () => {
     await build(builder, "brief:1", "brief");
     const global = ["--name", "brief", "--mode", "global", ...QUIET, "brief:1"];

@@ -119,6 +119,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/machines/scenario.ts",
       "reboots machines with systemd, and breaks their engines and firewalls",
     ],
+    hoster: [
+      "features/setup/hoster/scenario.ts",
+      "follows the tutorial on a hoster's network, and loses the registry and each machine",
+    ],
     plugs: [
       "features/postgres-ha/plugs/scenario.ts",
       "takes each of three machines away under a site with a replicated database, and prints each gap",

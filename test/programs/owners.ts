@@ -64,6 +64,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     paths: ["shared/domain/devices/"],
     tests: e2e("modern-engine"),
   },
+  "image-copies": {
+    onHosts: "fetches the image from a holder",
+    scenarios: ["hoster"],
+    tests: e2e("images"),
+  },
   "image-volumes": { onHosts: '"image-volume"', scenarios: ["stacks", "sequences"] },
   live: {
     onHosts: "[data-verdict",

@@ -56,6 +56,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "volume-moves": { args: seeded, minutes: 12 },
     "volume-backups": { args: [], minutes: 6 },
     "machine-sequences": { args: [], minutes: 20 },
+    hoster: { args: [], minutes: 12 },
     plugs: { args: [], minutes: 30 },
     comeback: { args: [], minutes: 8 },
     recover: { args: [], minutes: 5 },

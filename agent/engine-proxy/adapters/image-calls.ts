@@ -11,6 +11,7 @@ import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
+import { askingOnce } from "../../images/lookups-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
 import { isResolvable } from "../../images/service-image.ts";
 import type { RegistryAccess } from "../../images/service-images-driver.ts";
@@ -182,7 +183,7 @@ export function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): R
       return { status: 503, value, isUnsupported: parts.engineUpstream === undefined };
     }
   };
-  return { credentials: String(incoming.headers[AUTH_HEADER] ?? ""), ask };
+  return { credentials: String(incoming.headers[AUTH_HEADER] ?? ""), ask: askingOnce(ask) };
 }
 
 /** Creates or updates a service, in the cluster or in a plan. */

@@ -180,6 +180,7 @@ async function settleServices(
   const ids = await idsByName(call, "/services", services);
   const logins = new Map(Object.entries(deploy.RegistryAuth ?? {}));
   const names = services.map((service) => imageOfSpec(service)?.image);
+  const registry = registryOf(parts, call);
   const slots = new Slots(IMAGES_AT_ONCE);
   return Promise.all(
     services.map((document, at) => {
@@ -190,7 +191,7 @@ async function settleServices(
         query,
         userAgent: incoming.headers["user-agent"] ?? "",
         servicePath: serviceId && `${root}/services/${serviceId}`,
-        registry: { ...registryOf(parts, call), credentials: logins.get(name) ?? "" },
+        registry: { ...registry, credentials: logins.get(name) ?? "" },
         caller,
         sharesAnswer: names.lastIndexOf(names[at]) > at,
       };

@@ -1,8 +1,9 @@
 /**
  * Pulls each image once for all waiting tasks. As in Swarm, a tag is pulled every time, since it
- * may have moved. A failed pull is ignored if the image is present.
+ * may have moved. After a failed pull, a task gets the image that ran last, from any node.
  */
 
+import { isLoginRefused, isRateLimited } from "../../../shared/domain/images/registry-refusals.ts";
 import type { PullReason } from "../../../shared/domain/task-reasons/container.ts";
 import { taskError, wordsOf } from "../../../shared/domain/task-reasons/words.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
@@ -33,6 +34,8 @@ const PULL_SILENCE_MS = 5 * 60_000;
 const FIRST_WORD_MS = 15_000;
 /** Pause after a failed pull if the image is present. */
 const FAILURE_MEMORY_MS = 30_000;
+/** Pause after a registry has answered that its rate limit is reached. */
+const RATE_LIMITED: Backoff = { firstMs: 15_000, mostMs: 5 * 60_000 };
 
 /**
  * Most images are there before the first report. Each report is a write of the cluster's state for
@@ -54,6 +57,29 @@ export interface ClusterImageSource {
   readonly credentials: string;
   /** Undefined where Skep never removes an image by itself. */
   readonly pulls?: PullRecords | undefined;
+  /** Undefined while the node is in no cluster. */
+  readonly holders?: ImageHolders | undefined;
+}
+
+/** The nodes whose engines have a registry's image. */
+export interface ImageHolders {
+  /** @param isPresent true if the engine has some image under this name */
+  fallback(image: string, isPresent: boolean): Promise<Fallback>;
+  /** Removes the unneeded copies from other nodes, and returns the ids of the images to spare. */
+  sweep(needed: readonly string[]): Promise<readonly string[]>;
+}
+
+export type Fallback =
+  | { readonly kind: "found"; readonly name: string }
+  /** An image that the engine has under the name is older than the one that ran last. */
+  | { readonly kind: "failed"; readonly why: string }
+  /** No node has a better image than this one. */
+  | { readonly kind: "none" };
+
+interface RateLimit {
+  readonly error: unknown;
+  readonly count: number;
+  readonly atMs: number;
 }
 
 export interface CopyUnderway {
@@ -107,6 +133,11 @@ function failGuard(cause: unknown): never {
   throw new GuardFailed("UNAVAILABLE", messageOf(cause), { cause });
 }
 
+/** Other credentials may give another image, and have another rate limit. */
+function keyOf({ image, credentials = "" }: Pull): string {
+  return `${image} ${credentials}`;
+}
+
 function isPinned(image: string): boolean {
   return isImageId(image) || parseImageReference(image).digest !== null;
 }
@@ -134,6 +165,8 @@ export class ImagePuller {
   readonly #underway = new Map<string, Underway>();
   readonly #questions = new Map<string, Promise<boolean>>();
   readonly #failedMs = new Map<string, number>();
+  /** By `keyOf`. */
+  readonly #rateLimits = new Map<string, RateLimit>();
 
   /** @param writes undefined only for another machine's engine, whose disk skepd can't flush */
   constructor(
@@ -153,30 +186,78 @@ export class ImagePuller {
     const { image, registryAuth, onProgress } = request;
     await this.#cluster?.pulls?.willUse(image, signal);
     const present = await untilAborted(this.#isPresentForAll(image), signal);
-    if (present && (isPinned(image) || this.#failedLately(image))) return image;
+    if (present && isPinned(image)) return image;
+    if (present && this.#failedLately(image))
+      return this.#fallBack(image, true, "its pull has just failed", signal);
     if (isImageId(image)) throw new TaskRejected(taskError({ kind: "no-image", image }));
     const fromCluster = present ? undefined : await this.#fromCluster(request, signal);
     if (fromCluster !== undefined) return fromCluster;
     const credentials = registryAuth && encodeAuth(registryAuth);
     try {
-      await this.#join({ image, credentials, present, onProgress }, signal);
+      await this.#fromRegistry({ image, credentials, present, onProgress }, signal);
       this.#failedMs.delete(image);
       return image;
     } catch (error) {
       signal.throwIfAborted();
       if (error instanceof GuardFailed) throw error;
-      if (await this.#isPresent(image, signal)) {
+      const isPresent = await this.#isPresent(image, signal);
+      if (isPresent) {
         for (const old of this.#failedMs.keys()) {
           if (!this.#failedLately(old)) this.#failedMs.delete(old);
         }
         this.#failedMs.set(image, this.#now());
-        return image;
       }
-      // The engine is away, so a retry may help.
-      if (error instanceof ClusterError && !(error instanceof EngineError)) throw error;
-      const missing = taskError({ kind: "no-image", image, detail: messageOf(error) });
-      throw new TaskRejected(missing, { cause: error });
+      return this.#fallBack(image, isPresent, error, signal);
     }
+  }
+
+  /** A registry refuses an expired token even for a public image, so the second pull sends none. */
+  async #fromRegistry(wanted: Pull, signal: AbortSignal): Promise<void> {
+    try {
+      await this.#unlessRateLimited(wanted, signal);
+    } catch (error) {
+      const isRefused = error instanceof EngineError && isLoginRefused(error.message);
+      if (!isRefused || !wanted.credentials) throw error;
+      await this.#unlessRateLimited({ ...wanted, credentials: undefined }, signal).catch(
+        (second: unknown) =>
+          Promise.reject(
+            second instanceof EngineError && !isRateLimited(second.message) ? error : second,
+          ),
+      );
+    }
+  }
+
+  /** During the pause after a rate limit, fails with the registry's last answer. */
+  async #unlessRateLimited(wanted: Pull, signal: AbortSignal): Promise<void> {
+    const ageOf = ({ atMs }: RateLimit): number => Math.abs(this.#now() - atMs);
+    for (const [key, old] of this.#rateLimits)
+      if (ageOf(old) > 2 * RATE_LIMITED.mostMs) this.#rateLimits.delete(key);
+    const limit = this.#rateLimits.get(keyOf(wanted));
+    if (limit && ageOf(limit) < backoffMs(RATE_LIMITED, limit.count)) throw limit.error;
+    try {
+      await this.#join(wanted, signal);
+      this.#rateLimits.delete(keyOf(wanted));
+    } catch (error) {
+      const next = { error, count: (limit?.count ?? 0) + 1, atMs: this.#now() };
+      if (isRateLimited(messageOf(error))) this.#rateLimits.set(keyOf(wanted), next);
+      throw error;
+    }
+  }
+
+  async #fallBack(
+    image: string,
+    isPresent: boolean,
+    cause: unknown,
+    signal: AbortSignal,
+  ): Promise<string> {
+    const asked = this.#cluster?.holders?.fallback(image, isPresent);
+    const fallback = asked && (await untilAborted(asked, signal));
+    if (fallback?.kind === "found") return fallback.name;
+    if (isPresent && fallback?.kind !== "failed") return image;
+    // The engine is away, so a retry may help.
+    if (cause instanceof ClusterError && !(cause instanceof EngineError)) throw cause;
+    const detail = messageOf(cause) + (fallback?.kind === "failed" ? `; ${fallback.why}` : "");
+    throw new TaskRejected(taskError({ kind: "no-image", image, detail }), { cause });
   }
 
   /**
@@ -257,8 +338,7 @@ export class ImagePuller {
   }
 
   async #join(wanted: Pull, signal: AbortSignal): Promise<void> {
-    // Other credentials may give another image.
-    const key = `${wanted.image} ${wanted.credentials ?? ""}`;
+    const key = keyOf(wanted);
     let pull = this.#underway.get(key);
     if (pull === undefined) {
       const abort = new AbortController();

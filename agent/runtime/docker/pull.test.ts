@@ -55,3 +55,47 @@ test("forgets an image's failed pull at a later failure, so that old tags don't 
   // With the clock set back, a failure that is still known would count again.
   expect(await pullsAfter("shop:1", 2_000)).toBe(4);
 });
+
+/** @param refusal returns the registry's refusal of a pull with this login, if it refuses */
+function pullerWith(refusal, { isPresent = false, fallback = { kind: "none" } } = {}) {
+  const state = { nowMs: 0, pulledMs: [] };
+  const stream = async (_method, _path, { headers }) => {
+    state.pulledMs.push(state.nowMs);
+    const line = Buffer.from(JSON.stringify({ error: refusal(headers["X-Registry-Auth"]) }));
+    return Object.assign([line], { socket: { setTimeout: () => {} } });
+  };
+  const client = { call: async () => (isPresent ? {} : undefined), stream };
+  const cluster = { nameOf: () => undefined, holders: { fallback: async () => fallback } };
+  const puller = new ImagePuller(client, () => state.nowMs, cluster, undefined);
+  const ensure = (login) =>
+    puller.ensure(
+      { image: "shop:7", registryAuth: login && Buffer.from(login) },
+      new AbortController().signal,
+    );
+  return { state, ensure };
+}
+
+test("pulls less and less often at a rate limit, but at once with a new login", async () => {
+  const { state, ensure } = pullerWith((login) => (login ? undefined : "toomanyrequests: later"));
+  for (; state.nowMs < 120_000; state.nowMs += 1_000)
+    await expect(ensure()).rejects.toThrow("toomanyrequests");
+  expect(state.pulledMs).toEqual([0, 15_000, 45_000, 105_000]);
+  expect(await ensure("new")).toBe("shop:7");
+});
+
+test.each([
+  ["the login's refusal if it is private", "denied", "expired"],
+  ["a rate limit", "toomanyrequests", "toomanyrequests"],
+])("pulls an image again without a refused login, and reports %s", async (_, second, message) => {
+  const { ensure } = pullerWith((login) => (login ? "unauthorized: expired" : second));
+  await expect(ensure("old")).rejects.toThrow(message);
+  expect(await pullerWith((login) => login && "unauthorized").ensure("old")).toBe("shop:7");
+});
+
+test("never takes the node's own tag after a newer image has run elsewhere", async () => {
+  const after = (fallback) =>
+    pullerWith(() => "no such host", { isPresent: true, fallback }).ensure;
+  const found = after({ kind: "found", name: "copy" });
+  expect([await found(), await found()]).toEqual(["copy", "copy"]);
+  await expect(after({ kind: "failed", why: "no holder" })()).rejects.toThrow("host; no holder");
+});

@@ -68,6 +68,7 @@ const EXAMPLES = {
   "log-limit": ["3x100m", "0x1m", "3x100", "100m"],
   "volume-policy": ["anywhere", "away"],
   careful: ["on", "yes"],
+  "image-copies": ["off", "2"],
   "network-encryption": ["on", "yes"],
   "network-ingress": ["open", "on"],
   "http-access-log": ["on", "ON"],

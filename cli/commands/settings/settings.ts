@@ -131,6 +131,12 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     read: fromSpec(({ ClientDefaults }) => onOff(ClientDefaults?.Careful)),
     write: (context, value) => setCareful(context, value === "on"),
   },
+  "image-copies": {
+    about: "Whether a second node gets the image of each running service",
+    values: ON_OFF,
+    read: fromSpec(({ ImageCopies }) => onOff(ImageCopies?.Off !== true)),
+    write: (context, value) => setImageCopies(context, value === "off"),
+  },
   "network-encryption": {
     about: "Whether new overlay networks are encrypted by default",
     values: ON_OFF,
@@ -235,4 +241,11 @@ async function setCareful(context: CliContext, Careful: boolean): Promise<void> 
   if (Careful === (Spec.ClientDefaults?.Careful === true)) return;
   await requireLevel(context, 6, "the setting careful");
   await changeSpec(context, () => ({ ClientDefaults: { Careful } }));
+}
+
+async function setImageCopies(context: CliContext, Off: boolean): Promise<void> {
+  const { Spec } = await context.api().call<Swarm>("/swarm");
+  if (Off === (Spec.ImageCopies?.Off === true)) return;
+  await requireLevel(context, 6, "the setting image-copies");
+  await changeSpec(context, () => ({ ImageCopies: { Off } }));
 }

@@ -102,7 +102,10 @@ function noticeLines(
   { backups, indispensable, needReboot = [], atMs }: ProblemList,
   style: Style,
 ): readonly string[] {
-  const more = indispensable?.nodes.length ? "; see `skep status --without NODE`" : "";
+  const more =
+    indispensable?.nodes.length || indispensable?.soleImages
+      ? "; see `skep status --without NODE`"
+      : "";
   const names = fewOf(needReboot.map(({ name }) => name)).join(", ");
   const reboot = `needed by ${names}; see \`skep node reboot --all --if-needed\``;
   return [

@@ -5,7 +5,7 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import type { Indispensable } from "../../../shared/features/plan/loss.ts";
+import type { Indispensable, SoleImage } from "../../../shared/features/plan/loss.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { failoverMsOf } from "../../orchestrator/failover.ts";
@@ -85,6 +85,7 @@ export function indispensableIn(
   [tx, who]: stakes.Sight,
   ties: readonly stakes.Tie[],
   members: readonly RaftMember[],
+  soleImages: readonly SoleImage[] = [],
 ): Indispensable {
   const named = new Map<NodeId, string>();
   const clauses: string[] = [];
@@ -107,5 +108,11 @@ export function indispensableIn(
   const hosts = needs.map(({ nodeId }) => nodeId);
   add(hosts, `needed by ${namesOf([...new Set(needs.map(({ name }) => name))])}`);
   const verdict = named.size > 0 ? `can't lose ${clauses.join(", nor ")}` : "can lose any one node";
-  return { nodes: [...named.values()].sort(), text: `${who} ${verdict}` };
+  const pulling = namesOf([...new Set(soleImages.map(({ name }) => name))]);
+  const registry = pulling && `; a failover of ${pulling} needs the registry`;
+  return {
+    nodes: [...named.values()].sort(),
+    text: `${who} ${verdict}${registry}`,
+    ...(soleImages.length > 0 && { soleImages }),
+  };
 }

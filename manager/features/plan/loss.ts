@@ -46,7 +46,8 @@ export function expectLoss(
   const { up } = countOf(members.filter(({ nodeId }) => nodeId !== node.id));
   const stop = up < needed ? ": nothing would be deployed, restarted or moved" : "";
   const text = `${up} of ${all} would be left, and the quorum needs ${needed}${stop}`;
-  const certain = [...siteCosts(tx, node, asked), ...volumeCosts(tx, view, node, now)];
+  const images = imageCosts(node, asked);
+  const certain = [...siteCosts(tx, node, asked), ...images, ...volumeCosts(tx, view, node, now)];
   const guests = [...tx.all("service")].flatMap((one) => guestOf(tx, view, one, node) ?? []);
   const losesData =
     guests.some((one) => one.losesData) ||
@@ -58,7 +59,8 @@ export function expectLoss(
     const isIndispensable = up < needed || costs.some(({ left }) => left === 0) || losesData;
     const fewer = services.some(({ kind }) => kind === "degraded") ? ", with fewer replicas" : "";
     const name = hostnameOf(node);
-    const verdict = isIndispensable ? `can't lose ${name}` : `can lose ${name}${fewer}`;
+    const registry = images.length > 0 ? " only while the registry answers" : "";
+    const verdict = isIndispensable ? `can't lose ${name}` : `can lose ${name}${registry}${fewer}`;
     const past = `the node ${name} is down already, and \`skep status\` says what that costs`;
     const headline = node.status.state === "down" ? past : `${who} ${verdict}`;
     return { nodeId: node.id, headline, isIndispensable, costs };
@@ -120,6 +122,15 @@ export function jobCosts(tx: ReadTx, asked: LossQuestion): readonly Cost[] {
     const [name = id, fate] = [spec.Name, fates.filter(Boolean).join(", and ")];
     return fate === "" ? [] : [{ kind: "jobs", name, text: `${name} ${fate}` }];
   });
+}
+
+function imageCosts(node: Node, { soleImages = [] }: LossQuestion): readonly Cost[] {
+  return soleImages
+    .filter(({ nodeId }) => nodeId === node.id)
+    .map(({ name, why }) => {
+      const text = `${name} would need its registry, because only ${hostnameOf(node)} has its image: ${why}`;
+      return { kind: "images", name, text };
+    });
 }
 
 function siteCosts(tx: ReadTx, node: Node, { addresses }: LossQuestion): readonly Cost[] {

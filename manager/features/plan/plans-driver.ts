@@ -6,7 +6,7 @@
 import { Worker } from "node:worker_threads";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { QUORUM_LOST } from "../../../shared/domain/verdict/problem.ts";
-import type { Indispensable } from "../../../shared/features/plan/loss.ts";
+import type { Indispensable, SoleImage } from "../../../shared/features/plan/loss.ts";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -140,7 +140,7 @@ export class PlanThreads implements Plans {
     );
   }
 
-  indispensable(caller: ApiCaller): Indispensable {
+  indispensable(caller: ApiCaller, soleImages: readonly SoleImage[] = []): Indispensable {
     const { store, clock } = this.#options;
     const [atMs, members] = [clock.now(), this.#members()];
     return store.view((tx) => {
@@ -149,7 +149,7 @@ export class PlanThreads implements Plans {
         const pauseMs = Math.min(Math.max(0, clock.now() - atMs - FREE_WORK_MS) ** 2, MAX_PAUSE_MS);
         this.#tied = { ties, index: tx.index, atMs, pauseMs };
       }
-      return indispensableIn(sightOf(tx, caller, atMs), this.#tied.ties, members);
+      return indispensableIn(sightOf(tx, caller, atMs), this.#tied.ties, members, soleImages);
     });
   }
 

@@ -38,6 +38,7 @@ import type { ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
+import { askSoleImages } from "../../api/sole-images.ts";
 import { LACKS_VOLUMES } from "../../orchestrator/slot-rescue.ts";
 import { managersLevel } from "../../store/managers-level.ts";
 import { onChange } from "../../store/on-change.ts";
@@ -260,11 +261,13 @@ export const PROBLEMS: ManagerFeature = {
       method: "GET",
       path: "/skep/v1/problems",
       access: "read",
-      handler: async ({ query, caller }, { views, store, plans }) => {
+      handler: async ({ query, caller, signal }, ports) => {
+        const { views, store, plans } = ports;
         const list = statusOf(keeperOf(views), store);
         const isLost = list.problems.some(({ id }) => id.startsWith(QUORUM_LOST));
         if (isLost || query.get("indispensable") !== "1") return json(list);
-        return json({ ...list, indispensable: plans?.indispensable(caller) });
+        const soleImages = await askSoleImages(ports, signal);
+        return json({ ...list, indispensable: plans?.indispensable(caller, soleImages) });
       },
       page: "read-only",
       about:

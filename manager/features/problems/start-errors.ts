@@ -1,5 +1,6 @@
 /** Explains the errors of tasks that never began to run. */
 
+import { isLoginRefused, isRateLimited } from "../../../shared/domain/images/registry-refusals.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { takenPortOf } from "../../../shared/domain/tasks/taken-port.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
@@ -12,7 +13,6 @@ import { gistOf, namesOf, printedIn, reasonText } from "./wording.ts";
 type Advice = Pick<Trouble, "cause" | "next">;
 
 /** These are the words of engines and registries. */
-const REFUSED = /denied|unauthorized|authentication required|forbidden|no basic auth/i;
 const UNKNOWN = /manifest unknown|not found|name unknown/i;
 const UNREACHABLE = /dial tcp|timeout|timed out|deadline exceeded|no such host|connection re/i;
 const MAX_IMAGE = 200;
@@ -53,7 +53,16 @@ function noImage(scene: ServiceScene, image: string, words: string): Advice {
   const lacks = `The node does not have the image ${image}`;
   const check = "Check the image's name and tag";
   const command = showTasks(scene);
-  if (REFUSED.test(words)) {
+  if (isRateLimited(words)) {
+    return {
+      cause: `${lacks}, and has reached its registry's rate limit.`,
+      next: {
+        text: "Wait: Skep tries again, with growing pauses. Most registries have a higher rate limit after docker login, if you pass the login on.",
+        command: sh`docker service update --with-registry-auth ${scene.name}`,
+      },
+    };
+  }
+  if (isLoginRefused(words)) {
     return {
       cause: `${lacks}, and its registry refuses the pull: it wants a login, or has no such image.`,
       next: {

@@ -6,6 +6,16 @@ export const INDISPENSABLE_PATH = "/skep/v1/indispensable-nodes";
 export interface Indispensable {
   readonly nodes: readonly string[];
   readonly text: string;
+  /** Absent if there are none. */
+  readonly soleImages?: readonly SoleImage[];
+}
+
+/** Without the node, the service of this name could start only while its registry answers. */
+export interface SoleImage {
+  readonly nodeId: string;
+  readonly name: string;
+  /** Why there is no second copy. */
+  readonly why: string;
 }
 
 /** `GET /skep/v1/nodes/NODE/loss`. A limited login gets the costs to its own stacks. */
@@ -22,6 +32,7 @@ export const COST_KINDS = [
   "down",
   "degraded",
   "replaced",
+  "images",
   "jobs",
   "volumes",
 ] as const;

@@ -3,6 +3,7 @@
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { atStep, type Reboot } from "../../../../shared/domain/nodes/node-reboot.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
+import { INDISPENSABLE_PATH, type Indispensable } from "../../../../shared/features/plan/loss.ts";
 import type { AddressesReport } from "../../../../shared/features/sites/floating/address-report.ts";
 import { updateNode } from "../../../api/node-calls.ts";
 import { asCliError, EXIT } from "../../../base/exit.ts";
@@ -32,7 +33,10 @@ export class RebootManagers extends Managers {
         updateNode({ api: () => api, cancel: this.context.signal }, node.ID, drained, at),
       ),
     );
-    return forecastOf(facts, node, services);
+    const { soleImages } = await this.ask((api) =>
+      get<Indispensable>(api, INDISPENSABLE_PATH, this.context.signal),
+    );
+    return forecastOf(facts, node, services, soleImages);
   }
 
   update({ ID }: ApiNode, change: (spec: NodeSpec) => NodeSpec): Promise<void> {

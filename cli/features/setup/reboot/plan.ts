@@ -14,6 +14,7 @@ import {
 } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { isOnNode, type TaskState } from "../../../../shared/domain/task-state.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
+import type { SoleImage } from "../../../../shared/features/plan/loss.ts";
 import type { AddressStatus } from "../../../../shared/features/sites/floating/address-report.ts";
 import { formatExactDuration } from "../../../../shared/util/duration.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
@@ -175,6 +176,7 @@ export function forecastOf(
   facts: Facts,
   node: ApiNode,
   planned: readonly PlannedService[],
+  soleImages: readonly SoleImage[] = [],
 ): Forecast {
   const [here, primaries] = [tasksOn(facts, node), primariesOn(facts, node)];
   const users = facts.volumes.flatMap(({ NodeID, Services }) =>
@@ -202,6 +204,8 @@ export function forecastOf(
     else if (!leaves) tell(`runs ${ready - own} of ${wanted} replicas`);
     else if (ready <= own && drained.UpdateRules.Order === "stop-first")
       tell("is down until it has started elsewhere");
+    if (leaves && soleImages.some(({ nodeId, name }) => nodeId === node.ID && name === Spec.Name))
+      tell("has its image only there, so its next node must first pull or fetch it");
   }
   return {
     waits,

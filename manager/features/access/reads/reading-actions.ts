@@ -41,6 +41,7 @@ const READING_ACTIONS: Readonly<Record<string, (asked: Asked) => object>> = {
   "measure-volume": onVisible,
   "show-copy-deletion": onVisible,
   "follow-backup": onVisible,
+  "list-sole-images": onVisible,
   "list-floating-addresses": ({ answerOn, whole }) => answerOn(whole),
   "show-access-port": ({ answerOn, whole }) => answerOn(whole),
   "list-disks": listDisks,

@@ -1,0 +1,97 @@
+/** Makes the copies of images that the leader orders, and exchanges images with other nodes. */
+import {
+  type CopyOrder,
+  IMAGE_WORK,
+  type ImageWork,
+  imageKey,
+  MAX_ERROR_LENGTH,
+} from "../../../shared/features/image-copies/topics.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Capability, CapabilityNode } from "../../capability/capability.ts";
+import type { Images } from "../../images/images-driver.ts";
+import { isCrowded } from "../../images/spare-builds.ts";
+import { carryOutOrders } from "../../session/orders-loop.ts";
+import { ImageFetcher } from "./fetch-driver.ts";
+import { HeldImages } from "./held-loop.ts";
+import { ImageTransfers } from "./transfer-driver.ts";
+
+export function imageCopies(images: Images): Capability {
+  return {
+    name: "image-copies",
+    async start(node) {
+      const { client, writes } = images;
+      if (client === undefined || writes === undefined)
+        return { stop: carryOut(node, () => Promise.reject(new Error("it has no local engine"))) };
+      const held = new HeldImages(node, images, client);
+      const transfers = new ImageTransfers(node, client, writes);
+      const fetcher = new ImageFetcher(node, held, transfers);
+
+      async function copy(
+        { image, bytes, registryAuth }: CopyOrder,
+        signal: AbortSignal,
+      ): Promise<void> {
+        if (!image.includes("@")) {
+          // The registry may have moved the tag to an image that has never run.
+          await transfers.requireRoom(bytes, isCrowded, signal);
+          const outcome = await fetcher.fetch(image);
+          if (outcome.kind === "failed") throw new Error(outcome.why);
+          return;
+        }
+        if (!(await held.inspect(image))) await transfers.requireRoom(bytes, isCrowded, signal);
+        await node.runtime.pull?.(
+          image,
+          registryAuth ? Buffer.from(registryAuth) : undefined,
+          signal,
+        );
+        // After a failed pull, the fetcher has made the record.
+        const pulled = await held.describe(image);
+        if (pulled !== undefined) held.set(image, pulled);
+      }
+
+      const stopWork = carryOut(node, (work, signal) =>
+        work.kind === "copy"
+          ? copy(work, signal)
+          : transfers.send(work.id, work.transferId, signal),
+      );
+      await held.load();
+      const statuses = node.worker.onStatus((id, { state }) => {
+        if (["starting", "running", "complete"].includes(state)) held.noteTask(id);
+      });
+      images.holders = {
+        fallback: (image, isPresent) => fetcher.afterFailedPull(imageKey(image), isPresent),
+        async sweep(needed) {
+          const ids = held.keepOnly(new Set(needed));
+          if (images.unusedLifeMs > 0) await held.removeForgotten(() => fetcher.isBusy);
+          return ids;
+        },
+      };
+      return {
+        async run() {
+          for (const id of node.worker.running()) held.noteTask(id);
+        },
+        stop() {
+          images.holders = undefined;
+          statuses.close();
+          return stopWork();
+        },
+      };
+    },
+  };
+}
+
+function carryOut(
+  node: CapabilityNode,
+  act: (work: ImageWork, signal: AbortSignal) => Promise<void>,
+): () => Promise<void> {
+  const attempt = async (work: ImageWork, signal: AbortSignal): Promise<{ error: string }> => {
+    try {
+      await act(work, signal);
+      return { error: "" };
+    } catch (cause) {
+      const [image, error] = [work.kind === "copy" ? work.image : work.id, messageOf(cause)];
+      if (!signal.aborted) node.logger.warn({ image, error }, `cannot ${work.kind} an image`);
+      return { error: error.slice(0, MAX_ERROR_LENGTH) };
+    }
+  };
+  return carryOutOrders(node.session.topics, IMAGE_WORK, attempt, node.signal);
+}

@@ -1,0 +1,154 @@
+/** Gets an image that this node can't pull from a node that has it. The leader names that node. */
+import { randomUUID } from "node:crypto";
+import { MAX_KEY_LENGTH, type Rows } from "../../../shared/domain/topic.ts";
+import {
+  type HeldImage,
+  IMAGE_QUESTIONS,
+  type ImageAnswer,
+  type ImageQuestion,
+  isSameImage,
+  MAX_LIST_ITEMS,
+  TRANSFER_TIMEOUT_MS,
+} from "../../../shared/features/image-copies/topics.ts";
+import { duringAll } from "../../../shared/node/abort-with.ts";
+import { Slots } from "../../../shared/node/slots.ts";
+import { bounded } from "../../../shared/node/with-timeout.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { CapabilityNode } from "../../capability/capability.ts";
+import { copyName, isCopyName } from "../../images/image-names.ts";
+import type { Fallback } from "../../runtime/docker/pull-driver.ts";
+import type { NodeTopic } from "../../session/node-topic.ts";
+import type { HeldImages } from "./held-loop.ts";
+import type { ImageTransfers } from "./transfer-driver.ts";
+
+const ANSWER_TIMEOUT_MS = 10_000;
+const MAX_HOLDERS_TRIED = 3;
+const NO_HOLDER = "no node that has the image which ran last can send it";
+
+export class ImageFetcher {
+  readonly #node: CapabilityNode;
+  readonly #held: HeldImages;
+  readonly #transfers: ImageTransfers;
+  readonly #topic: NodeTopic<ImageQuestion>;
+  readonly #slots = new Slots(IMAGE_QUESTIONS.maxReports);
+  /** One for each open question. */
+  readonly #listeners = new Set<(answers: Rows<ImageAnswer>) => void>();
+  readonly #underway = new Map<string, Promise<Fallback>>();
+  /** Stays false under a leader of 0.5.0. */
+  #getsAnswers = false;
+
+  constructor(node: CapabilityNode, held: HeldImages, transfers: ImageTransfers) {
+    this.#node = node;
+    this.#held = held;
+    this.#transfers = transfers;
+    this.#topic = node.session.topics.follow(IMAGE_QUESTIONS, (answers) => {
+      this.#getsAnswers = true;
+      for (const listener of this.#listeners) listener(answers);
+    });
+  }
+
+  get isBusy(): boolean {
+    return this.#listeners.size > 0;
+  }
+
+  /** For the tasks whose pull has failed. They share one transfer. */
+  async afterFailedPull(image: string, isPresent: boolean): Promise<Fallback> {
+    if (image.length > MAX_KEY_LENGTH || (isPresent && this.#held.get(image)?.isLocal))
+      return { kind: "none" };
+    const fetch = async (): Promise<Fallback> => {
+      const own = isPresent ? await this.#held.describe(image) : undefined;
+      return own?.isLocal ? { kind: "none" } : this.fetch(image, own);
+    };
+    return cached(this.#underway, image, () => fetch().finally(() => this.#underway.delete(image)));
+  }
+
+  /** @param own the image that has the tag here. It will do, unless a newer one has run */
+  async fetch(image: string, own?: HeldImage): Promise<Fallback> {
+    const { signal, logger } = this.#node;
+    const tried: string[] = [];
+    let why = NO_HOLDER;
+    const follow = async (
+      { held, source }: ImageAnswer,
+      during: AbortSignal,
+    ): Promise<Fallback | undefined> => {
+      if (held === undefined) return tried.length > 0 ? { kind: "failed", why } : { kind: "none" };
+      if (own && (isSameImage(own, held) || own.namedMs >= held.namedMs)) return { kind: "none" };
+      if (source === undefined) return { kind: "failed", why };
+      try {
+        return { kind: "found", name: await this.#take(image, { held, source }, during) };
+      } catch (error) {
+        signal.throwIfAborted();
+        why = `its transfer from another node has failed: ${messageOf(error)}`;
+        logger.warn(
+          { image, holder: source.nodeId, error: messageOf(error) },
+          "cannot fetch an image",
+        );
+        tried.push(source.nodeId);
+        return undefined;
+      }
+    };
+    while (tried.length < MAX_HOLDERS_TRIED) {
+      const outcome = await this.#slots.run(signal, () => this.#ask({ image, tried }, follow));
+      if (outcome !== undefined) return outcome;
+    }
+    return { kind: "failed", why };
+  }
+
+  /** Keeps the question open while `follow` runs, whose signal aborts if the answer changes. */
+  async #ask<Result>(
+    question: ImageQuestion,
+    follow: (answer: ImageAnswer, signal: AbortSignal) => Promise<Result>,
+  ): Promise<Result> {
+    const { clock, session, signal } = this.#node;
+    // Without a leader, the node's own record still tells that its tag is outdated.
+    const held = this.#held.get(question.image);
+    const unanswered = { ...(held && !held.isLocal && { held }) };
+    if (!this.#getsAnswers || !session.connected) return follow(unanswered, signal);
+    const [key, changed] = [randomUUID(), new AbortController()];
+    let first: ImageAnswer | undefined;
+    let resolve = (_answer: ImageAnswer): void => {};
+    const listener = (answers: Rows<ImageAnswer>): void => {
+      first ??= answers.get(key);
+      if (first !== undefined) resolve(first);
+      if (first !== answers.get(key)) changed.abort(new Error("the leader has ended it"));
+    };
+    const timer = clock.after(ANSWER_TIMEOUT_MS, () => resolve(unanswered));
+    this.#listeners.add(listener);
+    try {
+      const answer = await new Promise<ImageAnswer>((answered) => {
+        resolve = answered;
+        this.#topic.report(key, question);
+      });
+      return await duringAll([signal, changed.signal], (during) =>
+        bounded(clock, TRANSFER_TIMEOUT_MS, during, (bound) => follow(answer, bound)),
+      );
+    } finally {
+      timer.cancel();
+      this.#listeners.delete(listener);
+      this.#topic.report(key, undefined);
+    }
+  }
+
+  /** Returns the name under which the engine has the holder's image. */
+  async #take(
+    image: string,
+    { held, source }: Required<ImageAnswer>,
+    signal: AbortSignal,
+  ): Promise<string> {
+    const { membership, logger } = this.#node;
+    const isOwn = source.nodeId === membership.nodeId;
+    const via = isOwn ? held.via : [...new Set([...held.via, source.nodeId])];
+    if (via.length > MAX_LIST_ITEMS) throw new Error("the copy has passed too many nodes");
+    let found = await this.#held.inspect(held.id);
+    if (found === undefined && !isOwn) {
+      const tag = copyName(image, held.id);
+      await this.#transfers.receive(held, tag, source.transferId, signal);
+      logger.info({ image, holder: source.nodeId }, "fetched an image from another node");
+      found = await this.#held.inspect(tag);
+    }
+    this.#held.set(image, found && { ...held, id: found.Id, bytes: found.Size ?? held.bytes, via });
+    if (found === undefined) throw new ClusterError("NOT_FOUND", "the copy was removed");
+    return found.RepoTags?.find(isCopyName) ?? found.Id;
+  }
+}

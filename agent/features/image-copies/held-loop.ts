@@ -1,0 +1,171 @@
+/** Records the images that this node's tasks have run and its copies, and reports them to the leader. */
+import { join } from "node:path";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { MAX_KEY_LENGTH } from "../../../shared/domain/topic.ts";
+import {
+  HELD_IMAGES,
+  type HeldImage,
+  imageKey,
+  MAX_LIST_ITEMS,
+} from "../../../shared/features/image-copies/topics.ts";
+import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
+import { Reconciler } from "../../../shared/node/reconciler.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import type { CapabilityNode } from "../../capability/capability.ts";
+import type { EngineClient } from "../../engine/client-driver.ts";
+import { imagePath, isImageId } from "../../engine/image-reference.ts";
+import { keyOf } from "../../images/brought.ts";
+import { removeNames } from "../../images/brought-driver.ts";
+import { isCopyName } from "../../images/image-names.ts";
+import type { Images } from "../../images/images-driver.ts";
+import type { EngineImage } from "../../images/record-origins.ts";
+import type { NodeTopic } from "../../session/node-topic.ts";
+
+/** A user may remove an image that has no container. */
+const CHECK_MS = 30_000;
+/** Tasks that start together share one pass. */
+const PAUSE_MS = 500;
+/** The list of a sweep may be older than a new service. */
+const RECENT_MS = 60_000;
+
+export class HeldImages {
+  readonly #node: CapabilityNode;
+  readonly #images: Images;
+  readonly #engine: EngineClient;
+  readonly #topic: NodeTopic<HeldImage>;
+  readonly #loop: Reconciler;
+  readonly #file: string;
+  readonly #records = new Map<string, { readonly held: HeldImage; readonly setMs: Instant }>();
+  /** The images of the tasks that have started since the last pass, with their ids. */
+  readonly #started = new Map<string, Set<string | undefined>>();
+  #saved = "{}";
+  #checkedMs: Instant = 0;
+
+  constructor(node: CapabilityNode, images: Images, engine: EngineClient) {
+    const { clock, signal, logger } = node;
+    this.#node = node;
+    this.#images = images;
+    this.#engine = engine;
+    this.#file = join(images.dataRoot, "held-images.json");
+    this.#topic = node.session.topics.follow(HELD_IMAGES, () => {});
+    this.#loop = new Reconciler({
+      // A silent engine and a full disk are problems of their own.
+      loop: null,
+      clock,
+      signal,
+      retryMs: CHECK_MS,
+      pass: () => this.#pass(),
+      onFailure: (error) => logger.warn({ error: messageOf(error) }, "cannot record held images"),
+    });
+  }
+
+  async load(): Promise<void> {
+    try {
+      this.#saved = (await readFileIfAny(this.#file)) ?? "{}";
+      for (const [image, held] of Object.entries(JSON.parse(this.#saved)))
+        this.set(image, HELD_IMAGES.parseReport(held, image));
+    } catch (error) {
+      this.#node.logger.warn(
+        { file: this.#file, error: messageOf(error) },
+        "cannot read held images",
+      );
+    }
+  }
+
+  get(image: string): HeldImage | undefined {
+    return this.#records.get(image)?.held;
+  }
+
+  set(image: string, held: HeldImage | undefined): void {
+    if (image.length > MAX_KEY_LENGTH) return;
+    if (held === undefined) this.#records.delete(image);
+    else this.#records.set(image, { held, setMs: this.#node.clock.now() });
+    this.#topic.report(image, held);
+    this.#loop.wake();
+  }
+
+  noteTask(id: TaskId): void {
+    const { worker } = this.#node;
+    const name = imageOf(worker.withSpec(id)?.spec ?? {});
+    if (name === "" || isImageId(name)) return;
+    const [image, imageId] = [imageKey(name), worker.lastSeenOf(id)?.imageId];
+    const known = this.get(image);
+    if (known?.isLocal && known.id === imageId) return;
+    this.#started.set(image, (this.#started.get(image) ?? new Set()).add(imageId));
+    this.#loop.wake();
+  }
+
+  inspect(name: string): Promise<(EngineImage & { readonly Size?: number }) | undefined> {
+    const request = { expected: [400, 404] };
+    return this.#engine.call("GET", `${imagePath(name)}/json`, request, this.#node.signal);
+  }
+
+  /** Describes the image that has this very name in the engine, unless the managers keep it. */
+  async describe(image: string): Promise<HeldImage | undefined> {
+    if (this.#images.kept.some(({ digest }) => digest === keyOf(image))) return undefined;
+    const found = await this.inspect(image);
+    if (found === undefined) return undefined;
+    const pulled = { id: found.Id, bytes: Math.max(0, found.Size ?? 0), via: [] };
+    if (image.includes("@")) return { ...pulled, digests: [], namedMs: 0, isLocal: false };
+    const { record, details } = await this.#images.report(image, this.#node.signal);
+    const { origin, atMs: namedMs = 0 } = record.image ?? {};
+    const digests = details?.digests.slice(0, MAX_LIST_ITEMS) ?? [];
+    return { ...pulled, digests, namedMs, isLocal: origin !== "pulled" && origin !== "pushed" };
+  }
+
+  /** Forgets the images that no service needs, and returns the ids of the needed ones. */
+  keepOnly(needed: ReadonlySet<string>): readonly string[] {
+    const ids: string[] = [];
+    for (const [image, { held, setMs }] of this.#records) {
+      if (needed.has(keyOf(image))) ids.push(held.id);
+      else if (this.#node.clock.now() - setMs > RECENT_MS) this.set(image, undefined);
+    }
+    return ids;
+  }
+
+  /** Removes the forgotten images that came from other nodes. */
+  async removeForgotten(isArriving: () => boolean): Promise<void> {
+    const { logger, signal } = this.#node;
+    for (const { Id, RepoTags } of await this.#list()) {
+      const names = RepoTags?.filter(isCopyName) ?? [];
+      if (names.length === 0 || isArriving()) continue;
+      if ([...this.#records.values()].some(({ held }) => held.id === Id)) continue;
+      await removeNames(this.#engine, Id, names, logger, signal);
+    }
+  }
+
+  #list(): Promise<readonly EngineImage[]> {
+    return this.#engine.call("GET", "/images/json", { query: { all: true } }, this.#node.signal);
+  }
+
+  async #pass(): Promise<Instant | null> {
+    const { clock, signal } = this.#node;
+    for (const [image, ids] of [...this.#started]) {
+      const count = ids.size;
+      const own = await this.describe(image);
+      if (ids.size === count) this.#started.delete(image);
+      const hasRun = own !== undefined && (image.includes("@") || ids.has(own.id));
+      if (hasRun && own.namedMs >= (this.get(image)?.namedMs ?? 0)) this.set(image, own);
+    }
+    if (Math.abs(clock.now() - this.#checkedMs) >= CHECK_MS) await this.#forgetRemoved();
+    const rows = [...this.#records].map(([image, { held }]) => [image, held]);
+    const text = JSON.stringify(Object.fromEntries(rows));
+    if (text !== this.#saved) await writeFileAtomic(this.#file, text, 0o600);
+    this.#saved = text;
+    await sleep(clock, PAUSE_MS, signal);
+    return rows.length > 0 ? this.#checkedMs + CHECK_MS : null;
+  }
+
+  async #forgetRemoved(): Promise<void> {
+    const { worker, clock } = this.#node;
+    const running = new Set(worker.running().map((id) => worker.lastSeenOf(id)?.imageId));
+    const idle = [...this.#records].filter(([, { held }]) => !running.has(held.id));
+    const present = new Set(idle.length > 0 ? (await this.#list()).map(({ Id }) => Id) : []);
+    for (const [image, { held }] of idle)
+      if (!present.has(held.id) && this.get(image) === held) this.set(image, undefined);
+    this.#checkedMs = clock.now();
+  }
+}

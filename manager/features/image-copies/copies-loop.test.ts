@@ -1,0 +1,146 @@
+import { expect, onTestFinished, test } from "vitest";
+import {
+  HELD_IMAGES,
+  IMAGE_QUESTIONS,
+  IMAGE_WORK,
+} from "../../../shared/features/image-copies/topics.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { VolumeCluster } from "../../../test/lib/volume-cluster.ts";
+import { ImageCopiesLoop } from "./copies-loop.ts";
+
+const idOf = (digit) => `sha256:${digit.repeat(64)}`;
+const PINNED = `registry.example/app@${idOf("d")}`;
+const SOCKET = { Type: "bind", Source: "/var/run/docker.sock", Target: "/docker.sock" };
+
+/** The service runs on the worker a, which has its image. The other workers are b and c. */
+async function open({ Image = PINNED, Mounts = [], Constraints = [] } = {}) {
+  const cluster = await VolumeCluster.start();
+  const { store, clock, rng } = cluster;
+  cluster.machine("a").folders.set(SOCKET.Source, "socket");
+  const change = (table, id, fields) =>
+    store.update((tx) => {
+      const before = id ? tx.get(table, id) : [...tx.all(table)][0];
+      tx.update(table, { ...before, ...fields(before) });
+    });
+  const setVersion = (id, skepVersion) =>
+    change("node", id, ({ description }) => ({
+      role: "worker",
+      description: { ...description, skepVersion },
+    }));
+  for (const id of "abc") await setVersion(id, "0.6.0");
+  for (const id of "bc") await cluster.setAvailability(id, "pause");
+  const TaskTemplate = { ContainerSpec: { Image, Mounts }, Placement: { Constraints } };
+  await cluster.create("app", { Mode: { Replicated: { Replicas: 1 } }, TaskTemplate });
+  await cluster.run(3);
+  for (const id of "bc") await cluster.setAvailability(id, "active");
+
+  const [listeners, orders, rows, away] = [new Map(), new Map(), new Map(), new Set()];
+  const rowsOf = (topic, id) => cached(rows, `${topic.name} ${id}`, () => new Map());
+  const topics = {
+    open(topic, onChange) {
+      listeners.set(topic, onChange);
+      const reportsOf = (id) => (away.has(id) ? undefined : rowsOf(topic, id));
+      return { order: (byNode) => orders.set(topic, byNode), reportsOf };
+    },
+  };
+  const end = new AbortController();
+  onTestFinished(() => end.abort());
+  const loop = new ImageCopiesLoop({ store, clock, rng, topics, logger: silentLogger }, end.signal);
+  const report = (topic, id, key, row) => {
+    rowsOf(topic, id).set(key, topic.parseReport(row, key));
+    listeners.get(topic)(id);
+  };
+  const hold = (id, more = {}) => report(HELD_IMAGES, id, Image, { id: idOf("1"), ...more });
+  hold("a");
+  const copies = async (seconds = 3) => {
+    await cluster.run(seconds);
+    return [...orders.get(IMAGE_WORK)].flatMap(([on, work]) =>
+      [...work].flatMap(([key, order]) => (order.kind === "copy" ? { on, key, ...order } : [])),
+    );
+  };
+  const ask = async (id, question = {}) => {
+    report(IMAGE_QUESTIONS, id, "q", { image: Image, ...question });
+    await cluster.run(3);
+    return orders.get(IMAGE_QUESTIONS).get(id).get("q");
+  };
+  const sole = () => store.view((tx) => loop.copies.soleImages(tx));
+  return { cluster, loop, change, setVersion, away, report, hold, copies, ask, sole };
+}
+
+test("one other node gets a copy, and a third one when that node is drained", async () => {
+  const { cluster, hold, copies, sole } = await open();
+  expect(await copies()).toMatchObject([{ on: "b", image: PINNED }]);
+  expect(sole()).toMatchObject([{ nodeId: "a", name: "app" }]);
+  hold("b", { via: ["a"] });
+  expect([await copies(), sole()]).toEqual([[], []]);
+  await cluster.setAvailability("b", "drain");
+  expect(await copies()).toMatchObject([{ on: "c" }]);
+});
+
+test("neither an excluded node nor one of the last release gets a copy", async () => {
+  const { setVersion, copies, sole } = await open({ Constraints: ["node.id!=b"] });
+  await setVersion("c", "0.5.0");
+  expect([await copies(), sole().length]).toEqual([[], 1]);
+});
+
+test("a failed copy goes to the next node and is retried later; only a manager gets the login", async () => {
+  const { change, report, copies, sole } = await open();
+  await change("service", "", () => ({ registryAuth: Buffer.from("login") }));
+  await change("node", "c", () => ({ role: "manager" }));
+  for (const expected of [
+    ["b", undefined],
+    ["c", "login"],
+  ]) {
+    const [{ on, key, registryAuth }] = await copies();
+    expect([on, registryAuth]).toEqual(expected);
+    report(IMAGE_WORK, on, key, { error: "no space" });
+  }
+  expect(await copies()).toEqual([]);
+  expect(sole()[0].why).toBe("the copy to host-b has failed: no space");
+  expect(await copies(35)).toMatchObject([{ on: "b" }]);
+});
+
+test("only a node that needs an image is paired with its holder", async () => {
+  const { loop, ask } = await open();
+  expect(await ask("c")).toEqual({});
+  expect(await ask("b", { image: PINNED.replace("registry", "other") })).toEqual({});
+  const { source } = await ask("b");
+  expect([...loop.transfers]).toEqual([[source.transferId, { source: "a", target: "b" }]]);
+  expect((await ask("b", { tried: ["a"] })).source).toBeUndefined();
+  expect(loop.transfers.size).toBe(0);
+});
+
+test("a service with access to its host gets an image only from a trusted node", async () => {
+  const { change, hold, ask } = await open({ Mounts: [SOCKET] });
+  expect((await ask("b")).source).toBeUndefined();
+  await change("node", "a", () => ({ role: "manager" }));
+  expect((await ask("b")).source.nodeId).toBe("a");
+  hold("a", { via: ["c"] });
+  expect((await ask("b")).source).toBeUndefined();
+});
+
+test("a tag means the newest image that has run, also while its holder is away", async () => {
+  const { away, hold, ask } = await open({ Image: "app:1", Constraints: ["node.id!=c"] });
+  hold("b", { id: idOf("2"), namedMs: 2 });
+  hold("c", { id: idOf("3"), namedMs: 3 });
+  expect(await ask("a")).toMatchObject({ held: { id: idOf("2") }, source: { nodeId: "b" } });
+  away.add("b");
+  expect(await ask("a")).toEqual({ held: expect.objectContaining({ id: idOf("2") }) });
+  hold("a", { namedMs: 4, isLocal: true });
+  expect(await ask("a")).toEqual({});
+});
+
+test.each([
+  ["amd64", "a"],
+  ["aarch64", undefined],
+])(
+  "a node of the architecture %s gets an image for x86_64 from %s",
+  async (architecture, holder) => {
+    const { change, ask } = await open();
+    await change("node", "b", ({ description }) => ({
+      description: { ...description, architecture },
+    }));
+    expect((await ask("b")).source?.nodeId).toBe(holder);
+  },
+);

@@ -1,0 +1,187 @@
+/** Chooses the nodes that get a second copy of an image, and lists the images that lack one. */
+
+import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
+import { levelOfVersion } from "../../../shared/domain/feature-level.ts";
+import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import type { Node, Service } from "../../../shared/domain/objects.ts";
+import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
+import {
+  type CopyOrder,
+  TRANSFER_TIMEOUT_MS,
+} from "../../../shared/features/image-copies/topics.ts";
+import type { SoleImage } from "../../../shared/features/plan/loss.ts";
+import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import { isPerNode, modeOf } from "../../orchestrator/policy.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { isReachable } from "../../volumes/home.ts";
+import {
+  canSupply,
+  couldRun,
+  type Holder,
+  type Holdings,
+  holdersOf,
+  keyOfUser,
+} from "./holders.ts";
+
+export interface Copy {
+  readonly key: string;
+  readonly service: Service;
+  readonly order: CopyOrder;
+  readonly deadline: Instant;
+}
+
+interface Attempts {
+  readonly count: number;
+  readonly retryAt: Instant;
+  readonly error: string;
+}
+
+export interface CopiesView {
+  readonly holdings: Holdings;
+  readonly isConnected: (nodeId: NodeId) => boolean;
+  readonly countOn: (nodeId: NodeId) => number;
+  readonly newId: () => string;
+}
+
+const HOLDERS = 2;
+/** Older nodes ignore the orders. */
+const LEVEL = 6;
+/** A copy from a holder passes through the leader's machine. */
+const COPIES_AT_ONCE = 4;
+const RETRY: Backoff = { firstMs: 30_000, mostMs: 3_600_000 };
+
+function areCopiesOff(tx: ReadTx): boolean {
+  const [cluster] = tx.all("cluster");
+  return cluster?.spec.ImageCopies?.Off === true;
+}
+
+/** A global service runs on each of its nodes already. */
+function mayMove(tx: ReadTx, { id, spec, schedule }: Service): boolean {
+  if (isPerNode(modeOf(spec))) return false;
+  const tasks = tx.by("task", "service", id);
+  return schedule !== undefined || tasks.some((task) => isWanted(task) && isOnNode(task));
+}
+
+/** True while tasks get the image. A copy would compete with them, and may turn out needless. */
+function isPulling(tx: ReadTx, { id }: Service): boolean {
+  const states = ["assigned", "accepted", "preparing"];
+  return tx
+    .by("task", "service", id)
+    .some((task) => isWanted(task) && states.includes(task.status.state));
+}
+
+function hasEnough(tx: ReadTx, service: Service, holders: readonly Holder[]): boolean {
+  let count = 0;
+  for (const holder of holders) {
+    if (couldRun(service, holder.node) && canSupply(tx, service, holder, holder.node)) count++;
+    if (count === HOLDERS) return true;
+  }
+  return false;
+}
+
+export class Copies {
+  /** Each node makes one copy at a time. */
+  readonly underway: Map<NodeId, Copy> = new Map();
+  readonly #view: CopiesView;
+  /** By the image's key. A success counts too, so that no image is copied in a tight loop. */
+  readonly #attempts = new Map<string, Map<NodeId, Attempts>>();
+
+  constructor(view: CopiesView) {
+    this.#view = view;
+  }
+
+  end(nodeId: NodeId, { order }: Copy, error: string, now: Instant): void {
+    this.underway.delete(nodeId);
+    const attempts = cached(this.#attempts, order.image, () => new Map<NodeId, Attempts>());
+    const count = (attempts.get(nodeId)?.count ?? 0) + 1;
+    attempts.set(nodeId, { count, retryAt: now + backoffMs(RETRY, count), error });
+  }
+
+  /** Updates `underway`, and returns when to plan again if nothing changes. */
+  plan(tx: ReadTx, now: Instant): Instant {
+    const lacking = areCopiesOff(tx) ? [] : this.#lacking(tx);
+    const images = new Set(lacking.map(([service]) => keyOfUser(service)));
+    for (const image of this.#attempts.keys()) if (!images.has(image)) this.#attempts.delete(image);
+    for (const [nodeId, copy] of this.underway) {
+      if (!images.has(copy.order.image)) this.underway.delete(nodeId);
+      else if (now >= copy.deadline || !this.#view.isConnected(nodeId))
+        this.end(nodeId, copy, "the node did not finish it", now);
+    }
+    const { isConnected, countOn } = this.#view;
+    const nodes = [...tx.all("node")]
+      .filter(
+        ({ id, description }) =>
+          levelOfVersion(description?.skepVersion ?? "") >= LEVEL && isConnected(id),
+      )
+      .sort((a, b) => countOn(a.id) - countOn(b.id) || a.id.localeCompare(b.id));
+    for (const [service, holders] of lacking) {
+      if (this.underway.size === COPIES_AT_ONCE) break;
+      if (!isPulling(tx, service)) this.#maybeBegin(service, holders, nodes, now);
+    }
+    const isWaiting = this.underway.size > 0 || this.#attempts.size > 0;
+    return isWaiting ? now + RETRY.firstMs : Number.POSITIVE_INFINITY;
+  }
+
+  #lacking(tx: ReadTx): readonly (readonly [Service, readonly Holder[]])[] {
+    if (tx.count("node") < HOLDERS) return [];
+    return [...tx.all("service")].flatMap((service) => {
+      const holders = holdersOf(tx, this.#view.holdings, service);
+      const lacks = holders.length > 0 && !hasEnough(tx, service, holders) && mayMove(tx, service);
+      return lacks ? [[service, holders] as const] : [];
+    });
+  }
+
+  #maybeBegin(
+    service: Service,
+    holders: readonly Holder[],
+    nodes: readonly Node[],
+    now: Instant,
+  ): void {
+    const image = keyOfUser(service);
+    if ([...this.underway.values()].some(({ order }) => order.image === image)) return;
+    const target = nodes.find(
+      (node) =>
+        !this.underway.has(node.id) &&
+        !holders.some((holder) => holder.node.id === node.id) &&
+        (this.#attempts.get(image)?.get(node.id)?.retryAt ?? now) <= now &&
+        couldRun(service, node),
+    );
+    if (target === undefined) return;
+    const login = target.role === "manager" ? service.registryAuth : undefined;
+    const bytes = holders[0]?.held.bytes ?? 0;
+    this.underway.set(target.id, {
+      key: this.#view.newId(),
+      service,
+      order: { kind: "copy", image, bytes, ...(login && { registryAuth: utf8Text(login) }) },
+      deadline: now + TRANSFER_TIMEOUT_MS,
+    });
+  }
+
+  /** Lists the services that, without one node, could start elsewhere only with their registry. */
+  soleImages(tx: ReadTx): readonly SoleImage[] {
+    const nodes = [...tx.all("node")];
+    return this.#lacking(tx).flatMap(([service, holders]) => {
+      const able = nodes.filter((node) => couldRun(service, node));
+      const sole = holders.filter((lost) => {
+        const targets = able.filter(({ id }) => id !== lost.node.id);
+        const helps = (other: Holder): boolean =>
+          other !== lost && targets.some((target) => canSupply(tx, service, other, target));
+        return isReachable(lost.node) && targets.length > 0 && !holders.some(helps);
+      });
+      const name = service.spec.Name ?? service.id;
+      return sole.map(({ node }) => ({ nodeId: node.id, name, why: this.#whySole(tx, service) }));
+    });
+  }
+
+  #whySole(tx: ReadTx, service: Service): string {
+    if (areCopiesOff(tx)) return "the setting image-copies is off";
+    for (const [nodeId, { error }] of this.#attempts.get(keyOfUser(service)) ?? []) {
+      const node = tx.get("node", nodeId);
+      if (node && error !== "") return `the copy to ${hostnameOf(node)} has failed: ${error}`;
+    }
+    return "no other node has a copy yet";
+  }
+}

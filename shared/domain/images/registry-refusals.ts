@@ -1,0 +1,11 @@
+/** Tells a registry's refusals apart. Engines report most of them as 500, so the text decides. */
+
+export function isRateLimited(message: string): boolean {
+  return /too ?many ?requests|\b(?:status|code|HTTP):? 429\b/i.test(message);
+}
+
+export function isLoginRefused(message: string): boolean {
+  return /denied|unauthorized|authentication required|forbidden|no basic auth|invalid username/i.test(
+    message,
+  );
+}
