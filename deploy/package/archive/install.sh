@@ -25,6 +25,8 @@ done
 mkdir -p /usr/local/bin
 ln -sf "$root/bin/skep" "$root/bin/skepd" /usr/local/bin/
 [ -s /etc/skep/skepd.json ] || install -D -m 644 "$root/deploy/systemd/skepd.json" /etc/skep/skepd.json
+exemption=/etc/needrestart/conf.d/skep.conf
+[ -s "$exemption" ] || install -D -m 644 "$root/deploy/systemd/needrestart.conf" "$exemption"
 unit=/etc/systemd/system/skepd.service
 # An upgrade keeps the administrator's choice of whether skepd starts at boot.
 [ -s "$unit" ] && first=false || first=true

@@ -1,4 +1,4 @@
-/** Looks for the signs that `NEEDS_REBOOT` in cli/features/setup/reboot/scripts.ts looks for. */
+/** Looks for the cheap signs among those of `NEEDS_REBOOT` in cli/features/setup/reboot/scripts.ts. */
 import { readdir, stat } from "node:fs/promises";
 import { uptime } from "node:os";
 import { REBOOT_REQUIRED } from "../../../../shared/features/problems/reboot-topic.ts";

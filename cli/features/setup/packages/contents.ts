@@ -93,6 +93,7 @@ function debianData(skep: Skep, runtime: Runtime | undefined, node: string): Tre
   return data
     .set(INSTALLED.unitFile.slice(1), text(unit))
     .set(INSTALLED.config.slice(1), text(read("deploy/systemd/skepd.json")))
+    .set("etc/needrestart/conf.d/skep.conf", text(read("deploy/systemd/needrestart.conf")))
     .set("usr/share/man/man1/skep.1.gz", manual(skep, "skep", 1, "services on many machines"))
     .set("usr/share/man/man8/skepd.8.gz", manual(skep, "skepd", 8, "the node agent of Skep"))
     .set(`${DOC}/examples`, { linkTo: "../../../lib/skep/deploy" })
