@@ -11,8 +11,8 @@ services:
       ACME_EMAIL: ${ACME_EMAIL:?name an address for the CA's mails}
       ACME_DIRECTORY: ${ACME_DIRECTORY:?name the URL of the CA's directory}
       SECRET: wildcard
-      # `lego dnshelp -c NAME` lists another provider's variables. Debian's lego lacks some, such
-      # as Cloudflare: see the manual.
+      # `lego dnshelp -c NAME` lists another provider's variables. Hetzner, Cloudflare and Azure
+      # need a newer lego than Debian's: see the manual.
       DNS_PROVIDER: digitalocean
       DO_AUTH_TOKEN_FILE: /run/secrets/dns-token
     secrets: [dns-token]

@@ -45,7 +45,7 @@ async function authorityWith(handlers: Readonly<Record<string, RequestListener>>
   onTestFinished(() => void server.close().closeAllConnections());
   const clock = new HandClock(START_MS);
   const account = { directory: `${base}/dir`, url: `${base}/me`, caPem, keyPem: pemOf(newKey()) };
-  return { authority: new AcmeAuthority(account, clock, ended.signal), asked, clock, ended };
+  return { authority: new AcmeAuthority(account, clock, ended.signal), asked, clock, ended, base };
 }
 
 const inAnHour = new Date(START_MS + 3_600_000).toUTCString();
@@ -153,4 +153,22 @@ test("ends a request whose answer never ends, by the clock or by the signal", as
   await expect.poll(() => asked).toHaveLength(2);
   ended.abort("deposed");
   expect(await deposed).toBe("deposed");
+});
+
+test.each([
+  ["reads an order that the CA does not find at first", 3, { status: "ready" }],
+  ["gives up an order that the CA never finds", 100, { setback: saying("refused", "No order") }],
+])("%s", async (_what, misses, expected) => {
+  const missing = Array(misses).fill(answer(404, problem("malformed", "No order for ID 7")));
+  const { authority, base, clock } = await authorityWith({
+    placed: (...exchange) => (missing.pop() ?? answer(200, { status: "ready" }))(...exchange),
+  });
+  // The pauses end at once, and no request times out.
+  const after = clock.after.bind(clock);
+  clock.after = (ms, fire) => {
+    if (ms < 10_000) setImmediate(fire);
+    return after(ms, fire);
+  };
+  const outcome = await authority.readOrder(`${base}/placed/7`).catch((error) => error);
+  expect(outcome).toMatchObject(expected);
 });

@@ -3,6 +3,7 @@ import { Agent } from "node:https";
 import type { AcmeAccount } from "../../../../../shared/domain/objects.ts";
 import { SKEP_VERSION } from "../../../../../shared/domain/version.ts";
 import type { HostName } from "../../../../../shared/features/sites/host-name.ts";
+import { sleep } from "../../../../../shared/node/sleep.ts";
 import { bounded } from "../../../../../shared/node/with-timeout.ts";
 import { renewalIdOf } from "../../../../../shared/node/x509.ts";
 import type { Clock, Instant } from "../../../../../shared/util/clock.ts";
@@ -33,6 +34,8 @@ const MAX_REPLY_BYTES = 256 << 10;
 const BAD_NONCE_RETRIES = 10;
 /** A CA forgets its nonces, so an old one would only cost a refused request. */
 const NONCE_LIFE_MS = 60_000;
+/** Let's Encrypt reads from replicas, which may not have a new order, or a part of it, for a moment. */
+const NOT_FOUND_PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000];
 const UNTRUSTED = /self.signed|unable to (?:verify|get)/i;
 
 type KeyedAccount = AcmeAccount & { readonly keyPem: string };
@@ -64,7 +67,7 @@ export class AcmeAuthority implements Authority {
       maxContentLength: MAX_REPLY_BYTES,
     };
     this.#signer.request = (url, method, options) =>
-      this.#exchange(url, (bound) => {
+      this.#exchange(url, method, (bound) => {
         const headers = { "User-Agent": `skep/${SKEP_VERSION} node-acme-client` };
         return send(url, method, { ...options, ...transport, headers, signal: bound });
       });
@@ -143,8 +146,13 @@ export class AcmeAuthority implements Authority {
 
   async #post(url: string, payload: object | null): Promise<Reply> {
     const options = { kid: this.#account.url };
-    const reply = this.#accepted(await this.#signer.signedRequest(url, payload, options));
-    const nonce = reply.headers["replay-nonce"];
+    let reply = await this.#signer.signedRequest(url, payload, options);
+    for (const pauseMs of NOT_FOUND_PAUSES_MS) {
+      if (reply.status !== 404) break;
+      await sleep(this.#clock, pauseMs, this.#signal);
+      reply = await this.#signer.signedRequest(url, payload, options);
+    }
+    const nonce = this.#accepted(reply).headers["replay-nonce"];
     if (typeof nonce === "string") this.#nonces.push({ nonce, atMs: this.#clock.now() });
     return reply;
   }
@@ -167,8 +175,13 @@ export class AcmeAuthority implements Authority {
   /**
    * Bounds one request, also those for the directory and for nonces, whose status the library does
    * not pass on. The library must see a 400, because it repeats a request whose nonce was bad.
+   * `#post` must see a 404.
    */
-  async #exchange(url: string, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply> {
+  async #exchange(
+    url: string,
+    method: string,
+    send: (signal: AbortSignal) => Promise<Reply>,
+  ): Promise<Reply> {
     if (!isHttpsUrl(url)) {
       throw new AcmeError("refused", `the CA names the URL ${show(url)}: expected one of HTTPS`);
     }
@@ -178,7 +191,8 @@ export class AcmeAuthority implements Authority {
         throw unreachable(url, signal.aborted ? signal.reason : error);
       }),
     );
-    return reply.status === 400 ? reply : this.#accepted(reply);
+    const mayRepeat = reply.status === 400 || (reply.status === 404 && method === "post");
+    return mayRepeat ? reply : this.#accepted(reply);
   }
 
   #accepted(reply: Reply): Reply {
