@@ -110,3 +110,15 @@ test("a clone that has the commit of a shallow one is the same repository", asyn
   commit(first, "third");
   expect(await isOther(first, ci)).toBe(false);
 });
+
+test("an ssh alias names the repository of a shallow clone, but not one with another root", async () => {
+  const [first, stranger] = [repository(), repository()];
+  const laptop = clone(first);
+  commit(first, "second");
+  const ci = clone(first, "--depth=1");
+  git(laptop, "remote", "set-url", "origin", "work:acme/shop.git");
+  git(ci, "remote", "set-url", "origin", "https://git.example/acme/shop");
+  git(stranger, "remote", "add", "origin", "https://git.example/acme/shop");
+  expect([await isOther(laptop, ci), await isOther(ci, laptop)]).toEqual([false, false]);
+  expect(await isOther(laptop, stranger)).toBe(true);
+});

@@ -3,7 +3,7 @@ import { existsSync, realpathSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Checkout, GitRepository } from "../../../shared/domain/api/stack.ts";
 import { runProgram } from "../../../shared/node/programs/run.ts";
-import { remotesIn } from "./git-remotes.ts";
+import { differByAlias, remotesIn } from "./git-remotes.ts";
 
 const LIMIT_MS = 5_000;
 /** A hook that deploys has these set, for a repository that need not be the folder's. */
@@ -77,6 +77,10 @@ export async function isOtherRepository(
   if (own === undefined || other === undefined) return false;
   if (own.Root !== undefined && own.Root === other.Root) return false;
   if (own.Remotes.some((remote) => other.Remotes.includes(remote))) return false;
+  const isShallow = own.Root === undefined || other.Root === undefined;
+  const hasAlias = (remote: string): boolean =>
+    other.Remotes.some((one) => differByAlias(one, remote));
+  if (isShallow && own.Remotes.some(hasAlias)) return false;
   const commits = `${other.Commit}\n${other.Root ?? ""}\n`;
   const types = await git(folder, ["cat-file", "--batch-check=%(objecttype)"], commits);
   return types?.includes("commit") !== true;

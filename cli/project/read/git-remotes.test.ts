@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { remotesIn } from "./git-remotes.ts";
+import { differByAlias, remotesIn } from "./git-remotes.ts";
 
 const namesOf = (url: string) => remotesIn([`origin\t${url} (fetch)`, `origin\t${url} (push)`]);
 
@@ -38,4 +38,17 @@ test.each([
 test("lists origin first, also of a partial clone", () => {
   const lines = ["fork\tgit@a.example:x (fetch)", "origin\tgit@b.example:x (fetch) [blob:none]"];
   expect(remotesIn(lines)).toEqual(["b.example/x", "a.example/x"]);
+});
+
+test.each([
+  ["work/acme/shop", true],
+  ["github.com-ada/acme/shop", true],
+  ["ada.github.com/acme/shop", true],
+  ["github.work/acme/shop", true],
+  ["work/acme/blog", false],
+  ["gitlab.com/acme/shop", false],
+  ["192.0.2.1/acme/shop", false],
+  ["/acme/shop", false],
+])("%s may be github.com/acme/shop by an ssh alias: %s", (remote, expected) => {
+  expect(differByAlias(remote, "github.com/acme/shop")).toBe(expected);
 });

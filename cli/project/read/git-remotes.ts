@@ -26,3 +26,17 @@ function remoteName(url: string): string | undefined {
   const within = rest.replace(/^\/*((v3|scm)\/(?=.*\/))?/, "").replace("/_git/", "/");
   return bare(`${host.replace(/^(alt)?ssh\./, "")}/${within}`);
 }
+
+/** True for remotes with the same path, if one's host looks like an ssh alias of the other's. */
+export function differByAlias(one: string, other: string): boolean {
+  const [[host, path], [otherHost, otherPath]] = [one.split(/\/(.*)/), other.split(/\/(.*)/)];
+  if (!host || !otherHost || path !== otherPath) return false;
+  return mayStandFor(host, otherHost) || mayStandFor(otherHost, host);
+}
+
+/** Only the machine that has an alias could resolve it. For github.com: `work`, `github.com-ada`, `ada.github.com`. */
+function mayStandFor(alias: string, host: string): boolean {
+  const isDomainOrAddress = /\.([a-z]+|\d+)$|^\[/.test(alias);
+  const name = /([\w-]+)\.[a-z]+$/.exec(host)?.[1];
+  return !isDomainOrAddress || (name !== undefined && alias.split(".").includes(name));
+}
