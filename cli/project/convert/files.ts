@@ -1,6 +1,6 @@
 /** Converts secrets and configs, and a service's references to them. */
 import type { ConfigSpec, Driver, FileTarget, SecretSpec } from "../../../shared/domain/spec.ts";
-import type { FileObject, FileUse, Project } from "../read/model.ts";
+import type { FileObject, FileUse, Project, Service } from "../read/model.ts";
 import {
   byText,
   defined,
@@ -85,12 +85,14 @@ function usesOf(
 ): readonly { name: string; File: FileTarget }[] {
   const { project, service, files } = scope;
   return (service[kind] ?? [])
-    .map((use) => {
+    .map((use, at) => {
       const object = project[kind]?.[use.source];
       const file = kind === "configs" ? files.get(object?.file ?? "") : undefined;
       // Compose mounts the file itself, so a script stays one.
       const isScript = file !== undefined && "data" in file && file.isExecutable;
-      return { name: nameOf(scope, use.source, object), File: targetOf(use, isScript) };
+      const File = targetOf(use, isScript);
+      if (!mayRead(service, File)) scope.say("notice", [kind, at], unreadableText(service, File));
+      return { name: nameOf(scope, use.source, object), File };
     })
     .toSorted(byText(({ name }) => name));
 }
@@ -99,4 +101,27 @@ function targetOf({ source, target, uid, gid, mode }: FileUse, isScript: boolean
   const given = typeof mode === "string" ? Number.parseInt(mode, 8) : mode;
   const Mode = given ?? (isScript ? 0o555 : 0o444);
   return { Name: target || source, UID: uid || "0", GID: gid || "0", Mode };
+}
+
+const ROOT = /^(root|0*)$/;
+const NUMBER = /^\d+$/;
+
+/** Only the image knows a name's number and a user's default group, so those may be any id but root's. */
+function mayRead(
+  { user = "", group_add = [] }: Service,
+  { UID, GID, Mode = 0 }: FileTarget,
+): boolean {
+  const [name = "", group] = user.split(":");
+  const mayBe = (who: string | undefined, id = "0"): boolean =>
+    who !== undefined && NUMBER.test(who) ? who === id : (who === "root") === (id === "0");
+  if (ROOT.test(name) || (Mode & 0o004) !== 0) return true;
+  if (mayBe(name, UID) && (Mode & 0o400) !== 0) return true;
+  return [group, ...group_add.map(String)].some((one) => mayBe(one, GID)) && (Mode & 0o040) !== 0;
+}
+
+/** Compose mounts the file itself, with the owner and the mode that it has on the disk. */
+function unreadableText({ user = "" }: Service, { UID, GID, Mode = 0 }: FileTarget): string {
+  const [name = ""] = user.split(":");
+  const fix = NUMBER.test(name) ? `uid: "${name}"` : "uid to that user's number";
+  return `the file gets the owner ${UID}:${GID} and the mode 0${Mode.toString(8)}, so the user ${name} may be unable to read it. Set ${fix}`;
 }
