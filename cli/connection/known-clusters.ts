@@ -49,11 +49,20 @@ export async function updateKnownClusters(
   await writeFileAtomic(fileOf(env), `${after}\n`, 0o600);
 }
 
-/** By the node's id. A damaged file is reported by the commands that can't do without it. */
-export function knownLogins(env: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
+/** A damaged file is reported by the commands that can't do without it. */
+function readIfWhole(env: NodeJS.ProcessEnv): KnownClusters {
   try {
-    return new Map(Object.entries(readKnownClusters(env).machines));
+    return readKnownClusters(env);
   } catch {
-    return new Map();
+    return { machines: {} };
   }
+}
+
+/** By the node's id. */
+export function knownLogins(env: NodeJS.ProcessEnv): ReadonlyMap<string, string> {
+  return new Map(Object.entries(readIfWhole(env).machines));
+}
+
+export function knownDefault(env: NodeJS.ProcessEnv): string | undefined {
+  return readIfWhole(env).default;
 }

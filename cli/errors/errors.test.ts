@@ -58,6 +58,11 @@ test.each([
   ],
   ["node update", 'Role: "x": expected worker', '--role: invalid value "x": expected worker'],
   ["secret create", 'Name: "a b": invalid name', 'name: invalid value "a b": invalid name'],
+  [
+    "up",
+    "Spec.Services: the stack has 501: expected 500",
+    "services: the stack has 501: expected 500",
+  ],
   ["ps", "filters: invalid filter 'x'", "--filter: invalid filter 'x'"],
 ])("%s names what was typed instead of the field in %s", async (words, message, shown) => {
   expect(await explain(words, message)).toBe(shown);

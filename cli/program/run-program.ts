@@ -2,6 +2,7 @@
 
 import { type Command, CommanderError } from "commander";
 import { tooOldText } from "../../shared/domain/live-peers.ts";
+import { waitForFarServers } from "../../shared/node/far-servers.ts";
 import { escapedLine, plainText } from "../../shared/util/plain-text.ts";
 import { outliveReaders } from "../base/closed-output-driver.ts";
 import { paint, paintTable, paintWarning } from "../base/colour.ts";
@@ -20,6 +21,7 @@ import { Failover } from "../connection/failover-driver.ts";
 import { isForOneMachine } from "../connection/wrong-target.ts";
 import type { CliContext } from "../context/context.ts";
 import { warn } from "../context/context.ts";
+import { withStrayVariable } from "../context/default-context.ts";
 import { explainRefusal } from "../errors/explain-driver.ts";
 import { type Advise, adviserFor } from "./advice-target.ts";
 import { wordsOf } from "./root-command.ts";
@@ -45,7 +47,8 @@ function contextFor(
   signal: AbortSignal,
   finishFirst: () => void,
   endWithReader: (exitCode?: number) => void,
-): CliContext {
+): CliContext & { readonly chosen: () => Choice | undefined } {
+  let chosen: Choice | undefined;
   let client: ApiClient | undefined;
   let unnamed: Choice | undefined;
   const { env } = process;
@@ -68,7 +71,7 @@ function contextFor(
   };
   const api = (): ApiClient => {
     if (client !== undefined) return client;
-    const chosen = choice();
+    chosen = choice();
     const { endpoint, context } = chosen;
     const { host } = endpoint;
     const target = targetFrom(host, tlsFrom(endpoint));
@@ -84,6 +87,7 @@ function contextFor(
   };
   return {
     api,
+    chosen: () => chosen,
     dockerFlags: () => dockerFlagsOf(choice().endpoint, api()),
     nameCluster,
     advise,
@@ -121,6 +125,7 @@ export async function runProgram(
   programFor: (context: CliContext) => Command,
   argv: readonly string[],
 ): Promise<number> {
+  waitForFarServers();
   const interrupt = new AbortController();
   let stubborn = false;
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
@@ -159,7 +164,8 @@ export async function runProgram(
     const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
     const message =
       known instanceof RefusalError ? await explainRefusal(context, known, running) : known.message;
-    const text = asText(context.advise?.(message) ?? message);
+    const advised = context.advise?.(message) ?? message;
+    const text = asText(withStrayVariable(advised, known, context.chosen()));
     if (text !== "") process.stderr.write(`${name} ${text}\n`);
     if (interrupt.signal.aborted) return EXIT.interrupted;
     const isUsage = known.exitCode === EXIT.usage && !(known instanceof WouldChange);

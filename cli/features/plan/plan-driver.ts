@@ -6,7 +6,7 @@ import { startProgram } from "../../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
-import { environmentFor, refuseOwnServer } from "./client-command.ts";
+import { environmentFor, refuseOwnServer, withOwnSkep } from "./client-command.ts";
 import { openPlanSocket, type PlanSocket } from "./plan-socket-server.ts";
 
 /** Docker's hint that tasks start in the background. */
@@ -46,7 +46,7 @@ async function runClient(
   socket: PlanSocket,
 ): Promise<void> {
   const [program = ""] = command;
-  const client = startProgram(command, {
+  const client = startProgram(withOwnSkep(command), {
     isOwned: true,
     env: environmentFor(process.env, socket.path),
     stdio: ["inherit", "pipe", "pipe"],

@@ -79,6 +79,7 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
       EXIT.failed,
       `${context.api().target.name} keeps no list of problems: it is no skepd. ` +
         `\`skep version\` shows what it is. ${NO_CLUSTER_YET}.`,
+      { kind: "no-route" },
     );
   }
 }

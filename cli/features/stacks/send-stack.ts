@@ -3,6 +3,7 @@
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type { StackDeploy, StackRemark, StackResult } from "../../../shared/domain/api/stack.ts";
 import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
+import { type ConfigSpec, MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { parseReason } from "../../../shared/util/error-reason.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
 import { withImageProgress } from "../../api/image-progress.ts";
@@ -52,6 +53,8 @@ function checkSize(name: string, deploy: StackDeploy): void {
   const bytes = bytesOf(deploy);
   if (bytes <= MAX_BYTES) return;
   const { Secrets, Configs, Services } = deploy.Spec;
+  for (const spec of Secrets) checkFileSize("secret", spec);
+  for (const spec of Configs) checkFileSize("config", spec);
   const largest = [...Secrets, ...Configs, ...Services]
     .map((spec) => ({ name: spec.Name, bytes: bytesOf(spec) }))
     .sort((a, b) => b.bytes - a.bytes)
@@ -63,4 +66,12 @@ function checkSize(name: string, deploy: StackDeploy): void {
       `objects are ${largest.join(", ")}. Create large secrets and configs with skep secret set ` +
       "or skep config set, and declare them as external",
   );
+}
+
+/** No other command would take such a file either. */
+function checkFileSize(kind: keyof typeof MAX_FILE_BYTES, { Name, Data = "" }: ConfigSpec): void {
+  const bytes = Buffer.byteLength(Data, "base64");
+  if (bytes < MAX_FILE_BYTES[kind]) return;
+  const fault = `${kind} ${Name} has ${bytes} bytes: expected less than ${MAX_FILE_BYTES[kind]}`;
+  throw new CliError(EXIT.failed, `${fault}. Put a larger file into a volume`);
 }

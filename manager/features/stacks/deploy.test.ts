@@ -93,7 +93,11 @@ describe("a deploy", () => {
   test.each([
     ["shop", {}, /Spec.Services: nothing/],
     ["shop", { Spec: { Services: [7] } }, /Spec.Services\[0\]: 7: expected an object/],
-    ["shop", { Spec: { Services: Array(501).fill({}) } }, /501: expected at most 500/],
+    [
+      "shop",
+      { Spec: { Services: Array(501).fill({}) } },
+      /the stack has 501: expected at most 500/,
+    ],
     ["shop", { Spec: SHOP, RegistryAuth: { web: "e30=" } }, /expected a service's name/],
     ["shop", { Spec: SHOP, RegistryAuth: { shop_web: "{}" } }, /expected base64url/],
     ["a%40b", { Spec: SHOP }, /stack: "a@b": expected a letter/],

@@ -101,7 +101,11 @@ export function parseDeploy(document: unknown): Deploy {
   if (Spec?.Services === undefined) refuse("Spec.Services", "nothing: expected a list");
   const { Networks = [], Secrets = [], Configs = [], Services } = Spec;
   for (const [field, { length }] of Object.entries({ Networks, Secrets, Configs, Services })) {
-    if (length > MAX_OBJECTS) refuse(`Spec.${field}`, `${length}: expected at most ${MAX_OBJECTS}`);
+    if (length > MAX_OBJECTS)
+      refuse(
+        `Spec.${field}`,
+        `the stack has ${length}: expected at most ${MAX_OBJECTS}. Split it into several stacks`,
+      );
   }
   if (given.Files?.some((file, at) => at >= MAX_FILES || file.length > MAX_FILE_NAME))
     refuse("Files", `expected at most ${MAX_FILES} names of ${MAX_FILE_NAME} characters`);

@@ -1,0 +1,70 @@
+/** Runs the built `skep` beside a plain engine, as in a CI job with Docker-in-Docker. */
+import { execFile } from "node:child_process";
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { promisify } from "node:util";
+import { expect, onTestFinished, test } from "vitest";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { packageFile } from "../../shared/node/package-file.ts";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
+import { writeContext } from "../connection/docker-context.ts";
+import { updateKnownClusters } from "../connection/known-clusters.ts";
+
+async function serve(answer: (path: string) => readonly [number, unknown]): Promise<string> {
+  const server = createServer(({ url }, response) => {
+    const [status, body] = answer(url);
+    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  onTestFinished(() => void server.close());
+  return `tcp://127.0.0.1:${server.address().port}`;
+}
+
+async function job(variables = {}) {
+  const engine = await serve((path) =>
+    path.includes("/skep/")
+      ? [404, { message: "page not found" }]
+      : [503, { message: SWARM_TEXTS.notActive }],
+  );
+  const cluster = await serve((path) => [
+    200,
+    path.includes("/secrets") ? [] : { ID: "7", Objects: [] },
+  ]);
+  const home = tempFolder();
+  const env = {
+    PATH: home,
+    XDG_CONFIG_HOME: home,
+    DOCKER_CONFIG: home,
+    DOCKER_HOST: engine,
+    ...variables,
+  };
+  await writeContext("skep", cluster, env);
+  await updateKnownClusters(env, (known) => ({ ...known, default: "skep" }));
+  return (line: string) =>
+    promisify(execFile)(process.execPath, [packageFile("cli/bin/skep.js"), ...line.split(" ")], {
+      env,
+    });
+}
+
+test.each(["secret ls", "status"])(
+  "skep %s names the variable that hides a login",
+  async (line) => {
+    const skep = await job();
+    const { stderr } = await skep(line).catch((error) => error);
+    expect(stderr).toMatch(/DOCKER_HOST has sent this command to tcp:.* use `skep --context skep`/);
+    expect(stderr).not.toContain("skep init");
+  },
+);
+
+test("a plan in the login's context runs skep, which is not on the PATH", async () => {
+  const skep = await job();
+  const { stdout } = await skep("--context skep plan --json -- skep secret ls");
+  expect(JSON.parse(stdout)).toMatchObject({ Objects: [] });
+});
+
+test("each address of a distant server gets two seconds to accept", async () => {
+  const print = "console.error(net.getDefaultAutoSelectFamilyAttemptTimeout())";
+  const hook = encodeURIComponent(`import net from "node:net"; process.on("exit", () => ${print})`);
+  const skep = await job({ NODE_OPTIONS: `--import=data:text/javascript,${hook}` });
+  expect((await skep("--version")).stderr).toBe("2000\n");
+});
