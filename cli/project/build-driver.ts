@@ -10,13 +10,20 @@ import { messageOf } from "../../shared/util/errors.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type CliContext, warn } from "../context/context.ts";
+import { readDockerfile } from "./build-sources-driver.ts";
 import { imageOf } from "./convert/scope.ts";
 import { type Run, runDocker } from "./docker-driver.ts";
+import { needsNewerSyntax } from "./dockerfile.ts";
 import type { ResolvedProject } from "./read/project-driver.ts";
 
 export interface EngineImage {
   readonly Id: string;
   readonly RepoDigests?: readonly string[] | null;
+  readonly RootFS?: { readonly Layers?: readonly string[] };
+  readonly Config?: {
+    readonly Labels?: Readonly<Record<string, string>> | null;
+    readonly Volumes?: object | null;
+  };
 }
 
 export interface BuiltImage extends EngineImage {
@@ -116,6 +123,10 @@ export async function buildOn(
       if (!isBecause(error, "docker-failed")) throw error;
       if (await engine.ranOutOfMemory?.(context.now() - beganMs))
         throw new CliError(EXIT.failed, OUT_OF_MEMORY, { kind: "docker-failed" });
+      const files = await Promise.all(
+        distinct.map((key) => readDockerfile(recipeOf(key).build ?? {})),
+      );
+      if (!files.some((text = "") => needsNewerSyntax(text))) throw error;
       throw (await oldEngineError(context, engine)) ?? error;
     },
   );

@@ -51,3 +51,14 @@ export function asksForNewest(service: Service): boolean {
     !["", ...KEEPING_POLICIES].includes(service.pull_policy ?? "")
   );
 }
+
+/** Says what a service with data does with a build that differs although its sources are the same. */
+export function rebuildPolicyOf(
+  { build, pull_policy }: Service,
+  flag: PullChoice | true | undefined,
+): "take" | "guard" | "keep" {
+  if (flag === true) return "take";
+  const policy = flag ?? (build?.pull || build?.no_cache ? "always" : pull_policy) ?? "build";
+  if (policy === "build") return "guard";
+  return KEEPING_POLICIES.includes(policy) ? "keep" : "take";
+}

@@ -1,9 +1,10 @@
 /** Guards a command that would write a secret where the build of an image picks it up. */
 import { existsSync, readFileSync } from "node:fs";
-import { basename, dirname, extname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { shellWord } from "../../shared/util/plain-text.ts";
 import { guard } from "../api/guard-driver.ts";
 import type { CliContext } from "../context/context.ts";
+import { parseIgnoreFile } from "./dockerfile.ts";
 import { DEFAULT_FILES } from "./read/project-driver.ts";
 
 /** A Compose file counts, because its Dockerfiles may have any name and place. */
@@ -28,26 +29,12 @@ export function buildContextOf(path: string): string | undefined {
   }
 }
 
-/** Knows only the plainest patterns, so it may warn of a file that another pattern leaves out. */
-function isIgnored(folder: string, path: string): boolean {
-  const lines = ignoreLines(folder);
-  const names = [basename(path), `*${extname(path)}`];
-  const patterns = names.flatMap((name) => [
-    join(relative(folder, dirname(path)), name),
-    `**/${name}`,
-  ]);
-  // A later line with ! may take the file back in.
-  const last = lines.findLastIndex((line) => patterns.includes(line));
-  return last > lines.findLastIndex((line) => line.startsWith("!"));
-}
-
 /** An unreadable list leaves nothing out, so it leads to a warning and fails no backup. */
-function ignoreLines(folder: string): readonly string[] {
+function isIgnored(folder: string, path: string): boolean {
   try {
-    return readFileSync(join(folder, ".dockerignore"), "utf8")
-      .split("\n")
-      .map((line) => line.trim());
+    const rules = parseIgnoreFile(readFileSync(join(folder, ".dockerignore"), "utf8"));
+    return rules.ignores(relative(folder, path));
   } catch {
-    return [];
+    return false;
   }
 }

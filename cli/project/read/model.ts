@@ -188,6 +188,12 @@ export interface Healthcheck {
 }
 
 export interface Build {
+  readonly additional_contexts?: Named<string>;
+  readonly context?: string;
+  readonly dockerfile?: string;
+  readonly dockerfile_inline?: string;
+  readonly no_cache?: boolean;
+  readonly pull?: boolean;
   readonly platforms?: readonly string[];
   readonly secrets?: readonly FileUse[];
 }

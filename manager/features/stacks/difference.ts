@@ -1,6 +1,7 @@
 /** Says how two versions of a stack differ, service by service and setting by setting. */
 
 import type { ServiceDifference, Setting } from "../../../shared/domain/api/settings-report.ts";
+import { BUILD_RECORD_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -36,9 +37,9 @@ export function differenceOf(
     .filter(({ Action, Changes }) => Action !== "change" || Changes.length > 0);
 }
 
-/** A deploy keeps the image's name in this label, so it would repeat each change of the image. */
+/** A deploy describes the image in these labels, so they would repeat each change of the image. */
 function isTelling({ Group, Name }: Setting): boolean {
-  return Group !== "Labels" || Name !== "com.docker.stack.image";
+  return Group !== "Labels" || !["com.docker.stack.image", BUILD_RECORD_LABEL].includes(Name);
 }
 
 function imageIn(settings: readonly Setting[] = []): readonly Setting[] {

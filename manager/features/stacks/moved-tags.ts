@@ -1,5 +1,6 @@
 /** Guards a service with data against a new image, which may be unable to read that data. */
 
+import { BUILD_RECORD_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isUnnamed, mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { writtenBy } from "../../volumes/mounts/storage.ts";
@@ -20,13 +21,17 @@ export function guardMovedTags(
     if (tag !== oldTag || !digest || !oldDigest || digest === oldDigest) continue;
     if (writtenBy({ id: stored.id, spec }).length === 0 && !mountsOf(spec).some(isUnnamed))
       continue;
-    const moved = `${Name} has data, and gets another image only because the tag ${tag} has moved`;
+    const record = spec.Labels?.[BUILD_RECORD_LABEL];
+    const isBuilt = record !== undefined && record !== stored.spec.Labels?.[BUILD_RECORD_LABEL];
+    const cause = isBuilt
+      ? "the tag of its base image has moved, or its build found no cache"
+      : `the tag ${tag} has moved`;
+    const moved = `${Name} has data, and gets another image only because ${cause}`;
     if (guard === "refuse") {
       const Message = `${moved}. Agree with --pull always, or keep its image with --pull missing`;
       outcome.refusals.push({ Kind: "service", Name, Message, IsGuarded: true });
     } else {
-      const next =
-        "Its pull_policy decides for later deploys: missing keeps its image, always agrees";
+      const next = `${isBuilt ? "--pull" : "Its pull_policy"} decides for later deploys: missing keeps its image, always agrees`;
       outcome.warn("service", Name, [`${moved}. ${next}`]);
     }
   }

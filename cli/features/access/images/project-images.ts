@@ -14,7 +14,7 @@ import { runDocker } from "../../../project/docker-driver.ts";
 import { sourceOf } from "../../../project/pull-policy.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
 import { architectureFor, findOwnEngine, type OwnEngine, platformsOfNodes } from "./own-engine.ts";
-import { engineIdOf, readUploads, uploadImage } from "./upload-driver.ts";
+import { inspectImage, readUploads, uploadImage } from "./upload-driver.ts";
 
 /** By the service's name in the file. */
 export type ServiceUploads = ReadonlyMap<string, Upload>;
@@ -33,10 +33,10 @@ const UNTAG_TIMEOUT_MS = 10_000;
 export async function buildAndUpload(
   context: CliContext,
   build: LimitedBuild,
-): Promise<ServiceUploads> {
+): Promise<{ readonly uploads: ServiceUploads; readonly images: ReadonlyMap<string, BuiltImage> }> {
   const { resolved, cluster } = build;
   const names = await servicesToBuild(context, build);
-  if (names.length === 0) return new Map();
+  if (names.length === 0) return { uploads: new Map(), images: new Map() };
   const { run, architecture } = await findOwnEngine(context);
   const nodes = architecturesOf(cluster);
   const wanted = architectureFor(architecture, nodes);
@@ -44,17 +44,14 @@ export async function buildAndUpload(
   const engine: BuildEngine = {
     run: { ...run, env: { ...platform, ...run.env } },
     choosePlatforms: async (listed) => platformsOfNodes(listed, wanted, nodes).slice(0, 1),
-    find: async (name) => {
-      const Id = await engineIdOf(context, run, name);
-      return Id === undefined ? undefined : { Id };
-    },
+    find: (name) => inspectImage(context, run, name),
     untag: (name) => {
       const lasting = { ...context, signal: AbortSignal.timeout(UNTAG_TIMEOUT_MS) };
       return runDocker(lasting, ["image", "rm", "--no-prune", name], run);
     },
   };
   const images = await buildOn(context, engine, build, names);
-  return uploadAll(context, run, resolved, cluster, [...images]);
+  return { uploads: await uploadAll(context, run, resolved, cluster, [...images]), images };
 }
 
 /** Follows `pull_policy`: a service that need not be built is built only if nobody has its image. */

@@ -19,6 +19,7 @@ import { NEW_IMAGE_TIMEOUT_MS } from "../../../api/stack-api.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { progressPrinter } from "../../../context/follow-progress.ts";
+import type { EngineImage } from "../../../project/build-driver.ts";
 import { runDocker } from "../../../project/docker-driver.ts";
 import { imageArchitectureOf, type OwnEngine, orNothing } from "./own-engine.ts";
 import { gzipOf, readSavedImage, type SavedImage } from "./saved-image.ts";
@@ -46,15 +47,17 @@ export async function readUploads(
 }
 
 /** Returns undefined if the engine lacks the image. */
-export async function engineIdOf(
+export async function inspectImage(
   context: CliContext,
   engine: OwnEngine["run"],
   image: string,
-): Promise<string | undefined> {
-  const args = ["image", "inspect", "--format", "{{.Id}}", "--", image];
-  const id = await runDocker(context, args, { ...engine, failure: "" }).catch(orNothing(context));
+): Promise<EngineImage | undefined> {
+  const args = ["image", "inspect", "--format", "{{json .}}", "--", image];
+  const json = await runDocker(context, args, { ...engine, failure: "" }).catch(orNothing(context));
+  if (json === undefined) return undefined;
+  const found: EngineImage = JSON.parse(json);
   // Podman's id has no prefix.
-  return id && `sha256:${id.trim().replace(/^sha256:/, "")}`;
+  return { ...found, Id: `sha256:${found.Id.replace(/^sha256:/, "")}` };
 }
 
 /** @param id of a build that a deploy has just made. By default, the image that has the name now */
@@ -66,7 +69,7 @@ export async function uploadImage(
   id?: string,
 ): Promise<Upload> {
   const Name = parseUploadName(image);
-  const EngineID = id ?? (await engineIdOf(context, engine, Name));
+  const EngineID = id ?? (await inspectImage(context, engine, Name))?.Id;
   if (EngineID === undefined) {
     throw new CliError(
       EXIT.notFound,

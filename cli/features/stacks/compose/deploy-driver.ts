@@ -42,6 +42,7 @@ import {
   withPullFlag,
   yieldNames,
 } from "./images/images-driver.ts";
+import { settleRebuilds } from "./images/rebuilds-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
@@ -174,7 +175,7 @@ async function buildAndDeploy(
     : (retry?.builds ?? (await buildImages(context, resolved, cluster, options, holds)));
   const { built } = builds;
   if (isPlan && built.length > 0) context.note(unbuiltNote(built));
-  const { services, logins, guardedTags } = await nameImages(
+  const named = await nameImages(
     context,
     { ...resolved, project: withSteps(project).project },
     spec.Services,
@@ -182,6 +183,8 @@ async function buildAndDeploy(
     options,
     builds,
   );
+  const rebuilds = { project, cluster, options, builds };
+  const { services, logins, guardedTags } = await settleRebuilds(context, named, rebuilds);
   const { at = began, left = MAX_RETRIES } = retry ?? {};
   const deploy = {
     ...(began && { Began: began }),

@@ -114,6 +114,38 @@ async function movedTag(stage: Stage): Promise<void> {
   assert.equal(await contentOf(stage, "moved_db"), "18");
 }
 
+async function movedBase(stage: Stage, stack: string, skepIn = stage.skepIn.bind(stage)) {
+  const [base, name] = [`${stack}-base`, `${stack}_db`];
+  const move = (content: string) =>
+    stage.manager.engine("build", "-t", base, builtProject(stage, base, content));
+  const db = { ...BUILT, volumes: ["rows:/rows"] };
+  const folder = stage.project(stack, { services: { db }, volumes: { rows: {} } });
+  const up = (...flags: readonly string[]) => skepIn(folder, "up", "--careful", ...flags);
+  const write = (file: string, text: string) => writeFileSync(join(folder, file), text);
+  const dockerfile = `FROM ${base}\nCOPY schema /schema\n`;
+  write("Dockerfile", dockerfile);
+  write("schema", "one");
+  await move("16");
+  await ok(up());
+  const { TaskTemplate } = await specOf(stage, name);
+  // Another version of Compose gives the image other labels.
+  write("Dockerfile", `${dockerfile}LABEL com.docker.compose.other=1\n`);
+  await ok(up());
+  await move("17");
+  write("README", "The build does not read this file.");
+  assert.match(await refused(up()), /has data, .* the tag of its base image has moved/);
+  assert.match(await ok(up("--pull", "missing")), /keeps its image/);
+  await ok(skepIn(folder, "diff", "--exit-code"));
+  assert.doesNotMatch(await ok(up("--no-build")), /Updating/);
+  assert.deepEqual((await specOf(stage, name)).TaskTemplate, TaskTemplate);
+  await ok(up("--pull", "always"));
+  await ok(up("--no-build"));
+  assert.equal(await contentOf(stage, name), "17");
+  write("schema", "two");
+  await ok(up("--pull", "missing"));
+  assert.equal(await stage.exec(name, "cat /schema"), "two");
+}
+
 async function buildSecret(stage: Stage): Promise<void> {
   const web = { ...BUILT, build: { context: ".", secrets: ["npm", "both"] }, secrets: ["both"] };
   const secrets = { npm: { file: "content" }, both: { file: "content" } };
@@ -164,12 +196,21 @@ async function oldEngine(stage: Stage): Promise<void> {
   };
   await ok(up("plain", []));
   assert.match(await refused(up("linked", ["COPY --link content /linked"])), /# syntax=docker/);
+  assert.doesNotMatch(await refused(up("failing", ["RUN false"])), /# syntax=docker/);
   assert.equal(await contentOf(stage, "old_web"), "plain");
 }
 
 export const IMAGES: Sequences = {
   P1: { title: "a build that the cluster cannot keep fails the deploy", play: fullDisk },
   P6: { title: "a moved tag is guarded for a service with data", play: movedTag },
+  "moved-base": {
+    title:
+      "the rebuild of an unchanged project replaces no task with data, also from a limited login",
+    async play(stage) {
+      await movedBase(stage, "based");
+      await movedBase(stage, "crew", await logIn(stage, "crew"));
+    },
+  },
   P9: { title: "a build's secret stays out of the cluster", play: buildSecret },
   "shared-name": {
     title: "two builds of one name each reach their own stack, also from a limited login",

@@ -57,7 +57,7 @@ export interface Builds {
   readonly built: readonly string[];
   /** Only a team's stack has any. */
   readonly uploads?: ServiceUploads;
-  /** What an admin has built. */
+  /** By the service's name in the file. */
   readonly images?: ReadonlyMap<string, BuiltImage>;
   /** Those of `images` that the nodes can get. */
   readonly pins?: ReadonlyMap<string, Pin>;
@@ -112,8 +112,8 @@ export async function buildImages(
       return isInRegistry(context, image, login);
     };
     const limited = { ...build, cluster, flag: options.build, isFound };
-    const uploads = await buildAndUpload(context, limited);
-    return { built: [...uploads.keys()], uploads };
+    const { uploads, images } = await buildAndUpload(context, limited);
+    return { built: [...uploads.keys()], uploads, images };
   }
   const built = await pullOrBuild(context, resolved, cluster, options);
   if (built.length === 0) return { built };
@@ -290,7 +290,7 @@ function storedIn({ running }: ClusterFacts, project: Project, key: string): Ser
   return running.find(({ Name }) => Name === `${project.name}_${key}`) ?? {};
 }
 
-function pinOf({ TaskTemplate: task }: ServiceSpec): Pin {
+export function pinOf({ TaskTemplate: task }: ServiceSpec): Pin {
   return { image: task?.ContainerSpec?.Image ?? "", platforms: task?.Placement?.Platforms ?? [] };
 }
 
@@ -332,11 +332,11 @@ async function wasRebuilt(
   return idOf(stored) !== undefined && idOf(stored) !== (await builtId(context, image, stored));
 }
 
-function idOf(stored: ServiceSpec | undefined): string | undefined {
+export function idOf(stored: ServiceSpec | undefined): string | undefined {
   return stored?.TaskTemplate?.ContainerSpec?.Labels?.[IMAGE_ID_LABEL];
 }
 
-function withImage(
+export function withImage(
   spec: ServiceSpec,
   { image, platforms }: Pin,
   id: string | undefined,

@@ -1,0 +1,163 @@
+/**
+ * Keeps the rebuild of an unchanged project from replacing tasks that have data. Such a service has
+ * a record of its build, which the next build is compared with:
+ *
+ * | the new build has | the service |
+ * |---|---|
+ * | the same content, apart from Compose's labels | keeps its image |
+ * | other content from the same sources | is treated as if its tag had moved |
+ * | other sources, or unknown ones | gets the new image |
+ */
+import { createHash } from "node:crypto";
+import { BUILD_RECORD_LABEL } from "../../../../../shared/domain/labels/service-labels.ts";
+import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
+import { imageOf } from "../../../../../shared/domain/specs/spec-parts.ts";
+import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
+import { type CliContext, warn } from "../../../../context/context.ts";
+import type { BuiltImage } from "../../../../project/build-driver.ts";
+import { digestOfSources } from "../../../../project/build-sources-driver.ts";
+import type { ClusterFacts } from "../../../../project/convert/scope.ts";
+import { rebuildPolicyOf } from "../../../../project/pull-policy.ts";
+import type { Project, Service } from "../../../../project/read/model.ts";
+import {
+  type Builds,
+  type ImageOptions,
+  idOf,
+  type NamedImages,
+  pinOf,
+  withImage,
+  yieldNames,
+} from "./images-driver.ts";
+
+export interface Rebuilds {
+  readonly project: Project;
+  readonly cluster: ClusterFacts;
+  readonly options: ImageOptions;
+  readonly builds: Builds;
+}
+
+interface BuildFacts {
+  readonly sources: string | undefined;
+  readonly content: unknown;
+}
+
+interface Rebuild {
+  readonly verdict: "take" | "guard" | "keep" | "same";
+  readonly record: string | undefined;
+}
+
+export async function settleRebuilds(
+  context: CliContext,
+  named: NamedImages,
+  rebuilds: Rebuilds,
+): Promise<NamedImages> {
+  const { project, cluster, builds } = rebuilds;
+  const storedOf = ({ Name }: ServiceSpec): ServiceSpec =>
+    cluster.running.find((one) => one.Name === Name) ?? {};
+  const changeOf = (spec: ServiceSpec): string => `${imageOf(storedOf(spec))} ${imageOf(spec)}`;
+  const judged = await Promise.all(
+    named.services.map(async (spec) => ({
+      spec,
+      ...(await judge(spec, storedOf(spec), rebuilds)),
+    })),
+  );
+  const having = (...verdicts: readonly Rebuild["verdict"][]): readonly ServiceSpec[] =>
+    judged.filter(({ verdict }) => verdicts.includes(verdict)).map(({ spec }) => spec);
+  // Services that share an image stay together, so a dump's client still fits its database.
+  const dropped = new Set(having("keep", "same").map(changeOf));
+  const kept = named.services.filter((spec) => dropped.has(changeOf(spec)));
+  const built = builds.built.filter((key) =>
+    kept.some(({ Name }) => Name === `${project.name}_${key}`),
+  );
+  await yieldNames(context, project, cluster, { ...builds, built });
+  for (const { Name } of having("keep")) {
+    warn(
+      context,
+      `${Name} keeps its image, because it has data and its sources are unchanged. --pull always takes the new build`,
+    );
+  }
+  const services = judged.map(({ spec, record }) => {
+    const stored = storedOf(spec);
+    return withRecord(
+      kept.includes(spec) ? withImage(spec, pinOf(stored), idOf(stored)) : spec,
+      record,
+    );
+  });
+  const guarded = having("guard").flatMap(({ Name }) => Name ?? []);
+  return { ...named, services, guardedTags: [...named.guardedTags, ...guarded] };
+}
+
+async function judge(
+  spec: ServiceSpec,
+  stored: ServiceSpec,
+  { project, options, builds }: Rebuilds,
+): Promise<Rebuild> {
+  const record = stored.Labels?.[BUILD_RECORD_LABEL];
+  const [image, oldImage] = [imageOf(spec), imageOf(stored)];
+  const makers = [...(builds.images ?? [])].filter(([, { name }]) => image.startsWith(`${name}@`));
+  const [key = "", built] =
+    makers.find(([one]) => spec.Name === `${project.name}_${one}`) ?? makers[0] ?? [];
+  if (built === undefined || !hasData(spec, built)) return { verdict: "take", record };
+  const service = project.services?.[key] ?? {};
+  const facts = await factsOf(service, spec, built);
+  const asNew = recordOf(image, facts).join(" ");
+  if (image === oldImage || !oldImage.startsWith(`${built.name}@`))
+    return { verdict: "take", record: asNew };
+  const asOld = recordOf(oldImage, facts);
+  const [hasSameSources, hasSameContent] = asOld.map(
+    (part, at) => part !== UNKNOWN && part === record?.split(" ")[at],
+  );
+  if (hasSameContent) return { verdict: "same", record: asOld.join(" ") };
+  const verdict =
+    hasSameSources && options.cache !== false ? rebuildPolicyOf(service, options.pull) : "take";
+  return { verdict, record: verdict === "keep" ? record : asNew };
+}
+
+function hasData(spec: ServiceSpec, { Config }: BuiltImage): boolean {
+  if (spec.Mode?.ReplicatedJob || spec.Mode?.GlobalJob) return false;
+  const writes = mountsOf(spec).some(({ Type, ReadOnly }) => Type !== "tmpfs" && !ReadOnly);
+  return writes || Object.keys(Config?.Volumes ?? {}).length > 0;
+}
+
+async function factsOf(
+  { build = {} }: Service,
+  spec: ServiceSpec,
+  { RootFS, Config }: BuiltImage,
+): Promise<BuildFacts> {
+  const { platforms } = pinOf(spec);
+  const digest = await digestOfSources(build);
+  const labels = Object.entries(Config?.Labels ?? {}).filter(
+    ([name]) => !name.startsWith("com.docker.compose."),
+  );
+  // Engines differ in the empty fields that they show. The legacy builder notes the parent in `Image`.
+  const config = Object.entries({ ...Config, Labels: labels, Image: "" }).filter(
+    ([, value]) => value,
+  );
+  const architectures = platforms.map(({ Architecture }) => Architecture);
+  // An engine shows only one of several platforms, so the sources must vouch for the others.
+  const isWhole = RootFS?.Layers !== undefined && (platforms.length <= 1 || digest !== undefined);
+  return {
+    sources: digest && `${digest} ${architectures}`,
+    content: isWhole
+      ? [RootFS.Layers, config.sort(), architectures, platforms.length > 1 && digest]
+      : undefined,
+  };
+}
+
+const UNKNOWN = "-";
+
+/** Each part covers the image too, so the record ends when another command changes the image. */
+function recordOf(image: string, { sources, content }: BuildFacts): readonly string[] {
+  const digestOf = (fact: unknown): string =>
+    createHash("sha256")
+      .update(JSON.stringify([image, fact]))
+      .digest("hex")
+      .slice(0, 24);
+  return [sources, content].map((fact) => (fact === undefined ? UNKNOWN : digestOf(fact)));
+}
+
+function withRecord(spec: ServiceSpec, record: string | undefined): ServiceSpec {
+  return record === undefined
+    ? spec
+    : { ...spec, Labels: { ...spec.Labels, [BUILD_RECORD_LABEL]: record } };
+}

@@ -1,0 +1,74 @@
+import { expect, test } from "vitest";
+import { imageOf } from "../../../../../shared/domain/specs/spec-parts.ts";
+import { tempFolder } from "../../../../../test/lib/temp-folder.ts";
+import { settleRebuilds } from "./rebuilds-driver.ts";
+
+const ROWS = [{ Type: "volume", Source: "rows", Target: "/rows" }];
+const [OLD, NEW] = ["db:1@sha256:a", "db:1@sha256:b"];
+const MOVED = { layer: "moved" };
+
+/** `dump` has no data, and runs the image that `db` builds. */
+async function deploy(
+  running,
+  Image,
+  { layer = "base", from = "pg:16", Mounts = ROWS, config = {}, isBuilt = true, ...options } = {},
+) {
+  const yielded = [];
+  const context = {
+    note() {},
+    api: () => ({ call: async (_path, { body }) => yielded.push(body.YieldsTo) }),
+  };
+  const build = { context: tempFolder(), dockerfile_inline: `FROM ${from}` };
+  const project = { name: "shop", services: { db: { build }, dump: {} } };
+  const Config = { Labels: { "com.docker.compose.version": Image }, ...config };
+  const images = new Map([
+    ["db", { name: "db:1", Id: Image, RootFS: { Layers: [layer] }, Config }],
+  ]);
+  const services = [
+    { Name: "shop_db", TaskTemplate: { ContainerSpec: { Image, Mounts, Labels: {} } } },
+    { Name: "shop_dump", TaskTemplate: { ContainerSpec: { Image, Labels: {} } } },
+  ];
+  const builds = { built: ["db"], ...(isBuilt && { images }) };
+  const rebuilds = { project, cluster: { running }, options, builds };
+  return { ...(await settleRebuilds(context, { services, guardedTags: [] }, rebuilds)), yielded };
+}
+
+test.each([
+  ["another version of Compose", {}],
+  ["a moved base and --pull missing", { ...MOVED, pull: "missing" }],
+])("with %s, the services stay as they are", async (_what, change) => {
+  const { services } = await deploy([], OLD);
+  expect(await deploy(services, NEW, change)).toEqual({
+    services,
+    guardedTags: [],
+    yielded: ["sha256:a"],
+  });
+});
+
+test.each([
+  ["a moved base", ["shop_db"], MOVED],
+  ["a base with other variables", ["shop_db"], { config: { Env: ["PGDATA=/new"] } }],
+  ["data in the image's VOLUME", ["shop_db"], { Mounts: [], config: { Volumes: { "/rows": {} } } }],
+  ["--pull always", [], { ...MOVED, pull: "always" }],
+  ["--pull", [], { ...MOVED, pull: true }],
+  ["--no-cache", [], { ...MOVED, cache: false }],
+  ["an edited Dockerfile", [], { ...MOVED, from: "pg:17", pull: "missing" }],
+  ["no data", [], { ...MOVED, Mounts: [], pull: "missing" }],
+])("with %s, the new build is sent, and guarded for %j", async (_what, guarded, change) => {
+  const { services, guardedTags } = await deploy((await deploy([], OLD)).services, NEW, change);
+  expect([services.map(imageOf), guardedTags]).toEqual([[NEW, NEW], guarded]);
+});
+
+test("an image that another command has set is not kept", async () => {
+  const { services } = await deploy([], OLD);
+  services[0].TaskTemplate.ContainerSpec.Image = "db:1@sha256:c";
+  expect((await deploy(services, NEW, { pull: "missing" })).services.map(imageOf)).toEqual([
+    NEW,
+    NEW,
+  ]);
+});
+
+test("a deploy that builds nothing keeps the record", async () => {
+  const { services } = await deploy([], OLD);
+  expect((await deploy(services, OLD, { isBuilt: false })).services).toEqual(services);
+});

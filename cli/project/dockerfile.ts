@@ -1,0 +1,84 @@
+/** Reads as much of a Dockerfile and a .dockerignore as tells which files a build can depend on. */
+import { posix } from "node:path";
+
+/** The whole context, as a path within it. */
+const ALL = "";
+
+/** The lines of a here-document count as instructions too, which at worst adds a path. */
+function instructionsOf(dockerfile: string): readonly string[] {
+  const joined = dockerfile
+    .replace(/^\s*#.*\r?\n/gm, "")
+    .replace(/\\[ \t]*(\r?\n[ \t]*(?=\r?\n))*\r?\n/g, "");
+  return joined.split("\n").map((line) => line.trim().replace(/^ONBUILD\s+/i, ""));
+}
+
+/** True if the builder of Docker 20.10 can't read the file, and no first line names another one. */
+export function needsNewerSyntax(dockerfile: string): boolean {
+  const newer = /^(COPY|ADD)\s+(--\S+\s+)*--link\b|^(RUN|COPY|ADD)\s(.*\s)?<<-?["']?[a-z_]/i;
+  return (
+    !/^\s*#\s*syntax\s*=/i.test(dockerfile) &&
+    instructionsOf(dockerfile).some((line) => newer.test(line))
+  );
+}
+
+/**
+ * Returns paths within the context that hold all that the build reads there, and maybe more.
+ * Returns undefined if the build may add files from a URL.
+ */
+export function pathsReadBy(dockerfile: string): readonly string[] | undefined {
+  const lines = instructionsOf(dockerfile);
+  if (lines.some((line) => /^ADD\s.*(:\/\/|git@|\$)/i.test(line))) return undefined;
+  return /^\s*#\s*escape\s*=/im.test(dockerfile) ? [ALL] : lines.flatMap(pathsOf);
+}
+
+function pathsOf(instruction: string): readonly string[] {
+  const [verb = "", ...words] = instruction.split(/\s+/);
+  if (/^RUN$/i.test(verb)) {
+    const mounts = words.filter((word) => word.startsWith("--mount"));
+    return mounts.every((mount) => /\bfrom=|\btype=(cache|tmpfs|secret|ssh)/.test(mount))
+      ? []
+      : [ALL];
+  }
+  if (!/^(COPY|ADD)$/i.test(verb) || words.some((word) => word.startsWith("--from="))) return [];
+  if (/["'\\]/.test(instruction)) return [ALL];
+  const sources = words.filter((word) => !word.startsWith("--")).slice(0, -1);
+  // A name with a wildcard or a variable stands for its whole folder.
+  return sources.map((source) => withinContext(source.replace(/[^/]*[*?[$].*/, "")));
+}
+
+function withinContext(path: string): string {
+  return posix.resolve("/", path).slice(1);
+}
+
+export interface IgnoreRules {
+  readonly ignores: (path: string) => boolean;
+  /** True if a line with `!` may take back a path below this folder. */
+  readonly mayKeepBelow: (folder: string) => boolean;
+}
+
+const WILDCARDS: Readonly<Record<string, string>> = {
+  "**/": "(.*/)?",
+  "**": ".*",
+  "*": "[^/]*",
+  "?": "[^/]",
+};
+
+/** The last line that matches a path or one of its folders decides. In doubt, a path is not ignored. */
+export function parseIgnoreFile(text: string): IgnoreRules {
+  const rules = text.split("\n").flatMap((raw) => {
+    const line = raw.trim();
+    const keeps = line.startsWith("!");
+    const isPlain = !/[[\\]|\.\.\//.test(line);
+    if (line === "" || line.startsWith("#") || !(isPlain || keeps)) return [];
+    const glob = isPlain ? withinContext(line.replace(/^!\s*/, "")) : "**";
+    const source = glob.replace(/\*\*\/?|\W/g, (sign) => WILDCARDS[sign] ?? `\\${sign}`);
+    return { keeps, glob, pattern: new RegExp(`^${source}(/|$)`) };
+  });
+  return {
+    ignores: (path) => rules.findLast(({ pattern }) => pattern.test(path))?.keeps === false,
+    mayKeepBelow: (folder) =>
+      rules.some(
+        ({ keeps, glob }) => keeps && (glob.startsWith(`${folder}/`) || /\*\*|[*?].*\//.test(glob)),
+      ),
+  };
+}
