@@ -66,7 +66,13 @@ export interface CapabilityNode {
   >;
   readonly session: Pick<
     AgentSession,
-    "connected" | "leaderAddr" | "advertisedLeaderAddr" | "onConnected" | "sendUsage" | "topics"
+    | "askLeader"
+    | "connected"
+    | "leaderAddr"
+    | "advertisedLeaderAddr"
+    | "onConnected"
+    | "sendUsage"
+    | "topics"
   >;
   readonly streams: Pick<TaskStreamClient, "toImages" | "toTransfer" | "reaches">;
   readonly clock: Clock;

@@ -7,6 +7,7 @@ import type { skep } from "../../proto/messages.ts";
 import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import type { NodeDescription } from "../../shared/domain/objects.ts";
 import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../shared/domain/version.ts";
+import { duringAll } from "../../shared/node/abort-with.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { Rng } from "../../shared/util/rng.ts";
@@ -52,6 +53,8 @@ export class AgentSession {
   readonly #descriptions: DescriptionLoop;
   readonly #topics: TopicExchange;
   readonly #listeners = new Set<(connected: boolean) => void>();
+  /** Each gets the numbers of the heartbeats that the leader answers. */
+  readonly #askers = new Set<(seq: number) => void>();
   #stream: SessionStream | undefined;
   /** The manager of the current stream has answered with this instead of a welcome. */
   #redirect: skep.v1.Redirect.$Properties | undefined;
@@ -116,6 +119,26 @@ export class AgentSession {
   onConnected(listener: (connected: boolean) => void): { close(): void } {
     this.#listeners.add(listener);
     return { close: () => void this.#listeners.delete(listener) };
+  }
+
+  /**
+   * Resolves with true when the leader has answered a heartbeat that was sent after this call, and
+   * with false after `ms` or an abort. `connected` stays true for seconds after the network is cut.
+   */
+  async askLeader(ms: number, signal: AbortSignal): Promise<boolean> {
+    const first = this.#heartbeatSeq + 1;
+    const answered = new AbortController();
+    const hear = (seq: number): void => {
+      if (seq >= first) answered.abort();
+    };
+    const ask = (): void => void this.#stream?.offer({ heartbeat: { seq: ++this.#heartbeatSeq } });
+    const sessions = this.onConnected(ask);
+    this.#askers.add(hear);
+    ask();
+    await duringAll([signal, answered.signal], (either) => sleep(this.#options.clock, ms, either));
+    this.#askers.delete(hear);
+    sessions.close();
+    return answered.signal.aborted && !signal.aborted;
   }
 
   /**
@@ -246,6 +269,8 @@ export class AgentSession {
     else if (message.logSubscription) logs?.subscribe(message.logSubscription, stream.connection);
     else if (message.orders) this.#topics.receive(message.orders);
     else if (message.taskStream) taskStreams?.open(message.taskStream);
+    else if (message.heartbeatAck)
+      for (const hear of this.#askers) hear(message.heartbeatAck.seq ?? 0);
   }
 
   #welcome(stream: SessionStream, welcome: skep.v1.Welcome.$Properties): void {

@@ -4644,6 +4644,8 @@ export namespace skep {
 
             byScript: boolean;
 
+            asksLeader: boolean;
+
             static encode(message: skep.v1.FloatingAddress.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.FloatingAddress & skep.v1.FloatingAddress.$Shape;
@@ -4662,6 +4664,8 @@ export namespace skep {
                 device?: (string|null);
 
                 byScript?: (boolean|null);
+
+                asksLeader?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

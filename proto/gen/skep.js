@@ -14105,6 +14105,8 @@ export const skep = $root.skep = (() => {
 
             FloatingAddress.prototype.byScript = false;
 
+            FloatingAddress.prototype.asksLeader = false;
+
             FloatingAddress.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -14122,6 +14124,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.device);
                 if (message.byScript != null && $Object.hasOwnProperty.call(message, "byScript") && message.byScript !== false)
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.byScript);
+                if (message.asksLeader != null && $Object.hasOwnProperty.call(message, "asksLeader") && message.asksLeader !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.asksLeader);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -14198,6 +14202,15 @@ export const skep = $root.skep = (() => {
                                 message.byScript = value;
                             else
                                 delete message.byScript;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.asksLeader = value;
+                            else
+                                delete message.asksLeader;
                             continue;
                         }
                     }

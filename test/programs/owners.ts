@@ -122,7 +122,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["sites"],
     paths: ["manager/features/stacks/rollback.ts", "shared/domain/nodes/edge-nodes.ts"],
     tests: [
-      ...conformance("acme/pebble", "keepalived/keepalived"),
+      ...conformance("acme/pebble", "hosters/scripts", "keepalived/keepalived"),
       ...testsIn("conformance/haproxy")("applications", "life", "proxies", "requests"),
       ...testsIn("conformance/haproxy")("rules", "sticky", "exceptions", "reach"),
       ...e2e("unreachable-sites"),

@@ -5,7 +5,7 @@ describe.each(["secrets", "configs"])("one of the %s", (kind) => {
   const saidOf = (service, use) =>
     convertWeb(
       { restart: "always", ...service, [kind]: [{ source: "key", ...use }] },
-      { [kind]: { key: { content: "x" } } },
+      { [kind]: { key: { external: true } } },
     ).said;
 
   test.each([

@@ -47,7 +47,11 @@ export function expectLoss(
   const stop = up < needed ? ": nothing would be deployed, restarted or moved" : "";
   const text = `${up} of ${all} would be left, and the quorum needs ${needed}${stop}`;
   const images = imageCosts(node, asked);
-  const certain = [...siteCosts(tx, node, asked), ...images, ...volumeCosts(tx, view, node, now)];
+  const certain = [
+    ...siteCosts(tx, node, asked, up >= needed),
+    ...images,
+    ...volumeCosts(tx, view, node, now),
+  ];
   const guests = [...tx.all("service")].flatMap((one) => guestOf(tx, view, one, node) ?? []);
   const losesData =
     guests.some((one) => one.losesData) ||
@@ -133,13 +137,18 @@ function imageCosts(node: Node, { soleImages = [] }: LossQuestion): readonly Cos
     });
 }
 
-function siteCosts(tx: ReadTx, node: Node, { addresses }: LossQuestion): readonly Cost[] {
+function siteCosts(
+  tx: ReadTx,
+  node: Node,
+  { addresses }: LossQuestion,
+  hasQuorum: boolean,
+): readonly Cost[] {
   const edges = stakes.liveEdges(tx);
   const others = edges.filter(({ id }) => id !== node.id).map(hostnameOf);
   if (others.length === edges.length) return [];
-  const held = addresses.flatMap(({ Address: name, Edges }): readonly Cost[] => {
+  const held = addresses.flatMap(({ Address: name, Edges, AskLeader }): readonly Cost[] => {
     if (!Edges.some(({ NodeID, State }) => NodeID === node.id && State === "holding")) return [];
-    const ready = edgesWith({ Edges }, "ready");
+    const ready = AskLeader && !hasQuorum ? [] : edgesWith({ Edges }, "ready");
     const end = ready.length > 0 ? `move to ${namesOf(ready, "or")}` : "find no other edge";
     const text = `the floating address ${name} would ${end}`;
     return [{ kind: "sites", name, left: ready.length, text }];

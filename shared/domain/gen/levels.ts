@@ -54,6 +54,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Cluster.succession","level":4,"path":["succession"]},
     {"name":"the field Cluster.httpTrust","level":4,"path":["httpTrust"]},
     {"name":"the field Cluster.floatingAddresses","level":4,"path":["floatingAddresses"]},
+    {"name":"the field FloatingAddress.asksLeader","level":6,"path":["floatingAddresses","asksLeader"]},
     {"name":"the field Cluster.auditKeepMs","level":4,"path":["auditKeepMs"]},
     {"name":"the field Cluster.accessCa","level":4,"path":["accessCa"]},
     {"name":"the field Cluster.accessPort","level":4,"path":["accessPort"]},

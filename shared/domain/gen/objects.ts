@@ -2645,6 +2645,8 @@ export interface FloatingAddress {
   readonly device?: string;
   /** the operator's script has a cloud route it to its holder */
   readonly byScript?: boolean;
+  /** an edge calls that script only after the leader has answered it */
+  readonly asksLeader?: boolean;
 }
 
 export function encodeFloatingAddress(value: FloatingAddress): skep.v1.FloatingAddress.$Properties {
@@ -2655,6 +2657,7 @@ export function encodeFloatingAddress(value: FloatingAddress): skep.v1.FloatingA
   };
   if (value.device !== undefined) wire.device = value.device;
   if (value.byScript !== undefined) wire.byScript = value.byScript;
+  if (value.asksLeader !== undefined) wire.asksLeader = value.asksLeader;
   return wire;
 }
 
@@ -2666,6 +2669,7 @@ export function decodeFloatingAddress(wire: skep.v1.FloatingAddress.$Properties)
   };
   if (wire.device) value.device = wire.device;
   if (wire.byScript) value.byScript = wire.byScript;
+  if (wire.asksLeader) value.asksLeader = wire.asksLeader;
   return value;
 }
 

@@ -134,6 +134,67 @@ export function floating(): void {
       await allReady(second);
     }, 600_000);
 
+    test("is not taken from a hoster by an edge that is cut off, even if it was the leader", async () => {
+      const [asking, plain] = ["192.0.2.7", "192.0.2.8"];
+      const script = "/etc/skep/floating-address";
+      const install = `mkdir -p /etc/skep; printf '#!/bin/sh\\necho "$@" >> /run/calls\\n' > ${script}; chmod 755 ${script}`;
+      const forget = () =>
+        Promise.all(hosts.nodes.map((one) => one.runOk("sh", "-c", ": > /run/calls")));
+      const hasTaken = async (one: Host, address: string) =>
+        (await one.runOk("cat", "/run/calls")).includes(`take ${address}`);
+      const settled = (asked: Host): Promise<Host[]> =>
+        eventually("each address has one holder and no problem", BOUND_MS, async () => {
+          const listed = await asked.skepOk(
+            "http",
+            "address",
+            "ls",
+            "--format",
+            "{{.Holder}}/{{.Standby}}/{{.Problem}}",
+          );
+          const holders = listed.match(/^host-\d(?=\/host-\d, host-\d\/$)/gm) ?? [];
+          return (
+            holders.length === 4 &&
+            holders.slice(2).map((holder) => hosts.nodes.find(({ name }) => name === holder))
+          );
+        });
+      for (const one of hosts.nodes) await one.runOk("sh", "-c", install);
+      await hosts.first.skepOk("http", "address", "add", asking, "--script", "--ask-leader");
+      await hosts.first.skepOk("http", "address", "add", plain, "--script");
+      const nodes = await hosts.first.dockerOk(
+        "node",
+        "ls",
+        "--format",
+        "{{.Hostname}} {{.ManagerStatus}}",
+      );
+      const leader = hosts.nodes.find(({ name }) => nodes.includes(`${name} Leader`));
+      await leader.dockerOk("node", "update", "--availability", "drain", leader.name);
+      await eventually(
+        "other edges hold both",
+        BOUND_MS,
+        async () => !(await settled(leader)).includes(leader),
+      );
+      await leader.dockerOk("node", "update", "--availability", "active", leader.name);
+
+      await forget();
+      leader.cut();
+      await eventually("--script alone takes its address", BOUND_MS, () => hasTaken(leader, plain));
+      await eventually("the edge has asked in vain", 30_000, () =>
+        leader.log().includes("until the leader answers"),
+      );
+      expect(await hasTaken(leader, asking)).toBe(false);
+      leader.heal();
+
+      const [holder] = await settled(besides(leader)[0]);
+      await forget();
+      holder.cut();
+      await eventually("another edge takes over", BOUND_MS, async () =>
+        (await Promise.all(besides(holder).map((one) => hasTaken(one, asking)))).includes(true),
+      );
+      holder.heal();
+      await settled(holder);
+      await holder.skepOk("http", "address", "rm", asking, plain);
+    }, 600_000);
+
     test("moves without a quorum, to an edge that has rebooted meanwhile", async () => {
       const holder = await holderAmong(hosts.nodes);
       const [rebooted, off] = besides(holder);

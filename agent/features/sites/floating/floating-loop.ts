@@ -14,9 +14,9 @@ import { RoutedAddresses } from "./routed-addresses-driver.ts";
 import { AddressScript, type ScriptOptions, scriptLack } from "./script-driver.ts";
 
 export interface FloatingOptions
-  extends Omit<KeepalivedOptions & ScriptOptions, "onChange">,
+  extends Omit<KeepalivedOptions & ScriptOptions, "onChange" | "session">,
     HealthOptions {
-  readonly session: Pick<CapabilityNode["session"], "connected" | "onConnected">;
+  readonly session: Pick<CapabilityNode["session"], "askLeader" | "connected" | "onConnected">;
   /** Without a report, the address is no longer this edge's concern. */
   readonly report: (address: IpAddress, report: HolderReport | undefined) => void;
 }
@@ -116,7 +116,7 @@ export class FloatingLoop {
         serves: this.#serves,
         holds: this.#holds(one),
         isConnected: this.#options.session.connected,
-        hasFailed: this.#scripts.get(one.address)?.isShunned === true,
+        hasFailed: this.#cannotTake(one),
       }),
     );
     const scripted = addresses.filter(({ byScript }) => byScript === true);
@@ -140,6 +140,13 @@ export class FloatingLoop {
 
   #holds(floating: Floating): boolean {
     return this.#keepalived.stateOf(floating) === "MASTER";
+  }
+
+  /** An edge that hears its peers but no leader must not keep the address from one that hears both. */
+  #cannotTake({ address, asksLeader = false }: Floating): boolean {
+    const script = this.#scripts.get(address);
+    if (script?.isTaken) return false;
+    return script?.isShunned === true || (asksLeader && !this.#options.session.connected);
   }
 
   #watchHealth(isNeeded: boolean): void {
@@ -184,7 +191,7 @@ export class FloatingLoop {
       this.#scripts.set(address, new AddressScript(options, address));
     }
     for (const [address, script] of this.#scripts) {
-      script.follow(held.some((one) => one.address === address));
+      script.follow(held.find((one) => one.address === address));
       const isOrdered = this.#order?.addresses.some(
         (one) => one.address === address && one.byScript,
       );

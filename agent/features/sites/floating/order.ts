@@ -36,6 +36,7 @@ const ORDER = object({
       routerId: integer(1, 255),
       device: string,
       byScript: boolean,
+      asksLeader: boolean,
     }),
   ),
   edges: list(string),
@@ -56,6 +57,7 @@ export function parseOrder(document: unknown): Order {
         routerId: one.routerId ?? refuse("routerId", "expected a number"),
         ...(one.device !== undefined && { device: parseDevice(one.device) }),
         ...(one.byScript === true && { byScript: true }),
+        ...(one.asksLeader === true && { asksLeader: true }),
       };
     }),
     edges: edges.map(ipOf),

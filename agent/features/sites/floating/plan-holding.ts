@@ -48,7 +48,7 @@ export interface Standing {
   readonly holds: boolean;
   /** The edge has a session with the leader. */
   readonly isConnected: boolean;
-  /** The operator's script has recently failed to take the address. */
+  /** The operator's script has recently failed to take the address, or may not try. */
   readonly hasFailed: boolean;
 }
 

@@ -6,9 +6,12 @@ import { messageOf } from "../../../../shared/util/errors.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
+import type { CapabilityNode } from "../../../capability/capability.ts";
+import type { Floating } from "./order.ts";
 
 export interface ScriptOptions {
   readonly scriptFile: string;
+  readonly session: Pick<CapabilityNode["session"], "askLeader">;
   readonly onChange: () => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -40,6 +43,7 @@ export class AddressScript {
   /** `taking` lasts from the first call of `take` until one succeeds. */
   #phase: "released" | "taking" | "taken" = "released";
   #call: Promise<void> | undefined;
+  #asking: AbortController | undefined;
   #calledAt: Instant = 0;
   #failure = "";
 
@@ -66,21 +70,27 @@ export class AddressScript {
     return this.#failure !== "" && !this.isTaken && this.#sinceCallMs() < SHUN_MS;
   }
 
-  /** Starts the call that is due, if any. */
-  follow(holds: boolean): void {
+  /**
+   * Starts the call that is due, if any.
+   * @param held the address's settings, while the edges have elected this one
+   */
+  follow(held: Floating | undefined): void {
+    const holds = held !== undefined;
+    if (!holds) this.#asking?.abort();
     if (this.#call !== undefined) return;
     const pauseMs = this.#failure === "" ? REPEAT_MS : RETRY_MS;
     const isDue = this.#phase === "released" || this.#sinceCallMs() >= pauseMs;
     if (holds ? !isDue : this.#phase === "released") return;
-    this.#call = (holds ? this.#take() : this.#release()).then(() => {
+    this.#call = (holds ? this.#take(held) : this.#release()).then(() => {
       this.#call = undefined;
       this.#options.onChange();
     });
   }
 
   async release(): Promise<void> {
+    this.#asking?.abort();
     await this.#call;
-    this.follow(false);
+    this.follow(undefined);
     await this.#call;
   }
 
@@ -88,7 +98,24 @@ export class AddressScript {
     return Math.abs(this.#options.clock.now() - this.#calledAt);
   }
 
-  async #take(): Promise<void> {
+  /** An edge without its private network elects itself, and still reaches the cloud's API. */
+  async #hearsLeader(): Promise<boolean> {
+    const { session, logger } = this.#options;
+    const isFirst = this.#asking?.signal.aborted !== false;
+    this.#asking = new AbortController();
+    const hears = await session.askLeader(RETRY_MS, this.#asking.signal);
+    if (hears) this.#asking = undefined;
+    else if (isFirst && !this.#asking.signal.aborted) {
+      logger.warn(
+        { address: this.#address },
+        "the edge takes no floating address until the leader answers",
+      );
+    }
+    return hears;
+  }
+
+  async #take({ asksLeader }: Floating): Promise<void> {
+    if (asksLeader && !(await this.#hearsLeader())) return;
     if (this.#phase === "released") this.#phase = "taking";
     this.#failure = await this.#run("take");
     this.#calledAt = this.#options.clock.now();

@@ -1,6 +1,9 @@
 /** `skep http address` manages the addresses that move to an edge that serves. */
 import type { Command } from "commander";
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
+import { releasesWith } from "../../../../shared/domain/feature-level.ts";
 import {
+  ASK_LEADER_LEVEL,
   parseFloatingAddress,
   SCRIPT_FILE,
 } from "../../../../shared/features/sites/floating/address.ts";
@@ -10,6 +13,8 @@ import {
   edgesWith,
 } from "../../../../shared/features/sites/floating/address-report.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
+import { managersLevel } from "../../../api/api-verdict.ts";
+import { CliError, EXIT } from "../../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../../base/output.ts";
 import { type CliContext, warn, withOutput } from "../../../context/context.ts";
 
@@ -25,6 +30,7 @@ const COLUMNS = {
 interface AddOptions {
   readonly interface?: string;
   readonly script?: true;
+  readonly askLeader?: true;
 }
 
 export function registerAddresses(http: Command, context: CliContext): void {
@@ -40,8 +46,14 @@ export function registerAddresses(http: Command, context: CliContext): void {
       "The edges' interface (default: the one in the address's network)",
     )
     .option("--script", `Call ${SCRIPT_FILE} on the edge, to move a cloud's address`)
-    .action(async (Address: string, { interface: Interface, script: Script }: AddOptions) => {
-      const body = { Address, Interface, Script };
+    .option(
+      "--ask-leader",
+      "With --script: an edge that can't reach the leader does not take the address",
+    )
+    .action(async (Address: string, options: AddOptions) => {
+      const { interface: Interface, script: Script, askLeader: AskLeader } = options;
+      if (AskLeader) await requireAskLeader(context);
+      const body = { Address, Interface, Script, AskLeader };
       const { Warnings = [] } = await context
         .api()
         .call<{ Warnings?: readonly string[] }>(PATH, { method: "POST", body });
@@ -70,13 +82,23 @@ export function registerAddresses(http: Command, context: CliContext): void {
   });
 }
 
+async function requireAskLeader({ api }: CliContext): Promise<void> {
+  if (managersLevel(await api().call<readonly ApiNode[]>("/nodes")) >= ASK_LEADER_LEVEL) return;
+  const needed = releasesWith(ASK_LEADER_LEVEL);
+  throw new CliError(
+    EXIT.failed,
+    `--ask-leader needs ${needed} on all managers: run \`skep upgrade\``,
+  );
+}
+
 function rowOf(status: AddressStatus): Record<keyof typeof COLUMNS | "ID", string> {
+  const script = status.AskLeader ? "script, asks leader" : "script";
   return {
     ID: status.Address,
     Address: status.Address,
     Holder: edgesWith(status, "holding").join(", ") || "-",
     Standby: edgesWith(status, "ready").join(", ") || "-",
-    MovedBy: status.Script ? "script" : "keepalived",
+    MovedBy: status.Script ? script : "keepalived",
     Problem: plainLine(status.Problem),
   };
 }

@@ -99,3 +99,20 @@ test.each([
   expect(await list()).toMatchObject([{ Address: "192.0.2.50/24", Problem }]);
   expect(findings().map(({ severity, title }) => `${severity}: ${title}`)).toEqual(problems);
 });
+
+test("only an address with a script can ask the leader, which an older edge would not do", async () => {
+  const running = (one, skepVersion) => ({
+    ...one,
+    description: { ...one.description, skepVersion },
+  });
+  const { add, list, orders } = await world([
+    running(EDGES[0], "0.6.0"),
+    running(EDGES[1], "0.5.0"),
+  ]);
+  await expect(add("192.0.2.50", { AskLeader: true })).rejects.toThrow("add --script");
+  expect(await add("192.0.2.50", { Script: true, AskLeader: true })).toEqual([
+    "the edge host-b does not ask the leader until you upgrade it",
+  ]);
+  expect(await list()).toMatchObject([{ Script: true, AskLeader: true }]);
+  expect(orders()[0][1].addresses).toMatchObject([{ asksLeader: true }]);
+});

@@ -1,7 +1,10 @@
 /** The leader's actions behind `skep http address`. */
+
+import { levelOf } from "../../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { FloatingAddress } from "../../../../shared/domain/objects.ts";
 import {
+  ASK_LEADER_LEVEL,
   MAX_ADDRESSES,
   parseDevice,
   parseFloatingAddress,
@@ -22,7 +25,12 @@ import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { candidatesIn } from "./plan-orders.ts";
 import { reportAddresses } from "./report.ts";
 
-const ADDITION = object({ Address: string, Interface: string, Script: boolean });
+const ADDITION = object({
+  Address: string,
+  Interface: string,
+  Script: boolean,
+  AskLeader: boolean,
+});
 /** An operator's own keepalived most likely has a low router id. The highest possible is 255. */
 const FIRST_ROUTER_ID = 200;
 
@@ -33,13 +41,21 @@ export const listAddresses: ClusterAction =
 
 /** Replaces the settings of an address that exists. */
 export const addAddress: ClusterAction = (document) => {
-  const { Address = "", Interface, Script = false } = conform(document, ADDITION, "");
+  const {
+    Address = "",
+    Interface,
+    Script = false,
+    AskLeader = false,
+  } = conform(document, ADDITION, "");
+  if (AskLeader && !Script)
+    refuse("AskLeader", "expected only for an address that a script moves: add --script");
   const { address, network: given } = parseFloatingAddress(Address);
   // A cloud routes the address to the node, which must get no route to its neighbours from it.
   const network = Script ? { ...given, prefix: given.width } : given;
   const settings = {
     ...(Interface !== undefined && { device: parseDevice(Interface) }),
     ...(Script && { byScript: true }),
+    ...(AskLeader && { asksLeader: true }),
   };
   return (tx) => {
     checkUnused(tx, address, network);
@@ -51,7 +67,7 @@ export const addAddress: ClusterAction = (document) => {
     const routerId = known?.routerId ?? freeRouterId(all);
     const added = { address, prefix: network.prefix, routerId, ...settings };
     store(tx, known ? all.map((one) => (one === known ? added : one)) : [...all, added]);
-    return warningsOf(tx);
+    return warningsOf(tx, AskLeader);
   };
 };
 
@@ -101,12 +117,16 @@ function checkUnused(tx: ReadTx, address: IpAddress, network: IpNetwork): void {
   }
 }
 
-function warningsOf(tx: ReadTx): readonly string[] {
+function warningsOf(tx: ReadTx, asksLeader: boolean): readonly string[] {
   const candidates = candidatesIn(tx);
   const unable = candidates.filter((one) => "problem" in one);
   const warnings = unable.map(
     ({ node, problem }) => `the edge ${hostnameOf(node)} can't hold the address: ${problem}`,
   );
+  for (const { node } of candidates) {
+    if (!asksLeader || levelOf(node) >= ASK_LEADER_LEVEL) continue;
+    warnings.push(`the edge ${hostnameOf(node)} does not ask the leader until you upgrade it`);
+  }
   if (candidates.length - unable.length < 2) {
     warnings.push("the address needs two edges to outlast a machine: see `skep http edges`");
   }

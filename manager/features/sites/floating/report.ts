@@ -25,7 +25,7 @@ export function reportAddresses(tx: ReadTx, views: ViewReader): readonly Address
   if (addresses.length === 0) return [];
   const [candidates, holders] = [candidatesIn(tx), views.read(HOLDERS)];
   const hasSites = sitesIn(tx).length > 0;
-  return addresses.map(({ address, prefix, device, byScript = false }) => {
+  return addresses.map(({ address, prefix, device, byScript = false, asksLeader }) => {
     const Edges = candidates
       .map((candidate): HolderStatus => {
         const { node } = candidate;
@@ -41,6 +41,7 @@ export function reportAddresses(tx: ReadTx, views: ViewReader): readonly Address
       Address: `${address}/${prefix}`,
       ...(device !== undefined && { Interface: device }),
       Script: byScript,
+      ...(asksLeader && { AskLeader: asksLeader }),
       Edges,
       Problem: problems.join("; "),
     };

@@ -11,6 +11,8 @@ export interface AddressStatus {
   readonly Interface?: string;
   /** True if the operator's script moves the address. */
   readonly Script: boolean;
+  /** Set if an edge takes the address only after the leader has answered it. */
+  readonly AskLeader?: true;
   readonly Edges: readonly HolderStatus[];
   /** Empty while exactly one edge holds the address, and no edge has a problem with it. */
   readonly Problem: string;

@@ -14,6 +14,8 @@ import {
 } from "../../../util/ip.ts";
 
 export const MAX_ADDRESSES = 32;
+/** Older managers and edges ignore `asksLeader`. */
+export const ASK_LEADER_LEVEL = 6;
 /** The operator installs this program on each edge, for addresses that a cloud moves. */
 export const SCRIPT_FILE = "/etc/skep/floating-address";
 
@@ -23,6 +25,8 @@ export interface AddressSettings {
   /** Without it, an edge takes the device whose network contains the address. */
   readonly device?: string;
   readonly byScript?: boolean;
+  /** An edge has the script take the address only right after an answer of the leader. */
+  readonly asksLeader?: boolean;
 }
 
 const LINK_LOCAL = ["169.254.0.0/16", "fe80::/10"].flatMap((cidr) => parseCidr(cidr) ?? []);
