@@ -120,7 +120,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   sites: {
     onHosts: "skep.http",
     scenarios: ["sites"],
-    paths: ["manager/features/stacks/rollback.ts", "shared/domain/nodes/edge-nodes.ts"],
+    paths: [
+      "manager/features/stacks/rollback.ts",
+      "shared/domain/nodes/edge-nodes.ts",
+      "deploy/floating-address/",
+    ],
     tests: [
       ...conformance("acme/pebble", "hosters/scripts", "keepalived/keepalived"),
       ...testsIn("conformance/haproxy")("applications", "life", "proxies", "requests"),

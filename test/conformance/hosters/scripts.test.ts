@@ -7,6 +7,9 @@ import { json } from "node:stream/consumers";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { runProgram } from "../../../shared/node/programs/run.ts";
+import { debianRoot } from "../../lib/hosts/debian.ts";
+import { SERVERS } from "../../lib/hosts/engines.ts";
+import { LONG } from "../../lib/later.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { tempFolder } from "../../lib/temp-folder.ts";
 import { ADDRESS, APIS, Hoster, OWN } from "./mock-hosters.ts";
@@ -37,6 +40,9 @@ async function run(
   );
   writeFileSync(`${file}.token`, token);
   writeFileSync(join(folder, "sleep"), "#!/bin/sh\n", { mode: 0o755 });
+  // The tests' own Debian has no jq.
+  const jq = `#!/bin/sh\nexec chroot ${await debianRoot(SERVERS)} /usr/bin/jq "$@"\n`;
+  writeFileSync(join(folder, "jq"), jq, { mode: 0o755 });
   const env = { PATH: `${folder}:${process.env["PATH"]}`, SERVER_NAME: name };
   return {
     ...(await runProgram(["sh", file, verb, address], { env, limitMs: 60_000 })),
@@ -44,7 +50,7 @@ async function run(
   };
 }
 
-describe.skipIf(unavailable("curl", "jq"))("the script for", () => {
+describe.skipIf(unavailable("curl", "mmdebstrap"))("the script for", LONG, () => {
   describe.each(Object.keys(APIS))("%s", (api) => {
     test.each([
       ["takes the address from another server", {}, [OWN]],

@@ -1,11 +1,13 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { expect, test } from "vitest";
-import { unavailable } from "../../../../test/lib/machine.ts";
+import { skipBecause } from "../../../../test/lib/machine.ts";
 import { textOf } from "./archives.ts";
 import { debianContents } from "./contents.ts";
 import { smallSkep } from "./testing.ts";
 
-test.skipIf(unavailable("perl"))("the package adds skepd to the exemptions of needrestart", () => {
+const lacksPerl = skipBecause(spawnSync("perl", ["-e", ""]).error?.message);
+
+test.skipIf(lacksPerl)("the package adds skepd to the exemptions of needrestart", () => {
   const { control, data } = debianContents(smallSkep(), undefined);
   const file = "etc/needrestart/conf.d/skep.conf";
   const input = `use strict;
