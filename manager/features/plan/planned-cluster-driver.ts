@@ -252,7 +252,8 @@ function pauseSchedule(tx: WriteTx, { id }: Service): void {
 
 /** The plan's clock jumps past any expiry. The manager checks the real one before each question. */
 function keepLogin(tx: WriteTx, access: Access): void {
-  tx.update("access", { ...access, expiresMs: Number.MAX_SAFE_INTEGER });
+  // A client asks the plan for its login, so the end must be a date that can be printed.
+  tx.update("access", { ...access, expiresMs: Date.UTC(9999, 0) });
 }
 
 /** Clients wait until a service's update is over, also if it can't go on or its canary waits. */
