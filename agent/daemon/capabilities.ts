@@ -27,6 +27,7 @@ import { floatingAddresses } from "../features/sites/floating/capability.ts";
 import { volumeBackups } from "../features/volume-backups/capability.ts";
 import { snapshotFiller } from "../features/volume-backups/restore-driver.ts";
 import { volumeTransfers } from "../features/volumes/capability.ts";
+import { storageCheck } from "../features/volumes/storage-check/capability.ts";
 import { imageExchange } from "../images/capability.ts";
 import type { Images } from "../images/images-driver.ts";
 import { nameServer } from "../name-server/capability.ts";
@@ -54,6 +55,7 @@ export function listCapabilities(
     engineCheck,
     loopCheck,
     mountCheck,
+    storageCheck,
     portCheck,
     freezeCheck,
     rebootCheck,

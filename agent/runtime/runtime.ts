@@ -107,6 +107,8 @@ export interface Observed {
   readonly imageId?: string;
   /** The container may write a volume. Only this tells of the volumes that its image asks for. */
   readonly writesVolume?: boolean;
+  /** The names of the engine's volumes, by their paths in the container. */
+  readonly volumeNames?: Readonly<Record<string, string>>;
   readonly error: string;
   readonly startedMs: Instant | null;
   readonly finishedMs: Instant | null;

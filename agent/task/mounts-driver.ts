@@ -22,6 +22,7 @@ type OnWait = (error: TaskError | undefined) => void;
 
 /** An engine's call that takes this much longer than it should probably hangs. */
 const SLOW_CALL_MS = 15_000;
+const LOOK_AGAIN_MS = 1_000;
 
 export function hostPathsOf({ runtime }: MountHost, container: ContainerSpec): readonly string[] {
   const sources = (container.Mounts ?? []).map((mount) => {
@@ -48,6 +49,24 @@ export async function awaitMounts(
     await awaitAnswer(clock, path, look, (text) =>
       onWait(text === undefined ? undefined : taskError({ kind: "silent-path", path })),
     );
+  }
+}
+
+/** Resolves when `find` returns no obstacle, or the signal has aborted. */
+export async function awaitNoObstacle(
+  clock: Clock,
+  find: () => Promise<TaskError | undefined> | undefined,
+  onWait: OnWait,
+  signal: AbortSignal,
+): Promise<void> {
+  for (let told: string | undefined; !signal.aborted; ) {
+    const obstacle = await find()?.catch((error: unknown): undefined => {
+      if (!signal.aborted) throw error;
+    });
+    if (obstacle?.err !== told) onWait(obstacle);
+    if (obstacle === undefined) return;
+    told = obstacle.err;
+    await sleep(clock, LOOK_AGAIN_MS, signal);
   }
 }
 

@@ -23,7 +23,7 @@ import { dialDirectly } from "../sockets/dial/dial-driver.ts";
 import { ContainerHooks } from "./container-hooks-driver.ts";
 import { awaitHostPorts } from "./host-ports-driver.ts";
 import { awaitListeners, listenersOf } from "./listening-driver.ts";
-import { awaitMounts, explainSlowCall, hostPathsOf } from "./mounts-driver.ts";
+import { awaitMounts, awaitNoObstacle, explainSlowCall, hostPathsOf } from "./mounts-driver.ts";
 import type { EngineStep, Networking, Verdict } from "./next-step.ts";
 import { awaitOwnDevices, type DeviceHost } from "./own-devices-driver.ts";
 import type { TaskHooks } from "./task-hooks.ts";
@@ -33,7 +33,7 @@ export interface TaskHost extends VolumeHost, DeviceHost {
   /** Absent in simulations. */
   readonly network?: NodeNetwork;
   /** Absent in simulations. */
-  readonly hooks?: Pick<TaskHooks, "prepare" | "start" | "beforeRemove">;
+  readonly hooks?: Pick<TaskHooks, "obstacle" | "prepare" | "start" | "beforeRemove">;
   readonly rng: Rng;
   readonly logger: Logger;
   /** Aborts when the agent stops. */
@@ -154,11 +154,14 @@ export class TaskSteps {
         if (!step.isRemake && this.#host.checksOf(this.#id).length > 0) {
           await this.#awaitVolumes(signal);
         }
+        await this.#awaitStorage(signal);
+        signal.throwIfAborted();
         if (this.#loop.hasLostPart() && this.hasNetworks) await network?.repair?.(signal);
         await this.#attach(signal);
         break;
       case "start":
         await this.#awaitMounts(signal);
+        await this.#awaitStorage(signal);
         if (!this.#loop.ends() && (await this.#awaitTurn(signal))) break;
         return this.#loop.observed();
       case "stop":
@@ -203,11 +206,22 @@ export class TaskSteps {
   async #awaitMounts(signal: AbortSignal): Promise<void> {
     const paths = hostPathsOf(this.#host, this.#host.containerOf(this.#id));
     if (paths.length === 0) return;
+    await this.#whileWanted(signal, (until) => awaitMounts(this.#host, paths, this.#loop.show, until));
+  }
+
+  async #awaitStorage(signal: AbortSignal): Promise<void> {
+    const { hooks, clock } = this.#host;
+    if (!hooks || this.#loop.ends() || !this.#host.containerOf(this.#id).Mounts?.length) return;
+    await this.#whileWanted(signal, (until) =>
+      awaitNoObstacle(clock, () => hooks.obstacle?.(this.#id, until), this.#loop.show, until),
+    );
+  }
+
+  async #whileWanted(signal: AbortSignal, work: (until: AbortSignal) => Promise<void>): Promise<void> {
     const wait = new AbortController();
     this.#mountWait = wait;
     abortWith(wait, [signal]);
-    await awaitMounts(this.#host, paths, this.#loop.show, wait.signal);
-    wait.abort();
+    await work(wait.signal).finally(() => wait.abort());
     this.#mountWait = undefined;
   }
 

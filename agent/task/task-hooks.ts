@@ -1,8 +1,11 @@
 /** The points in a task's life at which the node's capabilities take part. */
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { Observed, RunnableTask } from "../runtime/runtime.ts";
 
 export interface TaskHooks {
+  /** Returns why a task with mounts must wait. Asked before it is prepared, and before its start. */
+  obstacle?(id: TaskId, signal: AbortSignal): Promise<TaskError | undefined>;
   /** Returns the task as the runtime must create it. A repeated step calls this again. */
   prepare(task: RunnableTask, signal: AbortSignal): Promise<RunnableTask>;
   /** Must call `start`, which starts the task's container, and return its result. */
@@ -20,6 +23,11 @@ export interface TaskHooks {
 /** Calls the hooks in order. The first one's `start` is the outermost. */
 export function combineTaskHooks(all: () => readonly Partial<TaskHooks>[]): TaskHooks {
   return {
+    async obstacle(id, signal) {
+      let obstacle: TaskError | undefined;
+      for (const hooks of all()) obstacle ??= await hooks.obstacle?.(id, signal);
+      return obstacle;
+    },
     async prepare(task, signal) {
       let prepared = task;
       for (const hooks of all()) prepared = (await hooks.prepare?.(prepared, signal)) ?? prepared;

@@ -4,6 +4,7 @@ import "../../features/cluster-backups/recover/folder-driver.ts";
 import "../../features/problems/mount-check/served-mounts-driver.ts";
 import "../../features/volume-backups/changed-files-driver.ts";
 import "../../features/volume-backups/restore-driver.ts";
+import "../../features/volumes/storage-check/look-driver.ts";
 import "../../paths/look-driver.ts";
 import "../../runtime/folders-driver.ts";
 import "../../runtime/process/prepare-driver.ts";

@@ -194,9 +194,9 @@ async function findFolder(
   const { volumes, folderIdentity } = runtime;
   if (volumes === undefined) throw refusal("its engine keeps the volumes on another machine");
   const { root } = volumes;
-  // An engine ignores a mount's options if it has the volume already, so its own answer counts.
   const folder = parseFolderName(name);
-  const boundPath = folder ? undefined : (await volumes.find(name, signal))?.boundPath;
+  const used = folder ? name : ((await volumes.lastUsedName?.(name, signal)) ?? name);
+  const boundPath = folder ? undefined : (await volumes.find(used, signal))?.boundPath;
   if (boundPath !== undefined && known !== EXTERNAL) {
     throw refusal(
       `volume ${name} is not the one that had the data: it now binds the folder ${boundPath}. ` +

@@ -1,5 +1,6 @@
 /** Translates the engine's answers into the cluster's terms. */
 
+import { targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { overlayOfEngineNetwork } from "../../../shared/domain/network/engine-names.ts";
 import { parseSubnet } from "../../../shared/domain/network/subnet.ts";
 import type { GenericResource, NodeDescription, Port } from "../../../shared/domain/objects.ts";
@@ -28,6 +29,9 @@ export function observedFrom(taskId: TaskId, container: EngineContainer): Observ
   const state = stateFrom(State);
   const { StartPeriod = 0, Interval = 0 } = container.Config?.Healthcheck ?? {};
   const startPeriodMs = State.Health?.Status === "starting" ? (StartPeriod + Interval) / 1e6 : 0;
+  const volumes = (container.Mounts ?? []).flatMap(({ Name, Destination = "" }) =>
+    Name ? [[targetOf({ Target: Destination }), Name] as const] : [],
+  );
   return {
     taskId,
     containerId: container.Id,
@@ -36,6 +40,7 @@ export function observedFrom(taskId: TaskId, container: EngineContainer): Observ
     ...(container.Mounts?.some(({ Type, RW }) => Type === "volume" && RW) && {
       writesVolume: true,
     }),
+    ...(volumes.length > 0 && { volumeNames: Object.fromEntries(volumes) }),
     ...(State.Status === "paused" && { isPaused: true }),
     state,
     pid: State.Pid ?? 0,

@@ -8,6 +8,7 @@ import { parseCopyName } from "../../../shared/domain/volumes/copy-names.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { boundFolderOf, isLocalDriver } from "../../../shared/domain/volumes/local-volumes.ts";
+import { originalName } from "../../../shared/domain/volumes/substitutes.ts";
 import {
   CREATOR_LABEL,
   createdIdentity,
@@ -48,6 +49,7 @@ interface ListedContainer {
   readonly Id: string;
   readonly Names?: readonly string[] | null;
   readonly State?: string;
+  readonly Created?: number;
   readonly Labels?: Readonly<Record<string, string>> | null;
   readonly Mounts?: readonly ListedMount[] | null;
 }
@@ -216,6 +218,16 @@ export class EngineVolumes implements RuntimeVolumes {
   async find(name: string, signal: AbortSignal): Promise<RuntimeVolume | undefined> {
     const volume = await this.#inspect(name, signal);
     return volume && (await this.#describe(volume, signal));
+  }
+
+  async lastUsedName(name: string, signal: AbortSignal): Promise<string> {
+    const hasEnded = ({ State = "" }: ListedContainer): number => Number(ENDED.includes(State));
+    const names = (await this.#containers(signal))
+      .filter(({ Labels, State = "" }) => Labels?.[TASK_LABEL] && !NEVER_STARTED.includes(State))
+      .sort((a, b) => hasEnded(a) - hasEnded(b) || (b.Created ?? 0) - (a.Created ?? 0))
+      .flatMap(({ Mounts }) => Mounts ?? [])
+      .map(({ Name = "" }) => Name);
+    return names.find((used) => originalName(used) === name) ?? name;
   }
 
   async list(signal: AbortSignal): Promise<readonly NamedVolume[]> {

@@ -60,6 +60,8 @@ import { NEEDS_REBOOT } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
 import type { Symptoms } from "./sickness.ts";
 import { followSickness } from "./sickness-loop.ts";
+import { CHANGED_STORAGE_TOPIC } from "../../../shared/features/problems/changed-storage-topic.ts";
+import { CHANGED_STORAGE } from "./changed-storage.ts";
 import { SILENT_MOUNTS } from "./silent-mounts.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "./source.ts";
 
@@ -179,6 +181,7 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     silentEngines,
     engineFaults,
     silentMounts,
+    keepReports(CHANGED_STORAGE_TOPIC, CHANGED_STORAGE),
     closedPorts,
     ipv4Only,
     oomKills,

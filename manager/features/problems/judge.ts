@@ -61,6 +61,7 @@ import {
   type Troubled,
 } from "./service-findings.ts";
 import { TaskTally } from "./service-tasks.ts";
+import { changedStorageFindings, changedStorageNotices } from "./changed-storage.ts";
 import { withSilentMounts } from "./silent-mounts.ts";
 import { siteRuleFindings } from "./site-rules.ts";
 import { stalledMoveFindings } from "./stalled-moves.ts";
@@ -163,6 +164,7 @@ export class Judge {
     const observed = judgeEvidence(scene);
     const findings = [
       ...withSilentMounts(scene, serviceFindings(scene, verdicts)),
+      ...changedStorageFindings(scene),
       ...frozenTaskFindings(scene),
       ...closedPortFindings(scene, this.#verdicts),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
@@ -192,7 +194,7 @@ export class Judge {
           needReboot: nodesNeedingReboot(scene),
           notices: fewNotices([
             ...observed.notices,
-            ...oomKillNotices(scene),
+            ...oomKillNotices(scene), ...changedStorageNotices(scene),
             ...ipv4OnlyNotices(scene),
           ]),
         }

@@ -17,6 +17,9 @@ import {
   lacksRoom,
 } from "../../../shared/domain/task-reasons/reason.ts";
 import { errorOf, reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { faultSentence } from "../../../shared/domain/task-reasons/volumes.ts";
+import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
+import { emptyStartOf } from "../../volumes/recovery.ts";
 import type { TaskError } from "../../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
@@ -139,7 +142,10 @@ function heldOnNode(
   const { id } = scene.service;
   if (reason.kind === "volume-fault") {
     const isLasting = scene.hasLasted("waiting-volume", id, GONE_MS, task.id);
-    return isLasting ? volumeTrouble(scene, task, awaitedHomes(scene, task)) : undefined;
+    if (!isLasting) return undefined;
+    return reason.noteFile === undefined
+      ? volumeTrouble(scene, task, awaitedHomes(scene, task))
+      : absentStorage(scene, task, faultSentence(reason), reason.noteFile);
   }
   if (reason.kind === "silent-path") return deadMount(scene, task, reason.path);
   if (
@@ -148,6 +154,14 @@ function heldOnNode(
   )
     return undefined;
   return { ...waitsForVolume(scene, task, `its task ${err}`), needsAction: true };
+}
+
+function absentStorage(scene: ServiceScene, task: Task, fault: string, noteFile: string): Trouble {
+  const text =
+    "Mount the storage or put the folder back, and the task starts. " +
+    `To start with what is there now, run \`${sh`rm ${noteFile}`}\` on that node.`;
+  const next = { text, command: sh`cat /proc/mounts` };
+  return { ...waitsForVolume(scene, task, `the ${fault.replace(/\.$/, "")}`), next };
 }
 
 function deadMount(scene: ServiceScene, task: Task, path: string): Trouble | undefined {
@@ -211,6 +225,7 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
   const cause = isGone || choice ? causeOf(reason) : undefined;
   const told = cause ?? withoutLastResorts(task.status.err ?? "");
   const base = waitsForVolume(scene, task, isPredicate(reason) ? `its task ${told}` : told);
+  const faulty = homes.flatMap(({ id, fault }) => (fault === undefined ? [] : id));
   const isLostForGood =
     isGone || homes.some((home) => scene.volumes.nodeOf(home.nodeId) === undefined);
   return {
@@ -222,7 +237,7 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
     }),
     ...(isLostForGood && !advice?.isPending && { needsAction: true }),
     ...(!namesOthers(scene, homes) && {
-      next: { ...nextForVolume(scene, advice, isGone), ...choice },
+      next: { ...nextForVolume(scene, advice, isGone ? faulty : undefined), ...choice },
     }),
   };
 }
@@ -235,10 +250,11 @@ function namesOthers({ service, volumes }: ServiceScene, homes: readonly VolumeH
   );
 }
 
+/** @param gone the volumes and folders that the task's node lacks */
 function nextForVolume(
-  { name }: ServiceScene,
+  { name, volumes }: ServiceScene,
   advice: VolumeAdvice | undefined,
-  isGone: boolean,
+  gone: readonly string[] | undefined,
 ): NextStep {
   const { safeCommand, refillCommand, first, isPending, text = "" } = advice ?? {};
   if (safeCommand !== undefined)
@@ -246,15 +262,19 @@ function nextForVolume(
   if (refillCommand !== undefined) return { text, command: refillCommand };
   const command = sh`skep why ${name}`;
   if (isPending) return { text, command };
-  if (!isGone) {
+  if (gone === undefined) {
     return {
       text: "Let the volume's node take the task again, or move or restore the volume.",
       command,
     };
   }
   if (first === undefined) {
-    const last = "Starting without it gives up its data.";
-    return { text: `Bring it back: Skep can offer no copy or backup of it now. ${last}`, command };
+    const sentences = [
+      "Bring it back: Skep can offer no copy or backup of it now.",
+      ...(gone.some(meansFolder) ? ["If you have moved its project, run `skep up --yes` in the new folder."] : []),
+      ...(gone.length > 0 ? [`To start afresh, which gives up its data: \`${emptyStartOf(volumes, gone)}\`.`] : []),
+    ];
+    return { text: sentences.join(" "), command };
   }
   const loss =
     "If you can't bring the volume back, go on with that. It lacks what was written later.";

@@ -26,6 +26,10 @@ interface AtHome extends OnNode {
 interface FaultReason extends OnNode {
   readonly kind: "volume-fault";
   readonly fault: VolumeFault;
+  /** Set if the node's own note holds the task back, and no home. Deleting this file ends the wait. */
+  readonly noteFile?: string;
+  /** The mount point that has lost its file system. */
+  readonly unmounted?: string;
 }
 
 export type VolumeReason =
@@ -74,7 +78,9 @@ export function putAwayReason(hostname: string, name: string): string {
   return `waits until ${hostname} has put away its outdated copy of volume ${name}. ${freeCopyAdvice(hostname)}`;
 }
 
-export function faultSentence({ volumes: [first = ""], fault, hostname }: FaultReason): string {
+export function faultSentence({ volumes: [first = ""], fault, hostname, unmounted }: FaultReason): string {
+  if (unmounted !== undefined)
+    return `${titleOf(first)} on ${hostname} was on a file system that is no longer mounted at ${unmounted}.`;
   return fault === "missing"
     ? `${titleOf(first)} is gone from ${hostname}.`
     : `${titleOf(first)} on ${hostname} is not the one that had the data.`;
@@ -86,7 +92,7 @@ function faultWords(reason: FaultReason, advice = ""): string {
     reason.fault === "missing"
       ? "Bring it back, or start on an empty one"
       : "Bring that one back, or start on this one";
-  const forget = `\`skep volume forget ${reason.volumes.join(" ")}\``;
+  const forget = reason.noteFile === undefined ? `\`skep volume forget ${reason.volumes.join(" ")}\`` : `\`rm ${shellWord(reason.noteFile)}\` on that node`;
   return `${followedBy(faultSentence(reason), " ", advice)} ${last} with ${forget}`;
 }
 

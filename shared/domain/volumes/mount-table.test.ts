@@ -23,7 +23,7 @@ test.for([
 
 test("gives a mount's point and its own options", () => {
   const expected = { device: "8:1", point: "/", type: "ext4", options: ["rw", "relatime"] };
-  expect(mountAround(TABLE, "/run/skep")).toEqual(expected);
+  expect(mountAround(TABLE, "/run/skep")).toMatchObject(expected);
 });
 
 test("tells the file systems that have a server from local ones", () => {

@@ -1,4 +1,5 @@
 /** Finds a path's file system in the text of `/proc/self/mountinfo`. */
+import { plainPath } from "../labels/api-access.ts";
 import { isAtOrIn } from "./folders.ts";
 
 /** FUSE as such says nothing: mergerfs and NTFS disks are local. */
@@ -27,13 +28,82 @@ export function hasServer(type: string): boolean {
   return SHARED_TYPES.has(type) || /^(fuse(\.|$)|9p$|virtiofs$)/.test(type);
 }
 
-function entriesOf(mountInfo: string): readonly MountEntry[] {
+interface TableRow extends MountEntry {
+  readonly id: string;
+  readonly parentId: string;
+  /** The mounted folder's path inside its file system. The kernel keeps it up to date. */
+  readonly root: string;
+  /** Like "nas:/export". */
+  readonly source: string;
+}
+
+function entriesOf(mountInfo: string): readonly TableRow[] {
   return mountInfo.split("\n").flatMap((line) => {
     const [own = "", ofFileSystem = ""] = line.split(" - ");
-    const [device = "", , point = "", options = ""] = own.split(" ").slice(2);
-    const type = ofFileSystem.split(" ")[0] ?? "";
-    return point === "" ? [] : { device, point: decode(point), type, options: options.split(",") };
+    const fields = own.split(" ").map(decode);
+    const [id = "", parentId = "", device = "", root = "", point = "", options = ""] = fields;
+    const [type = "", source = ""] = ofFileSystem.split(" ").map(decode);
+    const row = { id, parentId, device, root, point, type, source, options: options.split(",") };
+    return point === "" ? [] : row;
   });
+}
+
+/** Where a file or folder really is, whichever path and namespace lead to it. */
+export interface Location extends Pick<MountEntry, "point" | "type"> {
+  /** A share's server, because a share that is mounted again has a new number. Otherwise the device. */
+  readonly fileSystem: string;
+  /** The path inside the file system. */
+  readonly inner: string;
+  readonly isDeleted: boolean;
+}
+
+function locationIn({ device, root, point, type, source }: TableRow, path: string): Location {
+  // NFS always shows the root "/", and puts the mounted folder into the source.
+  const [, server, exported] = (type.startsWith("nfs") && /^(.+?):(\/.*)$/.exec(source)) || [];
+  return {
+    point,
+    type,
+    fileSystem: hasServer(type) ? `${type} ${server ?? source}` : device,
+    inner: plainPath(`${exported ?? root}/${path.slice(point.length)}`),
+    isDeleted: root.endsWith("//deleted"),
+  };
+}
+
+/**
+ * Walks down the mounts as the kernel does, so a mount hides all earlier ones at and below its point.
+ * @param path without symbolic links
+ * @returns undefined if the table lacks the path's file system, as in a chroot
+ */
+export function locationOf(mountInfo: string, path: string): Location | undefined {
+  const around = entriesOf(mountInfo)
+    .filter(({ point }) => point === "/" || `${path}/`.startsWith(`${point}/`))
+    .sort((a, b) => a.point.length - b.point.length);
+  const isOn = (row: TableRow, parent: TableRow): boolean =>
+    row !== parent && row.parentId === parent.id;
+  const descend = (parent: TableRow): Location => {
+    const child = around.find((row) => isOn(row, parent));
+    return child === undefined ? locationIn(parent, path) : descend(child);
+  };
+  const outermost = around.find((row) => !around.some((other) => isOn(row, other)));
+  return outermost && descend(outermost);
+}
+
+/** Returns what is mounted at exactly this point, in the order of mounting. */
+export function mountedAt(mountInfo: string, point: string): readonly Location[] {
+  return entriesOf(mountInfo).flatMap((row) => (row.point === point ? locationIn(row, point) : []));
+}
+
+export function isSameLocation(a: Location, b: Location | undefined): boolean {
+  return a.fileSystem === b?.fileSystem && a.inner === b.inner && a.isDeleted === b.isDeleted;
+}
+
+/** Returns a path that leads to the location. An engine's own mount of a volume does not count. */
+export function pathTo(mountInfo: string, location: Location): string | undefined {
+  return entriesOf(mountInfo)
+    .map((row) => locationIn(row, row.point))
+    .filter(({ fileSystem, point }) => fileSystem === location.fileSystem && !point.endsWith("/_data"))
+    .map(({ point, inner }) => plainPath(`${point}/${location.inner.slice(inner.length)}`))
+    .find((path) => isSameLocation(location, locationOf(mountInfo, path)));
 }
 
 /** @param path without symbolic links */

@@ -4,6 +4,7 @@ import type { Mount, ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { parseCopyName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { isEngineName, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { originalName } from "../../../../shared/domain/volumes/substitutes.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
@@ -82,7 +83,10 @@ export function isClaimable(scene: Scene, { name, mount }: NamedVolume): boolean
   const { tx, stack } = scene;
   const isAdopted = isEngineName(name) && isLasting(mount);
   if (!isAdopted && !isNameOfStack(tx, stack, name)) return false;
-  if (parseCopyName(name.replaceAll("#", "1")) !== undefined) return false;
+  const inFirstSlot = name.replaceAll("#", "1");
+  if (parseCopyName(inFirstSlot) !== undefined) return false;
+  // A substitute has options, which a plain mount of its name would get without a grant.
+  if (originalName(inFirstSlot) !== inFirstSlot) return false;
   const taken = cached(TAKEN, scene, () => [...knownVolumes(tx)]);
   return taken.every((one) => !mayBeSame(one, name) || isOwnVolume(scene, one));
 }

@@ -1,0 +1,42 @@
+/** Reads the kernel's tables of mounts, and looks at the source of a mount. */
+import { opendir, readFile } from "node:fs/promises";
+import { followLinks, hostRoot } from "../../../../shared/node/host-root.ts";
+import { seePath } from "../../../../shared/node/look-at-path.ts";
+import { cached } from "../../../../shared/util/cached.ts";
+import { type PathJob, pathJob } from "../../../paths/jobs-driver.ts";
+import type { SeenSource } from "./decisions.ts";
+
+/** The reads that are under way. All mounts of a node ask for the host's table at the same time. */
+const reads = new Map<number | undefined, Promise<string>>();
+
+/** Does not hang on a dead mount. Without a process, it returns the host's table. */
+export function readMountTable(pid?: number): Promise<string> {
+  return cached(reads, pid, () => {
+    const file = `/proc/${pid ?? (hostRoot() === "" ? "self" : 1)}/mountinfo`;
+    return readFile(file, "utf8").finally(() => reads.delete(pid));
+  });
+}
+
+export const lookAtSource: PathJob<string, SeenSource> = pathJob(
+  "look at a source",
+  async (path: string) => {
+    const root = hostRoot();
+    // Unlike `realpath`, this also follows a link to a disk that is not mounted.
+    const realPath = await followLinks(root || "/", path);
+    const { Kind: kind, birth } = await seePath(root, realPath);
+    const isEmpty = kind === "missing" || (kind === "folder" && (await isBlank(root + realPath)));
+    // The look may have triggered an automount, so the table comes last.
+    return { kind, realPath, birth, isEmpty, table: await readMountTable() };
+  },
+);
+
+/** A new file system has `lost+found`. A folder that skepd may not read belongs to its user. */
+async function isBlank(folder: string): Promise<boolean> {
+  try {
+    for await (const { name } of await opendir(folder)) if (name !== "lost+found") return false;
+    return true;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "EACCES") return false;
+    throw error;
+  }
+}

@@ -1,0 +1,139 @@
+/** Finds the running tasks whose next start would mount other storage than they have. */
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
+import { isWanted } from "../../../shared/domain/task-state.ts";
+import type { NextStep, Notice, Subject } from "../../../shared/domain/verdict/problem.ts";
+import type { ChangedMount } from "../../../shared/features/problems/changed-storage-topic.ts";
+import { inOrder, sh } from "../../../shared/util/command-line.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import type { DutyView } from "../../topics/duty-views.ts";
+import { type Finding, nodeSubject, ownedBy, type Scene, serviceSubject } from "./finding.ts";
+
+/** The nodes' last reports. */
+export const CHANGED_STORAGE: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, ChangedMount>>> = {
+  name: "changed-storage",
+};
+
+interface Changed extends ChangedMount {
+  readonly service: Service;
+  readonly node: Subject;
+}
+
+const MAX_CAUSES = 3;
+const NEXT_FINDS = { missing: "nothing", empty: "an empty folder", filled: "other files" } as const;
+
+export function changedStorageFindings(scene: Scene): readonly Finding[] {
+  return byService(changesIn(scene).filter(isHarmful), (first, all) => {
+    const { service } = first;
+    const key = `changed-storage ${service.id}`;
+    const losesWrites = all.some(({ writes, change }) => writes && change === "deleted");
+    return {
+      key,
+      aliases: [key],
+      kind: "left-data",
+      severity: losesWrites ? "critical" : "warning",
+      title: `${service.spec.Name} runs on storage that its next task won't get`,
+      cause: [...new Set(all.map(causeOf))].slice(0, MAX_CAUSES).join(" "),
+      startedMs: scene.now,
+      evidence: {},
+      consequences: [],
+      next: nextStepOf(first),
+      ...subjectsOf(service, all),
+    };
+  });
+}
+
+export function changedStorageNotices(scene: Scene): readonly Notice[] {
+  const harmless = changesIn(scene).filter((changed) => !isHarmful(changed));
+  return byService(harmless, (first, all) => ({
+    kind: "outdated-mount",
+    text: `${causeOf(first)} To use those: \`${sh`skep service restart ${first.service.spec.Name ?? ""}`}\`.`,
+    ...subjectsOf(first.service, all),
+  }));
+}
+
+/** A reader loses nothing when its path leads to a newer folder, as with a link to the current release. */
+function isHarmful({ writes, change, now }: Changed): boolean {
+  return writes || change === "deleted" || now !== "filled";
+}
+
+function changesIn({ tx, views }: Scene): readonly Changed[] {
+  return [...(views.read(CHANGED_STORAGE) ?? [])].flatMap(([nodeId, reports]) => {
+    const node = tx.get("node", nodeId);
+    if (node === undefined || node.status.state === "down") return [];
+    return [...reports.values()].flatMap((report) => {
+      const task = tx.get("task", report.task);
+      const runs = task?.nodeId === nodeId && task.status.state === "running" && isWanted(task);
+      const service = runs ? tx.get("service", task.serviceId) : undefined;
+      return service === undefined ? [] : { ...report, service, node: nodeSubject(node) };
+    });
+  });
+}
+
+function byService<Result>(
+  changes: readonly Changed[],
+  describe: (first: Changed, all: readonly Changed[]) => Result,
+): readonly Result[] {
+  const groups = [...groupBy(changes, ({ service }) => service.id).values()];
+  return groups.flatMap((all) => (all[0] === undefined ? [] : [describe(all[0], all)]));
+}
+
+function subjectsOf(service: Service, all: readonly Changed[]): Pick<Notice, "services" | "nodes" | "owner"> {
+  const nodes = new Map(all.map(({ node }) => [node.id, node]));
+  return { services: [serviceSubject(service)], nodes: [...nodes.values()], ...ownedBy([service.owner]) };
+}
+
+function causeOf({ change, source, node, service, movedTo, now = "missing" }: Changed): string {
+  const who = `${service.spec.Name} on ${node.name}`;
+  if (change === "options")
+    return `${who} has the volume ${source} with another device or server than the service names.`;
+  const fate = {
+    deleted: "was deleted",
+    moved: `is at ${movedTo}`,
+    hidden: "is on a file system that was unmounted, or that another mount now covers",
+  }[change];
+  return `What ${who} has mounted from ${source} ${fate}. A new task would find ${NEXT_FINDS[now]} at ${source}.`;
+}
+
+function nextStepOf(changed: Changed): NextStep {
+  const { change, source, node, service, movedTo = "" } = changed;
+  const restart = sh`skep service restart ${service.spec.Name ?? ""}`;
+  const orRestart = "If the path is right as it is, restart the service.";
+  switch (change) {
+    case "options":
+      return {
+        text: "If the running task has the right data, put the volume's earlier options back. Otherwise restart the service. Nothing is deleted.",
+        command: restart,
+      };
+    case "deleted":
+      return { text: `Make sure that ${source} has the right files, and then restart the service.`, command: restart };
+    case "hidden":
+      return {
+        text: `On ${node.name}, mount the earlier file system again, or unmount what covers it. ${orRestart}`,
+        command: sh`cat /proc/mounts`,
+      };
+    case "moved":
+      return (
+        deployOfMovedProject(changed) ?? {
+          text: `On ${node.name}, put it back at ${source}, or change the mount to ${movedTo}. ${orRestart}`,
+          command: sh`ls -ld ${[source, movedTo]}`,
+        }
+      );
+  }
+}
+
+/** The service knows only the name of its project's folder, from a file's name like `shop/compose.yaml`. */
+function deployOfMovedProject({ source, movedTo = "", now, node, service }: Changed): NextStep | undefined {
+  const stack = service.spec.Labels?.[STACK_LABEL];
+  const [name] = service.files?.[0]?.split("/") ?? [];
+  if (stack === undefined || name === undefined || now !== "missing") return undefined;
+  const [before, after] = [source.split("/"), movedTo.split("/")];
+  const tail = before.slice(before.lastIndexOf(name) + 1);
+  const folder = after.slice(0, after.length - tail.length).join("/");
+  if (!before.includes(name) || [folder, ...tail].join("/") !== movedTo) return undefined;
+  return {
+    text: `Move it back. Or, if the whole project has moved, deploy it from its new folder on ${node.name}.`,
+    command: inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack} --yes`]),
+  };
+}

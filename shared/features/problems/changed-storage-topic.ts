@@ -1,0 +1,52 @@
+/** The topic between manager/features/problems and agent/features/volumes/storage-check. It has no orders. */
+import type { Topic } from "../../domain/topic.ts";
+import { boolean, choice, conform, object, refuse, string } from "../../util/document.ts";
+import type { TaskId } from "../../util/ids.ts";
+import { plainLine } from "../../util/plain-text.ts";
+import { MAX_MOUNT_PATH } from "./mounts-topic.ts";
+
+export interface StorageChange {
+  /** What has become of the task's storage. `options`: its volume is another share than the spec's. */
+  readonly change: "deleted" | "moved" | "hidden" | "options";
+  /** What the next task would find at the source. Absent for `options`. */
+  readonly now?: "missing" | "empty" | "filled";
+  /** The host's path of the storage that has `moved`. */
+  readonly movedTo?: string;
+}
+
+/** A node has one report for each mount of a running task that a new task would not get. */
+export interface ChangedMount extends StorageChange {
+  /** The node's claim. Only the store knows whether this is its task. */
+  readonly task: TaskId;
+  /** A path of the host, or the volume's name for `options`. */
+  readonly source: string;
+  readonly writes: boolean;
+}
+
+const REPORT = object({
+  task: string,
+  source: string,
+  writes: boolean,
+  change: choice("deleted", "moved", "hidden", "options"),
+  now: choice("missing", "empty", "filled"),
+  movedTo: string,
+});
+
+export const CHANGED_STORAGE_TOPIC: Topic<object, ChangedMount> = {
+  name: "changed-storage",
+  maxReports: 1_000,
+  parseReport(document) {
+    const { task, source, writes = false, change, now, movedTo } = conform(document, REPORT, "");
+    if (!task || !source || !change) refuse("", "expected a task, a source and a change");
+    if ((change === "moved") !== Boolean(movedTo?.startsWith("/")))
+      refuse("movedTo", "expected an absolute path exactly for storage that has moved");
+    return {
+      task: task as TaskId,
+      source: plainLine(source, MAX_MOUNT_PATH),
+      writes,
+      change,
+      ...(now && { now }),
+      ...(change === "moved" && { movedTo: plainLine(movedTo ?? "", MAX_MOUNT_PATH) }),
+    };
+  },
+};
