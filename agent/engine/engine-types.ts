@@ -10,7 +10,12 @@ interface EngineProbe {
 export interface EngineContainer {
   readonly Id: string;
   readonly Mounts?:
-    | readonly { readonly Type?: string; readonly Name?: string; readonly RW?: boolean }[]
+    | readonly {
+        readonly Type?: string;
+        readonly Name?: string;
+        readonly RW?: boolean;
+        readonly Destination?: string;
+      }[]
     | null;
   readonly Name?: string;
   /** The image's id. */

@@ -206,7 +206,9 @@ export class TaskSteps {
   async #awaitMounts(signal: AbortSignal): Promise<void> {
     const paths = hostPathsOf(this.#host, this.#host.containerOf(this.#id));
     if (paths.length === 0) return;
-    await this.#whileWanted(signal, (until) => awaitMounts(this.#host, paths, this.#loop.show, until));
+    await this.#whileWanted(signal, (until) =>
+      awaitMounts(this.#host, paths, this.#loop.show, until),
+    );
   }
 
   async #awaitStorage(signal: AbortSignal): Promise<void> {
@@ -217,7 +219,10 @@ export class TaskSteps {
     );
   }
 
-  async #whileWanted(signal: AbortSignal, work: (until: AbortSignal) => Promise<void>): Promise<void> {
+  async #whileWanted(
+    signal: AbortSignal,
+    work: (until: AbortSignal) => Promise<void>,
+  ): Promise<void> {
     const wait = new AbortController();
     this.#mountWait = wait;
     abortWith(wait, [signal]);

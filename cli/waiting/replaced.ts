@@ -9,10 +9,12 @@ import {
   withForceUpdateOf,
   withReplicasOf,
 } from "../../shared/domain/specs/spec-parts.ts";
+import { covers, firstNameOf, isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf, targetOf, withMounts } from "../../shared/domain/volumes/kept-mounts.ts";
 
 /**
  * As in a stack's history, these are no other version: a restart, the count of a service that
- * follows its load, and new data in a secret or a config from outside the stack.
+ * follows its load, an adopted volume, and new data in a secret or a config from outside the stack.
  */
 export function isReplaced(
   { Specs, Changes }: Pick<StackResult, "Specs" | "Changes">,
@@ -26,5 +28,10 @@ export function isReplaced(
       Changes.some(({ Kind, Name }) => Kind === kind && Name === name) ? id : "",
     );
   const counted = rangeOf(own) === undefined ? present : withReplicasOf(own, present);
-  return !isSameSpec(plain(own), plain(counted));
+  const mounts = mountsOf(counted).filter(
+    (mount) => !isEngineName(firstNameOf(mount)) || covers(own, targetOf(mount)),
+  );
+  const unadopted =
+    mounts.length < mountsOf(counted).length ? withMounts(counted, mounts) : counted;
+  return !isSameSpec(plain(own), plain(unadopted));
 }

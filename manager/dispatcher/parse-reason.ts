@@ -26,7 +26,8 @@ function optional(check: Check): Check {
 
 const volumes = listOf(text);
 /** Skep advises deleting this file, so a node can't name just any. */
-const noteFile: Check = (value) => text(value) && /^\/.*\/mounts\/[\w.%-]+-[0-9a-f]{12}$/.test(String(value));
+const noteFile: Check = (value) =>
+  text(value) && /^\/.*\/mounts\/[\w.%-]+-[0-9a-f]{12}$/.test(String(value));
 
 /** The kinds that nodes know, with the fields that they may set. */
 const FIELDS: {
@@ -56,7 +57,13 @@ const FIELDS: {
     address: optional(text),
     otherPorts: optional(listOf(integer)),
   },
-  "volume-fault": { volumes, fault: oneOf("missing", "replaced"), hostname: text, noteFile: optional(noteFile), unmounted: optional(text) },
+  "volume-fault": {
+    volumes,
+    fault: oneOf("missing", "replaced"),
+    hostname: text,
+    noteFile: optional(noteFile),
+    unmounted: optional(text),
+  },
   "earlier-writer": { volumes, task: text },
   "leftover-writer": {
     volumes,

@@ -10,10 +10,7 @@ import {
 } from "../../../shared/domain/api/stack.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import {
-  discardsImageVolumes,
-  isSingleReplica,
-} from "../../../shared/domain/volumes/image-volumes.ts";
+import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { Slots } from "../../../shared/node/slots.ts";
 import {
   anything,
@@ -48,6 +45,7 @@ const DEPLOY = object({
   RegistryAuth: map(string),
   Check: boolean,
   AnonymousVolumes: string,
+  AdoptsLater: boolean,
   SeenVolumes: anything,
   Unbuilt: list(string),
 });
@@ -195,9 +193,8 @@ async function settleServices(
         caller,
         sharesAnswer: names.lastIndexOf(names[at]) > at,
       };
-      const keeps = Boolean(deploy.AnonymousVolumes);
       const settled = slots.run(signal, () =>
-        settle(call, images, write, { name, serviceId, keeps }),
+        settle(call, images, write, { name, serviceId, deploy }),
       );
       const image = names[at];
       return settled.catch((error: unknown): Settled => {
@@ -215,7 +212,7 @@ async function settle(
   { root, signal, caller }: Call,
   { names, volumes }: ClusterImages,
   write: ServiceWrite & { readonly document: object },
-  { name, serviceId, keeps }: { name: string; serviceId: string | undefined; keeps: boolean },
+  { name, serviceId, deploy }: { name: string; serviceId: string | undefined; deploy: Deploy },
 ): Promise<Settled> {
   const { document = write.document, warnings, allowed, failure } = await names.settle(write);
   if (failure !== undefined && write.query.get(RESOLVE_IMAGE) === "always") {
@@ -224,16 +221,17 @@ async function settle(
   const spec = specIn(document) ?? {};
   const settled = { name, document, spec, warnings, allowed };
   if (caller !== SKEPD && allowed === undefined) return { ...settled, seen: {} };
-  if (!keeps || !isSingleReplica(spec) || discardsImageVolumes(spec)) {
+  if (!deploy.AnonymousVolumes || !keepsImageVolumes(spec)) {
     const Paths = await volumes.look(spec, signal);
     return { ...settled, seen: { ...(Paths && { Paths }) } };
   }
   const credentials = (): Promise<string> => names.credentialsFor(write, imageOf(spec));
   const seen = await volumes.survey({ spec, serviceId, root, credentials, caller }, signal);
   if (seen.Paths !== undefined) return { ...settled, seen };
+  const since = deploy.AdoptsLater ? "once its task has started" : "from the next deploy on";
   const unread =
     root === ""
-      ? "no node could read the image. If it has a VOLUME, that keeps its data from the next deploy on"
+      ? `no node could read the image. If it has a VOLUME, that keeps its data ${since}`
       : "a plan pulls no image, so it can't tell whether a VOLUME of the image needs a volume";
   return { ...settled, seen, warnings: [...warnings, unread] };
 }

@@ -1,9 +1,9 @@
 /** Translates the engine's answers into the cluster's terms. */
 
-import { targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { overlayOfEngineNetwork } from "../../../shared/domain/network/engine-names.ts";
 import { parseSubnet } from "../../../shared/domain/network/subnet.ts";
 import type { GenericResource, NodeDescription, Port } from "../../../shared/domain/objects.ts";
+import { targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { splitKeyValue } from "../../../shared/util/key-value.ts";

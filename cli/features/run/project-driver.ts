@@ -131,7 +131,7 @@ export async function runFromFile(
     project,
     part,
     choice,
-    ({ AnonymousVolumes, ...deploy }) =>
+    ({ AnonymousVolumes, AdoptsLater, ...deploy }) =>
       guarded(context, choice, (guard) =>
         context.api().call<FileRunResult>(stackPath(project.name, "run"), {
           method: "POST",

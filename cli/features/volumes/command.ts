@@ -82,9 +82,10 @@ async function listVolumes(
     warn(context, `the copies were not measured: ${error.message}`);
   });
   if (survey === undefined) return stored;
-  const copies = new Map(survey.Volumes.map(({ Name, Copies }) => [Name, Copies]));
+  const surveyed = new Map(survey.Volumes.map((volume) => [volume.Name, volume]));
   return (await list()).map((volume) => {
-    const Copies = copies.get(volume.Name);
-    return Copies === undefined ? volume : { ...volume, Copies };
+    const { Copies, Fault } = surveyed.get(volume.Name) ?? {};
+    const State = (volume.State === "ready" && Fault) || volume.State;
+    return Copies === undefined ? volume : { ...volume, State, Copies };
   });
 }

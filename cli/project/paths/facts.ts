@@ -18,6 +18,8 @@ export interface Project {
   readonly sources?: readonly Source[];
   /** True under a login below admin, which can't look at a node's disk. */
   readonly isLimited?: boolean;
+  /** True under `--yes`: a mount whose stored source is gone takes this project's folder instead. */
+  readonly followsMoves?: boolean;
 }
 
 export interface ProjectFile {
@@ -49,7 +51,7 @@ export interface Facts extends Project {
   /** Whether that node has the very folder that the CLI reads. */
   readonly seesProject: boolean;
   /** By source: as the CLI sees a path inside the project, and as skepd sees any other path. */
-  readonly paths: ReadonlyMap<string, PathReport>;
+  readonly paths: ReadonlyMap<string, PathReport & { readonly birth?: string }>;
   /** By source: the project's files that fit into configs. */
   readonly files: ReadonlyMap<string, ProjectFile>;
   /** By source: the folders that an earlier plan has asked for. */
@@ -60,6 +62,8 @@ export interface Facts extends Project {
   readonly absoluteSources?: ReadonlySet<string>;
   /** The folders inside the project that have a stored source, and a Compose file of their own. */
   readonly innerCheckouts?: readonly string[];
+  /** The stored sources that skepd's node lacks, and that the project no longer names. */
+  readonly goneSources?: ReadonlySet<string>;
   readonly homes: readonly VolumeReport[];
   /** Newest first. */
   readonly tasks: readonly PastTask[];

@@ -40,6 +40,8 @@ export function keptMount(
   );
   const note = labelOf(stored, PATHS_LABEL)?.[source] ?? noteOfConstraint(bind, stored);
   const kept = { kind: "bind", source, isMade: isMade(mount) } as const;
+  const isMoved = hasMovedHere(facts, bind, source, note);
+  if (isMoved && facts.followsMoves) return undefined;
   if (file !== undefined) return keptFile(bind, { ...kept, note }, tasks, digestOf(file.data));
   const nodes = nodesOf(tasks);
   // A project's path that has served no task gets another chance, as from the right machine.
@@ -48,8 +50,34 @@ export function keptMount(
   const isAtRest = bind.scope === "project" && tasks.length === 0 && !facts.seesProject;
   if (nodes.length === 0 && !isPlaced && !isAtRest) return undefined;
   const next = note ?? (kept.isMade ? undefined : adopted(facts, bind, nodes));
+  if (isMoved) return { ...kept, note: next, remark: movedRemark(facts, bind, source) };
   const isNews = note === undefined || plainPath(source) !== plainPath(bind.source);
   return { ...kept, note: next, remark: isNews ? remarkOf(facts, bind, source, next) : undefined };
+}
+
+/** True if the stored source is gone from its node, and this checkout on that node has the path instead. */
+function hasMovedHere(
+  facts: Facts,
+  bind: Bind,
+  source: string,
+  note: PathNote | undefined,
+): boolean {
+  const nodeId = homeOf(facts, bind.service, source) ?? note?.Node;
+  const path = facts.paths.get(bind.source);
+  if (nodeId !== facts.ownNodeId || !facts.goneSources?.has(source)) return false;
+  if (path?.Kind !== "folder" && path?.Kind !== "file") return false;
+  const isSameFolder = facts.homes.some(
+    ({ Name, Identity }) => Name === plainPath(source) && Identity?.endsWith(`:${path.birth}`),
+  );
+  // A fresh clone has a folder with only `.gitkeep`, while the data may be on a disk that is not mounted.
+  return isSameFolder || !(path.HasContent && facts.bareFolders.has(bind.source));
+}
+
+function movedRemark(facts: Facts, bind: Bind, source: string): BindPlacing["remark"] {
+  return notice(
+    `the service keeps ${source}, which is gone from ${hostnameOf(facts, facts.ownNodeId)}, so its ` +
+      `next task can't start. If you have moved it to ${bind.source}, run \`skep up --yes\``,
+  );
 }
 
 /** Finds the stored mount of the same path, or of the same line of the file in another checkout. */

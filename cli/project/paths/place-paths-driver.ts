@@ -16,6 +16,7 @@ import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../shared/domain/specs/api-node.ts";
 import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
+import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { requirePeers } from "../../api/node-versions.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
 import { type Bind, bindsOf, mountsOf } from "./binds.ts";
@@ -27,6 +28,7 @@ import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
 
 /** These keep an empty folder in git, or a Mac has left them there. */
 const PLACEHOLDERS = [".gitkeep", ".keep", ".gitignore", ".DS_Store"];
+const LOOK_TIMEOUT_MS = 5_000;
 
 /** Changes nothing: the node that runs a task makes its folders. */
 export async function placePaths(context: CliContext, project: Project): Promise<PlacedPaths> {
@@ -50,6 +52,7 @@ export async function placePaths(context: CliContext, project: Project): Promise
   const checkouts = {
     absoluteSources: absoluteSources(project),
     innerCheckouts: innerCheckouts(project),
+    ...(seesProject && { goneSources: await goneSources(context, project, binds) }),
   };
   const here = { paths, files, bareFolders: await bareFolders(binds, paths), folders: new Map() };
   const facts = { ...project, ...cluster, ...checkouts, ...here, seesProject };
@@ -58,6 +61,26 @@ export async function placePaths(context: CliContext, project: Project): Promise
   // An older leader would give the task to a node that mounts the folder's archive as a file.
   await requirePeers(context);
   return planPaths({ ...facts, folders: await packFolders(context, facts, unread) });
+}
+
+async function goneSources(
+  context: CliContext,
+  project: Project,
+  binds: readonly Bind[],
+): Promise<ReadonlySet<string>> {
+  const stored = project.running.flatMap(mountsOf).filter(isBind);
+  const gone = new Set<string>();
+  for (const path of new Set(stored.map(({ Source = "" }) => Source))) {
+    if (binds.some(({ source }) => source === path)) continue;
+    // A share that hangs or fails is not gone, and must not stop the deploy that drops it.
+    const signal = withTimeout(context.signal, LOOK_TIMEOUT_MS);
+    const seen = await askNode({ ...context, signal }, project, path).catch((error: unknown) => {
+      if (context.signal.aborted) throw error;
+      return UNKNOWN_PATH;
+    });
+    if (seen.Kind === "missing") gone.add(path);
+  }
+  return gone;
 }
 
 async function bareFolders(
@@ -96,12 +119,12 @@ function innerCheckouts({ folder, running, sources = [] }: Project): readonly st
 }
 
 async function askNode(
-  { api }: CliContext,
+  { api, signal }: CliContext,
   { isLimited }: Project,
   path: string,
 ): Promise<PathReport> {
   if (isLimited) return UNKNOWN_PATH;
-  return api().call<PathReport>(`/skep/v1/path?${new URLSearchParams({ path })}`);
+  return api().call<PathReport>(`/skep/v1/path?${new URLSearchParams({ path })}`, { signal });
 }
 
 async function askCluster(

@@ -287,3 +287,21 @@ describe("a stack of 0.2.0", () => {
     expect(spec.Configs).toHaveLength(1);
   });
 });
+
+test.each([
+  ["follows under --yes", {}, "/app/data"],
+  ["stays without --yes", { followsMoves: false }, "/old/data"],
+  ["stays while the old folder exists", { goneSources: new Set() }, "/old/data"],
+  ["stays if another node had the folder", { ownNodeId: "m2" }, "/old/data"],
+  ["stays if the new folder is missing", { paths: {} }, "/old/data"],
+  ["stays if that has only a .gitkeep", { bareFolders: new Set(["/app/data"]) }, "/old/data"],
+])("the mount of a project that has moved %s", (_, given, source) => {
+  const { container } = plan([service([bind("/app/data:/d")])], {
+    running: plan([service([bind("/old/data:/d")])], { folder: "/old" }).spec.Services,
+    paths: { "/app/data": FILLED },
+    goneSources: new Set(["/old/data"]),
+    followsMoves: true,
+    ...given,
+  });
+  expect(container.Mounts[0].Source).toBe(source);
+});

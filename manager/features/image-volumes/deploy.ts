@@ -9,12 +9,11 @@ import { isWanted } from "../../../shared/domain/task-state.ts";
 import {
   covers,
   DISCARD_ADVICE,
-  discardsImageVolumes,
   firstNameOf,
   IMAGE_VOLUMES_LABEL,
   isEngineName,
   isLasting,
-  isSingleReplica,
+  keepsImageVolumes,
   originOf,
 } from "../../../shared/domain/volumes/image-volumes.ts";
 import {
@@ -39,6 +38,7 @@ import {
 } from "../../volumes/lasting-mounts.ts";
 import { hasFollowingVolumes, hasOneWriter, waitsForHome } from "../../volumes/policy.ts";
 import { adoptVolumes, specOfTask } from "./adopt.ts";
+import { decideOpenPaths } from "./open-paths.ts";
 
 export interface Keeping {
   /** Has the lasting mounts of `stored`, unless they are renewed. */
@@ -56,39 +56,84 @@ export interface Kept {
   readonly notices: readonly string[];
 }
 
+/** Adopts what the container has, then names the file's anonymous volumes, then the open paths. */
 export function keepVolumes(tx: WriteTx, keeping: Keeping): Kept {
-  const { stored: before, seen, renewal } = keeping;
-  const keeps = isSingleReplica(keeping.spec) && !discardsImageVolumes(keeping.spec);
-  const stored = keeps && before && renewal === undefined ? adopted(tx, before, keeping) : before;
+  const { stored: before, renewal } = keeping;
+  const keeps = keepsImageVolumes(keeping.spec);
+  const adopts = keeps && before !== undefined && renewal === undefined;
+  const stored = adopts ? adopted(tx, before, keeping) : before;
   const given = stored === before ? keeping.spec : withLastingMounts(keeping.spec, stored?.spec);
-  const had = mountsOf(before?.spec ?? {});
-  const lasting = had.filter(isLasting);
-  const nameAt = (path: string): string => {
-    if (renewal !== undefined) return lastingName(given.Name ?? "", path, `${renewal}_1`);
-    const [usual, old] = [usualNameOf(given, path), mountAt(lasting, path)];
-    return old ? firstNameOf(old) : (tx.get("lastingVolume", usual)?.name ?? usual);
-  };
-  const named = mountsOf(given).map((mount) => {
-    // A mark would replace the task of a mount that an earlier release has made.
-    const isOld = had.some((one) => one.Source === mount.Source && !isLasting(one));
-    if (!isPlaceholder(given, mount) || (isOld && renewal === undefined)) return mount;
-    const name = nameAt(targetOf(mount));
-    if (!keeps && name === firstNameOf(mount)) return mount;
-    return asLasting(given, mount, inEachSlot(mount, name), "file");
+  const named = withMounts(
+    given,
+    mountsOf(given).map((mount) => namedMount(tx, keeping, mount)),
+  );
+  const spec = withOpenPaths(tx, keeping, named, stored);
+  const isAdded = (mount: Mount): boolean =>
+    isLasting(mount) && !mountAt(lastingMountsOf(before), targetOf(mount));
+  return { spec, stored, notices: keeps ? noticesOf(spec, mountsOf(spec).filter(isAdded)) : [] };
+}
+
+function lastingMountsOf(service: Service | undefined): readonly Mount[] {
+  return mountsOf(service?.spec ?? {}).filter(isLasting);
+}
+
+/** In this order: a renewed name, the service's present one, a removed service's, the usual one. */
+function volumeNameAt(tx: ReadTx, { spec, stored, renewal }: Keeping, path: string): string {
+  if (renewal !== undefined) return lastingName(spec.Name ?? "", path, `${renewal}_1`);
+  const present = mountAt(lastingMountsOf(stored), path);
+  if (present !== undefined) return firstNameOf(present);
+  const usual = usualNameOf(spec, path);
+  return tx.get("lastingVolume", usual)?.name ?? usual;
+}
+
+/** Turns an anonymous volume of the file into a lasting mount. Other mounts stay as they are. */
+function namedMount(tx: ReadTx, keeping: Keeping, mount: Mount): Mount {
+  const { spec, stored, renewal } = keeping;
+  if (!isPlaceholder(spec, mount)) return mount;
+  // A mark would replace the task of a mount that an earlier release has made.
+  const isStoredUnmarked = mountsOf(stored?.spec ?? {}).some(
+    (old) => old.Source === mount.Source && !isLasting(old),
+  );
+  if (isStoredUnmarked && renewal === undefined) return mount;
+  const name = volumeNameAt(tx, keeping, targetOf(mount));
+  if (!keepsImageVolumes(spec) && name === firstNameOf(mount)) return mount;
+  return asLasting(spec, mount, inEachSlot(mount, name), "file");
+}
+
+/** @param stored the service after its adoption */
+function withOpenPaths(
+  tx: ReadTx,
+  keeping: Keeping,
+  spec: ServiceSpec,
+  stored: Service | undefined,
+): ServiceSpec {
+  const open = openPaths(spec, declaredPaths(tx, keeping));
+  if (open.length === 0) return spec;
+  const verdict = decideOpenPaths({
+    keeps: keepsImageVolumes(spec),
+    renews: keeping.renewal !== undefined,
+    exists: stored !== undefined,
+    getsNewTask: getsNewTask(tx, stored, spec),
   });
-  let spec = withMounts(given, named);
-  const declared = seen.Paths ?? lasting.filter((one) => originOf(one) === "image").map(targetOf);
-  const open = openPaths(spec, declared);
-  if (open.length > 0 && keeps && (renewal !== undefined || getsNewTask(tx, stored, spec))) {
-    const inOwnSlot = isInOtherSlot(tx, stored) ? (name: string) => name : inFirstSlot;
-    for (const path of open) spec = withLastingMount(spec, path, inOwnSlot(nameAt(path)));
-  } else if (open.length > 0 && renewal !== undefined && stored) spec = restarted(spec);
-  const added = mountsOf(spec).filter((one) => isLasting(one) && !mountAt(lasting, targetOf(one)));
-  return {
-    spec,
-    stored,
-    notices: keeps ? noticesOf(spec, added) : [],
-  };
+  if (verdict === "leave") return spec;
+  if (verdict === "restart") return restarted(spec);
+  return open.reduce((named, path) => {
+    const name = volumeNameAt(tx, keeping, path);
+    return withLastingMount(named, path, isInOtherSlot(tx, stored) ? name : inFirstSlot(name));
+  }, spec);
+}
+
+/** An image that no node could read is taken to have the `VOLUME` paths that the service last had. */
+function declaredPaths(tx: ReadTx, { spec, stored, seen }: Keeping): readonly string[] {
+  if (seen.Paths !== undefined) return seen.Paths;
+  if (stored !== undefined)
+    return mountsOf(stored.spec)
+      .filter((mount) => originOf(mount) === "image")
+      .map(targetOf);
+  return tx
+    .by("mountRecord", "service", spec.Name ?? "")
+    .filter(({ state, origin }) => state === "kept" && origin === "image")
+    .map(({ target }) => target);
 }
 
 /** True after a scaling down that has removed the first slot, because its task did not run. */
@@ -115,7 +160,6 @@ function adopted(tx: WriteTx, stored: Service, { spec, seen }: Keeping): Service
   return seen.Container ? adoptVolumes(tx, stored, wanted, seen.Container) : stored;
 }
 
-/** False if a new mount would be the only reason to replace a task, or to run a command again. */
 function getsNewTask(tx: ReadTx, stored: Service | undefined, spec: ServiceSpec): boolean {
   if (stored === undefined) return true;
   if (compareSpecs(stored.spec, keepUnchanged(stored.spec, spec)) === "task") return true;

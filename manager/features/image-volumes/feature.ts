@@ -5,9 +5,11 @@ import type { ManagerFeature } from "../../api/feature.ts";
 import { withLastingMounts } from "../../volumes/lasting-mounts.ts";
 import { keepAnonymousVolumes } from "./keep.ts";
 import { noteLastingVolumes } from "./removal.ts";
+import { startAdoptions } from "./unread-loop.ts";
 
 export const IMAGE_VOLUMES: ManagerFeature = {
   labels: [IMAGE_VOLUMES_LABEL],
+  actingDuty: startAdoptions,
   complete: withLastingMounts,
   serviceActions: { "keep-volumes": keepAnonymousVolumes },
   beforeRemove: (tx, { spec }) => noteLastingVolumes(tx, spec),

@@ -79,9 +79,16 @@ function byService<Result>(
   return groups.flatMap((all) => (all[0] === undefined ? [] : [describe(all[0], all)]));
 }
 
-function subjectsOf(service: Service, all: readonly Changed[]): Pick<Notice, "services" | "nodes" | "owner"> {
+function subjectsOf(
+  service: Service,
+  all: readonly Changed[],
+): Pick<Notice, "services" | "nodes" | "owner"> {
   const nodes = new Map(all.map(({ node }) => [node.id, node]));
-  return { services: [serviceSubject(service)], nodes: [...nodes.values()], ...ownedBy([service.owner]) };
+  return {
+    services: [serviceSubject(service)],
+    nodes: [...nodes.values()],
+    ...ownedBy([service.owner]),
+  };
 }
 
 function causeOf({ change, source, node, service, movedTo, now = "missing" }: Changed): string {
@@ -107,7 +114,10 @@ function nextStepOf(changed: Changed): NextStep {
         command: restart,
       };
     case "deleted":
-      return { text: `Make sure that ${source} has the right files, and then restart the service.`, command: restart };
+      return {
+        text: `Make sure that ${source} has the right files, and then restart the service.`,
+        command: restart,
+      };
     case "hidden":
       return {
         text: `On ${node.name}, mount the earlier file system again, or unmount what covers it. ${orRestart}`,
@@ -124,7 +134,13 @@ function nextStepOf(changed: Changed): NextStep {
 }
 
 /** The service knows only the name of its project's folder, from a file's name like `shop/compose.yaml`. */
-function deployOfMovedProject({ source, movedTo = "", now, node, service }: Changed): NextStep | undefined {
+function deployOfMovedProject({
+  source,
+  movedTo = "",
+  now,
+  node,
+  service,
+}: Changed): NextStep | undefined {
   const stack = service.spec.Labels?.[STACK_LABEL];
   const [name] = service.files?.[0]?.split("/") ?? [];
   if (stack === undefined || name === undefined || now !== "missing") return undefined;

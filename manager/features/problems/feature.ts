@@ -17,6 +17,7 @@ import {
   LOCAL_BACKUPS_TOPIC,
   NOT_TRIED,
 } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
+import { CHANGED_STORAGE_TOPIC } from "../../../shared/features/problems/changed-storage-topic.ts";
 import { TASKS_WITHOUT_VOLUMES_TOPIC } from "../../../shared/features/problems/disk-faults.ts";
 import { DISKS_TOPIC, type DiskList } from "../../../shared/features/problems/disks-topic.ts";
 import {
@@ -44,6 +45,7 @@ import { managersLevel } from "../../store/managers-level.ts";
 import { onChange } from "../../store/on-change.ts";
 import type { Store } from "../../store/types.ts";
 import type { DutyView, ViewReader } from "../../topics/duty-views.ts";
+import { CHANGED_STORAGE } from "./changed-storage.ts";
 import { CLOSED_PORTS } from "./closed-ports.ts";
 import { ENGINE_FAULTS } from "./engine-faults.ts";
 import { followProbes } from "./evidence/board-loop.ts";
@@ -60,8 +62,6 @@ import { NEEDS_REBOOT } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
 import type { Symptoms } from "./sickness.ts";
 import { followSickness } from "./sickness-loop.ts";
-import { CHANGED_STORAGE_TOPIC } from "../../../shared/features/problems/changed-storage-topic.ts";
-import { CHANGED_STORAGE } from "./changed-storage.ts";
 import { SILENT_MOUNTS } from "./silent-mounts.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "./source.ts";
 

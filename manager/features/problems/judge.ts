@@ -27,6 +27,7 @@ import {
   siteCertificateFindings,
   type ValidityOf,
 } from "./certificates.ts";
+import { changedStorageFindings, changedStorageNotices } from "./changed-storage.ts";
 import { closedPortFindings } from "./closed-ports.ts";
 import { differingStateFindings } from "./differing-states.ts";
 import { disputeFindings } from "./disputed-volumes.ts";
@@ -61,7 +62,6 @@ import {
   type Troubled,
 } from "./service-findings.ts";
 import { TaskTally } from "./service-tasks.ts";
-import { changedStorageFindings, changedStorageNotices } from "./changed-storage.ts";
 import { withSilentMounts } from "./silent-mounts.ts";
 import { siteRuleFindings } from "./site-rules.ts";
 import { stalledMoveFindings } from "./stalled-moves.ts";
@@ -194,7 +194,8 @@ export class Judge {
           needReboot: nodesNeedingReboot(scene),
           notices: fewNotices([
             ...observed.notices,
-            ...oomKillNotices(scene), ...changedStorageNotices(scene),
+            ...oomKillNotices(scene),
+            ...changedStorageNotices(scene),
             ...ipv4OnlyNotices(scene),
           ]),
         }

@@ -18,11 +18,10 @@ import {
 } from "../../../shared/domain/task-reasons/reason.ts";
 import { errorOf, reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { faultSentence } from "../../../shared/domain/task-reasons/volumes.ts";
-import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
-import { emptyStartOf } from "../../volumes/recovery.ts";
 import type { TaskError } from "../../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
+import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import { sh } from "../../../shared/util/command-line.ts";
@@ -33,6 +32,7 @@ import { dataChoice } from "../../volumes/alternatives.ts";
 import { binds } from "../../volumes/home.ts";
 import { holdsTasks, isHeldByMove } from "../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
+import { emptyStartOf } from "../../volumes/recovery.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { waitText } from "../volume-moves/wait-text.ts";
 import { readLogs } from "./failure-cause.ts";
@@ -271,8 +271,12 @@ function nextForVolume(
   if (first === undefined) {
     const sentences = [
       "Bring it back: Skep can offer no copy or backup of it now.",
-      ...(gone.some(meansFolder) ? ["If you have moved its project, run `skep up --yes` in the new folder."] : []),
-      ...(gone.length > 0 ? [`To start afresh, which gives up its data: \`${emptyStartOf(volumes, gone)}\`.`] : []),
+      ...(gone.some(meansFolder)
+        ? ["If you have moved its project, run `skep up --yes` in the new folder."]
+        : []),
+      ...(gone.length > 0
+        ? [`To start afresh, which gives up its data: \`${emptyStartOf(volumes, gone)}\`.`]
+        : []),
     ];
     return { text: sentences.join(" "), command };
   }

@@ -3,6 +3,7 @@
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
+import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { judgeMounts, storeMounts } from "../../control/mount-writes.ts";
 import { KINDS, nameKey } from "../../store/schema.ts";
@@ -11,6 +12,7 @@ import type { MountChange } from "../../volumes/mounts/leaving.ts";
 import { writeRecords } from "../../volumes/mounts/records.ts";
 import { writtenBy } from "../../volumes/mounts/storage.ts";
 import { baseName, type Files } from "../../volumes/mounts/writers.ts";
+import { asUnread } from "../image-volumes/unread.ts";
 import { membersOf, nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 import type { Deploy } from "./parse-deploy.ts";
@@ -90,11 +92,15 @@ export function noteDeploy(
   const isInUse = tx.level >= KINDS.mountRecord.level || tx.count("mountRecord") > 0;
   for (const { spec, stored } of wanted) {
     const [service] = tx.by("service", "name", spec.Name ?? "");
-    if (service === undefined || writtenBy(service).length === 0) continue;
+    if (service === undefined) continue;
     const isWritten = service.specVersion !== stored?.specVersion;
     const hasMoved =
       files.length > 0 && !isSame((service.files ?? files).map(baseName), files.map(baseName));
-    if (hasMoved || (isWritten && (stored === undefined || isInUse)))
-      put(tx, { ...withImageVolumes(service, deploy), ...(files.length > 0 && { files }) });
+    const mayNote = hasMoved || (isWritten && (stored === undefined || isInUse));
+    const isUnread =
+      deploy.adoptsLater && keepsImageVolumes(spec) && !deploy.seen.get(spec.Name ?? "")?.Paths;
+    if (!mayNote || (writtenBy(service).length === 0 && !isUnread)) continue;
+    const noted = isUnread ? asUnread(service) : withImageVolumes(service, deploy);
+    put(tx, { ...noted, ...(files.length > 0 && { files }) });
   }
 }

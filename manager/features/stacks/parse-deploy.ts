@@ -59,6 +59,7 @@ const DEPLOY = object({
   EndSteps: boolean,
   FoundVolumes: object({ NodeID: string, Names: list(string) }),
   Checkout: CHECKOUT,
+  AdoptsLater: boolean,
   AnonymousVolumes: choice("keep", "renew"),
   SeenVolumes: map(SEEN),
   GuardedTags: list(string),
@@ -84,6 +85,7 @@ export interface Deploy {
   readonly found: FoundVolumes;
   readonly checkout: Checkout | undefined;
   readonly anonymousVolumes: "keep" | "renew" | undefined;
+  readonly adoptsLater: boolean;
   /** By the service's name. */
   readonly seen: ReadonlyMap<string, SeenVolumes>;
   /** The decoded logins, by the service's name. */
@@ -139,6 +141,7 @@ export function parseDeploy(document: unknown): Deploy {
     found,
     checkout: given.Checkout && parseCheckout(given.Checkout),
     logins,
+    adoptsLater: given.AdoptsLater === true,
     anonymousVolumes: given.AnonymousVolumes || undefined,
     seen: new Map(seen.map(([name, one]) => [name, parseSeen(name, one)])),
   };

@@ -49,6 +49,8 @@ export interface CopiesView {
   isRefreshing(volume: string | undefined): boolean;
   /** The nodes that have reported, with their lists. */
   readonly holdings: ReadonlyMap<NodeId, Holdings>;
+  /** True if the node has sent its whole list, and owes no newer one. */
+  hasListed(nodeId: NodeId): boolean;
   measurementOf(key: string): CopyAnswer | undefined;
   /** Why the node has not deleted the copy with this id. */
   failureOf(id: string): string | undefined;
@@ -159,6 +161,10 @@ export class CopiesLoop implements CopiesView {
 
   isRefreshing(volume: string | undefined): boolean {
     return this.#awaited.size > 0 || this.#measurements.isBusy(volume);
+  }
+
+  hasListed(nodeId: NodeId): boolean {
+    return !this.#awaited.has(nodeId) && this.#topic.reportsOf(nodeId)?.has(WHOLE_LIST) === true;
   }
 
   measurementOf(key: string): CopyAnswer | undefined {

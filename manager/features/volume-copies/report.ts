@@ -2,6 +2,7 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumePlace } from "../../../shared/domain/objects.ts";
+import { isSameVolume, type VolumeFault } from "../../../shared/domain/volumes/volume-identity.ts";
 import type {
   CopyReport,
   CopySurvey,
@@ -73,6 +74,22 @@ function describe(
   return [...named, ...others];
 }
 
+/** The stored home learns of a deleted volume only when a task needs it. */
+function faultOfHome(
+  view: VolumeView,
+  copies: CopiesView,
+  volume: string,
+): { readonly Fault?: VolumeFault } {
+  const home = currentHome(view, volume);
+  if (!binds(home) || !home.used || !copies.hasListed(home.nodeId)) return {};
+  const found = copies.holdings
+    .get(home.nodeId)
+    ?.get(volume)
+    ?.copies.find(({ role }) => role === "other");
+  if (found === undefined) return { Fault: "missing" };
+  return isSameVolume(home.identity, found.identity) ? {} : { Fault: "replaced" };
+}
+
 /** The subject is a volume's name, or empty for all volumes that have a record. */
 export const surveyCopies: ClusterAction = (document) => {
   const { Refresh = false } = conform(document, SURVEY, "");
@@ -84,7 +101,13 @@ export const surveyCopies: ClusterAction = (document) => {
     const names =
       only === undefined ? [...view.names()].filter((one) => !one.includes("/")) : [only];
     const Volumes = names.flatMap((Name) =>
-      copies === undefined ? [] : { Name, Copies: describe(view, copies, Name, !!only) },
+      copies === undefined
+        ? []
+        : {
+            Name,
+            Copies: describe(view, copies, Name, !!only),
+            ...faultOfHome(view, copies, Name),
+          },
     );
     return { answer: { IsDone: !copies?.isRefreshing(only), Volumes } satisfies CopySurvey };
   };

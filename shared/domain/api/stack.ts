@@ -65,6 +65,11 @@ export interface StackDeploy {
    * anonymous volumes start empty.
    */
   readonly AnonymousVolumes?: "keep" | "renew";
+  /**
+   * If no node can read an image, the leader adopts the volumes of the service's first container. A
+   * client before 0.6.0 would take that change of the spec for somebody else's deploy.
+   */
+  readonly AdoptsLater?: boolean;
   /** The names of services for which nobody has asked for a newer image. A moved tag is guarded. */
   readonly GuardedTags?: readonly string[];
   /** In a plan: the images that a deploy would build first. skepd does not refuse their names. */

@@ -78,7 +78,12 @@ export function putAwayReason(hostname: string, name: string): string {
   return `waits until ${hostname} has put away its outdated copy of volume ${name}. ${freeCopyAdvice(hostname)}`;
 }
 
-export function faultSentence({ volumes: [first = ""], fault, hostname, unmounted }: FaultReason): string {
+export function faultSentence({
+  volumes: [first = ""],
+  fault,
+  hostname,
+  unmounted,
+}: FaultReason): string {
   if (unmounted !== undefined)
     return `${titleOf(first)} on ${hostname} was on a file system that is no longer mounted at ${unmounted}.`;
   return fault === "missing"
@@ -92,7 +97,10 @@ function faultWords(reason: FaultReason, advice = ""): string {
     reason.fault === "missing"
       ? "Bring it back, or start on an empty one"
       : "Bring that one back, or start on this one";
-  const forget = reason.noteFile === undefined ? `\`skep volume forget ${reason.volumes.join(" ")}\`` : `\`rm ${shellWord(reason.noteFile)}\` on that node`;
+  const forget =
+    reason.noteFile === undefined
+      ? `\`skep volume forget ${reason.volumes.join(" ")}\``
+      : `\`rm ${shellWord(reason.noteFile)}\` on that node`;
   return `${followedBy(faultSentence(reason), " ", advice)} ${last} with ${forget}`;
 }
 

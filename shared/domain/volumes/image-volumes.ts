@@ -59,6 +59,11 @@ export function isSingleReplica(spec: ServiceSpec): boolean {
   return hasOneTask(spec) && spec.Mode?.ReplicatedJob === undefined;
 }
 
+/** True if `skep up` gives the service lasting mounts. */
+export function keepsImageVolumes(spec: ServiceSpec): boolean {
+  return isSingleReplica(spec) && !discardsImageVolumes(spec);
+}
+
 /** No image has a use for more, and the list may come from a node. */
 const MAX_PATHS = 32;
 const PATH = /^\/[^\p{C}]{1,255}$/u;

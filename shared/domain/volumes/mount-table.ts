@@ -101,7 +101,9 @@ export function isSameLocation(a: Location, b: Location | undefined): boolean {
 export function pathTo(mountInfo: string, location: Location): string | undefined {
   return entriesOf(mountInfo)
     .map((row) => locationIn(row, row.point))
-    .filter(({ fileSystem, point }) => fileSystem === location.fileSystem && !point.endsWith("/_data"))
+    .filter(
+      ({ fileSystem, point }) => fileSystem === location.fileSystem && !point.endsWith("/_data"),
+    )
     .map(({ point, inner }) => plainPath(`${point}/${location.inner.slice(inner.length)}`))
     .find((path) => isSameLocation(location, locationOf(mountInfo, path)));
 }

@@ -1,5 +1,6 @@
 /** What the routes about the copies of volumes answer. */
 import type { CopyRole } from "../../domain/objects.ts";
+import type { VolumeFault } from "../../domain/volumes/volume-identity.ts";
 import type { MoveReport } from "../volume-moves/move-report.ts";
 
 export interface CopyReport {
@@ -27,7 +28,12 @@ export interface CopyReport {
 export interface CopySurvey {
   /** False while some node still lists or measures. */
   readonly IsDone: boolean;
-  readonly Volumes: readonly { readonly Name: string; readonly Copies: readonly CopyReport[] }[];
+  readonly Volumes: readonly {
+    readonly Name: string;
+    readonly Copies: readonly CopyReport[];
+    /** Set if the list of the home's node lacks the volume that had the data. */
+    readonly Fault?: VolumeFault;
+  }[];
 }
 
 export interface DeletionReport {

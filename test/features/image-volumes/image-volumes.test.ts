@@ -1,6 +1,7 @@
 /** The volumes of an image's `VOLUME`, with the managers' own duties and a model of the disks. */
 import { describe, expect, test } from "vitest";
 import { removeService } from "../../../manager/control/service-writes.ts";
+import { adoptUnread, taskToAdopt } from "../../../manager/features/image-volumes/unread.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { rollBackStack } from "../../../manager/features/stacks/rollback.ts";
 import { rolledBackService } from "../../../manager/orchestrator/next-spec.ts";
@@ -65,6 +66,7 @@ async function shopIn(policy?: "anywhere") {
     return act(deployStack, {
       Spec: { Services: [spec, ...others] },
       AnonymousVolumes: mode,
+      AdoptsLater: true,
       SeenVolumes: { shop_db: { Paths: Paths ?? undefined, Container } },
     });
   };
@@ -357,6 +359,26 @@ describe("a service that runs with an anonymous volume", () => {
     await cluster.setState(node, "down");
     await up(db(), { Volumes: null });
     expect(running()).toHaveLength(1);
+  });
+});
+
+describe("an image that no node could read", () => {
+  test("gives the service its first container's volume, once and without a restart", async () => {
+    const { cluster, up, ids, service, volumes } = await shopIn();
+    await up(db(), { Paths: null });
+    const due = () => cluster.store.view((tx) => taskToAdopt(tx, service()));
+    const task = due();
+    await cluster.store.update((tx) => adoptUnread(tx, task, { "/data": ANONYMOUS }));
+    await cluster.run(8);
+    expect([volumes(), ids(), due()]).toEqual([[ANONYMOUS], [task.id], undefined]);
+  });
+
+  test("finds the volume of the removed service", async () => {
+    const { up, remove, volumes } = await shopIn();
+    await up();
+    await remove();
+    await up(db(), { Paths: null });
+    expect(volumes()).toEqual([USUAL]);
   });
 });
 

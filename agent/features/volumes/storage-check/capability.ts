@@ -59,7 +59,11 @@ function hooksOf(node: CapabilityNode, volumes: Volumes, notes: SourceNotes): Pa
   };
 }
 
-function watcherOf(node: CapabilityNode, volumes: Volumes, notes: SourceNotes): { run(): Promise<void>; remove(id: TaskId): void } {
+function watcherOf(
+  node: CapabilityNode,
+  volumes: Volumes,
+  notes: SourceNotes,
+): { run(): Promise<void>; remove(id: TaskId): void } {
   const { worker, session, clock, logger, signal } = node;
   const topic = session.topics.follow(CHANGED_STORAGE_TOPIC, () => {});
   const watched = new Map<TaskId, AbortController>();

@@ -5,7 +5,10 @@ import { isBind, plainPath } from "../../../../shared/domain/labels/api-access.t
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import { mountsOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { boundFolderOf } from "../../../../shared/domain/volumes/local-volumes.ts";
-import { namesOtherStorage, substituteName } from "../../../../shared/domain/volumes/substitutes.ts";
+import {
+  namesOtherStorage,
+  substituteName,
+} from "../../../../shared/domain/volumes/substitutes.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { RunnableTask } from "../../../runtime/runtime.ts";
@@ -31,7 +34,11 @@ export async function withSubstitutes(
 }
 
 /** Returns the mount with the name of the volume that a new container must get. */
-export async function asMounted(volumes: Volumes, mount: Mount, signal: AbortSignal): Promise<Mount> {
+export async function asMounted(
+  volumes: Volumes,
+  mount: Mount,
+  signal: AbortSignal,
+): Promise<Mount> {
   const { Type, Source: name = "", VolumeOptions } = mount;
   const volume = Type === "volume" && name !== "" ? await volumes.find(name, signal) : undefined;
   if (volume === undefined) return mount;
@@ -56,7 +63,9 @@ export async function sourceOf(
     return isSystemPath(Source) ? undefined : { kind: "bind", path: plainPath(Source) };
   if (Type !== "volume" || Source === "") return undefined;
   const volume = await volumes.find(Source, signal);
-  const bound = volume ? volume.boundPath : boundFolderOf(DriverConfig?.Name, DriverConfig?.Options);
+  const bound = volume
+    ? volume.boundPath
+    : boundFolderOf(DriverConfig?.Name, DriverConfig?.Options);
   if (bound !== undefined) return { kind: "bound", path: plainPath(join(bound, Subpath)) };
   if (volume === undefined || volume.identity === EXTERNAL) return undefined;
   return { kind: "volume", path: join(volume.hostPath, Subpath) };

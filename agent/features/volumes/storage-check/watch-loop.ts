@@ -1,9 +1,16 @@
 /** Compares one mount of a running task with its source, now and then. */
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import { targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import { isSameLocation, locationOf, mountedAt } from "../../../../shared/domain/volumes/mount-table.ts";
+import {
+  isSameLocation,
+  locationOf,
+  mountedAt,
+} from "../../../../shared/domain/volumes/mount-table.ts";
 import { namesOtherStorage } from "../../../../shared/domain/volumes/substitutes.ts";
-import type { ChangedMount, StorageChange } from "../../../../shared/features/problems/changed-storage-topic.ts";
+import type {
+  ChangedMount,
+  StorageChange,
+} from "../../../../shared/features/problems/changed-storage-topic.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";

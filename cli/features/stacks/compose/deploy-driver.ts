@@ -120,6 +120,7 @@ async function prepare(
     running,
     sources,
     isLimited,
+    followsMoves: options.yes === true,
   });
   const volumes = await findVolumes(context, project, paths.spec.Services, cluster);
   // A part of a project lacks most services. It asks for the orphans only if it could meet their data.
@@ -196,6 +197,7 @@ async function buildAndDeploy(
     RerunJobs: options.rerunsJobs === true,
     ...(options.endSteps && { EndSteps: true }),
     AnonymousVolumes: options.renewAnonVolumes ? ("renew" as const) : ("keep" as const),
+    AdoptsLater: true,
     ...(isPlan && cluster.isLimited && { Unbuilt: buildableImages(project) }),
   };
   // These go first, as in a prune, because a new service may take their ports or volumes.

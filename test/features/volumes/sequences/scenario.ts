@@ -8,6 +8,7 @@ import { MIGRATION } from "./migration.ts";
 import { RECIPES } from "./recipes.ts";
 import { sequenceProgram } from "./runner.ts";
 import { STOPS } from "./stops.ts";
+import { STORAGE } from "./storage.ts";
 import { UPDATES } from "./updates.ts";
 
 export const program = sequenceProgram({
@@ -15,6 +16,7 @@ export const program = sequenceProgram({
   "copy-commands": COPY_COMMANDS,
   "image-volumes": IMAGE_VOLUMES,
   stops: STOPS,
+  storage: STORAGE,
   updates: UPDATES,
   backups: BACKUPS,
   migration: MIGRATION,

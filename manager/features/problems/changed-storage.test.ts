@@ -1,0 +1,37 @@
+import { expect, onTestFinished, test } from "vitest";
+import { CHANGED_STORAGE_TOPIC } from "../../../shared/features/problems/changed-storage-topic.ts";
+import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
+import { CHANGED_STORAGE } from "./changed-storage.ts";
+
+const MOVED = { source: "/srv/pg", writes: true, change: "moved", now: "filled", movedTo: "/x" };
+
+test.each([
+  ["a writer's moved folder is a warning", "a", {}, ["warning"]],
+  ["a writer's deleted folder is critical", "a", { change: "deleted" }, ["critical"]],
+  ["a reader whose path has other files is no problem", "a", { writes: false }, []],
+  ["a node can't report another node's task", "b", {}, []],
+])("%s", async (_, node, report, severities) => {
+  const cluster = await ProblemCluster.withManagers();
+  const life = new AbortController();
+  onTestFinished(() => life.abort());
+  const rows = new Map();
+  cluster.views.publish(CHANGED_STORAGE, new Map([[node, rows]]), life.signal);
+  await cluster.create("db", on("a"));
+  await cluster.run(12);
+  rows.set("row", { ...MOVED, ...report, task: cluster.tasks("db")[0].id });
+  await cluster.run(4);
+  expect(cluster.problems().map(({ severity }) => severity)).toEqual(severities);
+  rows.clear();
+  await cluster.run(8);
+  expect(cluster.problems()).toEqual([]);
+});
+
+test.each([
+  [{ task: "" }, /a task/],
+  [{ change: "eaten" }, /change/],
+  [{ movedTo: "-rf" }, /absolute path/],
+])("a bad report is refused: %j", (report, reason) => {
+  expect(() => CHANGED_STORAGE_TOPIC.parseReport({ task: "t", ...MOVED, ...report }, "")).toThrow(
+    reason,
+  );
+});
