@@ -162,7 +162,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "registry")).each(LINKS)(
       expect(registry.counted).toHaveLength(2);
     });
 
-    test("a rate limit is named and waited for, and an expired token does not block a public image", async () => {
+    test("a rate limit is named, and an expired token does not block a public image", async () => {
       registry.token = "second-job";
       registry.allowed = 0;
       registry.counted.length = 0;

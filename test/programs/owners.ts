@@ -67,7 +67,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   "image-copies": {
     onHosts: "fetches the image from a holder",
     scenarios: ["hoster"],
-    tests: e2e("images"),
+    tests: e2e("images", "image-copies"),
   },
   "image-volumes": { onHosts: '"image-volume"', scenarios: ["stacks", "sequences"] },
   live: {

@@ -73,6 +73,17 @@ function isPulling(tx: ReadTx, { id }: Service): boolean {
     .some((task) => isWanted(task) && states.includes(task.status.state));
 }
 
+/** Thousands of services may share a few placements, so each placement is worked out once. */
+function placementOf({ spec }: Service): string {
+  return JSON.stringify(spec.TaskTemplate?.Placement ?? {});
+}
+
+function ableAmong(nodes: readonly Node[]): (service: Service) => readonly Node[] {
+  const known = new Map<string, readonly Node[]>();
+  return (service) =>
+    cached(known, placementOf(service), () => nodes.filter((node) => couldRun(service, node)));
+}
+
 function hasEnough(tx: ReadTx, service: Service, holders: readonly Holder[]): boolean {
   let count = 0;
   for (const holder of holders) {
@@ -117,18 +128,25 @@ export class Copies {
           levelOfVersion(description?.skepVersion ?? "") >= LEVEL && isConnected(id),
       )
       .sort((a, b) => countOn(a.id) - countOn(b.id) || a.id.localeCompare(b.id));
+    const ableFor = ableAmong(nodes);
     for (const [service, holders] of lacking) {
       if (this.underway.size === COPIES_AT_ONCE) break;
-      if (!isPulling(tx, service)) this.#maybeBegin(service, holders, nodes, now);
+      if (!isPulling(tx, service)) this.#maybeBegin(service, holders, ableFor(service), now);
     }
     const isWaiting = this.underway.size > 0 || this.#attempts.size > 0;
     return isWaiting ? now + RETRY.firstMs : Number.POSITIVE_INFINITY;
   }
 
   #lacking(tx: ReadTx): readonly (readonly [Service, readonly Holder[]])[] {
-    if (tx.count("node") < HOLDERS) return [];
+    if (tx.count("node") < HOLDERS || this.#view.holdings.size === 0) return [];
+    const settled = new Set<string>();
     return [...tx.all("service")].flatMap((service) => {
+      const group = keyOfUser(service) + placementOf(service);
+      if (settled.has(group)) return [];
       const holders = holdersOf(tx, this.#view.holdings, service);
+      // Unlike a fetched image, a pulled one counts whatever the service's privileges are.
+      const pulled = holders.filter(({ held }) => held.via.length === 0);
+      if (hasEnough(tx, service, pulled)) settled.add(group);
       const lacks = holders.length > 0 && !hasEnough(tx, service, holders) && mayMove(tx, service);
       return lacks ? [[service, holders] as const] : [];
     });
@@ -146,8 +164,7 @@ export class Copies {
       (node) =>
         !this.underway.has(node.id) &&
         !holders.some((holder) => holder.node.id === node.id) &&
-        (this.#attempts.get(image)?.get(node.id)?.retryAt ?? now) <= now &&
-        couldRun(service, node),
+        (this.#attempts.get(image)?.get(node.id)?.retryAt ?? now) <= now,
     );
     if (target === undefined) return;
     const login = target.role === "manager" ? service.registryAuth : undefined;
@@ -162,9 +179,9 @@ export class Copies {
 
   /** Lists the services that, without one node, could start elsewhere only with their registry. */
   soleImages(tx: ReadTx): readonly SoleImage[] {
-    const nodes = [...tx.all("node")];
+    const ableFor = ableAmong([...tx.all("node")]);
     return this.#lacking(tx).flatMap(([service, holders]) => {
-      const able = nodes.filter((node) => couldRun(service, node));
+      const able = ableFor(service);
       const sole = holders.filter((lost) => {
         const targets = able.filter(({ id }) => id !== lost.node.id);
         const helps = (other: Holder): boolean =>

@@ -197,7 +197,8 @@ describe("the forecast", () => {
       planned("cache", { Warnings: ["a new volume"] }),
       planned("once", { Stopped: 1 }),
     ];
-    expect(forecastOf(facts, a, drained)).toEqual({
+    const soleImages = ["web", "db"].map((name) => ({ nodeId: "a", name, why: "" }));
+    expect(forecastOf(facts, a, drained, soleImages)).toEqual({
       waits: ["db", "once", "nightly", "pg", "etcd"],
       ends: ["once"],
       losses: ["once", "cache"],
@@ -207,6 +208,7 @@ describe("the forecast", () => {
         "etcd runs 2 of 3 replicas",
         "once ends there, and its restart policy starts no other task",
         "pg is down until another of its tasks takes over",
+        "web has its image only there, so its next node must first pull or fetch it",
         "worker is down until it has started elsewhere",
       ],
     });

@@ -1,11 +1,11 @@
 /** Services move between all kinds of engines while their registry refuses every pull. */
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from "vitest";
-import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
-import { LONG } from "../../lib/later.ts";
-import { layeredImage } from "../../lib/layered-image.ts";
-import { unavailable } from "../../lib/machine.ts";
-import { type HostsRegistry, startHostsRegistry } from "../../lib/registry.ts";
-import { eventually } from "../../lib/wait.ts";
+import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
+import { LONG } from "../lib/later.ts";
+import { layeredImage } from "../lib/layered-image.ts";
+import { unavailable } from "../lib/machine.ts";
+import { type HostsRegistry, startHostsRegistry } from "../lib/registry.ts";
+import { eventually } from "../lib/wait.ts";
 
 const BOUND_MS = 15_000;
 const ENGINES = ["docker-28", "docker-28-containerd", "podman", "docker-20"] as const;
@@ -32,9 +32,9 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))(
     const imageOf = (name: string): string => `${registry.address}/${name}:1`;
     const on = (index: number): string => `node.hostname==${hosts.node(index).name}`;
     /** Gives the tag a new image that no node has, and returns the name of a file in it. */
-    async function push(name: string): Promise<string> {
+    async function push(name: string, files = 1): Promise<string> {
       registry.restorePassword();
-      const image = await layeredImage(hosts.folder);
+      const image = await layeredImage(hosts.folder, files);
       await manager.engine("load", "--input", image.archive);
       await manager.engine("tag", image.name, imageOf(name));
       await manager.engine("push", "--quiet", imageOf(name));
@@ -75,6 +75,37 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))(
         await runs(name, path[at], payload);
       }
       await manager.dockerOk("service", "rm", name);
+    });
+
+    test("containerd's store sends its platform of an image for several, with a large layer", async () => {
+      const url = `http://${registry.address}/v2/multi/manifests/1`;
+      const curl = (...args: string[]): Promise<string> =>
+        manager.runOk("curl", "-sSf", "-u", "skep:correct horse", ...args, url);
+      const mediaType = "application/vnd.docker.distribution.manifest.v2+json";
+      const manifests = [];
+      let payload = "";
+      for (const architecture of ["s390x", process.arch.replace("x64", "amd64")]) {
+        payload = await push("multi", 5_000);
+        const head = await curl("-I", "-H", `Accept: ${mediaType}`);
+        const [digest, size] = [/sha256:\w+/.exec(head)[0], Number(/length: (\d+)/i.exec(head)[1])];
+        manifests.push({ mediaType, digest, size, platform: { os: "linux", architecture } });
+      }
+      const index = { schemaVersion: 2, mediaType: mediaType.replace("v2", "list.v2"), manifests };
+      await curl(
+        "-X",
+        "PUT",
+        "-H",
+        `Content-Type: ${index.mediaType}`,
+        "-d",
+        JSON.stringify(index),
+      );
+      await create("multi", "--constraint", on(1));
+      await runs("multi", 1, payload);
+      registry.revokePassword();
+      await move("multi", 1, 0);
+      await runs("multi", 0, payload);
+      await move("multi", 0, 3);
+      await runs("multi", 3, payload);
     });
 
     test("a tag falls back on the image that ran last, not on the node's older one", async () => {
