@@ -184,7 +184,7 @@ async function afterUpgrade(stage: Stage): Promise<void> {
   assert.doesNotMatch(await ok(stage.skepIn(folder, "up")), /Updating/);
   await stage.upgradeAll();
   assert.doesNotMatch(await ok(stage.skepIn(folder, "up")), /Updating/);
-  assert.doesNotMatch(await tagsOf(stage), /skep-build/);
+  assert.equal((await tagsOf(stage)).match(/^skep-build:/gm)?.length, 1, "one mark, and no hold");
 }
 
 /** The hosts of Debian 12 have no Compose 2, so `skep` runs outside them. */
