@@ -100,7 +100,7 @@ function causeOf({ change, source, node, service, movedTo, now = "missing" }: Ch
     moved: `is at ${movedTo}`,
     hidden: "is on a file system that was unmounted, or that another mount now covers",
   }[change];
-  return `What ${who} has mounted from ${source} ${fate}. A new task would find ${NEXT_FINDS[now]} at ${source}.`;
+  return `${who} started with ${source}, but that storage ${fate}. A new task would find ${NEXT_FINDS[now]} at ${source}.`;
 }
 
 function nextStepOf(changed: Changed): NextStep {

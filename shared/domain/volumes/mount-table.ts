@@ -97,15 +97,22 @@ export function isSameLocation(a: Location, b: Location | undefined): boolean {
   return a.fileSystem === b?.fileSystem && a.inner === b.inner && a.isDeleted === b.isDeleted;
 }
 
-/** Returns a path that leads to the location. An engine's own mount of a volume does not count. */
+/**
+ * Returns the location's path through the outermost mount that has it, unless another mount covers
+ * that. An engine's own mount of a volume does not count.
+ */
 export function pathTo(mountInfo: string, location: Location): string | undefined {
-  return entriesOf(mountInfo)
+  const [top] = entriesOf(mountInfo)
+    .filter(({ point }) => !point.endsWith("/_data"))
     .map((row) => locationIn(row, row.point))
     .filter(
-      ({ fileSystem, point }) => fileSystem === location.fileSystem && !point.endsWith("/_data"),
+      ({ fileSystem, inner }) =>
+        fileSystem === location.fileSystem && isAtOrIn(location.inner, inner),
     )
-    .map(({ point, inner }) => plainPath(`${point}/${location.inner.slice(inner.length)}`))
-    .find((path) => isSameLocation(location, locationOf(mountInfo, path)));
+    .sort((a, b) => a.point.length - b.point.length);
+  if (top === undefined) return undefined;
+  const path = plainPath(`${top.point}/${location.inner.slice(top.inner.length)}`);
+  return isSameLocation(location, locationOf(mountInfo, path)) ? path : undefined;
 }
 
 /** @param path without symbolic links */

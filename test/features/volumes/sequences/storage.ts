@@ -33,7 +33,7 @@ async function crash(stage: Stage, service: string): Promise<void> {
   await host.engine("kill", id);
 }
 
-export const STORAGE: Sequences = {
+const ON_DOCKER: Sequences = {
   "new-device": {
     title: "tasks get the device that the file names, and the earlier one keeps its data",
     async play(stage) {
@@ -52,6 +52,8 @@ export const STORAGE: Sequences = {
       assert.equal(await files(), "second");
       await ok(up(bound("/srv/one"), "--yes"));
       assert.equal(await files(), "first row");
+      await ok(stage.skep("down", "-p", "share", "--volumes", "--yes"));
+      await shell(stage, "ls /srv/one/row /srv/two/second");
     },
   },
 
@@ -151,7 +153,7 @@ export const STORAGE: Sequences = {
         volumes: { data: {} },
       });
       await ok(stage.skepIn(folder, "up"));
-      await ok(stage.skepIn(folder, "down"));
+      await ok(stage.skepIn(folder, "down", "--yes"));
       await eventually("the volume is deleted", SOON_MS, () =>
         stage.manager.engine("volume", "rm", "anew_data"),
       );
@@ -159,6 +161,18 @@ export const STORAGE: Sequences = {
       assert.match(await refused(stage.skepIn(folder, "up")), /skep volume forget anew_data/);
       await ok(stage.skep("volume", "forget", "anew_data"));
       await stage.container("anew_db");
+    },
+  },
+};
+
+export const STORAGE: Sequences = {
+  ...ON_DOCKER,
+  "podman-storage": {
+    title: "new devices and changed paths are handled on Podman too",
+    hosts: { engine: "podman" },
+    async play(stage) {
+      await ON_DOCKER["new-device"].play(stage);
+      await ON_DOCKER["changed-paths"].play(stage);
     },
   },
 };
