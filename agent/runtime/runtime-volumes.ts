@@ -51,7 +51,9 @@ export interface RuntimeVolumes {
   /** Returns the host's id of a task's root, which is 0 unless the engine remaps users. */
   rootUid(signal: AbortSignal): Promise<number>;
   find(name: string, signal: AbortSignal): Promise<RuntimeVolume | undefined>;
-  /** Returns the name of the volume's substitute if tasks use that. Absent where volumes have no options. */
+  /** True if the engine itself would make a plain volume for a mount that names a share. */
+  ignoresMountOptions?(signal: AbortSignal): Promise<boolean>;
+  /** Returns the name of the volume's substitute if tasks use that, and otherwise its own. */
   lastUsedName?(name: string, signal: AbortSignal): Promise<string>;
   list(signal: AbortSignal): Promise<readonly NamedVolume[]>;
   /** Leaves a volume that exists as it is. */

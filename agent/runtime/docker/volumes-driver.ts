@@ -8,7 +8,7 @@ import { parseCopyName } from "../../../shared/domain/volumes/copy-names.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { boundFolderOf, isLocalDriver } from "../../../shared/domain/volumes/local-volumes.ts";
-import { originalName } from "../../../shared/domain/volumes/substitutes.ts";
+import { namesOtherStorage, originalName } from "../../../shared/domain/volumes/substitutes.ts";
 import {
   CREATOR_LABEL,
   createdIdentity,
@@ -150,6 +150,7 @@ export class EngineVolumes implements RuntimeVolumes {
     signal: AbortSignal,
   ): Promise<Result> {
     await this.markOwned(runnable, signal);
+    await this.#createShares(runnable, signal);
     const mounts = taskTemplate(runnable).ContainerSpec?.Mounts ?? [];
     const local = mounts.flatMap(({ Source: name, VolumeOptions }) => {
       const { Name: driver, Options: options = {} } = VolumeOptions?.DriverConfig ?? {};
@@ -200,6 +201,18 @@ export class EngineVolumes implements RuntimeVolumes {
       if (Source && volumeOwners[at] && isLocalDriver(Name, options))
         await this.create(Source, { labels, options }, signal);
     }
+  }
+
+  ignoresMountOptions(signal: AbortSignal): Promise<boolean> {
+    return this.#client.isPodman(signal);
+  }
+
+  async #createShares({ spec }: RunnableTask, signal: AbortSignal): Promise<void> {
+    const shares = mountsOf(spec).filter((mount) => namesOtherStorage(mount, {}));
+    if (shares.length === 0 || !(await this.ignoresMountOptions(signal))) return;
+    for (const { Source, VolumeOptions: { Labels: labels = {}, DriverConfig } = {} } of shares)
+      if (Source)
+        await this.create(Source, { labels, options: DriverConfig?.Options ?? {} }, signal);
   }
 
   #inspect(name: string, signal: AbortSignal): Promise<EngineVolume | undefined> {

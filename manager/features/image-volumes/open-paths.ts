@@ -1,6 +1,6 @@
 /**
- * Decides what a deploy does about the *open* paths of a service: those at which the engine would make
- * an anonymous volume, and which no adoption has named.
+ * Decides what a deploy does about the *open* paths of a service: those at which the engine
+ * would make an anonymous volume, and which no adoption has named.
  *
  * |   | the service keeps its volumes | the deploy renews them | also                  | verdict   |
  * |---|-------------------------------|------------------------|-----------------------|-----------|

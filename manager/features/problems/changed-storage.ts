@@ -33,7 +33,7 @@ export function changedStorageFindings(scene: Scene): readonly Finding[] {
       aliases: [key],
       kind: "left-data",
       severity: losesWrites ? "critical" : "warning",
-      title: `${service.spec.Name} runs on storage that its next task won't get`,
+      title: `${service.spec.Name} runs on other storage than its mounts name`,
       cause: [...new Set(all.map(causeOf))].slice(0, MAX_CAUSES).join(" "),
       startedMs: scene.now,
       evidence: {},
@@ -110,7 +110,9 @@ function nextStepOf(changed: Changed): NextStep {
   switch (change) {
     case "options":
       return {
-        text: "If the running task has the right data, put the volume's earlier options back. Otherwise restart the service. Nothing is deleted.",
+        text:
+          "If the running task has the right data, give the volume in your file the options that the node's volume has. " +
+          "Otherwise restart the service; on Podman, give the volume a new name instead. Nothing is deleted.",
         command: restart,
       };
     case "deleted":

@@ -70,7 +70,7 @@ function locationIn({ device, root, point, type, source }: TableRow, path: strin
 }
 
 /**
- * Walks down the mounts as the kernel does, so a mount hides all earlier ones at and below its point.
+ * Walks down the mounts as the kernel does: a mount hides earlier ones at and below its point.
  * @param path without symbolic links
  * @returns undefined if the table lacks the path's file system, as in a chroot
  */

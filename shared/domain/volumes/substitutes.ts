@@ -1,7 +1,7 @@
 /**
  * An engine ignores a mount's options if it has a volume of that name, and can't change that volume
- * while a container has it. So a task whose mount names another share or folder gets a *substitute*:
- * a second volume with the mount's options. The first volume stays as it is.
+ * while a container has it. So a task whose mount names another share or folder gets a
+ * *substitute*: a second volume with the mount's options. The first volume stays as it is.
  */
 import { plainPath } from "../labels/api-access.ts";
 import type { Mount } from "../spec.ts";

@@ -19,3 +19,9 @@ test.each([
   const mount = { Type: "volume", Source: "v", VolumeOptions: { DriverConfig: { Options } } };
   expect((await asMounted(volumes, mount)).Source).toEqual(name);
 });
+
+test("keeps the plain volume that Podman has made in place of a share", async () => {
+  const volumes = { find: async () => PLAIN, ignoresMountOptions: async () => true };
+  const mount = { Type: "volume", Source: "v", VolumeOptions: { DriverConfig: { Options: NFS } } };
+  expect(await asMounted(volumes, mount)).toBe(mount);
+});

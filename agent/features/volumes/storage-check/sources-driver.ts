@@ -14,7 +14,7 @@ import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { RunnableTask } from "../../../runtime/runtime.ts";
 import type { RuntimeVolumes } from "../../../runtime/runtime-volumes.ts";
 
-export type Volumes = Pick<RuntimeVolumes, "find" | "lastUsedName">;
+export type Volumes = Pick<RuntimeVolumes, "find" | "lastUsedName" | "ignoresMountOptions">;
 
 export interface Source {
   /** `bound` is a volume that binds a folder. */
@@ -44,6 +44,8 @@ export async function asMounted(
   if (volume === undefined) return mount;
   const options = Object.entries(VolumeOptions?.DriverConfig?.Options ?? {}).sort();
   if (namesOtherStorage(mount, volume.options)) {
+    // Before 0.6.0, such an engine got a plain volume for this very mount, so that has the data.
+    if (volume.identity !== EXTERNAL && (await volumes.ignoresMountOptions?.(signal))) return mount;
     const digest = createHash("sha256").update(JSON.stringify(options)).digest("hex");
     return { ...mount, Source: substituteName(name, digest) };
   }
