@@ -25,6 +25,7 @@ import { type PathJob, pathJob } from "../paths/jobs-driver.ts";
 import { reach } from "../paths/look-driver.ts";
 import type { Disk } from "./disk.ts";
 import { measure } from "./measure-driver.ts";
+import { survey } from "./survey-driver.ts";
 
 /** The id stays with a folder through renames and reboots. It is undefined for a missing one. */
 export const folderIdOf: PathJob<string, string | undefined> = pathJob(
@@ -71,6 +72,7 @@ export const HOST_DISK: Disk = {
   folderIdOf,
   isEmpty,
   measure: (path, maxFiles, signal) => measureFolder([path, maxFiles], signal),
+  survey: pathJob("survey", survey),
   makeFolder: pathJob("make a folder", async (path: string) => {
     await mkdir(path, { recursive: true, mode: 0o755 });
   }),

@@ -6,7 +6,7 @@ const BLOCK_BYTES = 512;
 const SLASH = Buffer.from("/");
 
 /** A task may delete or replace files during the walk. */
-function unlessGone(error: NodeJS.ErrnoException): undefined {
+export function unlessGone(error: NodeJS.ErrnoException): undefined {
   if (error.code === "ENOENT" || error.code === "ENOTDIR") return undefined;
   throw error;
 }

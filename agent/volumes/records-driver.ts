@@ -4,7 +4,19 @@
  */
 import { join } from "node:path";
 import type { VolumeSettings } from "../runtime/runtime-volumes.ts";
-import type { Disk } from "./disk.ts";
+import type { Disk, Seeding } from "./disk.ts";
+
+/** What the node last saw of a folder that a task may write. */
+export interface FolderNote {
+  readonly birth: string;
+  readonly device: number;
+  /** When the first task started with it. */
+  readonly firstMs: number;
+  /** Present if it had files, but no data: `Survey.newestMs`. */
+  readonly suppliedMs?: number;
+  /** True if it was there when the leader last checked a change of mounts. */
+  readonly wasFound: boolean;
+}
 
 interface Kinds {
   /** A staging area, by its transfer's id. */
@@ -30,6 +42,10 @@ interface Kinds {
   readonly vacated: { readonly identity: string };
   /** An anonymous volume that a service keeps, by its name. A prune treats it as a named one. */
   readonly kept: object;
+  /** By the volume's name. */
+  readonly seeded: Seeding;
+  /** By a hash of the path. */
+  readonly folder: FolderNote;
 }
 
 export class Records {

@@ -293,6 +293,7 @@ export class VolumeStore {
     if (!(await this.#remove(name, signal)))
       throw refusal(`a container mounts volume ${name}. Remove that container`);
     await this.#removeVacated(volume, signal);
+    await this.records.remove("seeded", name);
     await this.#dropRecords(name);
   }
 

@@ -27,6 +27,7 @@ export function volumeTransfers(fillers: Fillers): Capability {
         volumes: runtime.volumes,
         disk: HOST_DISK,
         unknownTasks: node.worker.unknownTasks,
+        worker: node.worker,
         dataRoot: config.dataRoot,
         newSender: (store) => new Sender(rsyncPorts(store)),
         async newFiller(kind, store) {

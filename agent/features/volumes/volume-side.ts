@@ -9,6 +9,7 @@ import type { Clock } from "../../../shared/util/clock.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { RuntimeVolumes } from "../../runtime/runtime-volumes.ts";
 import type { NodeTopics } from "../../session/node-topic.ts";
+import type { TaskHooks } from "../../task/task-hooks.ts";
 import type { UnknownTaskList } from "../../task/unknown-tasks.ts";
 import type { Disk } from "../../volumes/disk.ts";
 import type { Filler } from "../../volumes/filler.ts";
@@ -17,6 +18,7 @@ import { NodeCopies } from "../volume-copies/copies-driver.ts";
 import { CopiesLoop } from "../volume-copies/copies-loop.ts";
 import { OrderExecutor, type OrderPorts } from "../volume-moves/orders-driver.ts";
 import { Transfers, type TransfersOptions } from "../volume-moves/transfers-loop.ts";
+import { LooksLoop, type LooksLoopPorts } from "./looks/looks-loop.ts";
 
 export interface VolumeSidePorts {
   readonly topics: NodeTopics;
@@ -25,6 +27,7 @@ export interface VolumeSidePorts {
   readonly disk: Disk;
   readonly dataRoot: string;
   readonly unknownTasks: UnknownTaskList;
+  readonly worker: LooksLoopPorts["worker"];
   /** Called once for each transfer that leaves this node. */
   readonly newSender: (store: VolumeStore) => ReturnType<OrderPorts["newSender"]>;
   /** Called when the node gets its first order of that kind. */
@@ -37,6 +40,7 @@ export interface VolumeSidePorts {
 }
 
 export interface VolumeSide {
+  readonly tasks: Partial<TaskHooks>;
   /** Resolves when all jobs and their processes have ended. */
   stop(): Promise<void>;
 }
@@ -55,8 +59,11 @@ export function startVolumeSide(ports: VolumeSidePorts): VolumeSide {
     if (row?.state !== "working") copies.listSoon();
   };
   const transfers: Transfers = new Transfers({ executor, store, report, clock, logger });
+  const looks = store && new LooksLoop({ ...ports, store, root: volumes.root });
   return {
+    tasks: looks?.hooks ?? {},
     async stop() {
+      looks?.stop();
       await Promise.all([transfers.stop(), copies.stop()]);
     },
   };

@@ -58,6 +58,9 @@ function isObject(value: unknown): value is object {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
+/** A folder with nothing but these files counts as empty. */
+export const PLACEHOLDERS: readonly string[] = [".gitkeep", ".keep", ".gitignore", ".DS_Store"];
+
 export function isAtOrIn(path: string, folder: string): boolean {
   return plainPath(path) === plainPath(folder) || isInFolder(path, folder);
 }

@@ -51,6 +51,17 @@ export function isMarked(identity: string): boolean {
   return identity.startsWith(MARKED);
 }
 
+/** False for a volume that a move or a restore has filled: a transfer's id has a dash. */
+export function isMadeByTask(identity: string): boolean {
+  return /^task:[^.-]+(\.|$)/.test(identity);
+}
+
+/** Returns what tells a folder from a later one at its path, if the identity has that. */
+export function birthIn(identity: string): string | undefined {
+  const kind = [EMPTY, FILLED].find((one) => identity.startsWith(one));
+  return kind && identity.slice(kind.length);
+}
+
 export function createdIdentity(createdMs: number): string {
   return `created:${Math.floor(createdMs)}`;
 }

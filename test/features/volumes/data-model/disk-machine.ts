@@ -283,6 +283,16 @@ export class DiskMachine extends VolumeMachine {
       const lastWriteMs = lastOf(writes)?.atMs ?? 0;
       return { bytes: writes.size * BYTES_PER_WRITE, files: writes.size, lastWriteMs };
     },
+    survey: async ({ path, subpath, beforeMs = Infinity }) => {
+      const folder = this.#folders.get(path);
+      const writes = [...(folder?.writes ?? [])].filter(
+        ({ volume, atMs }) => atMs <= beforeMs && `/${volume}/`.startsWith(`${subpath}/`),
+      );
+      const files = writes.length;
+      const size = { bytes: files * BYTES_PER_WRITE, files, lastWriteMs: Math.floor(lastOf(writes)?.atMs ?? 0) };
+      const birth = folder && `${this.hostname}-${folder.id}`;
+      return { birth, device: 1, size, hasData: files > 0, isPartial: false, newestMs: 0 };
+    },
     flush: async () => {},
     readText: async (path) => this.#files.get(path),
     writeText: async (path, text) => void this.#files.set(path, text),

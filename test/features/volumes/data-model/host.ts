@@ -113,7 +113,7 @@ export class Host {
     const { engine: volumes, disk } = machine;
     const { unknownTasks } = worker;
     const ports = { ...common, unknownTasks, topics, volumes, disk, dataRoot: DATA_ROOT };
-    const side = startVolumeSide({ ...ports, ...programs.portsOf(machine, clock) });
+    const side = startVolumeSide({ ...ports, worker, ...programs.portsOf(machine, clock) });
     const store = new VolumeStore(volumes, DATA_ROOT, disk);
     carryOutOrders(topics, BACKUPS, programs.backups(machine, store, clock), signal);
     followNeeds({ topics, runtime, clock }, signal);

@@ -1,0 +1,32 @@
+/**
+ * Decides what it means that a folder is not at its path, or that an empty one has taken its place.
+ *
+ * |   | the folder                                                               | content   |
+ * |---|--------------------------------------------------------------------------|-----------|
+ * | A | was there when the service left it, and has been deleted since           | `none`    |
+ * | B | was in a project that is still there, and last had only supplied files   | `none`    |
+ * | C | is a source file of such a project by its name, and the node has no note | `none`    |
+ * | D | was never on this node, as far as anybody knows                          | `absent`  |
+ * | E | is anything else                                                         | `missing` |
+ */
+import type { Content, FolderFacts } from "../../../../shared/domain/volumes/looks-topic.ts";
+import type { Survey } from "../../../volumes/disk.ts";
+import type { FolderNote } from "../../../volumes/records-driver.ts";
+import { isSource } from "../../../volumes/supplied.ts";
+
+export function judgeMissing(
+  { identity, sinceMs, isLeft }: FolderFacts,
+  note: FolderNote | undefined,
+  { device, isRenamed, projectPath }: Survey,
+): Content["kind"] {
+  const isInProject = projectPath !== undefined;
+  if (note === undefined) {
+    if (isInProject && isSource(projectPath)) return "none";
+    return identity === "" ? "absent" : "missing";
+  }
+  // The place of a disk that is not mounted is on another device.
+  if (device !== note.device) return "missing";
+  const isDeleted = isLeft && note.wasFound && !isRenamed;
+  const wasSupplied = note.suppliedMs !== undefined && note.suppliedMs < sinceMs;
+  return isDeleted || (isInProject && wasSupplied) ? "none" : "missing";
+}
