@@ -43,7 +43,9 @@ const SOURCE_TYPES = wordsIn(`conf config cfg cnf ini toml yml yaml env properti
   mod sum rs java kt cs c h cpp ex exs html htm css scss caddyfile dockerfile makefile gemfile
   corefile dockerignore htaccess crontab license`);
 /** Programs write these too, so they count only beside one of `SOURCE_WORDS`. */
-const ASSET_TYPES = wordsIn("json xml txt md lock map svg png jpg jpeg gif webp ico woff woff2 ttf");
+const ASSET_TYPES = wordsIn(
+  "json xml txt md lock map svg png jpg jpeg gif webp ico woff woff2 ttf",
+);
 const SOURCE_WORDS = wordsIn(`src lib conf config configs etc settings html site static public www
   assets templates scripts docs dist provisioning package tsconfig requirements readme`);
 const DATA_FOLDER = /(data|uploads?|backups?|dumps?|storage)\//;

@@ -2,19 +2,17 @@
 
 import { type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
 import type { Service } from "../../shared/domain/objects.ts";
+import type { Content } from "../../shared/domain/volumes/looks-topic.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
-import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
+import { type DutyView, NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { writeHome } from "../volumes/home.ts";
-import {
-  checkMounts,
-  type MountCheck,
-  type MountRequest,
-  type MountVerdict,
-} from "../volumes/mounts/check.ts";
-import { NO_LISTS, VOLUME_LISTS, type VolumeLists } from "../volumes/mounts/lists.ts";
+import { checkMounts, type MountCheck } from "../volumes/mounts/check.ts";
+import { NO_LISTS, VOLUME_LISTS } from "../volumes/mounts/lists.ts";
+import { ANSWERS, type Answers, keyOf, type Look, STORAGE_LOOKS } from "../volumes/mounts/looks.ts";
 import { writeRecords } from "../volumes/mounts/records.ts";
+import type { MountRequest, MountVerdict } from "../volumes/mounts/scene.ts";
 import { acceptCommand } from "../volumes/mounts/words.ts";
 
 export interface Guarding {
@@ -38,13 +36,16 @@ export function judgeMounts(
   { views = NO_VIEWS, guard }: Guarding,
 ): MountCheck & { readonly remarks: readonly MountRemark[] } {
   const lists = views.read(VOLUME_LISTS) ?? NO_LISTS;
-  const check = checkMounts(tx, lists, { ...request, isAccepted: guard === "accept" });
+  const check = checkMounts(tx, lists, views.read(ANSWERS), {
+    ...request,
+    isAccepted: guard === "accept",
+  });
   const remarkOf = ({ service, remark, outcome }: MountVerdict): MountRemark | never[] => {
     if (remark === undefined) return [];
     const { weight, text } = remark;
     if (weight !== "guard") return { service, text, kind: weight };
     if (guard === "refuse") return { service, text, kind: "doubt" };
-    const next = `. To go on as it is: \`${acceptCommand(service)}\``;
+    const next = `. To continue without them: \`${acceptCommand(service)}\``;
     const isProblem = guard === undefined && outcome !== "adds-writer";
     return { service, text: isProblem ? text + next : text, kind: "warning" };
   };
@@ -80,27 +81,58 @@ export function storeMounts(tx: WriteTx, { outdated, records, homeless }: MountC
 
 class ListsWanted extends Error {}
 
+class LooksWanted extends Error {
+  readonly looks: readonly Look[];
+
+  constructor(looks: readonly Look[]) {
+    super("the write needs to know what storages hold");
+    this.looks = looks;
+  }
+}
+
+type Write<R> = (views: ViewReader) => Promise<R>;
+
 /**
- * A node lists its volumes once a minute, and few writes depend on that. Such a write stops at its
- * first look at the lists, and runs again when the nodes have renewed them.
+ * No transaction may wait for a node, and few writes depend on one. Such a write stops when it needs
+ * the nodes' lists or their looks, and runs again when they have answered.
  */
-export async function withFreshLists<R>(
+export async function withNodeAnswers<R>(
   views: ViewReader,
   signal: AbortSignal,
-  write: (views: ViewReader) => Promise<R>,
+  write: Write<R>,
 ): Promise<R> {
   const lists = views.read(VOLUME_LISTS);
-  if (lists?.renew === undefined) return write(views);
+  if (lists?.renew === undefined) return withLooks(views, write);
   const want = (): never => {
     throw new ListsWanted();
   };
-  const showing = (shown: VolumeLists): ViewReader => ({
-    read: (key) => ((key as object) === VOLUME_LISTS ? (shown as never) : views.read(key)),
-  });
   try {
-    return await write(showing({ has: want, copy: want }));
+    return await withLooks(showing(views, VOLUME_LISTS, { has: want, copy: want }), write);
   } catch (error) {
     if (!(error instanceof ListsWanted)) throw error;
   }
-  return write(showing(await lists.renew(signal)));
+  return withLooks(showing(views, VOLUME_LISTS, await lists.renew(signal)), write);
+}
+
+async function withLooks<R>(views: ViewReader, write: Write<R>): Promise<R> {
+  const nodes = views.read(STORAGE_LOOKS);
+  if (nodes === undefined) return write(views);
+  const want: Answers = (looks) => {
+    throw new LooksWanted(looks);
+  };
+  try {
+    return await write(showing(views, ANSWERS, want));
+  } catch (error) {
+    if (!(error instanceof LooksWanted)) throw error;
+    const answers = new Map<string, Content>();
+    const unique = new Map(error.looks.map((look) => [keyOf(look), look]));
+    await Promise.all(
+      [...unique].map(async ([key, look]) => answers.set(key, await nodes.ask(look))),
+    );
+    return write(showing(views, ANSWERS, () => answers));
+  }
+}
+
+function showing<View>(views: ViewReader, key: DutyView<View>, view: NoInfer<View>): ViewReader {
+  return { read: (wanted) => ((wanted as object) === key ? (view as never) : views.read(wanted)) };
 }

@@ -45,7 +45,7 @@ import { drainWarnings } from "./drain-warnings.ts";
 import { createFile, parseFile, removeFile, updateFile } from "./file-writes.ts";
 import { find } from "./find.ts";
 import { named } from "./generated-name.ts";
-import { withFreshLists } from "./mount-writes.ts";
+import { withNodeAnswers } from "./mount-writes.ts";
 import { isNodeLocalSpec, parseNetworkSpec } from "./network-rules.ts";
 import { createNetwork, removeNetwork } from "./network-writes.ts";
 import {
@@ -312,7 +312,7 @@ export class LeaderWrites {
   ): Promise<R> {
     const { store, features, rng, views: all = NO_VIEWS } = this.#ports;
     const [caller, guard] = [parseApiCaller(sender.caller), guardOf(sender)];
-    return withFreshLists(all, signal, async (views) => {
+    return withNodeAnswers(all, signal, async (views) => {
       const now = this.#ports.now();
       const asked = { caller, ...what, now, newId: () => newId<string>(rng) };
       const whole = features.reduceRight(

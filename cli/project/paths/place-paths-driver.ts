@@ -14,6 +14,7 @@ import { isBind, isInFolder, plainPath } from "../../../shared/domain/labels/api
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../shared/domain/specs/api-node.ts";
+import { PLACEHOLDERS } from "../../../shared/domain/volumes/folders.ts";
 import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -26,8 +27,6 @@ import { packFolders } from "./pack-driver.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
 import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
 
-/** These keep an empty folder in git, or a Mac has left them there. */
-const PLACEHOLDERS = [".gitkeep", ".keep", ".gitignore", ".DS_Store"];
 const LOOK_TIMEOUT_MS = 5_000;
 
 /** Changes nothing: the node that runs a task makes its folders. */

@@ -7,11 +7,10 @@ import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.
 import { isSame } from "../../../shared/util/is-same.ts";
 import { judgeMounts, storeMounts } from "../../control/mount-writes.ts";
 import { KINDS, nameKey } from "../../store/schema.ts";
-import type { MountRequest } from "../../volumes/mounts/check.ts";
-import type { MountChange } from "../../volumes/mounts/leaving.ts";
 import { writeRecords } from "../../volumes/mounts/records.ts";
+import type { Files, MountChange, MountRequest } from "../../volumes/mounts/scene.ts";
 import { writtenBy } from "../../volumes/mounts/storage.ts";
-import { baseName, type Files } from "../../volumes/mounts/writers.ts";
+import { baseName } from "../../volumes/mounts/writers.ts";
 import { asUnread } from "../image-volumes/unread.ts";
 import { membersOf, nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";

@@ -8,6 +8,7 @@ import { volumeWarnings } from "../../volumes/warnings.ts";
 import { acceptNewData, forgetVolumes, setVolumePolicy } from "./actions.ts";
 import { homeEvent } from "./event.ts";
 import { startHomes } from "./homes-loop.ts";
+import { LooksLoop } from "./looks-loop.ts";
 import { VOLUME_ROUTES } from "./routes.ts";
 
 export const VOLUMES: ManagerFeature = {
@@ -16,6 +17,7 @@ export const VOLUMES: ManagerFeature = {
   beforeRemove: noteRemoval,
   serviceActions: { "accept-data": acceptNewData },
   duty: startHomes,
+  actingDuty: (ports, signal) => void new LooksLoop(ports, signal),
   routes: VOLUME_ROUTES,
   clusterActions: { "forget-volumes": forgetVolumes, "set-volume-policy": setVolumePolicy },
   event: homeEvent,

@@ -6,19 +6,32 @@ import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAt } from "../home.ts";
 import { needsHome } from "../policy.ts";
-import type { VolumeLists } from "./lists.ts";
-import { imageVolumesOf, isAtVolume, newRecord, nodesFor, reaches } from "./records.ts";
+import {
+  hasOwnData,
+  imageVolumesOf,
+  isAtVolume,
+  newRecord,
+  nodesFor,
+  reaches,
+  usedHomeOf,
+} from "./records.ts";
+import { type MountChange, replacedIn, type Scene } from "./scene.ts";
 import { splitHomeOf } from "./splits.ts";
-import { isSamePlace, partAt, type Storage, storagesOf, writtenBy } from "./storage.ts";
-
-export interface MountChange {
-  /** Undefined for a new service. */
-  readonly before: Service | undefined;
-  readonly after: Service;
-}
+import {
+  contains,
+  isSamePlace,
+  partAt,
+  type Storage,
+  sharesData,
+  storageAt,
+  storagesOf,
+  writtenBy,
+} from "./storage.ts";
+import { mayWrite, programOf } from "./writers.ts";
 
 /** Returns the record, or those parts of it, that the next task won't find. */
 export function leftParts(
@@ -70,14 +83,68 @@ function isBetween(path: string, outer: string, inner: string): boolean {
   return path.startsWith(`${outer}/`) && inner.startsWith(`${path}/`);
 }
 
+/** True if the data get an unrelated path, and nothing else in the change tells the program so. */
+export function isMisplaced(
+  scene: Scene,
+  { before, after }: MountChange,
+  record: MountRecord,
+): boolean {
+  const mounts = storagesOf(after).filter((storage) => sharesData(record, storage));
+  if (mounts.some(({ target }) => overlap(target, record.target))) return false;
+  if (mounts.length === 0 || isAtVolume(after, record)) return false;
+  const writer = before ?? replacedIn(scene).find(({ spec }) => spec.Name === record.service);
+  // Of a service that was removed earlier, only the image is known.
+  if (writer === undefined) return imageOf(after.spec) === record.image;
+  const hadPath = ({ target }: Storage): boolean =>
+    storagesOf(writer).some((one) => one.target === target && sharesData(record, one));
+  return !mounts.every(hadPath) && isSame(settingsOf(writer), settingsOf(after));
+}
+
+/** All that can tell a program where its data are. */
+function settingsOf({ spec }: Service): readonly unknown[] {
+  const { Image, Command, Args, Env, Dir, Configs, Secrets } =
+    spec.TaskTemplate?.ContainerSpec ?? {};
+  return [Image, Command, Args, Env, Dir, Configs, Secrets];
+}
+
+/** Returns the other services that write the record's data, if this one has only dropped its mount. */
+export function keepersOf(tx: ReadTx, service: Service, record: MountRecord): readonly Service[] {
+  const storages = storagesOf(service);
+  if (record.nodeIds || storages.some((one) => isSamePlace(record, one))) return [];
+  const there = storageAt(storages, record.target);
+  const own = storages.find(({ target }) => target === record.target);
+  const isReplaced = own
+    ? own.origin !== "image"
+    : there && !record.otherNames?.includes(there.name);
+  if (isReplaced) return [];
+  // A database gets an empty volume at its image's `VOLUME`, whatever its backup job still mounts.
+  const isAtImageVolume =
+    own !== undefined || imageVolumesOf(service)?.paths.includes(record.target);
+  const program = programOf(record.image, record.writer);
+  const hasData = (storage: Storage): boolean =>
+    contains(storage, record) && usedHomeOf(tx, storage)?.nodeId === usedHomeOf(tx, record)?.nodeId;
+  return [...tx.all("service")]
+    .filter(({ id, spec }) => id !== service.id && spec.Name !== record.writer)
+    .filter((other) => writtenBy(other).some(hasData) && hasOwnData(other) && mayWrite(tx, other))
+    .filter(({ spec }) => !isAtImageVolume || programOf(imageOf(spec), spec.Name) === program);
+}
+
+/** True if another service has mounted the volume before this request. */
+function isMountedElsewhere({ tx, changes }: Scene, service: Service, name: string): boolean {
+  const isNew = ({ id }: Service): boolean =>
+    changes.some(({ before, after }) => after.id === id && before === undefined);
+  return [...tx.all("service")]
+    .filter((other) => other.id !== service.id && !isNew(other) && hasOwnData(other))
+    .some((other) => storagesOf(other).some((storage) => storage.name === name));
+}
+
 /** Returns records of the nodes that have a volume's data, if its one task may run on another. */
 export function strandedData(
-  tx: ReadTx,
-  lists: VolumeLists,
+  scene: Scene,
   { before, after }: MountChange,
   storage: Storage,
-  isMountedElsewhere: (name: string) => boolean,
 ): readonly MountRecord[] {
+  const { tx, lists } = scene;
   const { local, name } = storage;
   if (!local || local.folder || !needsHome(after.spec, local)) return [];
   const old = before && storagesOf(before).find((one) => one.name === name);
@@ -98,7 +165,7 @@ export function strandedData(
   const away = nodes.flatMap(({ id, status }) =>
     status.state === "down" || lists.isExpected?.(id) ? id : [],
   );
-  if (nodeIds.length + away.length === 0 || isMountedElsewhere(name)) return [];
+  if (nodeIds.length + away.length === 0 || isMountedElsewhere(scene, after, name)) return [];
   if (nodeIds.length === 0) return [newRecord(after, storage, { state: "unseen", nodeIds: away })];
   const isSafe = nodesFor(tx, after.spec).every(({ id }) => nodeIds.includes(id));
   return isSafe ? [] : [newRecord(after, storage, { nodeIds })];

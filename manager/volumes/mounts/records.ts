@@ -3,22 +3,31 @@
  * `MountRecord` only for data that a service has left, or whose service is gone.
  */
 
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
-import type { MountRecord, Node, Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import type {
+  MountRecord,
+  Node,
+  Service,
+  Task,
+  VolumeHome,
+} from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
-import { covers } from "../../../shared/domain/volumes/image-volumes.ts";
+import { covers, discardsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { binds, hasRun, isAt, isOnEveryNode } from "../home.ts";
+import { VOLUME_LABEL } from "../labels.ts";
 import type { VolumeLists } from "./lists.ts";
 import {
+  type Described,
   isSamePlace,
   type Place,
   partAt,
@@ -33,6 +42,12 @@ import {
 export function hasOwnData(service: Service): boolean {
   const { spec } = service;
   return !runOf(spec) && ownerOfStep(spec) === undefined && !isHeldForMigration(service);
+}
+
+/** True if the service's labels say that it can do without these data. */
+export function givesUp({ spec }: Service, { origin }: Place): boolean {
+  const isCache = origin === "image" && discardsImageVolumes(spec);
+  return isCache || labelOf(spec, VOLUME_LABEL) === "anywhere";
 }
 
 /** Undefined unless a deploy has read the service's present image. */
@@ -80,6 +95,23 @@ export function withId(record: MountRecord): MountRecord {
   return { ...record, id: JSON.stringify(key) };
 }
 
+/**
+ * The data of a pinned record count only at its target. The mark is the storage's own name among
+ * `otherNames`, which a manager of 0.5.0 can store.
+ */
+export function pinned(record: MountRecord): MountRecord {
+  return { ...record, otherNames: [...(record.otherNames ?? []), record.name] };
+}
+
+export function unpinned({ otherNames = [], ...record }: MountRecord): MountRecord {
+  const others = otherNames.filter((name) => name !== record.name);
+  return others.length > 0 ? { ...record, otherNames: others } : record;
+}
+
+function isPinned({ name, otherNames = [] }: MountRecord): boolean {
+  return otherNames.includes(name);
+}
+
 /** A team that gets a stack's name learns nothing of the team that had it before. */
 export function mayKnow({ owner }: Service, record: MountRecord): boolean {
   return owner === undefined || record.owner === undefined || record.owner === owner;
@@ -98,14 +130,19 @@ export function usedHomeOf(tx: ReadTx, { name }: Pick<Place, "name">): VolumeHom
   return home.former?.nodeId ? { ...home, ...home.former, used: true } : undefined;
 }
 
+/** The task's service with the spec that the task has, while the store has that. */
+export function describedBy(tx: ReadTx, { serviceId, specVersion }: Task): Described | undefined {
+  const spec = tx.get("specRevision", specRevisionId(serviceId, specVersion))?.spec;
+  return spec && { id: serviceId, spec };
+}
+
 function hasWritten(tx: ReadTx, service: Service, storage: Storage): boolean {
   if (usedHomeOf(tx, storage) !== undefined) return true;
   if (tx.get("volumeHome", storage.name)?.nodeId === "") return false;
   const ran = tx.by("task", "service", service.id).filter(hasRun);
-  return [...new Set(ran.map(({ specVersion }) => specVersion))].some((version) => {
-    const spec = tx.get("specRevision", specRevisionId(service.id, version))?.spec ?? {};
-    return writtenBy({ id: service.id, spec }).some((one) => isSamePlace(one, storage));
-  });
+  return ran
+    .flatMap((task) => describedBy(tx, task) ?? [])
+    .some((described) => writtenBy(described).some((one) => isSamePlace(one, storage)));
 }
 
 /** The records that follow from the service's spec. */
@@ -137,6 +174,7 @@ export function finds(service: Service, record: MountRecord): boolean {
   if (there?.target !== record.target && covers(service.spec, record.target)) return true;
   // The engine puts an empty volume at an image's `VOLUME`.
   if (there !== undefined || isDeclared) return false;
+  if (isPinned(record)) return isAtVolume(service, record);
   // The mount has another path. One inside the old path must not shift the files.
   return storages.some((one) =>
     one.target.startsWith(`${record.target}/`)

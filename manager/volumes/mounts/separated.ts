@@ -12,11 +12,11 @@ import { isOnNode } from "../../../shared/domain/task-state.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { hasRun, isAt, isReachable } from "../home.ts";
-import { givesUp } from "./check.ts";
 import { NO_LISTS, type VolumeLists } from "./lists.ts";
 import {
   exists,
   finds,
+  givesUp,
   hasOwnData,
   newRecord,
   ownRecords,
@@ -26,10 +26,11 @@ import {
   writeRecords,
 } from "./records.ts";
 import { splitHomeOf } from "./splits.ts";
-import { type Storage, storagesOf } from "./storage.ts";
+import { storagesOf } from "./storage.ts";
 
 export interface Split {
-  readonly storage: Storage;
+  /** The record that accepts the split. */
+  readonly record: MountRecord;
   readonly home: VolumeHome;
   /** The running tasks that lack the data. */
   readonly tasks: readonly Task[];
@@ -137,16 +138,14 @@ export function splitsOf(tx: ReadTx, service: Service): readonly Split[] {
     const tasks = runningTasks(tx, service).filter(({ slot, nodeId }) =>
       storage.origin === undefined ? !isAt(home, nodeId, nodeOf) : slot !== 1,
     );
-    return [{ storage, home, tasks }];
+    return [{ record: newRecord(service, storage, { state: "split" }), home, tasks }];
   });
 }
 
 /** Returns the records of the data that the service may go on without. */
 export function acceptData(tx: WriteTx, service: Service): readonly MountRecord[] {
   const left = recordsIn(tx, service, "left");
-  const split = splitsOf(tx, service).map(({ storage }) =>
-    newRecord(service, storage, { state: "split" }),
-  );
+  const split = splitsOf(tx, service).map(({ record }) => record);
   writeRecords(tx, left, split);
   return [...left, ...split];
 }

@@ -90,6 +90,11 @@ export function isSamePlace(earlier: Place, later: Place): boolean {
   return a === b;
 }
 
+export function contains(whole: Place, part: Place): boolean {
+  const [inner, outer] = pathsOf(part, whole);
+  return inner.startsWith(outer);
+}
+
 /** True if one of the two is a part of the other. */
 export function sharesData(earlier: Place, later: Place): boolean {
   const [a, b] = pathsOf(earlier, later);

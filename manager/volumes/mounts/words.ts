@@ -3,7 +3,10 @@
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MountRecord, VolumeHome } from "../../../shared/domain/objects.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
+import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
+import { formatMinute } from "../../../shared/util/clock.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
+import { formatBytes } from "../../../shared/util/size.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
@@ -23,6 +26,18 @@ export function acceptCommand(service: string): CommandLine {
 export function whereText(tx: ReadTx, record: MountRecord): string {
   const hosts = hostsOf(tx, record);
   return `the ${titleOf(record.name)}${hosts === "" ? "" : ` on ${hosts}`}`;
+}
+
+/** Like " (1.2 GB, last written …)". It is empty if nobody has asked the node. */
+export function contentText(content: Content | undefined): string {
+  if (content?.kind === "missing") return " (it is missing there: moved, deleted or not mounted)";
+  if (content?.kind === "unknown") return " (Skep could not look inside)";
+  if (content?.size === undefined) return "";
+  const bytes = formatBytes(content.size.bytes);
+  const time = formatMinute(content.size.lastWriteMs);
+  return content.isPartial
+    ? ` (at least ${bytes}, last written ${time} or later)`
+    : ` (${bytes}, last written ${time})`;
 }
 
 function hostsOf(tx: ReadTx, record: MountRecord): string {
@@ -56,12 +71,13 @@ export function leftText(
   tx: ReadTx,
   service: string,
   record: MountRecord,
+  content: Content,
   isGuarded: boolean,
 ): string {
   const { target, name, writer, nodeIds, needsImage } = record;
   const back = wayBack(tx, record);
   if (nodeIds !== undefined) {
-    const what = `${hostsOf(tx, record)} has a ${titleOf(name)}`;
+    const what = `${hostsOf(tx, record)} has a ${titleOf(name)}${contentText(content)}`;
     return `${service}: ${what}, but the task may run on another node, without those data. ${back}`;
   }
   const whose =
@@ -69,17 +85,22 @@ export function leftText(
   const what = needsImage
     ? `the image has its VOLUME at another path, so it may not read ${whose} at ${target}`
     : `${target} no longer has ${whose}`;
-  const stays = `${service}: ${what}. They stay in the ${titleOf(name)} until you remove that`;
-  if (!isGuarded) return stays;
-  const hosts = hostsOf(tx, record);
-  return [stays, ...(hosts === "" ? [] : [`It is on ${hosts}`]), back].join(". ");
+  const verb = content.kind === "missing" ? "were" : "stay";
+  const where = `${service}: ${what}. They ${verb} in ${whereText(tx, record)}${contentText(content)}`;
+  if (!isGuarded) return where;
+  const example = content.example ? [`A container may have written ${content.example}`] : [];
+  return [where, ...example, back].join(". ");
 }
 
-/** Says which tasks lack the data. */
-export function splitCause({ target, name, origin }: Place, home: VolumeHome | undefined): string {
+/** Says which tasks lack the data. `held` comes from `contentText`. */
+export function splitCause(
+  { target, name, origin }: Place,
+  home: VolumeHome | undefined,
+  held: string,
+): string {
   return origin === undefined
-    ? `the ${titleOf(name)} is on ${home?.hostname ?? "one node"}, and tasks on other nodes have one of their own at ${target}`
-    : `only the first replica has the data at ${target}, and each other one has its own`;
+    ? `the ${titleOf(name)} is on ${home?.hostname ?? "one node"}${held}, and tasks on other nodes have one of their own at ${target}`
+    : `only the first replica has the data at ${target}${held}, and each other one has its own`;
 }
 
 export function splitRemedy({ origin }: Place, home: VolumeHome | undefined): string {
@@ -88,8 +109,13 @@ export function splitRemedy({ origin }: Place, home: VolumeHome | undefined): st
     : "Run one replica, or mount shared storage there";
 }
 
-export function splitText(service: string, place: Place, home: VolumeHome | undefined): string {
-  return `${service}: several tasks split the data: ${splitCause(place, home)}. ${splitRemedy(place, home)}`;
+export function splitText(
+  service: string,
+  place: Place,
+  home: VolumeHome | undefined,
+  content: Content | undefined,
+): string {
+  return `${service}: several tasks split the data: ${splitCause(place, home, contentText(content))}. ${splitRemedy(place, home)}`;
 }
 
 export function writerText(

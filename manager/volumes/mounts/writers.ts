@@ -17,15 +17,8 @@ import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { hasOneUser } from "../policy.ts";
 import { hasOwnData, nodesFor } from "./records.ts";
-import { type Storage, sharesData, writtenBy } from "./storage.ts";
-
-/** What a deploy knows of its Compose files. */
-export interface Files {
-  /** Like `shop/compose.yaml`. Empty if the files have no names. */
-  readonly names: readonly string[];
-  /** The stack's services that the files don't define, under any profile. */
-  readonly orphans: readonly Service[];
-}
+import type { MountChange, Scene } from "./scene.ts";
+import { contains, type Storage, sharesData, writtenBy } from "./storage.ts";
 
 export interface OtherWriter {
   readonly other: Service;
@@ -33,33 +26,76 @@ export interface OtherWriter {
   readonly sign: "renamed" | "orphan" | "twin";
 }
 
-/** @param files undefined for a client that does not say, such as the docker CLI */
+/** How a service that begins to write a storage relates to another writer. */
+export interface WriterFacts {
+  /** The other is an orphan of the `same` files, or of `unknown` ones. */
+  readonly origin: "same" | "unknown" | "other";
+  readonly isNew: boolean;
+  /** They have the same program, image name or target. */
+  readonly isSimilar: boolean;
+  /** They have the same program and command. */
+  readonly isAlike: boolean;
+  /** They have the same image and command, and the other's own tasks don't share the storage. */
+  readonly isTwin: boolean;
+  /** A third service has been writing the storage beside the other. */
+  readonly hasCompany: boolean;
+}
+
+/**
+ * |   | the other writer                      | this service       | sign      |
+ * |---|---------------------------------------|--------------------|-----------|
+ * | A | is as in B or C, but has company      |                    | `orphan`  |
+ * | B | is an orphan of the same files        | is new and similar | `renamed` |
+ * | C | is an orphan of same or unknown files | is alike           | `renamed` |
+ * | D | is an orphan of the same files        | is new             | `orphan`  |
+ * | E | is an orphan of unknown files         | is new and similar | `orphan`  |
+ * | F | is any service                        | is its twin        | `twin`    |
+ */
+export function decideWriter(facts: WriterFacts): OtherWriter["sign"] | undefined {
+  const { origin, isNew, isSimilar, isAlike, isTwin, hasCompany } = facts;
+  const isReplaced = origin === "same" && isNew;
+  if ((isReplaced && isSimilar) || (origin !== "other" && isAlike))
+    return hasCompany ? "orphan" : "renamed";
+  if (isReplaced || (origin === "unknown" && isNew && isSimilar)) return "orphan";
+  return isTwin ? "twin" : undefined;
+}
+
 export function otherWriterOf(
-  tx: ReadTx,
-  { service, isNew }: { readonly service: Service; readonly isNew: boolean },
+  { tx, files, changes }: Scene,
+  { before, after: service }: MountChange,
   storage: Storage,
-  files: Files | undefined,
 ): OtherWriter | undefined {
   const { spec } = service;
   if (isShared(spec)) return undefined;
-  const found = [...tx.all("service")].flatMap((other): OtherWriter | never[] => {
+  const services = [...tx.all("service")];
+  const hasWritten = (third: Service): boolean => {
+    const change = changes.find(({ after }) => after.id === third.id);
+    const earlier = change ? change.before : third;
+    if (!earlier || !writtenBy(earlier).some((one) => contains(one, storage))) return false;
+    return hasOwnData(third) && mayWrite(tx, third);
+  };
+  const found = services.flatMap((other): OtherWriter | never[] => {
     const theirs = alsoWritten(tx, service, storage, other);
     if (theirs === undefined) return [];
     const isOrphan = files?.orphans.some(({ id }) => id === other.id) === true;
     // The files define both.
     if (files !== undefined && !isOrphan && stackOf(other.spec) === stackOf(spec)) return [];
-    const origin = isOrphan ? originOf(other, files?.names ?? []) : "other";
-    const isAlike =
+    const isSameProgram =
       programOf(imageOf(spec), spec.Name) === programOf(imageOf(other.spec), other.spec.Name);
-    const isSameCommand = isSame(commandOf(spec), commandOf(other.spec));
-    const isSimilar =
-      isAlike || theirs.target === storage.target || imageNameOf(spec) === imageNameOf(other.spec);
-    const isReplaced = origin === "same" && isNew;
-    if ((isReplaced && isSimilar) || (origin !== "other" && isAlike && isSameCommand))
-      return { other, sign: "renamed" };
-    if (isReplaced || (origin !== "other" && isNew && isSimilar)) return { other, sign: "orphan" };
-    const isTwin = imageAndCommandOf(spec) === imageAndCommandOf(other.spec);
-    return isTwin && writesAlone(other.spec, theirs) ? { other, sign: "twin" } : [];
+    const sign = decideWriter({
+      origin: isOrphan ? originOf(other, files?.names ?? []) : "other",
+      isNew: before === undefined,
+      isSimilar:
+        isSameProgram ||
+        theirs.target === storage.target ||
+        imageNameOf(spec) === imageNameOf(other.spec),
+      isAlike: isSameProgram && isSame(commandOf(spec), commandOf(other.spec)),
+      isTwin:
+        imageAndCommandOf(spec) === imageAndCommandOf(other.spec) &&
+        writesAlone(other.spec, theirs),
+      hasCompany: services.some((third) => third.id !== other.id && hasWritten(third)),
+    });
+    return sign === undefined ? [] : { other, sign };
   });
   return found.find(({ sign }) => sign === "renamed") ?? found[0];
 }
@@ -131,7 +167,7 @@ function isShared(spec: ServiceSpec): boolean {
 }
 
 /** A stopped service counts, because `skep start` starts it with the others. */
-function mayWrite(tx: ReadTx, { id, spec, schedule }: Service): boolean {
+export function mayWrite(tx: ReadTx, { id, spec, schedule }: Service): boolean {
   const tasks = tx.by("task", "service", id);
   if (tasks.some(isOnNode) || schedule !== undefined) return true;
   if (spec.Mode?.ReplicatedJob === undefined) return mostReplicas(spec) > 0;

@@ -10,6 +10,7 @@ const LEAVING = {
   "the same volume further out": [["data:/pg/data"], ["data:/pg"]],
   "the same volume further in": [["data:/pg"], ["data:/pg/data"]],
   "another volume over a part": [["data:/pg"], ["data:/pg", "wal:/pg/wal"]],
+  "a mistyped path": [["data:/var/lib/db"], ["data:/var/lib/bd"]],
   "a subpath": [["data:/db"], [mount("data:/db", { Subpath: "v2" })]],
   "another share": [[mount("data:/db", nfs(":/a"))], [mount("data:/db", nfs(":/b"))]],
   "a tmpfs": [["data:/db"], [{ Type: "tmpfs", Target: "/db" }]],
@@ -42,7 +43,6 @@ describe.each(Object.entries(LEAVING))("a change to %s", (_name, [first, second]
 
 const GOING_ON = {
   "another spelling": [["/srv/data:/db"], ["/srv//data/:/db/"]],
-  "another path": [["data:/db"], ["data:/var/db"]],
   "a part of the folder at its place": [["/srv/data:/pg"], ["/srv/data/db:/pg/db"]],
   "one more volume": [["data:/db"], ["data:/db", "logs:/logs"]],
   "another name for the share": [
@@ -75,7 +75,9 @@ describe("the problem", () => {
     expect(shop.problems()).toMatchObject([
       {
         title: "shop_pg runs on new data while its earlier data are elsewhere",
-        cause: `The earlier data of /db are in the volume data on host-${home}.`,
+        cause: expect.stringMatching(
+          `^The earlier data of /db are in the volume data on host-${home} \\(1.95 KiB, last written 1970`,
+        ),
         next: { command: "skep service accept-data shop_pg" },
       },
     ]);

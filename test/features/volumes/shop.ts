@@ -1,5 +1,6 @@
 /** Deploys the stack `shop` on the managers' own duties and the agents' task loops. */
 import { parseAction } from "../../../manager/api/action.ts";
+import { withNodeAnswers } from "../../../manager/control/mount-writes.ts";
 import { removeService, writeSpec } from "../../../manager/control/service-writes.ts";
 import { leftDataFindings } from "../../../manager/features/problems/left-data.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
@@ -9,12 +10,19 @@ import { rolledBackService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { listsFrom, VOLUME_LISTS } from "../../../manager/volumes/mounts/lists.ts";
+import { contentFrom, looksFor, STORAGE_LOOKS } from "../../../manager/volumes/mounts/looks.ts";
+import {
+  openRecords,
+  planSecondLook,
+  secondLookChange,
+} from "../../../manager/volumes/mounts/second-look.ts";
 import { listedChange, settledRecords } from "../../../manager/volumes/mounts/separated.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { VolumeCluster } from "../../lib/volume-cluster.ts";
 
 export const NODES = ["a", "b", "c"];
+const DATA = { kind: "data", size: { bytes: 2_000, files: 1, lastWriteMs: 0 } };
 export const nfs = (device: string, o = "addr=192.0.2.9") => ({
   DriverConfig: { Options: { type: "nfs", o, device } },
 });
@@ -46,15 +54,27 @@ export async function openShop(policy?) {
     listsFrom(Object.fromEntries(NODES.filter((id) => !down.has(id)).map(listOf)));
   const live = { has: (id, name) => lists().has(id, name) };
   views.publish(VOLUME_LISTS, live, new AbortController().signal);
+  /** By the volume's name or the folder's path. Any other storage holds data. */
+  const contents = new Map();
+  const contentOf = (storage) => contents.get(storage) ?? DATA;
+  const looks = {
+    ask: async ({ order }) => contentOf(order.storage),
+    lastContentOf: ({ device, name }) => contentOf(device ?? name),
+  };
+  const { signal } = new AbortController();
+  views.publish(STORAGE_LOOKS, looks, signal);
   const services = () => cluster.store.view((tx) => [...tx.all("service")]);
   const act = async (action, document, guard?, seconds = 6) => {
     const now = cluster.clock.now();
-    const context = { now, subject: "shop", client: "", features: FEATURES, views, guard };
-    const { answer } = await cluster.store.update((tx) =>
-      action(JSON.parse(JSON.stringify(document)))(tx, now, {
-        ...context,
-        newId: () => newId(rng),
-      }),
+    const context = { now, subject: "shop", client: "", features: FEATURES, guard };
+    const { answer } = await withNodeAnswers(views, signal, (answered) =>
+      cluster.store.update((tx) =>
+        action(JSON.parse(JSON.stringify(document)))(tx, now, {
+          ...context,
+          newId: () => newId(rng),
+          views: answered,
+        }),
+      ),
     );
     await cluster.run(seconds);
     const textOf = (remarks) => remarks.map(({ Message }) => Message).join("\n");
@@ -80,6 +100,18 @@ export async function openShop(policy?) {
   return {
     cluster,
     up,
+    contents,
+    /** As the leader's loop does from time to time. */
+    lookAgain: () =>
+      cluster.store.update((tx) => {
+        for (const service of services()) {
+          for (const record of openRecords(tx, service)) {
+            const look = planSecondLook(tx, service, record);
+            const answers = looksFor(tx, look).map(({ order }) => contentOf(order.storage));
+            secondLookChange(look, contentFrom(tx, record, answers).kind)?.(tx);
+          }
+        }
+      }),
     rollBack: (guard?) => act(rollBackStack, {}, guard),
     down: async () => {
       for (const { id } of services())

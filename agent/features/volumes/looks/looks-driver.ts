@@ -102,7 +102,10 @@ export function noteFolder(
     const found = await disk.survey({ root, path, subpath: "", sinceMs }, signal);
     const isReplaced = note !== undefined && found.birth !== note.birth;
     // An empty folder may stand in for a disk that is not mounted.
-    if (found.birth === undefined || (isReplaced && found.device !== note.device && found.size.files === 0))
+    if (
+      found.birth === undefined ||
+      (isReplaced && found.device !== note.device && found.size.files === 0)
+    )
       return;
     await writeNote(ports, path, { ...noteOf(found, sinceMs), wasFound: !!note?.wasFound });
   });

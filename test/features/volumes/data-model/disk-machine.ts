@@ -289,7 +289,11 @@ export class DiskMachine extends VolumeMachine {
         ({ volume, atMs }) => atMs <= beforeMs && `/${volume}/`.startsWith(`${subpath}/`),
       );
       const files = writes.length;
-      const size = { bytes: files * BYTES_PER_WRITE, files, lastWriteMs: Math.floor(lastOf(writes)?.atMs ?? 0) };
+      const size = {
+        bytes: files * BYTES_PER_WRITE,
+        files,
+        lastWriteMs: Math.floor(lastOf(writes)?.atMs ?? 0),
+      };
       const birth = folder && `${this.hostname}-${folder.id}`;
       return { birth, device: 1, size, hasData: files > 0, isPartial: false, newestMs: 0 };
     },

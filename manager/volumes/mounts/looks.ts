@@ -1,0 +1,158 @@
+/** Says which nodes to ask about a record's data, and what their answers mean together. */
+
+import type { MountRecord, Service, Task } from "../../../shared/domain/objects.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
+import {
+  type Content,
+  type FolderFacts,
+  type LookOrder,
+  NONE,
+  UNKNOWN,
+} from "../../../shared/domain/volumes/looks-topic.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import type { ReadTx } from "../../store/types.ts";
+import type { DutyView } from "../../topics/duty-views.ts";
+import { hasRun } from "../home.ts";
+import { isUnderWay } from "../under-way.ts";
+import { describedBy, exists, usedHomeOf } from "./records.ts";
+import { isSamePlace, storageAt, storagesOf, writtenBy } from "./storage.ts";
+
+export interface Look {
+  readonly nodeId: NodeId;
+  readonly order: LookOrder;
+}
+
+export interface StorageLooks {
+  /** Resolves within seconds, with `unknown` if the node does not answer. */
+  ask(look: Look): Promise<Content>;
+  /** What the nodes last said of data that are left or split. */
+  lastContentOf(record: MountRecord): Content | undefined;
+}
+
+export const STORAGE_LOOKS: DutyView<StorageLooks> = { name: "storage looks" };
+
+/** Gives a client's write the answers by `keyOf`. It may throw to have the write run again. */
+export type Answers = (looks: readonly Look[]) => ReadonlyMap<string, Content>;
+
+export const ANSWERS: DutyView<Answers> = { name: "answers about storages" };
+
+export function keyOf(look: Look): string {
+  return JSON.stringify(look);
+}
+
+export interface Inquiry {
+  /** The service that goes on without the data. */
+  readonly service: Service;
+  readonly record: MountRecord;
+  /** True once the change is stored. */
+  readonly isLeft: boolean;
+  readonly beforeMs?: number | undefined;
+}
+
+/** Returns none for a share, which a node has mounted only while a task runs. */
+export function looksFor(tx: ReadTx, inquiry: Inquiry): readonly Look[] {
+  const { record, beforeMs } = inquiry;
+  const { name, device, subpath } = record;
+  if (device !== undefined && !device.startsWith("/")) return [];
+  return holdersOf(tx, record).map((nodeId) => {
+    const folder = device === undefined ? undefined : folderFacts(tx, inquiry, device, nodeId);
+    return { nodeId, order: { storage: device ?? name, subpath, beforeMs, folder } };
+  });
+}
+
+/** The home comes first. Without one, any node may have had a task. */
+function holdersOf(tx: ReadTx, record: MountRecord): readonly NodeId[] {
+  if (record.nodeIds !== undefined) return record.nodeIds;
+  const home = usedHomeOf(tx, record);
+  if (home === undefined) return Array.from(tx.all("node"), ({ id }) => id);
+  const others = [
+    ...tx.by("volumeCopy", "volume", record.name).filter(({ role }) => role === "other"),
+    ...tasksWith(tx, record).filter(hasRun),
+    ...(home.former?.nodeId ? [home.former] : []),
+  ];
+  return [...new Set([home, ...others].map(({ nodeId }) => nodeId))];
+}
+
+function folderFacts(
+  tx: ReadTx,
+  { service, record, isLeft }: Inquiry,
+  path: string,
+  nodeId: NodeId,
+): FolderFacts {
+  const home = usedHomeOf(tx, record);
+  // A home is made before its first task starts, and outlives its service.
+  const firstUses = [...tx.all("volumeHome")].flatMap(({ id, meta }) => {
+    const folder = parseFolderName(id);
+    return folder?.writes && overlap(folder.path, path) ? meta.createdMs : [];
+  });
+  const next = storagesOf(service).find(({ target }) => target === record.target);
+  const nextNode = next && (tx.get("volumeHome", next.name)?.nodeId ?? next.local?.folder?.Node);
+  const isSuccessor =
+    nextNode === nodeId && next?.local?.folder && next.device !== path && record.subpath === "";
+  return {
+    identity: home?.nodeId === nodeId ? home.identity : "",
+    sinceMs: Math.min(home?.meta.createdMs ?? record.sinceMs, ...firstUses),
+    successor: isSuccessor ? next.device : undefined,
+    isLeft,
+  };
+}
+
+/** Returns the tasks that have the data where the record has them, also of a removed service. */
+export function tasksWith(tx: ReadTx, record: MountRecord): readonly Task[] {
+  const names = [...new Set([record.service, record.writer])];
+  const services = names.flatMap((name) => tx.by("service", "name", name));
+  const isWriterGone = !services.some(({ meta }) => meta.createdMs === record.sinceMs);
+  const tasks = isWriterGone
+    ? [...tx.all("task")].filter(({ serviceName }) => names.includes(serviceName))
+    : services.flatMap(({ id }) => tx.by("task", "service", id));
+  return tasks.filter((task) => {
+    const described = describedBy(tx, task);
+    if (described === undefined) return true;
+    if (record.needsImage && imageOf(described.spec) !== record.image) return false;
+    const there = storageAt(storagesOf(described), record.target);
+    return there?.name === record.name && isSamePlace(record, there);
+  });
+}
+
+/**
+ * |   | first case that applies                                            | content   |
+ * |---|--------------------------------------------------------------------|-----------|
+ * | A | a node has found data                                              | `data`    |
+ * | B | a node misses the folder, or could not tell                        | as it says |
+ * | C | the storage is a share, or data may be where no node was asked     | `unknown` |
+ * | D | no node has the folder, or the home lacks a volume that has copies | `missing` |
+ * | E | anything else                                                      | `none`    |
+ *
+ * @param answers in the order of `looksFor`
+ */
+export function contentFrom(tx: ReadTx, record: MountRecord, answers: readonly Content[]): Content {
+  const decisive =
+    answers.find(({ kind }) => kind === "data") ??
+    answers.find(({ kind }) => kind === "missing" || kind === "unknown");
+  if (decisive !== undefined) return decisive;
+  if (answers.length === 0 || mayBeElsewhere(tx, record)) return UNKNOWN;
+  const isLost = usedHomeOf(tx, record)
+    ? answers[0]?.kind === "absent" && exists(tx, { has: () => false }, record)
+    : record.device !== undefined && answers.every(({ kind }) => kind === "absent");
+  return isLost ? { kind: "missing" } : NONE;
+}
+
+function mayBeElsewhere(tx: ReadTx, { name }: MountRecord): boolean {
+  const copies = tx.by("volumeCopy", "volume", name);
+  return (
+    copies.some(({ role, size }) => role !== "other" && size?.files !== 0) ||
+    tx.by("volumeMove", "volume", name).some(isUnderWay) ||
+    hasSecondSlot(tx, name)
+  );
+}
+
+/** A record has the name of the first slot's volume, and stands for those of all slots. */
+function hasSecondSlot(tx: ReadTx, name: string): boolean {
+  const isOwnMount = (other: string): boolean =>
+    tx.by("mountRecord", "storage", other).length > 0 ||
+    [...tx.all("service")].some((one) => writtenBy(one).some((mount) => mount.name === other));
+  return [...name.matchAll(/1/g)]
+    .map(({ index }) => `${name.slice(0, index)}2${name.slice(index + 1)}`)
+    .some((second) => usedHomeOf(tx, { name: second }) && !isOwnMount(second));
+}

@@ -1,0 +1,59 @@
+/** What the check of mounts is given, and what each of its three questions returns. */
+
+import type { MountOutcome } from "../../../shared/domain/api/stack.ts";
+import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
+import type { ReadTx } from "../../store/types.ts";
+import type { VolumeLists } from "./lists.ts";
+import type { Place } from "./storage.ts";
+
+export interface MountChange {
+  /** Undefined for a new service. */
+  readonly before: Service | undefined;
+  readonly after: Service;
+}
+
+/** What a deploy knows of its Compose files. */
+export interface Files {
+  /** Like `shop/compose.yaml`. Empty if the files have no names. */
+  readonly names: readonly string[];
+  /** The stack's services that the files don't define, under any profile. */
+  readonly orphans: readonly Service[];
+}
+
+export interface MountRequest {
+  readonly changes: readonly MountChange[];
+  /** The services that the request has removed. */
+  readonly removed?: readonly Service[];
+  readonly files?: Files | undefined;
+  /** The operator has said yes to what is guarded. */
+  readonly isAccepted: boolean;
+  /** `--renew-anon-volumes`. */
+  readonly renews?: boolean;
+}
+
+export interface Scene extends MountRequest {
+  /** Has the services' next specs already. */
+  readonly tx: ReadTx;
+  readonly lists: VolumeLists;
+  /** What the nodes have just found in the record's storage. */
+  readonly contentOf: (service: Service, record: MountRecord) => Content;
+}
+
+export interface MountVerdict {
+  readonly service: string;
+  readonly place: Place;
+  readonly outcome: MountOutcome;
+  /** Absent if there is nothing to say. */
+  readonly remark?: { readonly weight: "warning" | "guard" | "refusal"; readonly text: string };
+}
+
+export interface Findings {
+  readonly verdicts: readonly MountVerdict[];
+  readonly records: readonly MountRecord[];
+}
+
+/** The services that the request removes, or that its files no longer define. */
+export function replacedIn({ removed = [], files }: MountRequest): readonly Service[] {
+  return [...removed, ...(files?.orphans ?? [])];
+}
