@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { task } from "../../../test/lib/objects.ts";
 import { nodeForTest } from "../../gateway/testing/gateway.ts";
 import { FEATURES } from "../../process/features.ts";
+import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
 import { CONTAINERS } from "../image-volumes/containers-driver.ts";
 import { app, shopForTest } from "../stacks/testing.ts";
 
@@ -19,7 +20,11 @@ async function shopWith(...states: string[]) {
     },
     pathsOf: async () => ["/data"],
   };
-  const views = new Map([[CONTAINERS, containers]]);
+  const ask = async ({ order }) => ({ kind: node.empty.includes(order.storage) ? "none" : "data" });
+  const views = new Map([
+    [CONTAINERS, containers],
+    [STORAGE_LOOKS, { ask, lastContentOf() {} }],
+  ]);
   const shop = await shopForTest(FEATURES, { read: (key) => views.get(key) });
   await shop.stockDeploy(app("db", {}, { Mode: { Replicated: { Replicas: states.length } } }));
   await shop.stockDeploy(app("web", {}, { Labels: { "skep.after": "db:started" } }));
@@ -104,4 +109,12 @@ test("a restore goes on without a node that is down", async () => {
   await shop.store.update((tx) => tx.update("node", { ...tx.get("node", "w"), status }));
   await expect(post("stop", { Strict: true })).rejects.toThrow("host-w is down");
   expect((await post("stop", { Strict: true, Before: "restore" })).Warnings).toEqual([]);
+});
+
+test("replicas restart without a word only if the volumes of all are empty", async () => {
+  const { post, node } = await shopWith("running", "running");
+  node.empty.push(volumeOf(2));
+  await expect(post("restart", { Strict: true })).rejects.toThrow("shop_db would lose");
+  node.empty.push(volumeOf(1));
+  expect((await post("restart?guard=refuse", { Strict: true })).Warnings).toEqual([]);
 });

@@ -12,6 +12,7 @@ import { plainLine } from "../../../shared/util/plain-text.ts";
 import { AskFirst } from "../../api/action.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
+import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
 import { CONTAINERS, type Containers } from "../image-volumes/containers-driver.ts";
 
 /** A task whose container may have anonymous volumes. */
@@ -108,10 +109,15 @@ async function imagePathsOf(
 }
 
 async function areEmpty(asking: Asking, { service, witness, others }: Question): Promise<boolean> {
-  if (others.length >= MAX_REPLICAS) return false;
+  const looks = asking.views.read(STORAGE_LOOKS);
+  if (looks === undefined || others.length >= MAX_REPLICAS) return false;
   const isEmpty = async (holder: Holder): Promise<boolean> => {
     const volumes = await unkeptOf(asking, service, holder);
-    return typeof volumes !== "string" && Object.keys(volumes).length === 0;
+    if (typeof volumes === "string") return false;
+    const contents = Object.values(volumes).map((storage) =>
+      looks.ask({ nodeId: holder.node.id, order: { storage, subpath: "" } }),
+    );
+    return (await Promise.all(contents)).every(({ kind }) => kind === "none");
   };
   return (await Promise.all([witness, ...others].map(isEmpty))).every(Boolean);
 }

@@ -87,7 +87,7 @@ export const anonymous: Step = async ({ project }) => {
       output: await side.sh(`skep exec ${name} sh -c '${script}' </dev/null`),
     }));
   await exec("db", "echo kept >/data/note");
-  await exec("web", "touch /data/upload");
+  await exec("web", "echo new >/data/upload");
   assert.match((await side.try("skep stop")).stderr, /stock_web would lose the data .* at \/data/);
   await side.sh("skep stop --discard-anon-volumes web && skep stop && skep start db");
   assert.deepEqual(await exec("db", "cat /data/note"), { output: "kept" });
