@@ -31,11 +31,13 @@ import type { MemoryOption } from "../../task-limit/limit.ts";
 import { NO_USAGE } from "../../telemetry/recent-usage.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
 import { listsFrom, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
+import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
 import { rightsOf } from "../access/rights.ts";
 import { SETTLE_MS } from "../rebalance/rebalance-loop.ts";
 import { MovesLoop } from "../volume-moves/moves-loop.ts";
 import { PLANNED_NODES } from "../volume-moves/planned-nodes.ts";
+import type { AskNode } from "../volumes/plan-looks-driver.ts";
 import { ChangeLog } from "./change-log.ts";
 import { JumpingClock } from "./jumping-clock.ts";
 import { expectLoss, jobCosts } from "./loss.ts";
@@ -85,11 +87,19 @@ export class PlannedCluster {
     origin: PlanOrigin,
     image: AsyncIterable<Uint8Array>,
     features: readonly ManagerFeature[],
+    ask?: AskNode,
   ): Promise<PlannedCluster> {
     const clock = new JumpingClock(origin.now);
     const store = new RaftStore({ labels: labelsOf(features), clock });
     await store.restore(origin.index as LogIndex, image);
-    return new PlannedCluster(origin, clock, store, features);
+    const plan = new PlannedCluster(origin, clock, store, features);
+    if (ask !== undefined)
+      plan.#views.publish(
+        STORAGE_LOOKS,
+        { ask, lastContentOf: () => undefined },
+        plan.#life.signal,
+      );
+    return plan;
   }
 
   private constructor(

@@ -6,6 +6,7 @@
 import { Worker } from "node:worker_threads";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { QUORUM_LOST } from "../../../shared/domain/verdict/problem.ts";
+import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import type { Indispensable, SoleImage } from "../../../shared/features/plan/loss.ts";
 import { hostNetworks } from "../../../shared/node/host-networks.ts";
 import { IS_BUILT, packageFile } from "../../../shared/node/package-file.ts";
@@ -26,7 +27,9 @@ import type { Store } from "../../store/types.ts";
 import type { MemoryOption } from "../../task-limit/limit.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import type { CopiedLists } from "../../volumes/mounts/lists.ts";
+import type { Look } from "../../volumes/mounts/looks.ts";
 import { membersDespite } from "../problems/quorum.ts";
+import { type AskNode, throughLeader } from "../volumes/plan-looks-driver.ts";
 import { indispensableIn, tiesIn } from "./indispensable.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
 import type { Tie } from "./stakes.ts";
@@ -42,18 +45,20 @@ export interface PlansOptions extends MemoryOption {
   readonly features: readonly ManagerFeature[];
   /** Has the list of problems, with which the answers about a node's loss must agree. */
   readonly views?: ViewReader;
-  /** Asks the leader which volumes the nodes have. */
+  /** Asks the leader which volumes the nodes have, and what those hold. */
   readonly control?: Pick<LeaderRequests, "actOnCluster">;
 }
 
 export type ToPlan =
   /** Undefined after the image's last chunk. */
   | { readonly kind: "chunk"; readonly chunk: Uint8Array | undefined }
+  | { readonly kind: "content"; readonly seq: number; readonly content: Content }
   | { readonly kind: "ask"; readonly seq: number; readonly question: PlanQuestion };
 
 export type FromPlan =
   | { readonly kind: "pull" | "open" }
   | { readonly kind: "failed"; readonly message: string }
+  | { readonly kind: "look"; readonly seq: number; readonly look: Look }
   | { readonly kind: "answer"; readonly seq: number; readonly answer: ApiAnswer };
 
 /** Each takes as much memory as the manager's own state. */
@@ -100,7 +105,10 @@ export class PlanThreads implements Plans {
     this.#checkRoom(caller.name, accessId);
     const state = image();
     const origin = this.#originAt(state.index);
-    const plan = IS_BUILT ? openThread(origin, state) : openHere(origin, state, features);
+    const askNode = throughLeader(this.#options.control);
+    const plan = IS_BUILT
+      ? openThread(origin, state, askNode)
+      : openHere(origin, state, features, askNode);
     const id = newId<string>(rng);
     this.#open.set(id, { plan, accessId, idle: this.#closeLater(id) });
     try {
@@ -222,14 +230,15 @@ async function openHere(
   origin: PlanOrigin,
   image: StateImage,
   features: readonly ManagerFeature[],
+  askNode: AskNode,
 ): Promise<OpenPlan> {
   async function* chunks(): AsyncGenerator<Uint8Array> {
     yield* image.chunks();
   }
-  return await PlannedCluster.open(origin, chunks(), features);
+  return await PlannedCluster.open(origin, chunks(), features, askNode);
 }
 
-function openThread(origin: PlanOrigin, image: StateImage): Promise<OpenPlan> {
+function openThread(origin: PlanOrigin, image: StateImage, askNode: AskNode): Promise<OpenPlan> {
   const program = packageFile("dist/manager/process/plan-thread-main.js");
   const worker = new Worker(program, { workerData: origin, name: "plan" });
   const post = (message: ToPlan): void => worker.postMessage(message);
@@ -267,6 +276,11 @@ function openThread(origin: PlanOrigin, image: StateImage): Promise<OpenPlan> {
         case "failed":
           end(message.message);
           void worker.terminate();
+          break;
+        case "look":
+          void askNode(message.look).then((content) =>
+            post({ kind: "content", seq: message.seq, content }),
+          );
           break;
         case "answer":
           asked.get(message.seq)?.resolve(message.answer);

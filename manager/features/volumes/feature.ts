@@ -9,6 +9,7 @@ import { acceptNewData, forgetVolumes, setVolumePolicy } from "./actions.ts";
 import { homeEvent } from "./event.ts";
 import { startHomes } from "./homes-loop.ts";
 import { LooksLoop } from "./looks-loop.ts";
+import { lookAtStorage } from "./plan-looks-driver.ts";
 import { VOLUME_ROUTES } from "./routes.ts";
 
 export const VOLUMES: ManagerFeature = {
@@ -19,6 +20,10 @@ export const VOLUMES: ManagerFeature = {
   duty: startHomes,
   actingDuty: (ports, signal) => void new LooksLoop(ports, signal),
   routes: VOLUME_ROUTES,
-  clusterActions: { "forget-volumes": forgetVolumes, "set-volume-policy": setVolumePolicy },
+  clusterActions: {
+    "forget-volumes": forgetVolumes,
+    "set-volume-policy": setVolumePolicy,
+    "look-at-storage": lookAtStorage,
+  },
   event: homeEvent,
 };

@@ -34,6 +34,20 @@ function upOnTerminal({ manager }: Stage, folder: string, answer: string) {
 }
 
 export const EDITS: Sequences = {
+  planned: {
+    title: "a diff warns of a renamed volume only once that holds data",
+    async play(stage) {
+      const file = (name: string) =>
+        stage.project("planned", {
+          services: { db: { ...IDLE, restart: "always", volumes: [`${name}:/data`] } },
+          volumes: { [name]: {} },
+        });
+      await ok(stage.skepIn(file("dtaa"), "up"));
+      assert.doesNotMatch(await ok(stage.skepIn(file("data"), "diff")), /accept-data/);
+      await stage.exec("planned_db", "echo row >/data/row");
+      assert.match(await ok(stage.skepIn(file("data"), "diff")), /accept-data/);
+    },
+  },
   E1: {
     title: "a renamed PostgreSQL never runs beside the old one, and keeps each committed row",
     postgres: true,
