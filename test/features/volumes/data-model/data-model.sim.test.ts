@@ -1,5 +1,6 @@
 /** Plays a few seeds of the model, and the sequences that once broke an invariant. */
 import { expect, onTestFinished, test } from "vitest";
+import type { Editor } from "./edits/editor.ts";
 import type { Operator } from "./operator.ts";
 import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
 import { Developer } from "./project/developer.ts";
@@ -107,6 +108,34 @@ test.each([
   const failure = await play(parseSequence(text), { onEnd });
   expect(failure && formatFailure(failure)).toBeUndefined();
   expect(kinds).toEqual(expected);
+});
+
+// A variant counts the worker's mounts, then those of web, and for a write then web's `VOLUME`.
+test.each([
+  // Supplied files, and the same after a task's write.
+  ["edit-checkout: other-source a 3, drop-mount a 4, drop-mount a 4", "harmless harmless harmless"],
+  ["edit-checkout: write a 5, drop-mount a 5", "harmful"],
+  // One of two writers, then the last one, and both at once.
+  ["edit-volumes: write, drop-mount, drop-mount", "harmless harmful"],
+  ["edit-volumes: write, drop-everywhere", "harmful"],
+  ["edit-volumes: write, rename-one-writer", "harmless harmless"],
+  // Empty volumes, and one that the old task fills as it ends.
+  ["edit-volumes: rename-everywhere, add-mount, roll-back", "harmless harmless harmless"],
+  ["edit-volumes: with-last-write, with-new-leader, other-source a 2", "harmful"],
+  // An image's VOLUME.
+  ["edit-volumes: second-replica a 1, write a 3, second-replica a 1", "harmless harmless harmful"],
+  // A mistyped target.
+  ["edit-volumes: other-target a 2, write a 2, other-target a 2", "harmless harmful"],
+  // The operator deletes a folder that is left.
+  ["edit-checkout: answer a 2, write a 2, drop-mount a 2", "harmful"],
+])("guards and problems match the disks in %s", async (text, expected) => {
+  let results: string | undefined;
+  const onEnd = (editor: Editor): void => {
+    results = editor.results.join(" ");
+  };
+  const failure = await play(parseSequence(text), { onEnd });
+  expect(failure && formatFailure(failure)).toBeUndefined();
+  expect(results).toBe(expected);
 });
 
 test("the problem of left data ends when a person deletes them, also under a new leader", async () => {

@@ -19,6 +19,12 @@ import { Copy, type Ledger, lastOf } from "./ledger.ts";
 export class Folder extends Copy {
   id = "";
   changedMs = 0;
+  /** True if it has a file of the checkout, besides any writes. */
+  isSupplied = false;
+
+  get hasContent(): boolean {
+    return this.isSupplied || this.writes.size > 0;
+  }
 }
 
 /** A container of `docker run`, or of the Swarm. */
@@ -97,7 +103,7 @@ export class DiskMachine extends VolumeMachine {
     const folder = this.#folders.get(path);
     if (folder === undefined) return MISSING;
     return folderIdentity(
-      { Kind: "folder", HasContent: folder.writes.size > 0 },
+      { Kind: "folder", HasContent: folder.hasContent },
       `${this.hostname}-${folder.id}`,
     );
   };
@@ -166,6 +172,23 @@ export class DiskMachine extends VolumeMachine {
       if (folder === undefined) throw new Error(`${pathOf(volume)}: no such file or directory`);
       this.#ledger.start(volume, folder, who);
     }
+  }
+
+  /** As `git checkout`. */
+  supply(path: string): void {
+    this.#makeFolder(path);
+    this.folders.set(path, "");
+    this.#folders.get(path).isSupplied = true;
+  }
+
+  /** As `rm -r` for a path, and as `docker volume rm` for a name. */
+  async deleteByHand(source: string): Promise<void> {
+    const folder = this.folderAt(source) ?? this.folderOf(source);
+    if (folder === undefined) return;
+    this.#ledger.allowDeletion(folder);
+    this.#ledger.lose(folder);
+    this.folders.delete(source);
+    if (!this.#folders.delete(source)) await this.engine.remove(source);
   }
 
   powerOff(): void {

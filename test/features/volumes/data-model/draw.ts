@@ -1,18 +1,21 @@
-/** Draws two sequences from a seed: one for a volume's commands, and one for a project's edits. */
+/** Draws three sequences from a seed: a volume's, a project's, and one of edits. */
 import fc from "fast-check";
 import { seededRng } from "../../../../shared/util/rng.ts";
+import { EDITED, type EditSetup } from "./edits/file.ts";
+import { EDIT_ACTIONS } from "./edits/steps.ts";
 import { SETUPS, type Setup } from "./operator.ts";
 import { PROJECTS, type ProjectSetup } from "./project/developer.ts";
 import { CALM_SECONDS, PLACES, type Step } from "./steps.ts";
 
 export interface Sequence {
-  readonly setup: Setup | ProjectSetup;
+  readonly setup: Setup | ProjectSetup | EditSetup;
   readonly steps: readonly Step[];
 }
 
 type Themes = readonly (readonly Step["action"][])[];
 
 const LENGTH = { maxLength: 50 };
+const EDIT_LENGTH = { minLength: 10, maxLength: 20 };
 const PROJECT_LENGTH = { minLength: 15, maxLength: 30 };
 
 /** Actions that make sense together. A seed takes a few of these, so that they meet often. */
@@ -71,6 +74,16 @@ export function drawProjectSequence(seed: number): Sequence {
   // Without `accept-data` the status would stay red, and nothing more could be judged.
   const actions = ["up", "accept-data", "accept-data", ...themes.flat()];
   return { setup, steps: drawSteps(seed, actions, PROJECT_LENGTH) };
+}
+
+export function drawEditSequence(seed: number): Sequence {
+  const setups = Object.keys(EDITED) as EditSetup[];
+  const setup = setups[seededRng(seed).below(setups.length)] as EditSetup;
+  const frequent = ["write", "write", "answer", "roll-back"];
+  const actions = [...Object.keys(EDIT_ACTIONS), ...frequent, "kill-skepd", "election", "jump"];
+  // Each edit waits for its own outcome.
+  const steps = drawSteps(seed, actions, EDIT_LENGTH).map((step) => ({ ...step, seconds: 1 }));
+  return { setup, steps };
 }
 
 function drawSteps(

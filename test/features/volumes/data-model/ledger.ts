@@ -4,7 +4,7 @@
  */
 import type { Clock } from "../../../../shared/util/clock.ts";
 
-export const INVARIANTS = ["writes", "starts", "advice", "status"] as const;
+export const INVARIANTS = ["writes", "starts", "advice", "status", "alarms"] as const;
 export type Invariant = (typeof INVARIANTS)[number];
 
 export interface Violation {

@@ -1,7 +1,14 @@
 /** Plays a sequence, and shrinks it if it breaks an invariant. */
 
 import { followAdvice, reasonToWait } from "./advice.ts";
-import { drawProjectSequence, drawVolumeSequence, type Sequence } from "./draw.ts";
+import {
+  drawEditSequence,
+  drawProjectSequence,
+  drawVolumeSequence,
+  type Sequence,
+} from "./draw.ts";
+import { Editor } from "./edits/editor.ts";
+import { EDITED } from "./edits/file.ts";
 import { INVARIANTS, type Invariant, type Violation } from "./ledger.ts";
 import { Operator, SETUPS } from "./operator.ts";
 import { Developer, PROJECTS } from "./project/developer.ts";
@@ -25,7 +32,7 @@ export interface PlayOptions {
 
 /** `starts` and `advice` go by a volume's name, which a project's edits change. */
 function invariantsOf({ setup }: Sequence, wanted: readonly Invariant[]): readonly Invariant[] {
-  const checked = setup in PROJECTS ? ["writes", "status"] : ["writes", "starts", "advice"];
+  const checked = setup in SETUPS ? ["writes", "starts", "advice"] : ["writes", "status", "alarms"];
   return wanted.filter((invariant) => checked.includes(invariant));
 }
 
@@ -51,14 +58,18 @@ export async function play(
   return failure;
 }
 
+function startOperator({ setup }: Sequence): Promise<Operator> {
+  if (setup in EDITED) return Editor.start(setup);
+  return setup in PROJECTS ? Developer.start(setup) : Operator.start(setup);
+}
+
 async function playOnce(
   sequence: Sequence,
   invariants: readonly Invariant[],
   onActed: (acted: readonly Step[], isWaiting: boolean) => void = () => {},
   onEnd?: PlayOptions["onEnd"],
 ): Promise<Failure | undefined> {
-  const isProject = sequence.setup in PROJECTS;
-  const operator = await (isProject ? Developer : Operator).start(sequence.setup);
+  const operator = await startOperator(sequence);
   const { cluster, transcript } = operator;
   const acted: Step[] = [];
   const failureAfter = (count: number): Failure | undefined => {
@@ -75,7 +86,7 @@ async function playOnce(
       if (failure !== undefined) return failure;
       if (hasActed) onActed(acted, Boolean(await reasonToWait(operator)));
     }
-    await (isProject ? operator.finish() : followAdvice(operator));
+    await (sequence.setup in SETUPS ? followAdvice(operator) : operator.finish());
     onEnd?.(operator);
     return failureAfter(sequence.steps.length);
   } finally {
@@ -88,7 +99,8 @@ export async function playSeed(
   options: PlayOptions = {},
 ): Promise<Failure | undefined> {
   let failure: Failure | undefined;
-  for (const sequence of [drawVolumeSequence(seed), drawProjectSequence(seed)]) {
+  for (const draw of [drawVolumeSequence, drawProjectSequence, drawEditSequence]) {
+    const sequence = draw(seed);
     failure ??= await play(sequence, options).catch((cause) => {
       throw new Error(`seed ${seed}: ${formatSequence(sequence)}`, { cause });
     });
@@ -147,7 +159,10 @@ export function parseSequence(text: string): Sequence {
       seconds: Number(seconds),
     };
   });
-  return { setup: expect(setup, Object.keys({ ...SETUPS, ...PROJECTS })), steps } as Sequence;
+  return {
+    setup: expect(setup, Object.keys({ ...SETUPS, ...PROJECTS, ...EDITED })),
+    steps,
+  } as Sequence;
 }
 
 export function formatFailure({ violation, sequence, transcript }: Failure): string {

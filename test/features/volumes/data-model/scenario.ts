@@ -1,6 +1,7 @@
 import { setImmediate } from "node:timers/promises";
 import { flag, refuse, repeated, some, value } from "../../../lib/options.ts";
 import { declare } from "../../../programs/program.ts";
+import { EDIT_ACTIONS } from "./edits/steps.ts";
 import { INVARIANTS } from "./ledger.ts";
 import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
 import { PROJECT_ACTIONS } from "./project/steps.ts";
@@ -29,21 +30,26 @@ export const program = declare({
 
     // An action that is always refused tests nothing.
     const counts = new Map(
-      Object.keys({ ...ACTIONS, ...PROJECT_ACTIONS }).map((action) => [action, 0]),
+      Object.keys({ ...ACTIONS, ...PROJECT_ACTIONS, ...EDIT_ACTIONS }).map((action) => [action, 0]),
     );
     const onActed = ({ action }: Step): void =>
       void counts.set(action, (counts.get(action) ?? 0) + 1);
+    const edits = { harmless: 0, harmful: 0 };
+    const onEnd = ({ results = [] }): void => {
+      for (const result of results) edits[result]++;
+    };
     let failed = 0;
     for (let seed = first; seed <= last; seed++) {
       // Lets a signal in.
       await setImmediate();
-      const failure = await playSeed(seed, { invariants, onActed });
+      const failure = await playSeed(seed, { invariants, onActed, onEnd });
       if (seed % 100 === 0) console.log(`played up to seed ${seed}`);
       if (failure === undefined) continue;
       failed++;
       console.log(`seed ${seed}: ${formatFailure(noShrink ? failure : await shrink(failure))}\n`);
     }
     console.log(`steps that took effect: ${[...counts].map((pair) => pair.join(" ")).join(", ")}`);
+    console.log(`edits: ${edits.harmless} harmless, ${edits.harmful} that left or split data`);
     if (failed > 0) run.fault(`${failed} of ${last - first + 1} sequences failed`);
   },
 });

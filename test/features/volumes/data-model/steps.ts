@@ -1,6 +1,8 @@
 /** What an operator, a fault or the clock may do next. A step that does not apply does nothing. */
 import { followAdvice } from "./advice.ts";
 import type { ClusterBackup } from "./data-cluster.ts";
+import { EDITED } from "./edits/file.ts";
+import { EDIT_ACTIONS } from "./edits/steps.ts";
 import type { Host } from "./host.ts";
 import { NOTICE_MS } from "./ledger.ts";
 import { type Operator, SERVICE, SETUPS, STACK } from "./operator.ts";
@@ -13,7 +15,7 @@ export const CALM_SECONDS = 8;
 export const PLACES = ["home", "away", "a", "b", "c"] as const;
 
 export interface Step {
-  readonly action: keyof typeof ACTIONS | keyof typeof PROJECT_ACTIONS;
+  readonly action: keyof typeof ACTIONS | keyof typeof PROJECT_ACTIONS | keyof typeof EDIT_ACTIONS;
   readonly place: (typeof PLACES)[number];
   /** Chooses among the action's variants. */
   readonly variant: number;
@@ -208,6 +210,7 @@ export const ACTIONS = {
 
 /** A project has its own way to scale, update and roll back. */
 export function actionsOf(setup: string): Readonly<Record<string, (turn: Turn) => unknown>> {
+  if (setup in EDITED) return { ...ACTIONS, ...EDIT_ACTIONS };
   return setup in SETUPS ? ACTIONS : { ...ACTIONS, ...PROJECT_ACTIONS };
 }
 

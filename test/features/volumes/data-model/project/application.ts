@@ -45,7 +45,6 @@ export class Application {
 
   constructor(cluster: DataCluster) {
     this.#cluster = cluster;
-    cluster.writeOnce = () => this.#step();
   }
 
   get instances(): readonly Instance[] {
@@ -79,7 +78,8 @@ export class Application {
     return folder.isTorn ? undefined : lastOf([...this.#newest].filter(visible));
   }
 
-  #step(): void {
+  /** Lets each task write once, and judges the status. */
+  step(): void {
     const { instances } = this;
     const writers = instances.filter(({ isReadOnly }) => !isReadOnly);
     for (const writer of writers) this.write(writer);

@@ -1,7 +1,7 @@
 /** The project's folders. They are real, because `skep up` looks at its own machine's disk. */
 import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { extname, join } from "node:path";
 import type { DiskMachine } from "../disk-machine.ts";
 
 /** Ann and Bob work on the manager. */
@@ -26,12 +26,18 @@ export class Checkouts {
     return path.startsWith(this.root) && !path.startsWith(this.folderOf("laptop"));
   }
 
-  /** Gives the checkouts the folders that tasks have made and filled on the manager's disk. */
+  /** Gives the checkouts the files and folders that they have on the manager's disk. */
   mirror(manager: DiskMachine): void {
     for (const path of [...manager.folders.keys()].filter((one) => this.isOnManager(one))) {
-      mkdirSync(path, { recursive: true });
-      if (manager.folderAt(path)?.writes.size) writeFileSync(join(path, "rows"), "");
+      const isFile = extname(path) !== "";
+      if (!isFile) mkdirSync(path, { recursive: true });
+      if (manager.folderAt(path)?.hasContent) writeFileSync(isFile ? path : join(path, "rows"), "");
     }
+  }
+
+  /** Does nothing for a volume, or for a path outside the checkouts. */
+  delete(source: string): void {
+    if (this.isOnManager(source)) rmSync(source, { recursive: true, force: true });
   }
 
   /** `skep node retire` reads and writes the user's settings, which must not be the real ones. */

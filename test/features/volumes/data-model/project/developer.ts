@@ -6,17 +6,20 @@ import {
 } from "../../../../../cli/features/stacks/compose/deploy-driver.ts";
 import type { ApiService, ApiTask } from "../../../../../shared/domain/api/api-types.ts";
 import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
+import { checkAlarm, isAtRest } from "../alarms.ts";
 import { DataCluster } from "../data-cluster.ts";
 import type { Host } from "../host.ts";
 import { Operator, STACK } from "../operator.ts";
 import type { Outcome } from "../terminal.ts";
+import { Whereabouts } from "../whereabouts.ts";
 import { Application } from "./application.ts";
 import { type Checkout, Checkouts } from "./checkouts.ts";
 import {
   type ComposeFile,
-  describeFile,
+  describeService,
   resolveFile,
   SERVICE_KEYS,
+  serviceIn,
   volumesOfImage,
 } from "./compose-file.ts";
 import { Skepd } from "./skepd.ts";
@@ -57,6 +60,7 @@ export class Developer extends Operator {
   checkout: Checkout;
   /** The next command that can be guarded gets this flag. */
   flag: Flag | undefined;
+  readonly #whereabouts: Whereabouts;
   #hasDeployed = false;
   #source = `${STACK}_data`;
 
@@ -66,6 +70,11 @@ export class Developer extends Operator {
     this.file = { ...FIRST_FILE, ...changes };
     this.checkout = checkout;
     this.application = new Application(cluster);
+    this.#whereabouts = new Whereabouts(cluster.hosts, () => STACK);
+    cluster.writeOnce = () => {
+      this.application.step();
+      this.#whereabouts.note();
+    };
     this.terminal.skepd = new Skepd(cluster, this.checkouts, this.terminal.callManager);
     cluster.watchers.push(() => {
       this.#source = this.application.instances.find(({ isRun }) => !isRun)?.source ?? this.#source;
@@ -88,7 +97,10 @@ export class Developer extends Operator {
     const { machine } = this.cluster.host("b") as Host;
     const labels = { "com.docker.compose.project": STACK, "com.docker.compose.volume": "data" };
     void machine.engine.create(this.#source, { labels, options: {} });
-    this.application.write({ folder: machine.folderOf(this.#source), subpath: "" });
+    const folder = machine.folderOf(this.#source);
+    const { image, target } = this.file;
+    this.application.write({ folder, subpath: "" });
+    this.#whereabouts.note([{ program: STACK, image, machine, mounts: [{ target, folder }] }]);
     this.transcript.push("host-b$ docker compose up -d && docker compose down");
   }
 
@@ -130,14 +142,14 @@ export class Developer extends Operator {
     // An orphan of an earlier deploy goes now, so that no two services share a volume on purpose.
     const hasOrphan = services.some(({ Spec }) => Spec.Name !== `${STACK}_${this.file.service}`);
     const { prune = hasOrphan, renewAnonVolumes } = options;
-    const resolved = resolveFile(file, this.checkouts.folderOf(this.checkout));
+    const resolved = resolveFile([serviceIn(file)], this.checkouts.folderOf(this.checkout));
     this.checkouts.mirror(this.cluster.manager.machine);
     const { exitCode } = await this.#guarded(async (flag) => {
       const all = { isPlan: false, prune, renewAnonVolumes, ...(flag && { [flag]: true }) };
       const outcome = await this.terminal.run((context) => deployProject(context, resolved, all));
       const flags = [prune && "--prune", renewAnonVolumes && "-V", flag && `--${flag}`];
       const line = ["skep up", ...flags].filter(Boolean).join(" ");
-      this.record(`${this.checkout}$ ${line}   # ${describeFile(file)}`, outcome);
+      this.record(`${this.checkout}$ ${line}   # ${describeService(serviceIn(file))}`, outcome);
       return outcome;
     });
     if (exitCode !== 0) return;
@@ -188,6 +200,15 @@ export class Developer extends Operator {
     const { application } = this;
     if (application.acceptsAny && (await this.#hasOneSettledTask())) application.acceptsAny = false;
     while (application.isInDoubt) await this.sleep(1);
+    await checkAlarm(this, this.#whereabouts);
+  }
+
+  async acceptData(): Promise<void> {
+    const exitCodes: number[] = [];
+    for (const { Spec } of await this.services()) {
+      exitCodes.push((await this.type(`skep service accept-data ${Spec.Name}`)).exitCode);
+    }
+    if (exitCodes.includes(0) && isAtRest(this.cluster)) this.#whereabouts.accept();
   }
 
   /** Outlasts the silence of a new leader, whose status is neither green nor red. */

@@ -50,11 +50,7 @@ export const PROJECT_ACTIONS = {
 
   yes: ({ operator }) => setFlag(operator, "yes"),
   careful: ({ operator }) => setFlag(operator, "careful"),
-  "accept-data": async ({ operator }) => {
-    for (const { Spec } of await operator.services()) {
-      await operator.type(`skep service accept-data ${Spec.Name}`);
-    }
-  },
+  "accept-data": ({ operator }) => operator.acceptData(),
 
   scale: async ({ operator, pick }) => {
     const replicas = pick([2, 1, 1, 2, 0]);

@@ -1,0 +1,229 @@
+/**
+ * An operator who tries each edit with `--careful`, and then goes ahead. Once the new tasks run, the
+ * disks show whether the guard and the problem, or their absence, were right.
+ */
+import { join } from "node:path";
+import { deployProject } from "../../../../../cli/features/stacks/compose/deploy-driver.ts";
+import { guardRefusal } from "../../../../../shared/domain/api/guard.ts";
+import { alarmOf, checkAlarm, eventually, isAtRest } from "../alarms.ts";
+import { DataCluster } from "../data-cluster.ts";
+import type { Folder } from "../disk-machine.ts";
+import type { Host } from "../host.ts";
+import { Operator, STACK } from "../operator.ts";
+import { Checkouts } from "../project/checkouts.ts";
+import { describeService, resolveFile, volumesOfImage } from "../project/compose-file.ts";
+import { Skepd } from "../project/skepd.ts";
+import type { Outcome } from "../terminal.ts";
+import { type Container, type Possession, Whereabouts } from "../whereabouts.ts";
+import { EDITED, type EditSetup, type File, firstFile, plainName, suppliedIn } from "./file.ts";
+
+/** What the operator does about an edit that leaves data. */
+export const ANSWERS = ["accept-data", "undo", "delete", "yes"] as const;
+/** What happens just before or just after the next edit. */
+export type Circumstance = "down" | "last-write" | "new-leader";
+
+type Flag = "yes" | "careful" | undefined;
+
+interface EditOptions {
+  readonly isRollback?: boolean;
+  readonly keepsOrphans?: boolean;
+  /** The edit risks data in a way that the disks need not show, so a guard is allowed. */
+  readonly isRisky?: boolean;
+  readonly answer?: (typeof ANSWERS)[number];
+}
+
+const GUARDED = guardRefusal([]).message;
+/** A node's second look, and the next list of problems, come within this time. */
+const WATCH_SECONDS = 8;
+
+export class Editor extends Operator {
+  readonly whereabouts: Whereabouts;
+  readonly circumstances = new Set<Circumstance>();
+  /** What the disks have shown after each edit. */
+  readonly results: ("harmless" | "harmful")[] = [];
+  answer: (typeof ANSWERS)[number] = "accept-data";
+  file: File = [];
+  /** The file that a rollback brings back, if the operator is sure of that. */
+  previous: File | undefined;
+  readonly #checkouts = new Checkouts();
+  /** The first problem of left data since the last edit began. */
+  #alarm: string | undefined;
+
+  constructor(cluster: DataCluster, setup: EditSetup) {
+    super(cluster, setup);
+    this.whereabouts = new Whereabouts(cluster.hosts, plainName);
+    this.terminal.skepd = new Skepd(cluster, this.#checkouts, this.terminal.callManager);
+    // These tasks write only when a step says so.
+    cluster.writeOnce = () => {};
+    cluster.watchers.push(() => {
+      this.#alarm ??= alarmOf(cluster);
+    });
+  }
+
+  static override async start(setup: EditSetup): Promise<Editor> {
+    const cluster = await DataCluster.start();
+    cluster.judgeProblems();
+    for (const { machine } of cluster.hosts) machine.volumesOfImage = volumesOfImage;
+    const editor = new Editor(cluster, setup);
+    await cluster.run(1);
+    await editor.#deploy(firstFile(setup), undefined);
+    await editor.#rest();
+    return editor;
+  }
+
+  override get volumes(): readonly string[] {
+    return [];
+  }
+
+  override homeOf(): Host | undefined {
+    return this.cluster.hosts.find(({ machine }) => machine.running.length > 0);
+  }
+
+  containersOf(service: string): readonly Container[] {
+    const name = plainName(`${STACK}_${service}`);
+    return this.whereabouts.containers.filter(({ program }) => program === name);
+  }
+
+  /** Without a target, the containers write to all of their mounts. */
+  write(containers: readonly Container[], target?: string): void {
+    for (const { program, mounts } of containers) {
+      for (const mount of mounts.filter(({ folder, isReadOnly }) => folder && !isReadOnly)) {
+        if (target !== undefined && mount.target !== target) continue;
+        this.cluster.ledger.write("", mount.folder);
+        this.note(`${program} writes to ${mount.target}`);
+      }
+    }
+    this.whereabouts.note();
+  }
+
+  async edit(next: File, options: EditOptions = {}): Promise<void> {
+    const { cluster, whereabouts, circumstances, file: before } = this;
+    const { isRollback, isRisky, answer = this.answer } = options;
+    const { ledger } = cluster;
+    if (ledger.violations.some(({ invariant }) => invariant !== "starts")) return;
+    this.#alarm = undefined;
+    const isDown = !isRollback && circumstances.delete("down");
+    if (isDown) await this.type(`skep down --yes --timeout 20s -p ${STACK}`);
+    const filled = [...ledger.copies].filter(({ writes }) => writes.size > 0);
+    const old = whereabouts.containers;
+
+    const first = await this.#deploy(next, "careful", options);
+    const isGuarded = first.exitCode !== 0 && first.text.includes(GUARDED);
+    const flag = isGuarded && answer === "yes" ? "yes" : undefined;
+    const { exitCode, text } = isGuarded ? await this.#deploy(next, flag, options) : first;
+    if (exitCode !== 0) return ledger.violate("alarms", "an edit is refused", text);
+    this.previous = isDown || isRollback ? undefined : before;
+    if (circumstances.delete("last-write")) {
+      const running = whereabouts.containers;
+      this.write(running.filter(({ taskId }) => old.some((one) => one.taskId === taskId)));
+    }
+    if (circumstances.delete("new-leader")) cluster.failOver();
+    await this.#rest();
+
+    whereabouts.handOver();
+    const { lacking } = whereabouts;
+    const foreseeable = lacking.filter(({ folder }) => filled.includes(folder as Folder));
+    this.results.push(lacking.length === 0 ? "harmless" : "harmful");
+    if (isGuarded && foreseeable.length === 0 && !isRisky)
+      ledger.violate("alarms", "a harmless edit is guarded", first.text);
+    if (lacking.length === 0 && this.#alarm !== undefined)
+      ledger.violate("alarms", "a harmless edit causes a problem", this.#alarm);
+    if (!isGuarded && foreseeable.some(isWritten))
+      ledger.violate("status", "an edit leaves data without a guard", describe(foreseeable));
+    const needsAlarm = flag === undefined && lacking.some(isWritten);
+    if (needsAlarm && !(await eventually(this, () => alarmOf(cluster) !== undefined)))
+      ledger.violate("status", "an edit leaves data without a problem", describe(lacking));
+    // `--yes` answers for the data that the guard could know.
+    const isAnswered = flag === "yes" && foreseeable.length === lacking.length;
+    if (lacking.length > 0 && !isAnswered) await this.#resolve(answer, before);
+    whereabouts.accept();
+    await checkAlarm(this, whereabouts);
+  }
+
+  async #resolve(answer: Editor["answer"], before: File): Promise<void> {
+    const { lacking, containers } = this.whereabouts;
+    const mounted = containers.flatMap(({ mounts }) => mounts.map(({ folder }) => folder));
+    if (answer === "undo") {
+      const { exitCode, text } = await this.#deploy(before, "careful");
+      if (exitCode !== 0) this.cluster.ledger.violate("alarms", "the way back is refused", text);
+      this.previous = undefined;
+      await this.#rest();
+    } else if (answer === "delete" && !lacking.some(({ folder }) => mounted.includes(folder))) {
+      for (const { machine, source } of lacking) {
+        this.note(`the operator deletes ${source} on ${machine.hostname}`);
+        await machine.deleteByHand(source);
+        this.#checkouts.delete(source);
+      }
+      this.previous = undefined;
+    } else {
+      for (const { service } of this.file) {
+        await this.type(`skep service accept-data ${STACK}_${service}`);
+      }
+    }
+  }
+
+  async #deploy(file: File, flag: Flag, options: EditOptions = {}): Promise<Outcome> {
+    const folder = this.#checkouts.folderOf(EDITED[this.setup].checkout);
+    await this.#checkOut(file, folder);
+    this.file = file;
+    const flags = flag === undefined ? "" : ` --${flag}`;
+    if (options.isRollback) return this.type(`skep stack rollback -d ${STACK}${flags}`);
+    const prune = !options.keepsOrphans;
+    const all = { isPlan: false, prune, ...(flag && { [flag]: true }) };
+    const resolved = resolveFile(file, folder);
+    const outcome = await this.terminal.run((context) => deployProject(context, resolved, all));
+    const services = file.map(describeService).join(", ");
+    this.record(`skep up${prune ? " --prune" : ""}${flags}   # ${services}`, outcome);
+    return outcome;
+  }
+
+  /** A supplied file goes with its mount, unless a task has written to it. `./src` stays. */
+  async #checkOut(next: File, folder: string): Promise<void> {
+    const { machine } = this.cluster.manager;
+    const pathsOf = (file: File): string[] => suppliedIn(file).map((one) => join(folder, one));
+    const wanted = pathsOf(next);
+    for (const path of pathsOf(this.file).filter((one) => !wanted.includes(one))) {
+      if (path.endsWith("/src") || machine.folderAt(path)?.writes.size) continue;
+      await machine.deleteByHand(path);
+      this.#checkouts.delete(path);
+    }
+    for (const path of wanted) machine.supply(path);
+    this.#checkouts.mirror(machine);
+  }
+
+  /** Waits until all tasks run and the leader knows its problems, and then watches for a while. */
+  async #rest(seconds = WATCH_SECONDS): Promise<void> {
+    const { cluster } = this;
+    const isSettled = (): boolean => isAtRest(cluster) && !cluster.problems.list().settling;
+    if (!(await eventually(this, isSettled))) {
+      const causes = cluster.problems.list().problems.map(({ cause }) => cause);
+      cluster.ledger.violate("alarms", "the tasks do not start", causes.join(" "));
+    }
+    this.whereabouts.note();
+    await this.sleep(seconds);
+  }
+
+  override async afterStep(): Promise<void> {
+    await this.#rest(0);
+    await checkAlarm(this, this.whereabouts);
+  }
+
+  /** A problem that comes late is as wrong as one that comes at once. */
+  async finish(): Promise<void> {
+    await this.sleep(60);
+    await this.afterStep();
+  }
+
+  override close(): void {
+    this.#checkouts.remove();
+  }
+}
+
+/** Skep may guard the data that a service has only read, but need not. */
+function isWritten({ isReadOnly }: Possession): boolean {
+  return !isReadOnly;
+}
+
+function describe(lacking: readonly Possession[]): string {
+  return lacking.map((one) => `${one.program} lacks ${one.source} at ${one.target}`).join(", ");
+}

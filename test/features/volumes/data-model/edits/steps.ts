@@ -1,0 +1,118 @@
+/** Edits that are harmless or not, depending on what the tasks have written. */
+import { type ComposeMount, type ComposeService, isNamed } from "../project/compose-file.ts";
+import type { Turn } from "../steps.ts";
+import { ANSWERS, type Circumstance, type Editor } from "./editor.ts";
+import { type File, numberedName } from "./file.ts";
+
+type EditTurn = Turn & { readonly operator: Editor };
+
+/** The `VOLUME` of web's image. */
+const TMP = "/tmp";
+
+export const EDIT_ACTIONS = {
+  write: ({ operator, pick }) => {
+    const tmp = { service: operator.file.at(-1), mount: { target: TMP } };
+    const { service, mount } = pick([...mountsIn(operator.file), tmp]);
+    operator.write(operator.containersOf(service.service), mount.target);
+  },
+
+  "add-mount": ({ operator, pick }) => {
+    const name = fresh(operator, "extra");
+    const service = pick(operator.file);
+    const mounts = [...service.mounts, { source: name, target: `/${name}` }];
+    return operator.edit(changed(operator.file, service, { mounts }));
+  },
+  "drop-mount": (turn) => editMount(turn, () => []),
+  "other-source": (turn) =>
+    editMount(turn, (mount) => [{ ...mount, source: fresh(turn.operator, mount.source) }]),
+  "other-target": (turn) =>
+    editMount(turn, (mount) => [{ ...mount, target: fresh(turn.operator, mount.target) }]),
+  "read-only": (turn) =>
+    editMount(turn, (mount) => isNamed(mount) && [{ ...mount, isReadOnly: !mount.isReadOnly }]),
+  "rename-everywhere": (turn) =>
+    editSource(turn, (mount) => [{ ...mount, source: fresh(turn.operator, mount.source) }]),
+  "drop-everywhere": (turn) => editSource(turn, () => []),
+  "roll-back": ({ operator }) =>
+    operator.previous && operator.edit(operator.previous, { isRollback: true }),
+
+  "rename-and-prune": ({ operator, pick }) => operator.edit(renamed(operator, pick(operator.file))),
+  "rename-one-writer": async ({ operator }) => {
+    const [worker, web] = operator.file;
+    const isShared = ({ source }: ComposeMount): boolean =>
+      web.mounts.some((mount) => mount.source === source && !mount.isReadOnly);
+    if (!worker.mounts.every(isShared)) return;
+    const isRisky = worker.mounts.some(({ isReadOnly }) => !isReadOnly);
+    await operator.edit(renamed(operator, worker), { keepsOrphans: true, isRisky });
+    await operator.edit(operator.file);
+    operator.previous = undefined;
+  },
+  "second-replica": async ({ operator, pick }) => {
+    const { file } = operator;
+    const service = pick(file);
+    // Skep refuses to split a laptop's data folder.
+    const hasDataFolder = service.mounts.some(({ source }) => source.startsWith("./data"));
+    if (hasDataFolder && operator.setup === "edit-laptop") return;
+    // The second replica may share a volume only because it happens to get the same node.
+    const mounts = operator.containersOf(service.service).flatMap((one) => one.mounts);
+    const isRisky = mounts.some((mount) => isNamed(mount) && mount.folder.writes.size > 0);
+    await operator.edit(changed(file, service, { replicas: 2 }), { isRisky, answer: "undo" });
+    if (operator.file !== file) await operator.edit(file);
+    operator.previous = undefined;
+  },
+
+  answer: ({ operator, pick }) => {
+    operator.answer = pick(ANSWERS);
+    operator.note(`from now on, the answer to left data is: ${operator.answer}`);
+  },
+  "with-down": ({ operator }) => arrange(operator, "down"),
+  "with-last-write": ({ operator }) => arrange(operator, "last-write"),
+  "with-new-leader": ({ operator }) => arrange(operator, "new-leader"),
+} satisfies Record<string, (turn: EditTurn) => unknown>;
+
+function arrange(editor: Editor, circumstance: Circumstance): void {
+  editor.circumstances.add(circumstance);
+  editor.note(`the next edit comes with: ${circumstance}`);
+}
+
+/** Returns a name that no earlier edit has used. */
+function fresh({ results }: Editor, name: string): string {
+  return numberedName(name, results.length + 1);
+}
+
+function mountsIn(file: File): { service: ComposeService; mount: ComposeMount }[] {
+  return file.flatMap((service) => service.mounts.map((mount) => ({ service, mount })));
+}
+
+function changed(file: File, service: ComposeService, change: Partial<ComposeService>): File {
+  return file.with(file.indexOf(service), { ...service, ...change });
+}
+
+function renamed(editor: Editor, service: ComposeService): File {
+  return changed(editor.file, service, { service: fresh(editor, service.service) });
+}
+
+/** Replaces one mount of one service, unless `replace` returns false. */
+async function editMount(
+  { operator, pick }: EditTurn,
+  replace: (mount: ComposeMount) => ComposeMount[] | false,
+): Promise<void> {
+  const { service, mount } = pick(mountsIn(operator.file)) ?? {};
+  const replacement = mount && replace(mount);
+  if (!replacement) return;
+  const mounts = service.mounts.flatMap((one) => (one === mount ? replacement : one));
+  await operator.edit(changed(operator.file, service, { mounts }));
+}
+
+/** Replaces the mounts of one source in all services. */
+async function editSource(
+  { operator, pick }: EditTurn,
+  replace: (mount: ComposeMount) => ComposeMount[],
+): Promise<void> {
+  const source = pick(mountsIn(operator.file))?.mount.source;
+  if (source === undefined) return;
+  const next = operator.file.map((service) => ({
+    ...service,
+    mounts: service.mounts.flatMap((mount) => (mount.source === source ? replace(mount) : mount)),
+  }));
+  await operator.edit(next);
+}
