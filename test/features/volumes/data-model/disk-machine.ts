@@ -311,14 +311,16 @@ export class DiskMachine extends VolumeMachine {
       const writes = [...(folder?.writes ?? [])].filter(
         ({ volume, atMs }) => atMs <= beforeMs && `/${volume}/`.startsWith(`${subpath}/`),
       );
-      const files = writes.length;
+      const files = writes.length + (folder?.isSupplied ? 1 : 0);
       const size = {
         bytes: files * BYTES_PER_WRITE,
         files,
         lastWriteMs: Math.floor(lastOf(writes)?.atMs ?? 0),
       };
       const birth = folder && `${this.hostname}-${folder.id}`;
-      return { birth, device: 1, size, hasData: files > 0, isPartial: false, newestMs: 0 };
+      const projectPath = /\/shop\/(.+)$/.exec(path)?.[1];
+      const hasData = writes.length > 0;
+      return { birth, device: 1, projectPath, size, hasData, isPartial: false, newestMs: 0 };
     },
     flush: async () => {},
     readText: async (path) => this.#files.get(path),

@@ -8,6 +8,7 @@ import { AgentSession } from "../../../../agent/session/agent-session-loop.ts";
 import type { ManagerConnection } from "../../../../agent/session/manager-connection.ts";
 import { carryOutOrders } from "../../../../agent/session/orders-loop.ts";
 import { replay, type StoredTask } from "../../../../agent/task/task-db.ts";
+import { combineTaskHooks } from "../../../../agent/task/task-hooks.ts";
 import { TaskWorker } from "../../../../agent/task/worker-loop.ts";
 import { followNeeds } from "../../../../agent/task-needs/needs-loop.ts";
 import { VolumeStore } from "../../../../agent/volumes/volume-store-driver.ts";
@@ -90,7 +91,8 @@ export class Host {
       flush: async () => {},
     };
     const names = { hostname: this.name, os: "linux", architecture: "x86_64" };
-    const worker = new TaskWorker({ ...common, nodeId, node: names, runtime, db });
+    const hooks = combineTaskHooks(() => [side.tasks]);
+    const worker = new TaskWorker({ ...common, nodeId, node: names, runtime, db, hooks });
     const description = {
       ...node(this.letter, { runtime: "docker" }).description,
       engineId: `${this.letter}-${this.#disks}`,
