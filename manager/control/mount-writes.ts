@@ -29,6 +29,8 @@ export interface MountRemark {
 
 /** An error's text must fit into the headers of gRPC. */
 const MAX_DOUBTS = 5;
+/** While the nodes look, the store may learn of another node that has the storage. */
+const MAX_LOOK_ROUNDS = 2;
 
 export function judgeMounts(
   tx: ReadTx,
@@ -117,19 +119,22 @@ export async function withNodeAnswers<R>(
 async function withLooks<R>(views: ViewReader, write: Write<R>): Promise<R> {
   const nodes = views.read(STORAGE_LOOKS);
   if (nodes === undefined) return write(views);
-  const want: Answers = (looks) => {
-    throw new LooksWanted(looks);
-  };
-  try {
-    return await write(showing(views, ANSWERS, want));
-  } catch (error) {
-    if (!(error instanceof LooksWanted)) throw error;
-    const answers = new Map<string, Content>();
-    const unique = new Map(error.looks.map((look) => [keyOf(look), look]));
-    await Promise.all(
-      [...unique].map(async ([key, look]) => answers.set(key, await nodes.ask(look))),
-    );
-    return write(showing(views, ANSWERS, () => answers));
+  const answers = new Map<string, Content>();
+  for (let round = 0; ; round++) {
+    const want: Answers = (looks) => {
+      const open = looks.filter((look) => !answers.has(keyOf(look)));
+      if (open.length > 0 && round < MAX_LOOK_ROUNDS) throw new LooksWanted(open);
+      return answers;
+    };
+    try {
+      return await write(showing(views, ANSWERS, want));
+    } catch (error) {
+      if (!(error instanceof LooksWanted)) throw error;
+      const unique = new Map(error.looks.map((look) => [keyOf(look), look]));
+      await Promise.all(
+        [...unique].map(async ([key, look]) => answers.set(key, await nodes.ask(look))),
+      );
+    }
   }
 }
 

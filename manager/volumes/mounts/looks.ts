@@ -15,7 +15,7 @@ import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import { hasRun } from "../home.ts";
 import { isUnderWay } from "../under-way.ts";
-import { describedBy, exists, usedHomeOf } from "./records.ts";
+import { describedBy, usedHomeOf } from "./records.ts";
 import { isSamePlace, storageAt, storagesOf, writtenBy } from "./storage.ts";
 
 export interface Look {
@@ -121,7 +121,7 @@ export function tasksWith(tx: ReadTx, record: MountRecord): readonly Task[] {
  * | A | a node has found data                                              | `data`    |
  * | B | a node misses the folder, or could not tell                        | as it says |
  * | C | the storage is a share, or data may be where no node was asked     | `unknown` |
- * | D | no node has the folder, or the home lacks a volume that has copies | `missing` |
+ * | D | no node has the folder, or the home lacks what may still come back | `missing` |
  * | E | anything else                                                      | `none`    |
  *
  * @param answers in the order of `looksFor`
@@ -133,9 +133,18 @@ export function contentFrom(tx: ReadTx, record: MountRecord, answers: readonly C
   if (decisive !== undefined) return decisive;
   if (answers.length === 0 || mayBeElsewhere(tx, record)) return UNKNOWN;
   const isLost = usedHomeOf(tx, record)
-    ? answers[0]?.kind === "absent" && exists(tx, { has: () => false }, record)
+    ? answers[0]?.kind === "absent" && mayComeBack(tx, record)
     : record.device !== undefined && answers.every(({ kind }) => kind === "absent");
   return isLost ? { kind: "missing" } : NONE;
+}
+
+/** Volumes of the same name on other nodes don't count, because those nodes have found no data. */
+function mayComeBack(tx: ReadTx, { name }: MountRecord): boolean {
+  return (
+    parseFolderName(name) !== undefined ||
+    tx.get("volumeBackup", name) !== undefined ||
+    tx.by("volumeMove", "volume", name).length > 0
+  );
 }
 
 function mayBeElsewhere(tx: ReadTx, { name }: MountRecord): boolean {

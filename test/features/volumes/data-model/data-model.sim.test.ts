@@ -128,6 +128,16 @@ test.each([
   ["edit-volumes: other-target a 2, write a 2, other-target a 2", "harmless harmful"],
   // The operator deletes a folder that is left.
   ["edit-checkout: answer a 2, write a 2, drop-mount a 2", "harmful"],
+  // A former replica has left an empty volume on another node, which turns up during a look.
+  [
+    "edit-checkout: other-source a 4 1, second-replica a 0 1, write a 6 1, other-source a 2 1, second-replica a 0 1",
+    "harmless harmless harmless harmless harmless harmless",
+  ],
+  // Such a volume does not keep the problem of deleted data alive.
+  [
+    "edit-laptop: write a 0 1, drop-mount a 2 1, second-replica a 8 1, answer a 2 1, drop-everywhere a 6 1",
+    "harmless harmful harmful",
+  ],
 ])("guards and problems match the disks in %s", async (text, expected) => {
   let results: string | undefined;
   const onEnd = (editor: Editor): void => {

@@ -148,6 +148,11 @@ export class Editor extends Operator {
       if (exitCode !== 0) this.cluster.ledger.violate("alarms", "the way back is refused", text);
       this.previous = undefined;
       await this.#rest();
+      // If a service began with two replicas, the last one keeps its own new `VOLUME`.
+      const isStillLeft = this.whereabouts.lacking.some((data) => lacking.includes(data));
+      if (isStillLeft && alarmOf(this.cluster) === undefined)
+        this.cluster.ledger.violate("status", "the way back hides left data", describe(lacking));
+      if (isStillLeft) await this.#resolve("accept-data", before);
     } else if (answer === "delete" && !lacking.some(({ folder }) => mounted.includes(folder))) {
       for (const { machine, source } of lacking) {
         this.note(`the operator deletes ${source} on ${machine.hostname}`);
