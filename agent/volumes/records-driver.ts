@@ -1,6 +1,6 @@
 /**
  * Keeps small documents in DATA_ROOT/volume-transfers. The volume store writes one before each step
- * that a crash could leave half done.
+ * that a crash could leave half done. The others help to tell later whether a storage holds data.
  */
 import { join } from "node:path";
 import type { VolumeSettings } from "../runtime/runtime-volumes.ts";

@@ -2,13 +2,15 @@
  * Decides whether a file of a project has come with the checkout. No file system records who wrote a
  * file, so an edit that git does not have counts as data, like a container's write.
  *
- * |   | the file                                                                 | is       |
- * |---|--------------------------------------------------------------------------|----------|
- * | A | is one of the project's Compose files, or its `.env`                     | supplied |
- * | B | is source or configuration, and git has its content                      | supplied |
- * | C | is source or configuration, is the whole mount, and was written only once | supplied |
- * | D | is source or configuration, or git has its content                       | supplied if it is older than the first task |
- * | E | is anything else                                                         | data     |
+ * |   | the file                                               | supply     |
+ * |---|--------------------------------------------------------|------------|
+ * | A | is one of the project's Compose files, or its `.env`   | `supplied` |
+ * | B | is a source, and git has its content                   | `supplied` |
+ * | C | is a source and the whole mount, and was written once  | `supplied` |
+ * | D | is a source, or git has its content                    | `if-older` |
+ * | E | is anything else                                       | `data`     |
+ *
+ * A source is code or configuration. `if-older` means unchanged since before the first task.
  *
  * C holds because a container can only write into a mounted file, while editors replace it. In D,
  * git alone proves nothing, because `git add -A` also takes what a container has written. Nor does

@@ -95,8 +95,8 @@ class LooksWanted extends Error {
 type Write<R> = (views: ViewReader) => Promise<R>;
 
 /**
- * No transaction may wait for a node, and few writes depend on one. Such a write stops when it needs
- * the nodes' lists or their looks, and runs again when they have answered.
+ * No transaction may wait for a node, and few writes depend on one. Such a write stops when it
+ * needs the nodes' lists or their looks, and runs again when they have answered.
  */
 export async function withNodeAnswers<R>(
   views: ViewReader,

@@ -186,11 +186,12 @@ describe("skep", () => {
           `shop_${name}`,
           "--label=com.docker.stack.namespace=shop",
         ],
-        ...["--update-monitor=100ms", ...flags, "host", ...TALK],
+        ...["--update-monitor=100ms", ...flags],
       );
+    const write = ["sh", "-c", "touch /rows/row; exec sleep 100000"];
     await Promise.all([
-      create("app"),
-      create("db", "--mount=type=volume,source=rows,target=/rows"),
+      create("app", "host", ...TALK),
+      create("db", "--mount=type=volume,source=rows,target=/rows", "host", ...write),
     ]);
     const counts = (): Promise<string> =>
       ok("service", "ls", "--filter=name=shop", "--format={{.Replicas}}");

@@ -19,8 +19,8 @@ import {
   replacedIn,
   type Scene,
 } from "./scene.ts";
-import { folderRefusal, isKeptAtHome, isSpread, maySplit } from "./splits.ts";
-import { type Place, sharesData, storagesOf, writtenBy } from "./storage.ts";
+import { decideSplit, folderRefusal, isKeptAtHome, isSpread, maySplit } from "./splits.ts";
+import { type Place, type Storage, sharesData, storagesOf, writtenBy } from "./storage.ts";
 import { splitText, writerText } from "./words.ts";
 import { otherWriterOf } from "./writers.ts";
 
@@ -106,42 +106,51 @@ function checkService(scene: Scene, change: MountChange): MountCheck {
   return { verdicts: [...remarked, ...others], outdated, records, homeless };
 }
 
-function checkSplits(
-  { tx, isAccepted, contentOf }: Scene,
-  { before, after }: MountChange,
-  earlier: readonly MountRecord[],
-): Findings {
+function checkSplits(scene: Scene, change: MountChange, earlier: readonly MountRecord[]): Findings {
+  const { before, after } = change;
   const service = after.spec.Name ?? "";
-  const refusal = folderRefusal(tx, after.spec, before?.spec);
+  const refusal = folderRefusal(scene.tx, after.spec, before?.spec);
   const [first] = storagesOf(after);
   if (refusal !== undefined && first !== undefined) {
     const remark = { weight: "refusal", text: `${service}: ${refusal}` } as const;
     return { verdicts: [{ service, place: first, outcome: "splits", remark }], records: [] };
   }
-  const [verdicts, records]: [MountVerdict[], MountRecord[]] = [[], []];
-  for (const place of storagesOf(after)) {
-    const known = earlier.find(
-      ({ state, name }) => (state === "split" || state === "spread") && name === place.name,
-    );
-    const old = before && storagesOf(before).find(({ name }) => name === place.name);
-    if (mostReplicas(after.spec) === 0) {
-      const wasSpread = before && old?.local && !needsHome(before.spec, old.local);
-      if (known !== undefined) records.push(known);
-      else if (wasSpread && (!usedHomeOf(tx, place) || isSpread(tx, place.name)))
-        records.push(newRecord(after, place, { state: "spread" }));
-    } else if (known !== undefined) {
-      if (known.state === "split" && !hasOneTask(after.spec)) records.push(known);
-    } else if (maySplit(tx, after, place) && !(before && old && maySplit(tx, before, old))) {
-      const home = usedHomeOf(tx, place);
-      const record = newRecord(after, place, { state: "split" });
-      const content = home && contentOf(after, record);
-      if (isAccepted) records.push(record);
-      if (content?.kind === "none") continue;
-      const text = splitText(service, place, home, content);
-      verdicts.push({ service, place, outcome: "splits", remark: { weight: "guard", text } });
-    }
-  }
-  return { verdicts, records };
+  const known = earlier.filter(({ state }) => state === "split" || state === "spread");
+  const all = storagesOf(after).map((place) => {
+    const record = known.find(({ name }) => name === place.name);
+    return checkSplit(scene, change, place, record);
+  });
+  return {
+    verdicts: all.flatMap(({ verdicts = [] }) => verdicts),
+    records: all.flatMap(({ records = [] }) => records),
+  };
+}
+
+function checkSplit(
+  { tx, isAccepted, contentOf }: Scene,
+  { before, after }: MountChange,
+  place: Storage,
+  known: MountRecord | undefined,
+): Partial<Findings> {
+  const home = usedHomeOf(tx, place);
+  const old = before && storagesOf(before).find(({ name }) => name === place.name);
+  const neededNoHome = !!before && !!old?.local && !needsHome(before.spec, old.local);
+  const step = decideSplit({
+    tasks: mostReplicas(after.spec) === 0 ? "none" : hasOneTask(after.spec) ? "one" : "several",
+    known: known?.state,
+    wasSpread: neededNoHome && (home === undefined || isSpread(tx, place.name)),
+    beginsToSplit: maySplit(tx, after, place) && !(before && old && maySplit(tx, before, old)),
+  });
+  if (step === "nothing") return {};
+  if (step === "keep-record") return { records: known ? [known] : [] };
+  const record = newRecord(after, place, { state: step });
+  if (step === "spread") return { records: [record] };
+  const records = isAccepted ? [record] : [];
+  const content = home && contentOf(after, record);
+  if (content?.kind === "none") return { records };
+  const service = after.spec.Name ?? "";
+  const remark = { weight: "guard", text: splitText(service, place, home, content) } as const;
+  return { verdicts: [{ service, place, outcome: "splits", remark }], records };
 }
 
 function addedWriters(scene: Scene, change: MountChange): MountVerdict[] {

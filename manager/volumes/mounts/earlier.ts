@@ -38,59 +38,96 @@ export function earlierRecords(
     (one) => one.service !== Name && one.writer === Name && finds(after, one),
   );
   const known = [...all.filter(({ service }) => service === Name), ...written];
-  return [...new Set([...own, ...known, ...inherited(tx, after, known, all, replaced)])];
+  const isReplaced = ({ id }: Service): boolean => replaced.some((one) => one.id === id);
+  const gone = all
+    .filter((record) => !known.includes(record))
+    .filter((record) => tx.by("service", "name", record.service).every(isReplaced));
+  const succession = { tx, heir: after, own: known, gone, replaced };
+  return [...new Set([...own, ...known, ...inherited(succession)])];
+}
+
+/** How the record of a service that is gone relates to a path that a new service writes. */
+export interface HeirFacts {
+  /** The new service has a record of its own for the path, which is at least as new. */
+  readonly isOutdated: boolean;
+  /** A third service writes the data at that target, and the new one does not find them. */
+  readonly isTaken: boolean;
+  readonly isMounted: boolean;
+  readonly isSameProgram: boolean;
+  /** This very request drops the record's service. */
+  readonly isReplaced: boolean;
+}
+
+/**
+ * |   | the record                                              | may be inherited |
+ * |---|---------------------------------------------------------|------------------|
+ * | A | is outdated, or its data are taken                      | no               |
+ * | B | has the data that the new service mounts there          | yes              |
+ * | C | is of the same program, or of a service that is dropped | yes              |
+ * | D | only has the same path, as many programs have `/data`   | no               |
+ */
+export function mayInherit(facts: HeirFacts): boolean {
+  const { isOutdated, isTaken, isMounted, isSameProgram, isReplaced } = facts;
+  if (isOutdated || isTaken) return false;
+  return isMounted || isSameProgram || isReplaced;
+}
+
+interface Succession {
+  readonly tx: ReadTx;
+  /** The new service. */
+  readonly heir: Service;
+  readonly own: readonly MountRecord[];
+  /** The records of the stack's services that are removed or replaced. */
+  readonly gone: readonly MountRecord[];
+  readonly replaced: readonly Service[];
 }
 
 /** A new service takes the place of the last one that wrote the same path, if that one is gone. */
-function inherited(
-  tx: ReadTx,
-  service: Service,
-  own: readonly MountRecord[],
-  all: readonly MountRecord[],
-  replaced: readonly Service[],
-): readonly MountRecord[] {
-  const isReplaced = ({ id }: Service): boolean => replaced.some((one) => one.id === id);
-  const gone = all.filter(
-    (one) => !own.includes(one) && tx.by("service", "name", one.service).every(isReplaced),
-  );
-  if (gone.length === 0) return [];
-  const others = [...tx.all("service")].filter(
-    (one) => one.id !== service.id && !isReplaced(one) && hasOwnData(one),
-  );
-  const isTaken = (record: MountRecord): boolean =>
-    !finds(service, record) &&
-    others.some((other) =>
-      writtenBy(other).some((one) => one.target === record.target && sharesData(record, one)),
-    );
-  const program = programOf(imageOf(service.spec), service.spec.Name);
-  // Many programs have their data at /data.
-  const isAlike = (record: MountRecord): boolean =>
-    programOf(record.image, record.writer) === program ||
-    replaced.some(({ spec }) => spec.Name === record.service);
-  const atItsPaths = writtenPaths(service).flatMap((path) => {
-    const storage = writtenBy(service).find(({ target }) => target === path);
-    const isMounted = (record: MountRecord): boolean => !!storage && sharesData(record, storage);
-    const isHere = (record: MountRecord): boolean =>
-      record.target === path || (overlap(record.target, path) && isMounted(record));
-    const ownSinceMs = Math.max(-1, ...own.filter(isHere).map(({ sinceMs }) => sinceMs));
-    const rank = (record: MountRecord): number => Number(finds(service, record));
-    const [last] = gone
-      .filter(
-        (one) => isHere(one) && ["kept", "left"].includes(one.state) && one.sinceMs > ownSinceMs,
-      )
-      .filter((one) => !isTaken(one) && (isMounted(one) || isAlike(one)))
-      .sort((a, b) => b.sinceMs - a.sinceMs || rank(b) - rank(a));
-    return gone.filter((one) => one.service === last?.service && isHere(one));
-  });
-  // A rename accepts nothing, so the data that the old name has left stay left, at any path.
-  const formerNames = [
-    ...atItsPaths.map((one) => one.service),
-    ...replaced.flatMap(({ spec }) =>
-      programOf(imageOf(spec), spec.Name) === program ? (spec.Name ?? []) : [],
-    ),
+function inherited(succession: Succession): readonly MountRecord[] {
+  const { heir, gone, replaced } = succession;
+  const atItsPaths = writtenPaths(heir).flatMap((path) => inheritedAt(succession, path));
+  const predecessors = [
+    ...atItsPaths.map((record) => record.service),
+    ...replaced.filter((one) => programIn(one) === programIn(heir)).map(({ spec }) => spec.Name),
   ];
-  const left = gone.filter((one) => one.state === "left" && formerNames.includes(one.service));
-  return [...atItsPaths, ...left.filter((one) => !isTaken(one))];
+  // A rename accepts nothing, so the data that the old name has left stay left, at any path.
+  const left = gone
+    .filter(({ state, service }) => state === "left" && predecessors.includes(service))
+    .filter((record) => !isTaken(succession, record));
+  return [...atItsPaths, ...left];
+}
+
+/** Returns the records of the newest predecessor at this path. */
+function inheritedAt(succession: Succession, path: string): readonly MountRecord[] {
+  const { heir, own, gone, replaced } = succession;
+  const storage = writtenBy(heir).find(({ target }) => target === path);
+  const isMounted = (record: MountRecord): boolean => !!storage && sharesData(record, storage);
+  const isHere = (record: MountRecord): boolean =>
+    record.target === path || (overlap(record.target, path) && isMounted(record));
+  const factsOf = (record: MountRecord): HeirFacts => ({
+    isOutdated: own.filter(isHere).some(({ sinceMs }) => sinceMs >= record.sinceMs),
+    isTaken: isTaken(succession, record),
+    isMounted: isMounted(record),
+    isSameProgram: programOf(record.image, record.writer) === programIn(heir),
+    isReplaced: replaced.some(({ spec }) => spec.Name === record.service),
+  });
+  const here = gone.filter(isHere);
+  const [newest] = here
+    .filter((record) => ["kept", "left"].includes(record.state) && mayInherit(factsOf(record)))
+    .sort((a, b) => b.sinceMs - a.sinceMs || Number(finds(heir, b)) - Number(finds(heir, a)));
+  return here.filter(({ service }) => service === newest?.service);
+}
+
+function isTaken({ tx, heir, replaced }: Succession, record: MountRecord): boolean {
+  if (finds(heir, record)) return false;
+  return [...tx.all("service")]
+    .filter((other) => hasOwnData(other) && ![heir, ...replaced].some(({ id }) => id === other.id))
+    .flatMap(writtenBy)
+    .some((storage) => storage.target === record.target && sharesData(record, storage));
+}
+
+function programIn({ spec }: Service): string {
+  return programOf(imageOf(spec), spec.Name);
 }
 
 /** Several replicas get no lasting volume, but still write at the image's `VOLUME`. */

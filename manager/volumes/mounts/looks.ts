@@ -10,6 +10,7 @@ import {
   NONE,
   UNKNOWN,
 } from "../../../shared/domain/volumes/looks-topic.ts";
+import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
@@ -54,7 +55,10 @@ export interface Inquiry {
 export function looksFor(tx: ReadTx, inquiry: Inquiry): readonly Look[] {
   const { record, beforeMs } = inquiry;
   const { name, device, subpath } = record;
-  if (device !== undefined && !device.startsWith("/")) return [];
+  const isShare = device
+    ? !device.startsWith("/")
+    : tx.get("volumeHome", name)?.identity === EXTERNAL;
+  if (isShare) return [];
   return holdersOf(tx, record).map((nodeId) => {
     const folder = device === undefined ? undefined : folderFacts(tx, inquiry, device, nodeId);
     return { nodeId, order: { storage: device ?? name, subpath, beforeMs, folder } };
@@ -93,6 +97,7 @@ function folderFacts(
   return {
     identity: home?.nodeId === nodeId ? home.identity : "",
     sinceMs: Math.min(home?.meta.createdMs ?? record.sinceMs, ...firstUses),
+    volume: parseFolderName(record.name) ? undefined : record.name,
     successor: isSuccessor ? next.device : undefined,
     isLeft,
   };

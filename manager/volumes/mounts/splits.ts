@@ -1,6 +1,6 @@
 /** Decides whether several tasks of a service would each have data of their own. */
 
-import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { MountState, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
@@ -11,6 +11,35 @@ import { binds, isAt, isOnEveryNode, type NodeOf } from "../home.ts";
 import { clusterWaits, homedVolumesOf, needsHome, waitsFor } from "../policy.ts";
 import { nodesFor, usedHomeOf } from "./records.ts";
 import type { Storage } from "./storage.ts";
+
+export interface SplitFacts {
+  /** How many tasks the next spec has. */
+  readonly tasks: "none" | "one" | "several";
+  /** The state of the service's `split` or `spread` record for the storage. */
+  readonly known: MountState | undefined;
+  /** Under the previous spec, each node had a volume of its own, and no home had data. */
+  readonly wasSpread: boolean;
+  /** `maySplit` holds for the next spec, and did not for the previous one. */
+  readonly beginsToSplit: boolean;
+}
+
+/**
+ * |   | tasks   | first case that applies | step                                       |
+ * |---|---------|-------------------------|--------------------------------------------|
+ * | A | none    | a record is known       | `keep-record`                              |
+ * | B | none    | the volume was spread   | `spread`: record that                      |
+ * | C | several | a split is accepted     | `keep-record`                              |
+ * | D | any     | a record is known       | `nothing`, so the record ends              |
+ * | E | several | a split begins          | `split`: a guard, unless there are no data |
+ * | F | any     | anything else           | `nothing`                                  |
+ */
+export function decideSplit(facts: SplitFacts): "keep-record" | "spread" | "split" | "nothing" {
+  const { tasks, known, wasSpread, beginsToSplit } = facts;
+  if (tasks === "none" && known !== undefined) return "keep-record";
+  if (tasks === "none") return wasSpread ? "spread" : "nothing";
+  if (tasks === "several" && known === "split") return "keep-record";
+  return known === undefined && beginsToSplit ? "split" : "nothing";
+}
 
 /** Returns the home of data that not all of the service's tasks are bound to. */
 export function splitHomeOf(

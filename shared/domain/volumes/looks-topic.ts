@@ -26,6 +26,8 @@ export interface FolderFacts {
   readonly identity: string;
   /** No task has written the folder before this time. */
   readonly sinceMs: number;
+  /** The volume whose options bind the folder, if any. */
+  readonly volume?: string | undefined;
   /** The path that the service now mounts in the folder's place. */
   readonly successor?: string | undefined;
   /** True once the change is stored. A folder that disappears after that was deleted on purpose. */

@@ -57,14 +57,16 @@ async function lookAtFolder(
   signal: AbortSignal,
 ): Promise<Content> {
   const { store, disk, root } = ports;
+  // An engine that has ignored the volume's options keeps the data in the volume itself.
+  const volume = facts.volume && (await store.find(facts.volume, signal));
+  if (volume && volume.identity !== EXTERNAL) return UNKNOWN;
   let note = await store.records.read("folder", keyOf(path));
   const birth = note?.birth ?? birthIn(facts.identity);
   // The leader's clock may be ahead of this node's.
   const sinceMs = Math.min(facts.sinceMs, note?.firstMs ?? Infinity);
   const request: SurveyRequest = { root, path, subpath, beforeMs, sinceMs, birth, measures: true };
   const found = await disk.survey(request, signal);
-  // People replace files and folders, as with an editor or a checkout.
-  const isThere = found.birth !== undefined && (found.birth === birth || found.size.files > 0);
+  const isThere = isPresent(found, birthIn(facts.identity)) || isPresent(found, birth);
   if (facts.successor !== undefined) {
     const next = await disk.survey({ root, path: facts.successor, subpath: "" }, signal);
     if (next.birth !== undefined && next.birth === (isThere ? found.birth : birth)) return NONE;
@@ -81,6 +83,11 @@ async function lookAtFolder(
   }
   if (note) await writeNote(ports, path, { ...note, wasFound: note.wasFound && facts.isLeft });
   return { kind: judgeMissing({ ...facts, sinceMs }, note, found) };
+}
+
+/** People replace files and folders, as with an editor or a checkout. */
+function isPresent({ birth, size }: Survey, expected: string | undefined): boolean {
+  return birth !== undefined && (birth === expected || size.files > 0);
 }
 
 function contentOf({ birth, hasData, size, isPartial, example }: Survey): Content {
@@ -100,13 +107,8 @@ export function noteFolder(
     const note = await store.records.read("folder", keyOf(path));
     const sinceMs = note?.firstMs ?? now;
     const found = await disk.survey({ root, path, subpath: "", sinceMs }, signal);
-    const isReplaced = note !== undefined && found.birth !== note.birth;
-    // An empty folder may stand in for a disk that is not mounted.
-    if (
-      found.birth === undefined ||
-      (isReplaced && found.device !== note.device && found.size.files === 0)
-    )
-      return;
+    // An empty folder may stand in for one that was moved, or for a disk that is not mounted.
+    if (!isPresent(found, note?.birth ?? found.birth)) return;
     await writeNote(ports, path, { ...noteOf(found, sinceMs), wasFound: !!note?.wasFound });
   });
 }

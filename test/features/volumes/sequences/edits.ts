@@ -7,11 +7,11 @@ import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
-const IDLE = { image: BUSYBOX_IMAGE, command: ["sleep", "1d"], stop_signal: "SIGKILL" };
+export const IDLE = { image: BUSYBOX_IMAGE, command: ["sleep", "1d"], stop_signal: "SIGKILL" };
 const PGDATA = "/var/lib/postgresql/data";
 const LEFT = /runs on new data while its earlier data are elsewhere/;
 
-async function isRed(stage: Stage, cause: RegExp): Promise<void> {
+export async function isRed(stage: Stage, cause: RegExp): Promise<void> {
   await eventually("the status names the earlier data", SOON_MS, async () => {
     const { code, stdout } = await stage.skep("status");
     assert.match(stdout, LEFT);
@@ -20,7 +20,7 @@ async function isRed(stage: Stage, cause: RegExp): Promise<void> {
   });
 }
 
-async function isGreen(stage: Stage): Promise<void> {
+export async function isGreen(stage: Stage): Promise<void> {
   await eventually("all is well", 2 * SOON_MS, async () =>
     (await ok(stage.skep("status"))).includes("All is well"),
   );
@@ -205,6 +205,7 @@ export const EDITS: Sequences = {
       await ok(upOnTerminal(stage, folder, "y"));
       assert.equal(await rows(), "");
       await isGreen(stage);
+      await stage.exec("moved_db", "touch /var/lib/pg/data/newer");
       writeFileSync(join(folder, ".env"), "");
       assert.match(await ok(stage.skepIn(folder, "up")), /volume moved_other/);
       await isRed(stage, /skep service accept-data moved_db/);
@@ -252,6 +253,7 @@ export const EDITS: Sequences = {
           volumes: { [volume]: {} },
         });
       await ok(stage.releasedSkep("0.4.0", file("db", "data"), "up"));
+      await stage.exec("earlier_db", "touch /data/row");
       const careful = () => refused(stage.skepIn(file("db", "other"), "up", "--careful"));
       assert.match(await careful(), /needs Skep 0\.5\.0 on all managers/);
       await stage.upgradeAll();

@@ -4,6 +4,7 @@ import { COPY_COMMANDS } from "./copy-commands.ts";
 import { DEPLOYS } from "./deploys.ts";
 import { EDITS } from "./edits.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
+import { LOOKS } from "./looks.ts";
 import { MIGRATION } from "./migration.ts";
 import { RECIPES } from "./recipes.ts";
 import { sequenceProgram } from "./runner.ts";
@@ -21,6 +22,7 @@ export const program = sequenceProgram({
   backups: BACKUPS,
   migration: MIGRATION,
   edits: EDITS,
+  looks: LOOKS,
   deploys: DEPLOYS,
   recipes: RECIPES,
 });

@@ -1,0 +1,90 @@
+import { expect, test } from "vitest";
+import { mayInherit } from "./earlier.ts";
+import { decideLeaving, staysLeft } from "./fates.ts";
+import { contentFrom } from "./looks.ts";
+import { decideSecondLook } from "./second-look.ts";
+import { decideSplit } from "./splits.ts";
+import { decideWriter } from "./writers.ts";
+
+test.each([
+  ["A: another writer keeps them", { isKeptByOther: true }, {}],
+  ["B: none, and given up", { isEmpty: true, isGivenUp: true }, {}],
+  ["B: none, and accepted", { isEmpty: true, isAccepted: true }, {}],
+  ["C: none so far", { isEmpty: true }, { stores: "kept" }],
+  ["D: given up", { isGivenUp: true, isAccepted: true }, { weight: "warning" }],
+  ["E: accepted", { isAccepted: true }, { weight: "guard" }],
+  ["F: anything else", {}, { weight: "guard", stores: "left" }],
+])("data that a change leaves, %s", (_name, facts, verdict) => {
+  expect(decideLeaving(facts)).toEqual(verdict);
+});
+
+test.each([
+  ["A: settled", { isSettled: true, isReached: true, wasMissed: true }, false],
+  ["B: reached by this update", { isReached: true, wasMissed: true }, true],
+  ["C: reached already", { isReached: true, wasMissed: false }, false],
+  ["D: superseded", { isSuperseded: true }, false],
+  ["E: anything else", {}, true],
+])("data that were left, %s", (_name, facts, stays) => {
+  expect(staysLeft(facts)).toBe(stays);
+});
+
+test.each([
+  ["A: another writer keeps them", { isKeptByOther: true, found: "data" }, "ends"],
+  ["B: data", { found: "data", hasOldTask: true }, "is-left"],
+  ["C: the old task runs", { found: "none", hasOldTask: true }, "stays"],
+  ["C: a short doubt", {}, "stays"],
+  ["D: no data", { found: "none" }, "ends"],
+  ["E: a lasting doubt", { found: "unknown" }, "is-left"],
+])("the second look, %s", (_name, facts, fate) => {
+  expect(decideSecondLook(facts)).toBe(fate);
+});
+
+test.each([
+  ["A: one node has data", ["unknown", "data"], {}, "data"],
+  ["B: one node is silent", ["none", "unknown"], {}, "unknown"],
+  ["C: a share", [], {}, "unknown"],
+  ["C: an old copy", ["none"], { volumeCopy: [{ role: "old" }] }, "unknown"],
+  ["D: gone, but backed up", ["absent"], { volumeBackup: [{}] }, "missing"],
+  ["E: deleted", ["absent"], {}, "none"],
+  ["E: empty", ["none", "absent"], {}, "none"],
+])("the nodes' answers, %s", (_name, kinds, stored, kind) => {
+  const tables = { volumeHome: [{ nodeId: "a", used: true }], ...stored };
+  const tx = { by: (table) => tables[table] ?? [], get: (table) => tables[table]?.[0] };
+  const answers = kinds.map((one) => ({ kind: one }));
+  expect(contentFrom(tx, { name: "data" }, answers).kind).toBe(kind);
+});
+
+test.each([
+  ["A: outdated", { isOutdated: true, isMounted: true }, false],
+  ["A: taken", { isTaken: true, isSameProgram: true }, false],
+  ["B: the same data", { isMounted: true }, true],
+  ["C: the same program", { isSameProgram: true }, true],
+  ["C: dropped by this request", { isReplaced: true }, true],
+  ["D: only the same path", { isReplaced: false }, false],
+])("a predecessor's record, %s", (_name, facts, isInherited) => {
+  expect(mayInherit(facts)).toBe(isInherited);
+});
+
+test.each([
+  ["A: no task", { tasks: "none", known: "split" }, "keep-record"],
+  ["B: was spread", { tasks: "none", wasSpread: true }, "spread"],
+  ["C: accepted", { tasks: "several", known: "split", beginsToSplit: true }, "keep-record"],
+  ["D: one task again", { tasks: "one", known: "split" }, "nothing"],
+  ["D: spread again", { tasks: "several", known: "spread", beginsToSplit: true }, "nothing"],
+  ["E: it begins", { tasks: "several", beginsToSplit: true }, "split"],
+  ["F: anything else", { tasks: "several" }, "nothing"],
+])("a split, %s", (_name, facts, step) => {
+  expect(decideSplit(facts)).toBe(step);
+});
+
+test.each([
+  ["A: one of several", { origin: "same", isAlike: true, hasCompany: true }, "orphan"],
+  ["B: new and similar", { origin: "same", isNew: true, isSimilar: true }, "renamed"],
+  ["C: alike", { origin: "unknown", isAlike: true }, "renamed"],
+  ["D: new", { origin: "same", isNew: true }, "orphan"],
+  ["E: unknown files", { origin: "unknown", isNew: true, isSimilar: true }, "orphan"],
+  ["F: a twin", { origin: "other", isAlike: true, isTwin: true }, "twin"],
+  ["no row: other files", { origin: "other", isNew: true, isSimilar: true }, undefined],
+])("a second writer, %s", (_name, facts, sign) => {
+  expect(decideWriter(facts)).toBe(sign);
+});

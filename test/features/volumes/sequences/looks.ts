@@ -1,0 +1,157 @@
+/** The node tells data from what a checkout or an image has supplied. Each service has one edit. */
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
+import { eventually } from "../../../lib/wait.ts";
+import { IDLE, isGreen, isRed } from "./edits.ts";
+import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
+
+interface Edit {
+  /** Scripts in the project's folder, before the first and the second deploy. */
+  readonly make?: string;
+  readonly edit?: string;
+  /** A script in the first container. */
+  readonly write?: string;
+  readonly from: string;
+  readonly to?: string;
+}
+
+type Edits = Readonly<Record<string, Edit>>;
+
+const COMMIT = "git add -A && git -c user.name=a -c user.email=a@example.com commit -qm a";
+const source = (name: string): string => `mkdir ${name}; echo a > ${name}/app.js`;
+
+const HARMLESS: Edits = {
+  moved: {
+    make: "echo a > app.conf",
+    from: "./app.conf:/app.conf",
+    edit: "mkdir etc; mv app.conf etc",
+    to: "./etc/app.conf:/app.conf",
+  },
+  deleted: { make: "echo a > init.sql", from: "./init.sql:/init.sql", edit: "rm init.sql" },
+  edited: { make: "echo a > b.conf", from: "./b.conf:/b.conf", edit: "sed -i s/a/b/ b.conf" },
+  dropped: { make: source("src"), from: "./src:/src" },
+  removed: { make: source("old"), from: "./old:/old", edit: "rm -r old" },
+  bare: { from: "./logs:/logs", write: "mkdir /logs/app" },
+  carried: { from: "./db:/db", write: "touch /db/row", edit: "mv db db2", to: "./db2:/db" },
+  misnamed: { from: "one:/data", to: "two:/data" },
+  seeded: { from: "three:/seeds" },
+};
+
+const HARMFUL: Edits = {
+  tracked: { make: "echo a > app.db", from: "./app.db:/app.db", write: "echo b > /app.db" },
+  uploaded: { make: source("site"), from: "./site:/site", write: "touch /site/photo" },
+  away: {
+    make: source("web"),
+    from: "./web:/web",
+    write: "touch /web/row",
+    edit: "mv web web.bak",
+  },
+  mistyped: { from: "one:/var/db", write: "touch /var/db/row", to: "one:/var/bd" },
+  reseeded: { from: "three:/seeds", write: "echo b > /seeds/file" },
+};
+
+function shell(cwd: string, script = ""): void {
+  execFileSync("sh", ["-ec", script], { cwd });
+}
+
+/** Deploys the services, makes their edits, and returns the project's folder. */
+async function edited(
+  stage: Stage,
+  name: string,
+  edits: Edits,
+  up = (folder) => stage.skepIn(folder, "up"),
+): Promise<string> {
+  for (const host of stage.hosts.nodes) {
+    const script = "mkdir /seeds; echo a > /seeds/file";
+    await host.engine(
+      "run",
+      "--name",
+      "seeds",
+      "--network",
+      "none",
+      BUSYBOX_IMAGE,
+      "sh",
+      "-c",
+      script,
+    );
+    await host.engine("commit", "seeds", "seeds");
+    await host.engine("rm", "seeds");
+  }
+  const file = (side: "from" | "to"): string => {
+    const services = Object.entries(edits).map(([key, edit]) => [
+      key,
+      { ...IDLE, image: "seeds", volumes: [edit[side] ?? []].flat() },
+    ]);
+    const volumes = { one: {}, two: {}, three: {} };
+    return stage.project(name, { services: Object.fromEntries(services), volumes });
+  };
+  const folder = file("from");
+  for (const { make } of Object.values(edits)) shell(folder, make);
+  await ok(up(folder));
+  for (const [key, { write, edit }] of Object.entries(edits)) {
+    if (write) await stage.exec(`${name}_${key}`, write);
+    shell(folder, edit);
+  }
+  return file("to");
+}
+
+export const LOOKS: Sequences = {
+  "harmless-edits": {
+    title: "edits that leave no data pass --careful, and a write at the old task's end is found",
+    async play(stage) {
+      const folder = await edited(stage, "harmless", HARMLESS);
+      await ok(stage.skepIn(folder, "up", "--careful"));
+      const command = ["sh", "-c", "trap 'sleep 3; touch /data/row; exit' TERM; sleep 1d & wait"];
+      const file = (name: string): string =>
+        stage.project("stopping", {
+          services: { db: { image: BUSYBOX_IMAGE, command, volumes: [`./${name}:/data`] } },
+        });
+      await ok(stage.skepIn(file("one"), "up"));
+      await ok(stage.skepIn(file("two"), "up", "--careful"));
+      await isRed(stage, /stopping\/one on host-1 \(0 B, last written/);
+      shell(file("two"), "rm -r one");
+      await isGreen(stage);
+    },
+  },
+
+  "written-checkout": {
+    title: "what a container has written among a checkout's or an image's files is data",
+    async play(stage) {
+      const committed = {
+        make: `${source("lib")}; git init -q; ${COMMIT}`,
+        from: "./lib:/app",
+        edit: `echo b >> lib/app.js; ${COMMIT}`,
+      };
+      const folder = await edited(stage, "written", { ...HARMFUL, committed });
+      const said = await refused(stage.skepIn(folder, "up", "--careful"));
+      const guarded = [...said.matchAll(/written_(\w+): \S+ no longer/g)].map(([, key]) => key);
+      assert.deepEqual(guarded.sort(), Object.keys(HARMFUL).sort(), said);
+      assert.match(said, /app\.db on host-1 \(2 B, last written .*--yes/s);
+    },
+  },
+
+  "problems-after-upgrade": {
+    title: "the problems that 0.5.0 has without any data end with the upgrade",
+    hosts: { release: "0.5.0" },
+    async play(stage) {
+      const skep = (folder: string, ...args: string[]) =>
+        stage.releasedSkep("0.5.0", folder, ...args);
+      const { removed: _, ...known } = HARMLESS;
+      const shared = { from: "./up:/up", write: "touch /up/photo" };
+      const scaled = { from: "/tmp", to: "/tmp" };
+      const edits = { ...known, worker: shared, web: { ...shared, to: shared.from }, scaled };
+      const folder = await edited(stage, "old", edits, (one) => skep(one, "up"));
+      await ok(skep(folder, "up"));
+      await ok(skep(folder, "service", "scale", "old_scaled=2"));
+      await eventually(
+        "0.5.0 has problems",
+        SOON_MS,
+        async () => (await skep(folder, "status")).code === 5,
+      );
+      await stage.upgradeAll();
+      await isGreen(stage);
+      await stage.upgradeAll("0.5.0");
+    },
+  },
+};
