@@ -1,5 +1,5 @@
 /**
- * Decides whether a file of a project has come with the checkout. No file system records who wrote a
+ * Decides whether a project's file has come with the checkout. No file system records who wrote a
  * file, so an edit that git does not have counts as data, like a container's write.
  *
  * |   | the file                                               | supply     |

@@ -52,7 +52,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     evidence: { args: seeded, minutes: 40 },
     logs: { args: [], minutes: 5 },
     entrusted: { args: seeded, minutes: 7 },
-    sequences: { args: [], minutes: 45 },
+    sequences: { args: [], minutes: 50 },
     "volume-moves": { args: seeded, minutes: 12 },
     "volume-backups": { args: [], minutes: 6 },
     "machine-sequences": { args: [], minutes: 20 },

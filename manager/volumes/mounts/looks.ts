@@ -2,7 +2,7 @@
 
 import type { MountRecord, Service, Task } from "../../../shared/domain/objects.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
+import { overlap, parseFolderName, shownName } from "../../../shared/domain/volumes/folders.ts";
 import {
   type Content,
   type FolderFacts,
@@ -51,8 +51,16 @@ export interface Inquiry {
   readonly beforeMs?: number | undefined;
 }
 
-/** Returns none for a share, which a node has mounted only while a task runs. */
 export function looksFor(tx: ReadTx, inquiry: Inquiry): readonly Look[] {
+  const own = looksAt(tx, inquiry);
+  const { state, nodeIds } = inquiry.record;
+  if (own.length === 0 || state === "split" || nodeIds !== undefined) return own;
+  const others = otherSlotsOf(tx, inquiry.record);
+  return [...own, ...others.flatMap((record) => looksAt(tx, { ...inquiry, record }))];
+}
+
+/** Returns none for a share, which a node has mounted only while a task runs. */
+function looksAt(tx: ReadTx, inquiry: Inquiry): readonly Look[] {
   const { record, beforeMs } = inquiry;
   const { name, device, subpath } = record;
   const isShare = device
@@ -156,17 +164,28 @@ function mayBeElsewhere(tx: ReadTx, { name }: MountRecord): boolean {
   const copies = tx.by("volumeCopy", "volume", name);
   return (
     copies.some(({ role, size }) => role !== "other" && size?.files !== 0) ||
-    tx.by("volumeMove", "volume", name).some(isUnderWay) ||
-    hasSecondSlot(tx, name)
+    tx.by("volumeMove", "volume", name).some(isUnderWay)
   );
 }
 
-/** A record has the name of the first slot's volume, and stands for those of all slots. */
-function hasSecondSlot(tx: ReadTx, name: string): boolean {
+/** A record has the name of the first slot's storage, and stands for those of all slots. */
+function otherSlotsOf(tx: ReadTx, record: MountRecord): readonly MountRecord[] {
+  const { name, device } = record;
+  const ends = [...name.matchAll(/1/g)].map(
+    ({ index }) => [name.slice(0, index), name.slice(index + 1)] as const,
+  );
+  const differsInSlot = (other: string): boolean =>
+    ends.some(
+      ([head, tail]) =>
+        other.startsWith(head) &&
+        other.endsWith(tail) &&
+        /^\d+$/.test(other.slice(head.length, other.length - tail.length)),
+    );
   const isOwnMount = (other: string): boolean =>
     tx.by("mountRecord", "storage", other).length > 0 ||
     [...tx.all("service")].some((one) => writtenBy(one).some((mount) => mount.name === other));
-  return [...name.matchAll(/1/g)]
-    .map(({ index }) => `${name.slice(0, index)}2${name.slice(index + 1)}`)
-    .some((second) => usedHomeOf(tx, { name: second }) && !isOwnMount(second));
+  return [...tx.all("volumeHome")]
+    .filter(({ id }) => id !== name && differsInSlot(id) && !isOwnMount(id))
+    .map(({ id }) => ({ ...record, name: id, ...(device && { device: shownName(id) }) }))
+    .filter((other) => usedHomeOf(tx, other));
 }

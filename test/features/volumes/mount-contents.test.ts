@@ -70,6 +70,12 @@ test.each([
   expect((await shop.up([app("db", [], rest)], CAREFUL)).refused).toMatch(text);
 });
 
+test("empty volumes of all slots may be dropped", async () => {
+  const shop = await shopWith([app("db", ["d{{.Task.Slot}}:/db"], { Replicas: 2 })]);
+  shop.contents.set("d1", NONE).set("d2", NONE);
+  expect((await shop.up([app("db", [], { Replicas: 2 })], CAREFUL)).refused).toBe("");
+});
+
 test("a second replica is a problem only once the image's VOLUME holds data", async () => {
   const paths = ["/tmp"];
   const shop = await shopWith([app("web", [])], { paths });
