@@ -89,7 +89,7 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
     ],
     "data-model": [
       "features/volumes/data-model/scenario.ts",
-      "plays random commands and faults on simulated disks, and checks that none loses data",
+      "plays random commands and faults on simulated disks, and checks for lost data and false alarms",
     ],
     "volume-moves": [
       "features/volume-moves/scenario.ts",
