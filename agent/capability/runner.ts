@@ -79,7 +79,7 @@ export class CapabilityRunner {
   apply(change: NetworkChange): Promise<void> {
     return this.#callAll(NOT_APPLIED, async (running, name) => {
       if (running.apply === undefined) return;
-      const loop: Loop = { name: `passing network changes to ${name}` };
+      const loop = applyingOf(name);
       try {
         await running.apply(change);
         clearFailures(loop);
@@ -118,6 +118,7 @@ export class CapabilityRunner {
     this.#started = [];
     for (const one of started) {
       clearFailures(workOf(one.capability.name));
+      clearFailures(applyingOf(one.capability.name));
       await logFailure(one, "a capability did not stop cleanly", (running) => {
         const stopped = Promise.resolve(running.stop?.(why));
         // A node that leaves must finish its cleaning. Otherwise the process ends, and its work with it.
@@ -148,6 +149,10 @@ type Call = (running: RunningCapability, name: string) => void | Promise<void>;
 
 function workOf(capability: string): Loop {
   return { name: `the part "${capability}" has ended until skepd restarts` };
+}
+
+function applyingOf(capability: string): Loop {
+  return { name: `passing network changes to ${capability}` };
 }
 
 async function logFailure(

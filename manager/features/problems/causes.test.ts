@@ -41,6 +41,12 @@ test("a chain of effects is one problem, with their worst severity and their ser
   ]);
 });
 
+test("an effect that only shares a service with its cause keeps its advice", () => {
+  const elsewhere = { ...site, nodes: subjects("b"), next: { text: "Check b." } };
+  const [joined] = withCausesJoined([elsewhere, { ...engine, services: subjects("web") }]);
+  expect(joined.consequences).toContainEqual({ text: "Why. Check b." });
+});
+
 test.each([
   ["is on another node", { nodes: subjects("b") }],
   ["belongs to a team alone", { owner: "shop" }],

@@ -54,8 +54,12 @@ function overlap(some: readonly Subject[], others: readonly Subject[]): boolean 
 function withEffect(cause: Finding, effect: Finding): Finding {
   const [first, second] = effect.services;
   const consequence = { text: effect.title, ...(first && !second && { service: first.id }) };
+  // An effect on other nodes may have a second cause, so it keeps its advice.
+  const text = overlap(cause.nodes, effect.nodes)
+    ? effect.cause
+    : `${effect.cause} ${effect.next.text}`;
   // It has the last error, or the place of the failing tasks. Teams read all of a quorum's effects.
-  const detail = first !== undefined && cause.kind !== "quorum" ? [{ text: effect.cause }] : [];
+  const detail = first !== undefined && cause.kind !== "quorum" ? [{ text }] : [];
   const own = cause.services.map((one) => ({
     ...one,
     ...effect.services.find(({ id }) => id === one.id),

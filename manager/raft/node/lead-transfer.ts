@@ -18,14 +18,14 @@ export async function transferLead(
   to?: number,
 ): Promise<void> {
   if (!isLeader(loop)) return;
-  const unasked = to === undefined ? members.successors().map(({ raftId }) => raftId) : [to];
-  if (unasked.length === 0) {
+  const candidates = to === undefined ? members.successors().map(({ raftId }) => raftId) : [to];
+  if (candidates.length === 0) {
     const message = "there is no other manager that could take the lead";
     throw new ClusterError("FAILED_PRECONDITION", message);
   }
   const { node, clock, signal } = loop;
   const askNext = (): void => {
-    const successor = unasked.shift();
+    const successor = candidates.shift();
     if (successor !== undefined) loop.act(() => node.transferLeader(successor));
   };
   askNext();

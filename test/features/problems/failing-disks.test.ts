@@ -1,9 +1,6 @@
 /** Nodes whose disks take no writes, with real duties and task loops on virtual time. */
-import { setMaxListeners } from "node:events";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { networkFor } from "../../../manager/allocator/testing.ts";
-import { PROBLEMS } from "../../../manager/features/problems/feature.ts";
-import { PROBLEMS_VIEW } from "../../../manager/features/problems/source.ts";
 import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { probeTopic, WHOLE_PROBE } from "../../../shared/domain/verdict/probe-topic.ts";
@@ -11,10 +8,9 @@ import { TASKS_WITHOUT_VOLUMES_TOPIC } from "../../../shared/features/problems/d
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
 import { ENGINE_FAULTS_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
 import { every } from "../../../shared/util/clock.ts";
-import { silentLogger } from "../../../shared/util/logger.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
-import { HandTopics } from "../../lib/hand-topics.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
+import { startActingDuty } from "./acting-duty.ts";
 import { on, ProblemCluster } from "./problem-cluster.ts";
 
 const EIO = { state: "failing", cause: "error", detail: "EIO: i/o error", about: ["/data"] };
@@ -29,27 +25,14 @@ const restarting = (RestartPolicy: object) => app({ TaskTemplate: { RestartPolic
 /** Starts the service web on the node a. The node b takes tasks too. */
 async function start(spec = app(), hasImageVolume = false) {
   const cluster = await ProblemCluster.withManagers();
-  const { store, clock, views } = cluster;
+  const { store, clock } = cluster;
   /** Each node's failing disks, like "skepd engine". */
   const faults: Record<string, string | undefined> = {};
-  let topics: HandTopics;
-  let term = new AbortController();
-  onTestFinished(() => term.abort());
-  const elect = () => {
-    term.abort();
-    term = new AbortController();
-    setMaxListeners(0, term.signal);
-    topics = new HandTopics();
-    views.publish(PROBLEMS_VIEW, cluster.manager("a"), term.signal);
-    const ports = { store, clock, views, logger: silentLogger, topics: topics.leader };
-    PROBLEMS.actingDuty(ports, term.signal);
-    cluster.failOver();
-  };
+  const { elect, topics } = startActingDuty(cluster);
   const report = (topic, id: string, rows: object) => {
     topics.of(topic).reports.set(id, new Map(Object.entries(rows)));
     topics.of(topic).onChange(id);
   };
-  elect();
   for (const id of ["b", "c", "d"]) await cluster.setAvailability(id, "drain");
   const IPAM = { Config: [{ Subnet: "10.1.0.0/24" }] };
   await store.update((tx) => tx.create("network", networkFor(tx, "back", { IPAM })));

@@ -1,20 +1,16 @@
 /** Nodes whose engine hangs or whose disk is full, with real duties and task loops on virtual time. */
-import { setMaxListeners } from "node:events";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { withUpdate } from "../../../manager/dispatcher/node-writes.ts";
 import { explainName } from "../../../manager/features/plan/why.ts";
-import { PROBLEMS } from "../../../manager/features/problems/feature.ts";
 import { exhaustedPathOf } from "../../../manager/features/problems/sickness.ts";
-import { PROBLEMS_VIEW } from "../../../manager/features/problems/source.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
 import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import { silentLogger } from "../../../shared/util/logger.ts";
-import { HandTopics } from "../../lib/hand-topics.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
+import { startActingDuty } from "./acting-duty.ts";
 import { ProblemCluster } from "./problem-cluster.ts";
 
 const JOB = { ReplicatedJob: { MaxConcurrent: 1, TotalCompletions: 1 } };
@@ -30,22 +26,7 @@ const app = (Replicas = 1, spec = {}) => ({
 async function start() {
   const cluster = await ProblemCluster.withManagers();
   for (const id of ["c", "d"]) await cluster.setAvailability(id, "pause");
-  let topics: HandTopics;
-  let term = new AbortController();
-  onTestFinished(() => term.abort());
-  const elect = () => {
-    term.abort();
-    term = new AbortController();
-    setMaxListeners(0, term.signal);
-    topics = new HandTopics();
-    const views = new DutyViews();
-    views.publish(PROBLEMS_VIEW, cluster.manager("a"), term.signal);
-    const { store, clock } = cluster;
-    const ports = { store, clock, views, logger: silentLogger, topics: topics.leader };
-    PROBLEMS.actingDuty(ports, term.signal);
-    cluster.failOver();
-  };
-  elect();
+  const { elect, topics } = startActingDuty(cluster, new DutyViews());
   const report = (topic, id: string, row?: object) => {
     for (const { reports } of [DISKS_TOPIC, SILENT_ENGINE_TOPIC].map((one) => topics.of(one))) {
       if (!reports.has(id)) reports.set(id, new Map());

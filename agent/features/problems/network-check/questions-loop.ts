@@ -20,7 +20,7 @@ const ASKING: Loop = { name: "probing the networks from inside a container" };
 const QUESTIONS_PER_ROUND = 4;
 const QUESTIONS_AFTER_A_CHANGE = 8;
 const CONFIRMING_FAILURES = 2;
-const UNASKED: Asked = { round: 0, faults: [], failuresInARow: 0 };
+const NOT_ASKED: Asked = { round: 0, faults: [], failuresInARow: 0 };
 
 export class Questions {
   readonly #hints: Hints;
@@ -84,6 +84,6 @@ export class Questions {
   }
 
   #lastOf({ member }: LocalTask): Asked {
-    return this.#asked.get(member.id) ?? UNASKED;
+    return this.#asked.get(member.id) ?? NOT_ASKED;
   }
 }

@@ -10,8 +10,8 @@ import { isPausedBySkep } from "../frozen-tasks.ts";
 import { reasonText } from "../wording.ts";
 import type { EvidenceBoard, NodeResult } from "./board.ts";
 import type { Judgement } from "./check.ts";
+import { isPresent, ownProblemsOf, serves } from "./expected.ts";
 import { distinct, listed } from "./network-use.ts";
-import { isPresent, ownProblemsOf, serves } from "./sites.ts";
 
 interface Call {
   readonly service: Service;

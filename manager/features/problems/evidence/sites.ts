@@ -1,12 +1,9 @@
 /** Finds the sites whose tasks an edge does not reach, and notes those that only fail now and then. */
 
-import { failsCheck } from "../../../../shared/domain/labels/check-labels.ts";
 import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
-import { isWanted } from "../../../../shared/domain/task-state.ts";
 import type { Notice, ProblemKind } from "../../../../shared/domain/verdict/problem.ts";
-import { PROBLEMS_OF_TASKS } from "../../../../shared/domain/verdict/verdict.ts";
 import { routesOf } from "../../../../shared/features/sites/labels.ts";
 import {
   CLOSED_FIREWALL,
@@ -28,10 +25,10 @@ import {
   serviceSubject,
 } from "../finding.ts";
 import { isPausedBySkep } from "../frozen-tasks.ts";
-import { areRebooting } from "../reboots.ts";
 import { counted, hashOf, namesOf, sentence } from "../wording.ts";
 import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
 import type { Judgement } from "./check.ts";
+import { isPresent, ownProblemsOf, serves } from "./expected.ts";
 
 /** What the edges say about one site, as far as the store agrees. */
 interface Complaint {
@@ -55,11 +52,6 @@ const OF_NODES: readonly ProblemKind[] = [
   "lost-rules",
   "engine",
   "edge",
-];
-const OF_THE_SERVICE: readonly ProblemKind[] = [
-  "frozen-tasks",
-  ...PROBLEMS_OF_TASKS,
-  "failing-loop",
 ];
 
 const withCause: WeakMap<NodeProbe, readonly NodeResult[]> = new WeakMap();
@@ -118,21 +110,6 @@ function tasksIn(scene: Scene, id: ServiceId, { about = [] }: NodeResult): reado
     (task) =>
       task.serviceId === id && serves(task) && isPresent(scene, tx.get("node", task.nodeId)),
   );
-}
-
-export function serves(task: Task): boolean {
-  return (
-    isWanted(task) && task.status.state === "running" && !failsCheck(task) && !task.status.withdrawn
-  );
-}
-
-export function isPresent({ tx, now }: Scene, node: Node | undefined): boolean {
-  return node !== undefined && node.status.state !== "down" && !areRebooting(tx, [node], now);
-}
-
-/** Another service's problem may share a node with the site, and yet explains nothing. */
-export function ownProblemsOf({ hasLasted }: Scene, { id }: Service): readonly ProblemKind[] {
-  return OF_THE_SERVICE.filter((kind) => hasLasted(kind, id, Number.POSITIVE_INFINITY));
 }
 
 function keyOf(scene: Scene, { service, cause, edges }: Complaint): string {
