@@ -5,6 +5,7 @@ import { createServer as createTlsServer } from "node:https";
 import { connect } from "node:net";
 import { arch, cpus, hostname, machine, networkInterfaces, release, totalmem } from "node:os";
 import { dirname } from "node:path";
+import { noteLeftOut } from "../../shared/node/loop-health.ts";
 import { outputOf } from "../../shared/node/programs/run.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
@@ -20,6 +21,7 @@ import { TASKS_SHARE_USER } from "../runtime/choose-driver.ts";
 
 const ROUTE_TIMEOUT_MS = 5_000;
 const PROBE_TIMEOUT_MS = 1_000;
+const SOCKET_CHECK_MS = 10_000;
 const HANDSHAKE_TIMEOUT_MS = 10_000;
 const NOTIFY_TIMEOUT_MS = 10_000;
 /** One client address may have this many TLS handshakes under way. */
@@ -101,10 +103,28 @@ export async function listenAll(
     servers.push(
       unix === undefined
         ? await listenTcp(config, host, make())
-        : await listenUnix(config, unix, make()),
+        : await keepListening(config, unix, make),
     );
   }
   return servers;
+}
+
+/** Creates the socket again when a cleanup has deleted it, since no client could connect any more. */
+async function keepListening(
+  config: SkepdConfig,
+  path: string,
+  make: () => Server,
+): Promise<Server> {
+  const server = await listenUnix(config, path, make());
+  const timer = setInterval(() => {
+    if (!server.listening) return clearInterval(timer);
+    if (existsSync(path)) return;
+    server.close();
+    keepListening(config, path, make).catch((error) =>
+      noteLeftOut({ name: `${path} was deleted, and is missing until skepd restarts` }, error),
+    );
+  }, SOCKET_CHECK_MS).unref();
+  return server;
 }
 
 async function listenUnix(config: SkepdConfig, path: string, server: Server): Promise<Server> {
