@@ -8,8 +8,8 @@ export const freezeCheck: Capability = {
   name: "freeze-check",
   start(node) {
     // Only a container has a cgroup and sockets that are all its own.
-    if (node.runtime.name !== "docker") return undefined;
+    const find = node.runtime.name === "docker" ? findProcessList : async () => undefined;
     const { report } = node.session.topics.follow(FROZEN_TASKS_TOPIC, () => {});
-    return { run: () => checkFreezes({ ...node, report, findProcessList, isStopped }) };
+    return { run: () => checkFreezes({ ...node, report, findProcessList: find, isStopped }) };
   },
 };

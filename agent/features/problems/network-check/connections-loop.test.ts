@@ -52,6 +52,12 @@ test.each([
   },
 );
 
+test("a late answer to a waiting attempt ends the failure", async () => {
+  const { sample } = start();
+  for (const at of [1, 2, 3]) await sample(line(at));
+  expect(await sample(answered(3) + line(4))).toEqual([]);
+});
+
 test("an answer ends the failure, even while an old attempt still waits", async () => {
   const { sample } = start();
   for (const at of [1, 2, 3]) await sample(line(at));
