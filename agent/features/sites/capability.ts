@@ -11,7 +11,7 @@ import type { SkepdConfig } from "../../config/config-schema.ts";
 import { dialDirectly } from "../../sockets/dial/dial-driver.ts";
 import { EdgeLoop } from "./edge-loop.ts";
 import { edgeFindings } from "./findings.ts";
-import { closedPortsReader, findClosedPorts } from "./firewall-driver.ts";
+import { EdgeFirewall } from "./firewall-driver.ts";
 import { STANDARD_PORTS } from "./haproxy/configuration.ts";
 import { Program, type ProgramOptions } from "./haproxy/program-driver.ts";
 import { type Orders, parseCertificateOrder, parseSitesOrder, rowsParser } from "./orders.ts";
@@ -84,12 +84,13 @@ export async function startEdge(
     namespacePid: kernel?.namespace.pid,
     ...choices,
   });
+  const firewall = new EdgeFirewall(kernel, node.signal);
   const loop = new EdgeLoop({
     ...node,
     program,
     reports,
     dial: kernel?.dial ?? dialDirectly,
-    findClosedPorts: closedPortsReader(kernel, node.signal),
+    firewall,
     firewallMemory: saved,
     probe: openProbe(node, "site"),
   });
@@ -100,7 +101,7 @@ export async function startEdge(
     async diagnose() {
       const report = loop.status.state;
       if (report === undefined) return [];
-      const closed = (await findClosedPorts(kernel?.namespace.pid, node.signal)) ?? [];
+      const closed = await firewall.readClosedPorts();
       return edgeFindings({
         report,
         sites: loop.status.figures.length,
@@ -123,6 +124,7 @@ export async function startEdge(
         await Promise.all([loop.close(), saved.close()]);
       } finally {
         if (why === "leave") await removeEdge(config);
+        await firewall.removeCounters();
       }
     },
   };

@@ -14,6 +14,7 @@ import { isUp } from "../../network/own-service.ts";
 import type { Dial } from "../../sockets/dial/dial-driver.ts";
 import { AccessLog } from "./access-log-driver.ts";
 import { EdgeStatus } from "./edge-status.ts";
+import type { EdgeFirewall } from "./firewall-driver.ts";
 import type { Program } from "./haproxy/program-driver.ts";
 import { Launcher } from "./launcher-driver.ts";
 import { Leaving, NOTICE_MS } from "./leaving.ts";
@@ -37,7 +38,7 @@ export interface EdgeLoopOptions {
   readonly reports: Reports;
   readonly probe: Probe;
   readonly dial: Dial;
-  readonly findClosedPorts: () => Promise<readonly number[]>;
+  readonly firewall: EdgeFirewall;
   readonly firewallMemory: FirewallMemory;
   readonly holdStop: (taskId: TaskId) => () => void;
   readonly clock: Clock;

@@ -1,35 +1,80 @@
-/** Asks the host which of the edge's ports its firewall keeps closed. */
+/** Reads the host's firewall for the edge, and counts the visitors' handshakes in it. */
 import { HTTP_PORT, HTTPS_PORT } from "../../../shared/features/sites/route.ts";
 import type { KernelAccess } from "../../network/choose-network-driver.ts";
 import { findCommand } from "../../network/installed-driver.ts";
+import { cmd } from "../../network/kernel/commands/command-text.ts";
 import { enterProcess, NetCommands } from "../../network/kernel/commands/commands-driver.ts";
-import { closedPorts } from "./firewall.ts";
+import { removeTable } from "../../network/kernel/nft/nft-table.ts";
+import { closedPorts, picksVisitors } from "./firewall.ts";
+import type { Handshakes } from "./reach/handshake-watch.ts";
 
-/** Returns undefined if the rules can't be read. The doctor's other findings say why. */
-export async function findClosedPorts(
-  namespacePid: string | undefined,
-  signal: AbortSignal,
-): Promise<readonly number[] | undefined> {
-  if (findCommand("nft") === undefined) return undefined;
-  const commands = new NetCommands(enterProcess(namespacePid));
-  const { code, stdout } = await commands.run("nft", ["--terse", "list", "ruleset"], signal);
-  return code === 0 ? closedPorts(stdout, [HTTP_PORT, HTTPS_PORT]) : undefined;
+const TABLE = cmd`inet skep_edge`;
+const COUNTERS = cmd`${removeTable(TABLE)}table ${TABLE} {
+  chain asked {
+    type filter hook prerouting priority -500
+    tcp dport ${HTTPS_PORT} tcp flags & (syn | ack) == syn iif != lo fib daddr type local counter
+  }
+  chain answered {
+    type filter hook postrouting priority 500
+    tcp sport ${HTTPS_PORT} tcp flags & (syn | ack) == syn | ack oif != lo fib saddr type local counter
+  }
 }
+`;
+const NONE: Handshakes = { asked: 0, answered: 0 };
 
-/** Returns a reader that starts no process while the firewall is open and has not changed. */
-export function closedPortsReader(
-  kernel: KernelAccess | undefined,
-  signal: AbortSignal,
-): () => Promise<readonly number[]> {
-  let openAt: number | undefined;
-  return async () => {
-    const changes = kernel?.firewallChanges();
-    if (changes !== undefined && changes === openAt) return [];
-    const closed = await findClosedPorts(kernel?.namespace.pid, signal);
-    // A node without overlay networks may have no right to read the rules.
-    if (closed === undefined && kernel === undefined) return [];
-    if (closed === undefined) throw new Error("`nft list ruleset` has failed");
-    openAt = closed.length === 0 ? changes : undefined;
+export class EdgeFirewall {
+  readonly #kernel: KernelAccess | undefined;
+  readonly #commands: NetCommands;
+  readonly #signal: AbortSignal;
+  /** The firewall's count of changes when it last looked open. */
+  #openAt: number | undefined;
+  #hasCounters = false;
+
+  constructor(kernel: KernelAccess | undefined, signal: AbortSignal) {
+    this.#kernel = kernel;
+    this.#commands = new NetCommands(enterProcess(kernel?.namespace.pid));
+    this.#signal = signal;
+  }
+
+  /** Starts no process while the firewall is open and has not changed. */
+  async closedPorts(): Promise<readonly number[]> {
+    const changes = this.#kernel?.firewallChanges();
+    if (changes !== undefined && changes === this.#openAt) return [];
+    const closed = await this.readClosedPorts();
+    this.#openAt = closed.length === 0 ? changes : undefined;
     return closed;
-  };
+  }
+
+  async readClosedPorts(): Promise<readonly number[]> {
+    return closedPorts(await this.#ruleset(), [HTTP_PORT, HTTPS_PORT]);
+  }
+
+  async picksVisitors(): Promise<boolean> {
+    return picksVisitors(await this.#ruleset(), HTTPS_PORT);
+  }
+
+  /** Adds the counters if they are missing. A node without overlay networks counts nothing. */
+  async handshakes(): Promise<Handshakes> {
+    if (this.#kernel === undefined) return NONE;
+    this.#hasCounters = true;
+    const { stdout } = await this.#commands.run("nft", [`list table ${TABLE}`], this.#signal);
+    const [asked, answered] = stdout.match(/(?<=counter packets )\d+/g)?.map(Number) ?? [];
+    if (asked !== undefined && answered !== undefined) return { asked, answered };
+    await this.#commands.nft(COUNTERS, this.#signal);
+    return NONE;
+  }
+
+  /** Works after the signal has aborted. */
+  async removeCounters(): Promise<void> {
+    if (this.#hasCounters)
+      await this.#commands.nft(removeTable(TABLE), new AbortController().signal);
+  }
+
+  async #ruleset(): Promise<string> {
+    const args = ["--terse", "list", "ruleset"];
+    if (this.#kernel !== undefined) return this.#commands.must("nft", args, this.#signal);
+    // A node without overlay networks may lack nft, or the right to read the rules.
+    if (findCommand("nft") === undefined) return "";
+    return (await this.#commands.run("nft", args, this.#signal)).stdout;
+  }
 }

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { closedPorts } from "./firewall.ts";
+import { closedPorts, picksVisitors } from "./firewall.ts";
 
 const ruleset = (hook, policy, ...rules) =>
   [
@@ -47,6 +47,18 @@ test.each([
   ],
 ])("reads %s", (_name, text, closed) => {
   expect(closedPorts(text, [80, 443])).toEqual(closed);
+});
+
+test.each([
+  ["ip saddr 203.0.113.9 drop", true],
+  ["ip saddr @cloudflare tcp dport { 80, 443 } accept", true],
+  ['iifname "tailscale0" tcp dport 443 accept', true],
+  ['xt match "set" drop', true],
+  ["tcp dport 22 ip saddr @banned reject", false],
+  ["ip saddr 10.0.0.0/8 accept", false],
+  ['iifname "eth0" tcp dport 443 ct state new limit rate over 12/minute drop', false],
+])("whether the rule %s picks among the visitors: %s", (rule, picks) => {
+  expect(picksVisitors(ruleset("input", "accept", rule), 443)).toBe(picks);
 });
 
 const early = (...rules) => ruleset("prerouting", "accept", ...rules);

@@ -10,12 +10,26 @@ const CLOSES =
   /^\s*(?:iif(?:name)? (?:!= "lo"|"e[nt]\S*") )?(?:meta l4proto tcp |ip protocol tcp )?tcp dport (\{[^}]*\}|\S+) (?:counter packets \d+ bytes \d+ )?(?:drop|reject|xt target "?REJECT)/gm;
 /** The listing does not show the ports of such a rule. */
 const OPENS_UNSEEN = /(?:\bmultiport\b|\bdport @).*\baccept\b|\bdport vmap\b/;
+const NAMES_SENDERS = /\bsaddr\b|\bmatch-set\b|\b(?:recent|connlimit|hashlimit|geoip)\b|"set"/;
+const SSH_CHAIN = /^\tchain \S*ssh\S* \{\n.*?^\t\}/gims;
 
 /** @param ruleset output of `nft --terse list ruleset`, which also shows the rules of iptables */
 export function closedPorts(ruleset: string, ports: readonly number[]): readonly number[] {
   const foreign = ruleset.replaceAll(OWN_TABLE, "");
   const refused = refusedAtInput(foreign, ports);
   return ports.filter((port) => refused.includes(port) || isTakenBeforeInput(foreign, port));
+}
+
+/** True if a rule may keep some visitors from the port on purpose, as a ban or an allowlist does. */
+export function picksVisitors(ruleset: string, port: number): boolean {
+  const rules = ruleset.replaceAll(OWN_TABLE, "").replaceAll(SSH_CHAIN, "").split("\n");
+  return rules.some((rule) => {
+    const [, ports] = /\bdports? (\{[^}]*\}|\d\S*)/.exec(rule) ?? [];
+    if (ports === undefined)
+      return NAMES_SENDERS.test(rule) && /\b(?:drop|reject|goto|multiport|dport)\b/i.test(rule);
+    const picks = NAMES_SENDERS.test(rule) || /\b(?:daddr|iif(?:name)?) .*\baccept\b/.test(rule);
+    return picks && listsPort(ports, port);
+  });
 }
 
 /**

@@ -6,10 +6,12 @@ import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
+import type { EdgeFirewall } from "../firewall-driver.ts";
 import type { Instance } from "../instance-driver.ts";
 import type { Trouble } from "../plan-launch.ts";
 import type { Traffic } from "../traffic.ts";
 import { FirewallWatch } from "./firewall-watch.ts";
+import { HandshakeWatch } from "./handshake-watch.ts";
 import { type KnockOutcome, type KnockPorts, knock } from "./knock-driver.ts";
 
 /** Keeps `FirewallWatch.wasOpen` through a restart. */
@@ -23,7 +25,7 @@ export interface EntranceOptions extends KnockPorts {
   readonly port: number;
   readonly traffic: Traffic;
   readonly logger: Logger;
-  readonly findClosedPorts: () => Promise<readonly number[]>;
+  readonly firewall: EdgeFirewall;
   readonly firewallMemory: FirewallMemory;
   readonly onRound: () => void;
 }
@@ -37,10 +39,12 @@ const LATE_PASS_MS = 2_000;
 export class Entrance {
   readonly #options: EntranceOptions;
   readonly #firewall: FirewallWatch;
+  readonly #handshakes = new HandshakeWatch();
   readonly #rounds: Reconciler;
   #instance: Instance | undefined;
   #followedAt: Instant = 0;
   #count = 0;
+  #turnsAway = false;
   #trouble: Trouble | undefined;
 
   constructor(options: EntranceOptions) {
@@ -71,22 +75,33 @@ export class Entrance {
   }
 
   async #round(): Promise<Instant | null> {
-    const { port, clock, traffic, findClosedPorts, firewallMemory, onRound } = this.#options;
-    const [instance, firewall] = [this.#instance, this.#firewall];
+    const { port, clock, onRound } = this.#options;
+    const instance = this.#instance;
     if (!instance?.summary.openPorts.includes(port)) return null;
     const isSuspect = this.#trouble !== undefined || clock.now() - this.#followedAt > LATE_PASS_MS;
     const isDue = ++this.#count % ROUNDS_PER_KNOCK === 0 || isSuspect;
     const to = { host: "127.0.0.1", port };
     const outcome = isDue ? await knock(this.#options, to, KNOCK_MS) : undefined;
     try {
-      if (firewall.isReadingDue(traffic.started))
-        firewall.noteReading((await findClosedPorts()).includes(port));
-      firewallMemory.saveWasOpen(firewall.wasOpen);
+      await this.#readFirewall();
     } finally {
-      if (instance === this.#instance) this.#trouble = troubleOf(port, outcome, firewall);
+      if (instance === this.#instance)
+        this.#trouble = troubleOf(port, outcome, this.#firewall, this.#turnsAway);
       onRound();
     }
     return clock.now() + PERIOD_MS;
+  }
+
+  async #readFirewall(): Promise<void> {
+    const { port, traffic, firewall, firewallMemory } = this.#options;
+    const [rules, handshakes] = [this.#firewall, this.#handshakes];
+    if (rules.isReadingDue(traffic.started))
+      rules.noteReading((await firewall.closedPorts()).includes(port));
+    firewallMemory.saveWasOpen(rules.wasOpen);
+    // An edge that has always been closed only turns scanners away.
+    if (rules.wasOpen && handshakes.isReadingDue(traffic.started))
+      handshakes.noteReading(await firewall.handshakes());
+    this.#turnsAway = rules.wasOpen && handshakes.isFailing && !(await firewall.picksVisitors());
   }
 }
 
@@ -94,6 +109,7 @@ function troubleOf(
   port: number,
   outcome: KnockOutcome | undefined,
   { keepsVisitorsOut }: FirewallWatch,
+  turnsAway: boolean,
 ): Trouble | undefined {
   if (outcome === "silent") {
     const problem = `HAProxy takes no connections on port ${port}: it is stopped, hangs or is overloaded`;
@@ -103,7 +119,11 @@ function troubleOf(
     const problem = `port ${port} accepts no connections, not even from this host. Its firewall blocks the port, HAProxy does not listen, or the host has no free source ports`;
     return { state: "failed", problem };
   }
-  if (!keepsVisitorsOut) return undefined;
-  const problem = `this host's firewall has closed port ${port} or redirects it, and no request arrives. Find the rule with \`nft list ruleset\`, and open the port again`;
+  if (keepsVisitorsOut) {
+    const problem = `this host's firewall has closed port ${port} or redirects it, and no request arrives. Find the rule with \`nft list ruleset\`, and open the port again`;
+    return { state: "running", problem };
+  }
+  if (!turnsAway) return undefined;
+  const problem = `this host does not answer most attempts to connect to port ${port}. Look for a limit or a rule that drops them with \`nft list ruleset\`, and for the default route with \`ip route\``;
   return { state: "running", problem };
 }

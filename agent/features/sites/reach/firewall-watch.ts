@@ -34,10 +34,11 @@ export class FirewallWatch {
     this.#requests = requests;
     this.#unreadRounds += 1;
     this.#closedRounds = this.#rules === "closed" ? this.#closedRounds + 1 : 0;
-    if (this.#closedRounds <= LINGER_ROUNDS) this.#lateRounds = 0;
+    if (this.#closedRounds <= LINGER_ROUNDS || this.#quietRounds > LINGER_ROUNDS)
+      this.#lateRounds = 0;
     else if (this.#quietRounds === 0) this.#lateRounds++;
-    if (this.#rules !== "closed")
-      return this.#quietRounds === QUIET_ROUNDS || this.#unreadRounds >= ROUNDS_PER_READING;
+    if (this.#quietRounds === QUIET_ROUNDS) this.#unreadRounds = ROUNDS_PER_READING;
+    if (this.#rules !== "closed") return this.#unreadRounds >= ROUNDS_PER_READING;
     return this.#quietRounds === 0 || this.#unreadRounds >= QUIET_ROUNDS;
   }
 
