@@ -100,8 +100,9 @@ function keepersOf(
   tx: ReadTx,
   asked: ReadonlySet<ServiceId>,
   route: Verb,
-  { Discard, OnlyResume, Unchecked }: Request,
+  request: Request,
 ): readonly Service[] {
+  const { Discard = mayBeOlderCli(asked, route, request), OnlyResume, Unchecked } = request;
   if (route === "stop" && Unchecked !== undefined) return [];
   const named = Discard ? [] : read(tx, asked);
   if (route !== "start") return named;
@@ -109,6 +110,16 @@ function keepersOf(
   const others = withDependencies(tx, read(tx, asked)).filter((id) => !asked.has(id));
   // A step that others await, like a migration with a database's image, has no data to keep.
   return [...named, ...read(tx, others).filter((one) => isStopped(one) || !isAwaited(tx, one))];
+}
+
+/**
+ * A `skep` before 0.6.0 keeps the volumes itself, and does not send `--discard-anon-volumes`.
+ * So the volumes that it has not kept count as given up.
+ */
+function mayBeOlderCli(ids: ReadonlySet<string>, route: Verb, request: Request): boolean {
+  const { Services = [], Again, Strict } = request;
+  const hasItsFields = Strict === undefined && (route === "stop" || Again !== undefined);
+  return hasItsFields && Services.every((name) => ids.has(name));
 }
 
 function read(tx: ReadTx, ids: Iterable<ServiceId>): readonly Service[] {

@@ -111,8 +111,34 @@ test("a restore goes on without a node that is down", async () => {
   expect((await post("stop", { Strict: true, Before: "restore" })).Warnings).toEqual([]);
 });
 
-test("replicas restart without a word only if the volumes of all are empty", async () => {
-  const { post, node } = await shopWith("running", "running");
+test.for([
+  ["stop", "running", {}],
+  ["restart", "running", { Again: [] }],
+  ["start", "failed", { Again: [] }],
+])("an older CLI's %s gives up the volume that it has not kept", async ([path, state, more]) => {
+  for (const newer of [undefined, { Strict: true }, { Discard: false }]) {
+    const { post, isKept, db } = await shopWith(state);
+    await post(path, { Services: [db().id], ...more, ...newer });
+    expect(isKept()).toBe(newer !== undefined);
+  }
+});
+
+test("an older CLI's start keeps the volume of a dependency", async () => {
+  const { shop, post, isKept } = await shopWith("failed");
+  await post("start", { Services: [shop.service("shop_web").id], Again: [] });
+  expect(isKept()).toBe(true);
+});
+
+test("a running replica's empty volume counts as data, because its stop may fill it", async () => {
+  const { post, node } = await shopWith("running", "failed");
+  node.empty.push(volumeOf(1), volumeOf(2));
+  for (const path of ["stop", "restart"])
+    await expect(post(path, { Strict: true })).rejects.toThrow("shop_db would lose");
+  expect((await post("start?guard=refuse", { Strict: true })).Warnings).toEqual([]);
+});
+
+test("ended replicas restart without a word only if the volumes of all are empty", async () => {
+  const { post, node } = await shopWith("failed", "failed");
   node.empty.push(volumeOf(2));
   await expect(post("restart", { Strict: true })).rejects.toThrow("shop_db would lose");
   node.empty.push(volumeOf(1));

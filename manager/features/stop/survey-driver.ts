@@ -4,6 +4,7 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { VolumesByPath } from "../../../shared/domain/volumes/image-volumes.ts";
 import { type NodeAnswer, unkeptAmong } from "../../../shared/features/stop/keeping.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
@@ -111,6 +112,9 @@ async function imagePathsOf(
 async function areEmpty(asking: Asking, { service, witness, others }: Question): Promise<boolean> {
   const looks = asking.views.read(STORAGE_LOOKS);
   if (looks === undefined || others.length >= MAX_REPLICAS) return false;
+  const holders = [witness, ...others];
+  // A container may write its data only while it stops, as Redis does.
+  if (!holders.every(({ task }) => isTerminal(task.status.state))) return false;
   const isEmpty = async (holder: Holder): Promise<boolean> => {
     const volumes = await unkeptOf(asking, service, holder);
     if (typeof volumes === "string") return false;
@@ -119,5 +123,5 @@ async function areEmpty(asking: Asking, { service, witness, others }: Question):
     );
     return (await Promise.all(contents)).every(({ kind }) => kind === "none");
   };
-  return (await Promise.all([witness, ...others].map(isEmpty))).every(Boolean);
+  return (await Promise.all(holders.map(isEmpty))).every(Boolean);
 }

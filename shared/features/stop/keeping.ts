@@ -10,7 +10,7 @@
  * | D | is silent     | anything else                                              | `refuse` |
  * | E | names none    |                                                            | `none`   |
  * | F | names volumes | the service has a single replica, and no unfinished update | `keep`   |
- * | G | names volumes | they are empty                                             | `none`   |
+ * | G | names volumes | they are empty, and their containers have ended            | `none`   |
  * | H | names volumes | the first replica has lasting mounts at their paths        | `guard`  |
  * | I | names volumes | anything else                                              | `refuse` |
  *
@@ -45,7 +45,7 @@ interface Sighting {
   readonly kind: "seen";
   /** See `unkeptAmong`. */
   readonly volumes: VolumesByPath;
-  /** The nodes have looked into these volumes of all affected tasks, and found no data. */
+  /** All affected tasks have ended, and their nodes have found no data in these volumes. */
   readonly areEmpty: boolean;
 }
 
