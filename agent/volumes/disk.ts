@@ -32,8 +32,8 @@ export interface Survey {
   readonly birth: string | undefined;
   /** That of the path, or of the nearest folder around it. */
   readonly device: number;
-  /** True if the folder that was at the path is now beside it. */
-  readonly isRenamed: boolean;
+  /** Where the folder that was at the path is now, if that is beside it. */
+  readonly renamedTo: string | undefined;
   /** The path relative to its project, if it is in one. */
   readonly projectPath: string | undefined;
   /** Counts only files and links. */

@@ -26,7 +26,9 @@ interface Walk extends SurveyRequest {
 }
 
 export async function survey(request: SurveyRequest, signal: AbortSignal): Promise<Survey> {
-  const { root, path, through, sinceMs } = request;
+  const { root, path, subpath, through, sinceMs } = request;
+  // A subpath may come from a mount's target, which any team can choose.
+  if (subpath.split("/").includes("..")) throw new Error(`${subpath} may lead out of ${path}`);
   const project = sinceMs === undefined ? undefined : await findProject(root, path);
   const projectPath = project && relative(project.folder, path);
   const top = through ?? (await withoutLinks(root, path));
@@ -35,12 +37,12 @@ export async function survey(request: SurveyRequest, signal: AbortSignal): Promi
   const birth = await birthOf(top);
   let nearest = top;
   while ((await stat(nearest).catch(unlessGone)) === undefined) nearest = dirname(nearest);
-  const isRenamed =
-    request.birth !== undefined &&
-    request.birth !== birth &&
-    (await hasEntry(stats ? dirname(top) : nearest, request.birth));
+  const renamedTo =
+    request.birth === undefined || request.birth === birth
+      ? undefined
+      : await findEntry(stats ? dirname(top) : nearest, request.birth);
   const device = (await stat(nearest)).dev;
-  return { ...(found ?? nothingFound()), birth, device, projectPath, isRenamed };
+  return { ...(found ?? nothingFound()), birth, device, projectPath, renamedTo };
 }
 
 async function withoutLinks(root: string, path: string): Promise<string> {
@@ -54,11 +56,11 @@ async function birthOf(path: string): Promise<string | undefined> {
   return stats && `${stats.ino}-${stats.birthtimeNs}`;
 }
 
-async function hasEntry(folder: string, birth: string): Promise<boolean> {
+async function findEntry(folder: string, birth: string): Promise<string | undefined> {
   for (const name of (await readdir(folder)).slice(0, MAX_NEIGHBOURS)) {
-    if ((await birthOf(join(folder, name))) === birth) return true;
+    if ((await birthOf(join(folder, name))) === birth) return join(folder, name);
   }
-  return false;
+  return undefined;
 }
 
 interface Found {

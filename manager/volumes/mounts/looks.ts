@@ -12,9 +12,11 @@ import {
 } from "../../../shared/domain/volumes/looks-topic.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import { hasRun } from "../home.ts";
+import { volumeOwnerOn } from "../owner.ts";
 import { isUnderWay } from "../under-way.ts";
 import { describedBy, usedHomeOf } from "./records.ts";
 import { isSamePlace, storageAt, storagesOf, writtenBy } from "./storage.ts";
@@ -69,7 +71,8 @@ function looksAt(tx: ReadTx, inquiry: Inquiry): readonly Look[] {
   if (isShare) return [];
   return holdersOf(tx, record).map((nodeId) => {
     const folder = device === undefined ? undefined : folderFacts(tx, inquiry, device, nodeId);
-    return { nodeId, order: { storage: device ?? name, subpath, beforeMs, folder } };
+    const team = volumeOwnerOn(tx, name, nodeId);
+    return { nodeId, order: { storage: device ?? name, subpath, beforeMs, team, folder } };
   });
 }
 
@@ -186,6 +189,7 @@ function otherSlotsOf(tx: ReadTx, record: MountRecord): readonly MountRecord[] {
     [...tx.all("service")].some((one) => writtenBy(one).some((mount) => mount.name === other));
   return [...tx.all("volumeHome")]
     .filter(({ id }) => id !== name && differsInSlot(id) && !isOwnMount(id))
+    .filter(({ id }) => ownerOfVolume(tx, id) === ownerOfVolume(tx, name))
     .map(({ id }) => ({ ...record, name: id, ...(device && { device: shownName(id) }) }))
     .filter((other) => usedHomeOf(tx, other));
 }

@@ -9,6 +9,7 @@ import { boolean, choice, conform, integer, object, string } from "../../util/do
 import { plainLine } from "../../util/plain-text.ts";
 import type { CopySize } from "../objects.ts";
 import type { Topic } from "../topic.ts";
+import type { VolumeOwner } from "./volume-identity.ts";
 
 export interface LookOrder {
   /** A volume's name, or the absolute path of a folder or file. */
@@ -17,6 +18,8 @@ export interface LookOrder {
   readonly subpath: string;
   /** Files that were created after this time don't count. */
   readonly beforeMs?: number | undefined;
+  /** The team that has the volume's name. It learns nothing of another's volume of that name. */
+  readonly team?: VolumeOwner | undefined;
   /** Present for a folder. */
   readonly folder?: FolderFacts | undefined;
 }

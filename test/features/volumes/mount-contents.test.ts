@@ -1,5 +1,6 @@
 /** A change of mounts is guarded only if the storage holds data that nobody keeps. */
 import { describe, expect, test } from "vitest";
+import { newMeta } from "../../../manager/store/new-meta.ts";
 import { NONE, UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
 import { app, mount, nfs, openShop } from "./shop.ts";
 
@@ -74,6 +75,16 @@ test("empty volumes of all slots may be dropped", async () => {
   const shop = await shopWith([app("db", ["d{{.Task.Slot}}:/db"], { Replicas: 2 })]);
   shop.contents.set("d1", NONE).set("d2", NONE);
   expect((await shop.up([app("db", [], { Replicas: 2 })], CAREFUL)).refused).toBe("");
+});
+
+test("another team's volume with a similar name is not taken for a slot's", async () => {
+  const shop = await shopWith([app("db", ["d1:/db", "d2:/other"])]);
+  await shop.up([app("db", ["d1:/db"])], { guard: "accept" });
+  await shop.cluster.store.update((tx) =>
+    tx.create("ownedVolume", { id: "d2", meta: newMeta(), owner: "other" }),
+  );
+  shop.contents.set("d1", NONE);
+  expect((await shop.up([app("db", [])], CAREFUL)).refused).toBe("");
 });
 
 test("a second replica is a problem only once the image's VOLUME holds data", async () => {

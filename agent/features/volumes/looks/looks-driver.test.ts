@@ -1,11 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { statSync } from "node:fs";
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { unavailable } from "../../../../test/lib/machine.ts";
 import { tempFolder } from "../../../../test/lib/temp-folder.ts";
 import { HOST_DISK as disk } from "../../../volumes/folder-driver.ts";
 import { VolumeStore } from "../../../volumes/volume-store-driver.ts";
 import { look, noteFolder } from "./looks-driver.ts";
+import { LooksLoop } from "./looks-loop.ts";
 
 const { signal } = new AbortController();
 const SRC = "mkdir src; echo a > src/app.js; echo a > src/logo.png";
@@ -92,6 +93,8 @@ describe.skipIf(unavailable("git"))("with git", () => {
 describe("a missing folder", () => {
   test.each([
     ["B: had only sources", SRC, "src", "rm -r src", "none"],
+    ["B: had only sources, and was renamed", SRC, "src", "mv src old", "none"],
+    ["E: was written, and then renamed", SRC, "src", "touch src/row; mv src old", "missing"],
     ["E: was there to be filled", "mkdir d", "d", "rmdir d", "missing"],
     ["E: has an empty stand-in", "mkdir d; touch d/row", "d", "mv d e; mkdir d", "missing"],
   ])("%s", expectKind);
@@ -108,6 +111,7 @@ describe("a missing folder", () => {
 
   test.each([
     ["C: is a source by its name", "init.sql", "filled:1-1", "none"],
+    ["E: has a source's type as its name", "config", "filled:1-1", "missing"],
     ["D: was never here", "d", "", "absent"],
     ["E: was at its home", "d", "filled:1-1", "missing"],
   ])("without a note, %s", async (_name, source, identity, kind) => {
@@ -138,6 +142,38 @@ test.each([
   run(write);
   const order = { storage: "data", subpath, beforeMs: isReused && untilMs };
   expect((await look(ports, order, signal)).kind).toBe(kind);
+});
+
+test("no subpath leads out of a volume", async () => {
+  const { ports, run } = openNode();
+  run("mkdir a");
+  const order = { storage: "data", subpath: "/a/../../other" };
+  await expect(look(ports, order, signal)).rejects.toThrow("may lead out");
+});
+
+test.each([
+  ["task:1.shop", "data"],
+  ["created:1", "unknown"],
+])("a team looks only into its own volume: %s", async (identity, kind) => {
+  const { ports, run } = openNode(identity);
+  run("touch row");
+  const team = { stack: "shop", owner: "shop", identities: [] };
+  expect((await look(ports, { storage: "data", subpath: "", team }, signal)).kind).toBe(kind);
+});
+
+test("the files that are restored while a task waits for its start are data", async () => {
+  const { ports, run } = openNode();
+  const worker = { onStatus: vi.fn(), mountsOf: () => [] };
+  const topics = { follow: () => ({ report: () => {} }) };
+  const clock = { now: () => run(":"), after: () => ({ cancel: () => {} }) };
+  const { hooks } = new LooksLoop({ ...ports, worker, topics, clock });
+  const Mounts = [{ Type: "volume", Source: "data" }];
+  await hooks.prepare({ task: { id: "1" }, spec: { TaskTemplate: { ContainerSpec: { Mounts } } } });
+  worker.onStatus.mock.calls[0][0]("1", { state: "ready" });
+  run("touch -d 2001-01-01 row");
+  await hooks.start("1", async () => {});
+  await expect.poll(() => ports.store.records.read("seeded", "data")).toBeDefined();
+  expect((await look(ports, { storage: "data", subpath: "" }, signal)).kind).toBe("data");
 });
 
 test("the files that a move has brought are data", async () => {

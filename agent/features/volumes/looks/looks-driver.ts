@@ -10,6 +10,7 @@ import {
 import {
   birthIn,
   EXTERNAL,
+  isForeign,
   isMadeByTask,
 } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
@@ -36,12 +37,12 @@ export function look(ports: LookPorts, order: LookOrder, signal: AbortSignal): P
 
 async function lookAtVolume(
   { store, disk, root }: LookPorts,
-  { storage, subpath, beforeMs }: LookOrder,
+  { storage, subpath, beforeMs, team }: LookOrder,
   signal: AbortSignal,
 ): Promise<Content> {
   const volume = await store.find(storage, signal);
   if (volume === undefined) return { kind: "absent" };
-  if (volume.identity === EXTERNAL) return UNKNOWN;
+  if (volume.identity === EXTERNAL || isForeign(team, volume.identity)) return UNKNOWN;
   const noted = await store.records.read("seeded", storage);
   const seeding = noted ?? (isMadeByTask(volume.identity) ? "at-creation" : undefined);
   const path = volume.hostPath;
@@ -76,7 +77,7 @@ async function lookAtFolder(
     if (isWhole) await writeNote(ports, path, { ...noteOf(found, sinceMs), wasFound: true });
     return contentOf(found);
   }
-  const through = isWhole ? ports.throughTask(path) : undefined;
+  const through = isWhole ? (ports.throughTask(path) ?? found.renamedTo) : undefined;
   if (through !== undefined) {
     const held = await disk.survey({ root, path, subpath, sinceMs, through }, signal);
     if (held.size.files > 0) note = { ...noteOf(held, sinceMs), wasFound: !!note?.wasFound };

@@ -55,6 +55,8 @@ export class LooksLoop {
     this.#topic = ports.topics.follow(LOOKS, (orders) => this.#apply(orders));
     this.#topic.report(CAN_LOOK, NONE);
     this.#statuses = ports.worker.onStatus((id, { state }) => {
+      // A task may wait long for its start, and what somebody restores meanwhile is data.
+      if (state === "ready") void this.#noteSeeding(id);
       if (isTerminal(state)) this.#noteEnd(id);
     });
   }

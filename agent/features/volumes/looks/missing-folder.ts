@@ -14,19 +14,22 @@ import type { Survey } from "../../../volumes/disk.ts";
 import type { FolderNote } from "../../../volumes/records-driver.ts";
 import { isSource } from "../../../volumes/supplied.ts";
 
+/** A bare `config` or `html` is usually a folder, in which many images keep their data. */
+const FILE_NAME = /([^/]\.\w+|\.env|file)$/;
+
 export function judgeMissing(
   { identity, sinceMs, isLeft }: FolderFacts,
   note: FolderNote | undefined,
-  { device, isRenamed, projectPath }: Survey,
+  { device, renamedTo, projectPath }: Survey,
 ): Content["kind"] {
   const isInProject = projectPath !== undefined;
   if (note === undefined) {
-    if (isInProject && isSource(projectPath)) return "none";
+    if (isInProject && isSource(projectPath) && FILE_NAME.test(projectPath)) return "none";
     return identity === "" ? "absent" : "missing";
   }
   // The place of a disk that is not mounted is on another device.
   if (device !== note.device) return "missing";
-  const isDeleted = isLeft && note.wasFound && !isRenamed;
+  const isDeleted = isLeft && note.wasFound && renamedTo === undefined;
   const wasSupplied = note.suppliedMs !== undefined && note.suppliedMs < sinceMs;
   return isDeleted || (isInProject && wasSupplied) ? "none" : "missing";
 }
