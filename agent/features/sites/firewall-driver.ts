@@ -12,11 +12,11 @@ const TABLE = cmd`inet skep_edge`;
 const COUNTERS = cmd`${removeTable(TABLE)}table ${TABLE} {
   chain asked {
     type filter hook prerouting priority -500
-    tcp dport ${HTTPS_PORT} tcp flags & (syn | ack) == syn iif != lo fib daddr type local counter
+    tcp dport ${HTTPS_PORT} tcp flags & (syn|ack) == syn iif != lo fib daddr type local counter
   }
   chain answered {
     type filter hook postrouting priority 500
-    tcp sport ${HTTPS_PORT} tcp flags & (syn | ack) == syn | ack oif != lo fib saddr type local counter
+    tcp sport ${HTTPS_PORT} tcp flags & (syn|ack) == syn|ack oif != lo fib saddr type local counter
   }
 }
 `;

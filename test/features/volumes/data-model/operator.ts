@@ -1,4 +1,5 @@
 /** Types commands, and tells the ledger what each of them asks for. It keeps a transcript. */
+
 import { specDigest } from "../../../../cli/features/migration/move/swarm-spec.ts";
 import { sendStack } from "../../../../cli/features/stacks/send-stack.ts";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
@@ -8,10 +9,10 @@ import { mounting } from "../../../lib/volume-cluster.ts";
 import { DataCluster } from "./data-cluster.ts";
 import type { Folder } from "./disk-machine.ts";
 import type { Host } from "./host.ts";
+import { STACK } from "./project/compose-file.ts";
 import { SWARM_SERVICE_ID, Swarm } from "./swarm.ts";
 import { type Outcome, Terminal } from "./terminal.ts";
 
-export const STACK = "shop";
 export const SERVICE = "shop_db";
 
 /** The service of a sequence. It begins on host-b. */

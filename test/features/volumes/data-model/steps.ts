@@ -5,7 +5,8 @@ import { EDITED } from "./edits/file.ts";
 import { EDIT_ACTIONS } from "./edits/steps.ts";
 import type { Host } from "./host.ts";
 import { NOTICE_MS } from "./ledger.ts";
-import { type Operator, SERVICE, SETUPS, STACK } from "./operator.ts";
+import { type Operator, SERVICE, SETUPS } from "./operator.ts";
+import { STACK } from "./project/compose-file.ts";
 import { PROJECT_ACTIONS } from "./project/steps.ts";
 
 /** A move is over within this time, so shorter pauses put the next step into its middle. */

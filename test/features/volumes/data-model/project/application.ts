@@ -9,8 +9,7 @@ import type { DataCluster } from "../data-cluster.ts";
 import type { Folder } from "../disk-machine.ts";
 import type { Host } from "../host.ts";
 import { lastOf, type Write } from "../ledger.ts";
-import { STACK } from "../operator.ts";
-import { IMAGES, SERVICE_KEYS } from "./compose-file.ts";
+import { IMAGES, SERVICE_KEYS, STACK } from "./compose-file.ts";
 
 /** A running container, with the place where its program keeps the data. */
 export interface Instance {

@@ -2,7 +2,8 @@
 import { resolve } from "node:path";
 import { stringify } from "yaml";
 import type { ResolvedProject } from "../../../../../cli/project/read/project-driver.ts";
-import { STACK } from "../operator.ts";
+
+export const STACK = "shop";
 
 export interface ComposeMount {
   /** A volume's name or a path. */

@@ -9,7 +9,7 @@ import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
 import { checkAlarm, isAtRest } from "../alarms.ts";
 import { DataCluster } from "../data-cluster.ts";
 import type { Host } from "../host.ts";
-import { Operator, STACK } from "../operator.ts";
+import { Operator } from "../operator.ts";
 import type { Outcome } from "../terminal.ts";
 import { Whereabouts } from "../whereabouts.ts";
 import { Application } from "./application.ts";
@@ -19,6 +19,7 @@ import {
   describeService,
   resolveFile,
   SERVICE_KEYS,
+  STACK,
   serviceIn,
   volumesOfImage,
 } from "./compose-file.ts";

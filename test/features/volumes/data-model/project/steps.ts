@@ -1,8 +1,8 @@
 /** What a developer does with a project. Each edit of the file is deployed at once. */
-import { STACK } from "../operator.ts";
+
 import type { Turn } from "../steps.ts";
 import { CHECKOUTS } from "./checkouts.ts";
-import { SERVICE_KEYS } from "./compose-file.ts";
+import { SERVICE_KEYS, STACK } from "./compose-file.ts";
 import { ACCEPTING_LABELS, type Developer } from "./developer.ts";
 
 type ProjectTurn = Turn & { readonly operator: Developer };
