@@ -324,7 +324,7 @@ export class HostPlane {
     await this.#mesh.removeAll(signal);
     await this.#filter.removeAll(signal);
     await this.names.removeAll(signal);
-    await this.#wideRoute.apply([], signal);
+    await this.#wideRoute.removeAll(signal);
     await this.removeDevices([], signal);
     // The guard is removed last, so that no device is ever unguarded.
     await this.#guard.removeAll(signal);

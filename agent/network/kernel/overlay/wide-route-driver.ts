@@ -42,6 +42,12 @@ export class WideRoute {
     this.#isKnown = true;
   }
 
+  /** Also removes what an earlier process has written. */
+  async removeAll(signal: AbortSignal): Promise<void> {
+    this.#address = "unknown";
+    await this.apply([], signal);
+  }
+
   /** The route names the real device, because the host's firewall sees that name. */
   async #write(address: string, signal: AbortSignal): Promise<void> {
     const links = await this.#commands.list<LinkView>("ip", ["addr", "show"], signal);
@@ -50,14 +56,13 @@ export class WideRoute {
     );
     // An address that returns causes another check.
     if (link === undefined) return;
-    await this.#commands.must("ip", ["route", "replace", ...ROUTE, "dev", link.ifname], signal);
+    // A kernel without rules must fail here, because it takes any table for the main one.
     await this.#commands.ip([cmd`rule add ${RULE}`], signal);
+    await this.#commands.must("ip", ["route", "replace", ...ROUTE, "dev", link.ifname], signal);
   }
 
   async #remove(signal: AbortSignal): Promise<void> {
-    await this.#commands.ip(
-      [cmd`rule del ${RULE}`, cmd`route del default table ${MARK_LARGE}`],
-      signal,
-    );
+    await this.#commands.ip([cmd`rule del ${RULE}`], signal);
+    await this.#commands.ip([cmd`route del default table ${MARK_LARGE}`], signal);
   }
 }
