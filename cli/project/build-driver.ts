@@ -22,6 +22,7 @@ export interface EngineImage {
   readonly RootFS?: { readonly Layers?: readonly string[] };
   readonly Config?: {
     readonly Labels?: Readonly<Record<string, string>> | null;
+    readonly OnBuild?: readonly string[] | null;
     readonly Volumes?: object | null;
   };
 }

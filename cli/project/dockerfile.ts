@@ -1,5 +1,6 @@
 /** Reads as much of a Dockerfile and a .dockerignore as tells which files a build can depend on. */
 import { posix } from "node:path";
+import type { Build } from "./read/model.ts";
 
 /** The whole context, as a path within it. */
 const ALL = "";
@@ -29,6 +30,19 @@ export function pathsReadBy(dockerfile: string): readonly string[] | undefined {
   const lines = instructionsOf(dockerfile);
   if (lines.some((line) => /^ADD\s.*(:\/\/|git@|\$)/i.test(line))) return undefined;
   return /^\s*#\s*escape\s*=/im.test(dockerfile) ? [ALL] : lines.flatMap(pathsOf);
+}
+
+/** Returns the images that the build starts from or copies from, if it can tell their names. */
+export function imagesReadBy(dockerfile: string, args: Build["args"] = {}): readonly string[] {
+  const text = instructionsOf(dockerfile).join("\n").replace(/["']/g, "");
+  const all = (pattern: RegExp): readonly string[] =>
+    [...text.matchAll(pattern)].flatMap(([, found]) => found ?? []);
+  const argument = (_match: string, name: string, fallback = ""): string =>
+    (args[name] ?? all(new RegExp(`^ARG.*\\s${name}=(\\S*)`, "gim"))[0]) || fallback;
+  const stages = ["scratch", ...all(/^FROM\s.*\sAS\s+(\S+)/gim)];
+  return [...all(/^FROM\s+(?:--\S+\s+)*(\S+)/gim), ...all(/[-,=]from=([^\s,]+)/g)]
+    .map((image) => image.replace(/\$\{?(\w+)(?::-([^}]*))?\}?/g, argument))
+    .filter((image) => /^[a-z\d][\w./:@-]*[a-z\d]$/i.test(image) && !stages.includes(image));
 }
 
 function pathsOf(instruction: string): readonly string[] {

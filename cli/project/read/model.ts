@@ -189,6 +189,7 @@ export interface Healthcheck {
 
 export interface Build {
   readonly additional_contexts?: Named<string>;
+  readonly args?: Named<string | null>;
   readonly context?: string;
   readonly dockerfile?: string;
   readonly dockerfile_inline?: string;

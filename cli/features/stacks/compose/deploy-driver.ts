@@ -42,7 +42,7 @@ import {
   withPullFlag,
   yieldNames,
 } from "./images/images-driver.ts";
-import { settleRebuilds } from "./images/rebuilds-driver.ts";
+import { refusedBuilds, settleRebuilds } from "./images/rebuilds-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
@@ -185,7 +185,8 @@ async function buildAndDeploy(
     builds,
   );
   const rebuilds = { project, cluster, options, builds };
-  const { services, logins, guardedTags } = await settleRebuilds(context, named, rebuilds);
+  const settled = await settleRebuilds(context, named, rebuilds);
+  const { services, logins, guardedTags } = settled;
   const { at = began, left = MAX_RETRIES } = retry ?? {};
   const deploy = {
     ...(began && { Began: began }),
@@ -208,11 +209,10 @@ async function buildAndDeploy(
   const resolves = options.resolveImage === "never" ? "never" : "always";
   const sent = options.send?.(deploy) ?? sendStack(context, stack, deploy, resolves, options);
   const result = await sent.catch(async (error: unknown) => {
-    if (isBecause(error, "overtaken")) {
-      await yieldNames(context, project, cluster, builds).catch((failure: unknown) =>
-        warn(context, `a refused build keeps its image's name: ${messageOf(failure)}`),
-      );
-    }
+    const refused = refusedBuilds(error, builds, settled);
+    await yieldNames(context, project, cluster, refused).catch((failure: unknown) =>
+      warn(context, `a refused build keeps its image's name: ${messageOf(failure)}`),
+    );
     if (deploy.ReadAfter === undefined || !isBecause(error, "out-of-sequence")) throw error;
   });
   if (result === undefined) {

@@ -138,7 +138,7 @@ export async function buildImages(
 }
 
 /**
- * Gives the names of an overtaken deploy's builds back to the images that its services have. A later
+ * Gives the names of a refused deploy's builds back to the images that its services have. A later
  * deploy that builds nothing would otherwise run the refused ones.
  */
 export async function yieldNames(

@@ -9,18 +9,25 @@
  * | other sources, or unknown ones | gets the new image |
  */
 import { createHash } from "node:crypto";
+import { taggedImage } from "../../../../../shared/domain/images/image-name.ts";
 import { BUILD_RECORD_LABEL } from "../../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import { imageOf } from "../../../../../shared/domain/specs/spec-parts.ts";
 import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
+import { isBecause } from "../../../../../shared/util/error-reason.ts";
+import { Declined } from "../../../../context/confirm-driver.ts";
 import { type CliContext, warn } from "../../../../context/context.ts";
-import type { BuiltImage } from "../../../../project/build-driver.ts";
-import { digestOfSources } from "../../../../project/build-sources-driver.ts";
+import type { BuiltImage, EngineImage } from "../../../../project/build-driver.ts";
+import { digestOfSources, readDockerfile } from "../../../../project/build-sources-driver.ts";
 import type { ClusterFacts } from "../../../../project/convert/scope.ts";
+import { imagesReadBy } from "../../../../project/dockerfile.ts";
 import { rebuildPolicyOf } from "../../../../project/pull-policy.ts";
 import type { Project, Service } from "../../../../project/read/model.ts";
+import { findOwnEngine, orNothing } from "../../../access/images/own-engine.ts";
+import { inspectImage } from "../../../access/images/upload-driver.ts";
 import {
   type Builds,
+  buildableImages,
   type ImageOptions,
   idOf,
   type NamedImages,
@@ -58,7 +65,7 @@ export async function settleRebuilds(
   const judged = await Promise.all(
     named.services.map(async (spec) => ({
       spec,
-      ...(await judge(spec, storedOf(spec), rebuilds)),
+      ...(await judge(context, spec, storedOf(spec), rebuilds)),
     })),
   );
   const having = (...verdicts: readonly Rebuild["verdict"][]): readonly ServiceSpec[] =>
@@ -87,11 +94,27 @@ export async function settleRebuilds(
   return { ...named, services, guardedTags: [...named.guardedTags, ...guarded] };
 }
 
+/**
+ * Returns the builds of a failed deploy that a later one with `--no-build` must not take. After any
+ * other error, the services may have got them.
+ */
+export function refusedBuilds(error: unknown, builds: Builds, sent: NamedImages): Builds {
+  if (isBecause(error, "overtaken")) return builds;
+  if (!isBecause(error, "guarded") && !(error instanceof Declined)) return { built: [] };
+  const guarded = sent.services.filter(({ Name = "" }) => sent.guardedTags.includes(Name));
+  const built = builds.built.filter((key) =>
+    guarded.some((spec) => imageOf(spec).startsWith(`${builds.images?.get(key)?.name}@`)),
+  );
+  return { ...builds, built };
+}
+
 async function judge(
+  context: CliContext,
   spec: ServiceSpec,
   stored: ServiceSpec,
-  { project, options, builds }: Rebuilds,
+  rebuilds: Rebuilds,
 ): Promise<Rebuild> {
+  const { project, options, builds } = rebuilds;
   const record = stored.Labels?.[BUILD_RECORD_LABEL];
   const [image, oldImage] = [imageOf(spec), imageOf(stored)];
   const makers = [...(builds.images ?? [])].filter(([, { name }]) => image.startsWith(`${name}@`));
@@ -101,16 +124,34 @@ async function judge(
   const service = project.services?.[key] ?? {};
   const facts = await factsOf(service, spec, built);
   const asNew = recordOf(image, facts).join(" ");
-  if (image === oldImage || !oldImage.startsWith(`${built.name}@`))
+  if (options.cache === false || image === oldImage || !oldImage.startsWith(`${built.name}@`))
     return { verdict: "take", record: asNew };
   const asOld = recordOf(oldImage, facts);
   const [hasSameSources, hasSameContent] = asOld.map(
     (part, at) => part !== UNKNOWN && part === record?.split(" ")[at],
   );
   if (hasSameContent) return { verdict: "same", record: asOld.join(" ") };
-  const verdict =
-    hasSameSources && options.cache !== false ? rebuildPolicyOf(service, options.pull) : "take";
+  const isUnchanged = hasSameSources && !(await readsThroughImage(context, service, rebuilds));
+  const verdict = isUnchanged ? rebuildPolicyOf(service, options.pull) : "take";
   return { verdict, record: verdict === "keep" ? record : asNew };
+}
+
+/** True if the project's files may reach the build through another of its builds, or by ONBUILD. */
+async function readsThroughImage(
+  context: CliContext,
+  { build = {} }: Service,
+  { project, cluster }: Rebuilds,
+): Promise<boolean> {
+  const bases = imagesReadBy((await readDockerfile(build)) ?? "", build.args).map(taggedImage);
+  const own = buildableImages(project);
+  // The engine does not show a base that only BuildKit has pulled, so its name must tell.
+  if (bases.some((base) => own.includes(base) || base.includes("onbuild"))) return true;
+  const engine = cluster.isLimited ? await findOwnEngine(context) : undefined;
+  const find = (base: string): Promise<EngineImage | undefined> =>
+    engine
+      ? inspectImage(context, engine.run, base)
+      : context.api().find<EngineImage>(`/images/${base}/json`).catch(orNothing(context));
+  return (await Promise.all(bases.map(find))).some((image) => image?.Config?.OnBuild?.length);
 }
 
 function hasData(spec: ServiceSpec, { Config }: BuiltImage): boolean {

@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { imageOf } from "../../../../../shared/domain/specs/spec-parts.ts";
 import { tempFolder } from "../../../../../test/lib/temp-folder.ts";
-import { settleRebuilds } from "./rebuilds-driver.ts";
+import { Declined } from "../../../../context/confirm-driver.ts";
+import { refusedBuilds, settleRebuilds } from "./rebuilds-driver.ts";
 
 const ROWS = [{ Type: "volume", Source: "rows", Target: "/rows" }];
 const [OLD, NEW] = ["db:1@sha256:a", "db:1@sha256:b"];
@@ -16,10 +17,15 @@ async function deploy(
   const yielded = [];
   const context = {
     note() {},
-    api: () => ({ call: async (_path, { body }) => yielded.push(body.YieldsTo) }),
+    api: () => ({
+      call: async (_path, { body }) => yielded.push(body.YieldsTo),
+      find: async (path) => ({
+        Config: { OnBuild: path.includes("copier") ? ["COPY . ."] : null },
+      }),
+    }),
   };
   const build = { context: tempFolder(), dockerfile_inline: `FROM ${from}` };
-  const project = { name: "shop", services: { db: { build }, dump: {} } };
+  const project = { name: "shop", services: { db: { build }, dump: {}, base: { build: {} } } };
   const Config = { Labels: { "com.docker.compose.version": Image }, ...config };
   const images = new Map([
     ["db", { name: "db:1", Id: Image, RootFS: { Layers: [layer] }, Config }],
@@ -52,6 +58,7 @@ test.each([
   ["--pull always", [], { ...MOVED, pull: "always" }],
   ["--pull", [], { ...MOVED, pull: true }],
   ["--no-cache", [], { ...MOVED, cache: false }],
+  ["--no-cache and the same content", [], { cache: false }],
   ["an edited Dockerfile", [], { ...MOVED, from: "pg:17", pull: "missing" }],
   ["no data", [], { ...MOVED, Mounts: [], pull: "missing" }],
 ])("with %s, the new build is sent, and guarded for %j", async (_what, guarded, change) => {
@@ -71,4 +78,30 @@ test("an image that another command has set is not kept", async () => {
 test("a deploy that builds nothing keeps the record", async () => {
   const { services } = await deploy([], OLD);
   expect((await deploy(services, OLD, { isBuilt: false })).services).toEqual(services);
+});
+
+test.each([
+  "shop-base",
+  "--platform=$BUILDPLATFORM shop-base:latest AS first",
+  "pg:16\nCOPY --from=shop-base /app /app",
+  "pg:16\nRUN --mount=type=bind,from=shop-base,target=/app true",
+  '$BASE\nARG BASE="shop-base"',
+  "node:8-onbuild",
+  "copier:1",
+])("a change that arrives through FROM %j is deployed", async (from) => {
+  const { services } = await deploy([], OLD, { from });
+  const next = await deploy(services, NEW, { ...MOVED, from, pull: "missing" });
+  expect([next.services.map(imageOf), next.guardedTags]).toEqual([[NEW, NEW], []]);
+});
+
+test.each([
+  ["a guard's refusal", ["db"], { reason: { kind: "guarded" } }],
+  ["the answer no", ["db"], new Declined(1, "nothing was changed")],
+  ["a later deploy", ["db", "web"], { reason: { kind: "overtaken" } }],
+  ["a lost answer", [], { reason: { kind: "outcome-unknown" } }],
+])("after %s, the builds %j give their names back", async (_what, expected, error) => {
+  const sent = await deploy((await deploy([], OLD)).services, NEW, MOVED);
+  const built = ["db", "web"];
+  const images = new Map(built.map((key) => [key, { name: `${key}:1` }]));
+  expect(refusedBuilds(error, { built, images }, sent).built).toEqual(expected);
 });
