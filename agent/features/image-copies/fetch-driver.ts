@@ -16,6 +16,7 @@ import { bounded } from "../../../shared/node/with-timeout.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
+import { referencesOf } from "../../images/brought.ts";
 import { copyName, isCopyName } from "../../images/image-names.ts";
 import type { Fallback } from "../../runtime/docker/pull-driver.ts";
 import type { NodeTopic } from "../../session/node-topic.ts";
@@ -138,16 +139,17 @@ export class ImageFetcher {
   ): Promise<string> {
     const { membership, logger } = this.#node;
     const isOwn = source.nodeId === membership.nodeId;
-    const via = isOwn ? held.via : [...new Set([...held.via, source.nodeId])];
-    if (via.length > MAX_LIST_ITEMS) throw new Error("the copy has passed too many nodes");
+    if (held.via.length > MAX_LIST_ITEMS) throw new Error("the copy has passed too many nodes");
+    const tag = copyName(image, held.id);
     let found = await this.#held.inspect(held.id);
-    if (found === undefined && !isOwn) {
-      const tag = copyName(image, held.id);
+    // A holder that only knows the id of another repository's image must not make it this one.
+    const isHere = found && referencesOf(found).some((name) => copyName(name, held.id) === tag);
+    if (!isHere && !isOwn) {
       await this.#transfers.receive(held, tag, source.transferId, signal);
       logger.info({ image, holder: source.nodeId }, "fetched an image from another node");
       found = await this.#held.inspect(tag);
     }
-    this.#held.set(image, found && { ...held, id: found.Id, bytes: found.Size ?? held.bytes, via });
+    this.#held.set(image, found && { ...held, id: found.Id, bytes: found.Size ?? held.bytes });
     if (found === undefined) throw new ClusterError("NOT_FOUND", "the copy was removed");
     return found.RepoTags?.find(isCopyName) ?? found.Id;
   }

@@ -108,7 +108,7 @@ export class HeldImages {
     if (this.#images.kept.some(({ digest }) => digest === keyOf(image))) return undefined;
     const found = await this.inspect(image);
     if (found === undefined) return undefined;
-    const pulled = { id: found.Id, bytes: Math.max(0, found.Size ?? 0), via: [] };
+    const pulled = { id: found.Id, bytes: Math.max(0, found.Size ?? 0), via: [], services: [] };
     if (image.includes("@")) return { ...pulled, digests: [], namedMs: 0, isLocal: false };
     const { record, details } = await this.#images.report(image, this.#node.signal);
     const { origin, atMs: namedMs = 0 } = record.image ?? {};

@@ -2,18 +2,22 @@
 
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
-import type { ImageAnswer, ImageQuestion } from "../../../shared/features/image-copies/topics.ts";
+import {
+  type ImageAnswer,
+  type ImageQuestion,
+  MAX_LIST_ITEMS,
+} from "../../../shared/features/image-copies/topics.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { specOfTask } from "../problems/service-tasks.ts";
 import type { CopiesView, Copy } from "./copies.ts";
 import {
-  canSupply,
   couldRun,
   type Holder,
   holdersOf,
   type ImageUser,
   isTrusted,
   keyOfUser,
+  vouchersOf,
 } from "./holders.ts";
 
 export interface Asked extends ImageQuestion {
@@ -41,23 +45,30 @@ function usersOf(tx: ReadTx, { node, image, copy }: Asked): readonly ImageUser[]
 export function answerQuestion(tx: ReadTx, view: CopiesView, asked: Asked): ImageAnswer {
   const { node, tried, before } = asked;
   const users = usersOf(tx, asked);
-  const holders = users[0] === undefined ? [] : holdersOf(tx, view.holdings, users[0]);
-  const sources = holders.filter(
-    (holder) =>
-      view.isConnected(holder.node.id) &&
-      !tried.includes(holder.node.id) &&
-      users.every((user) => canSupply(tx, user, holder, node)),
-  );
-  if (before && sources.some((holder) => holder.node.id === before.source?.nodeId)) return before;
-  const source: Holder | undefined =
-    sources.find((holder) => holder.node.id === node.id) ??
-    sources.find((holder) => isTrusted(holder.node)) ??
-    sources[0];
+  const holders = users[0] === undefined ? [] : holdersOf(tx, view, users[0]);
   const [newest] = holders;
   if (newest === undefined) return {};
+  const untried = holders.filter(({ node: { id } }) => view.isConnected(id) && !tried.includes(id));
+  const sourcesOf = (isLastResort: boolean): readonly Holder[] =>
+    untried.flatMap((holder) => {
+      const words = users.map((user) =>
+        vouchersOf(tx, view, { user, holder, target: node, isLastResort }),
+      );
+      if (words.includes(undefined)) return [];
+      const via = [...new Set(words.flatMap((ids) => ids ?? []))].filter((id) => id !== node.id);
+      return [{ node: holder.node, held: { ...holder.held, via } }];
+    });
+  const vouched = sourcesOf(false);
+  const sources = vouched.length > 0 ? vouched : sourcesOf(true);
+  const earlier = sources.find((holder) => holder.node.id === before?.source?.nodeId);
+  if (before && earlier && earlier.held.id === before.held?.id) return before;
+  const own = sources.find((holder) => holder.node.id === node.id);
+  const source = own ?? sources.find((holder) => isTrusted(holder.node)) ?? sources[0];
   if (source === undefined) return { held: newest.held };
+  const accepted = new Set([...users.map(({ id }) => id), ...(own?.held.services ?? [])]);
+  const services = [...accepted].slice(0, MAX_LIST_ITEMS);
   return {
-    held: { ...source.held, namedMs: newest.held.namedMs },
+    held: { ...source.held, services, namedMs: newest.held.namedMs },
     source: { nodeId: source.node.id, transferId: view.newId() },
   };
 }

@@ -14,7 +14,7 @@ const PINNED = `registry.example/app@${idOf("d")}`;
 const SOCKET = { Type: "bind", Source: "/var/run/docker.sock", Target: "/docker.sock" };
 
 /** The service runs on the worker a, which has its image. The other workers are b and c. */
-async function open({ Image = PINNED, Mounts = [], Constraints = [] } = {}) {
+async function open({ Image = PINNED, Mounts = [], Constraints = [], isLate = false } = {}) {
   const cluster = await VolumeCluster.start();
   const { store, clock, rng } = cluster;
   cluster.machine("a").folders.set(SOCKET.Source, "socket");
@@ -52,6 +52,7 @@ async function open({ Image = PINNED, Mounts = [], Constraints = [] } = {}) {
     listeners.get(topic)(id);
   };
   const hold = (id, more = {}) => report(HELD_IMAGES, id, Image, { id: idOf("1"), ...more });
+  if (isLate) await cluster.run(70);
   hold("a");
   const copies = async (seconds = 3) => {
     await cluster.run(seconds);
@@ -118,6 +119,78 @@ test("a service with access to its host gets an image only from a trusted node",
   expect((await ask("b")).source.nodeId).toBe("a");
   hold("a", { via: ["c"] });
   expect((await ask("b")).source).toBeUndefined();
+});
+
+/** The task has moved from a to c, long after the election. b was chosen for the second copy. */
+async function moved(options = {}) {
+  const opened = await open(options);
+  const { cluster } = opened;
+  await cluster.run(70);
+  await cluster.addNode("d");
+  await opened.setVersion("d", "0.6.0");
+  for (const id of "bd") await cluster.setAvailability(id, "pause");
+  await cluster.setAvailability("a", "drain");
+  await cluster.run(20);
+  expect(cluster.nodeOf("app")).toBe("c");
+  return opened;
+}
+
+test("a worker without a task supplies only the digest itself, or an id that another vouches for", async () => {
+  const { away, hold, ask } = await moved();
+  away.add("a");
+  hold("d", { id: idOf("2"), via: ["a"] });
+  expect((await ask("c")).source).toBeUndefined();
+  hold("d", { services: ["other"] });
+  const { held, source } = await ask("c");
+  expect([source.nodeId, held.via, held.services.includes("other")]).toEqual(["d", ["a"], false]);
+  hold("d", { id: idOf("d") });
+  expect(await ask("c")).toMatchObject({ held: { via: [] }, source: { nodeId: "d" } });
+});
+
+test("a second copy with an id of its own is the last resort", async () => {
+  const { away, hold, ask } = await moved();
+  hold("b", { id: idOf("2"), via: ["a"] });
+  hold("a");
+  expect((await ask("c")).source.nodeId).toBe("a");
+  away.add("a");
+  expect((await ask("c")).source.nodeId).toBe("b");
+});
+
+test.each([
+  ["shop", "a"],
+  ["bank", undefined],
+])("a new service of the stack %s gets an image that ran for shop from %s", async (stack, from) => {
+  const { cluster, change, ask } = await open({ isLate: true });
+  for (const id of "ab") await cluster.setAvailability(id, "pause");
+  const TaskTemplate = { ContainerSpec: { Image: PINNED } };
+  await cluster.create("job", { Mode: { Replicated: { Replicas: 1 } }, TaskTemplate });
+  await cluster.run(3);
+  for (const [name, label] of Object.entries({ app: "shop", job: stack }))
+    await change("service", cluster.tasks(name)[0].serviceId, ({ spec }) => ({
+      spec: { ...spec, Labels: { "com.docker.stack.namespace": label } },
+    }));
+  expect((await ask("c")).source?.nodeId).toBe(from);
+});
+
+test("a fetched image serves only the services for which it was accepted", async () => {
+  const { cluster, away, hold, ask } = await moved();
+  away.add("a");
+  hold("c", { id: idOf("2"), via: ["removed"], services: ["other"] });
+  expect((await ask("c")).source).toBeUndefined();
+  hold("c", { id: idOf("2"), via: ["removed"], services: [cluster.tasks("app")[0].serviceId] });
+  expect((await ask("c")).source.nodeId).toBe("c");
+});
+
+test("a tag's newest image still counts when its task has left the history", async () => {
+  const Constraints = ["node.labels.retired!=yes"];
+  const { cluster, change, hold, ask } = await moved({ Image: "app:1", Constraints });
+  await change("node", "a", ({ spec }) => ({ spec: { ...spec, Labels: { retired: "yes" } } }));
+  await cluster.store.update((tx) => {
+    for (const { id } of [...tx.by("task", "node", "a")]) tx.remove("task", id);
+  });
+  hold("a", { namedMs: 2 });
+  hold("c", { id: idOf("2"), namedMs: 1 });
+  expect(await ask("c")).toMatchObject({ held: { id: idOf("1") }, source: { nodeId: "a" } });
 });
 
 test("a tag means the newest image that has run, also while its holder is away", async () => {

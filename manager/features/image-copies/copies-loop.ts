@@ -19,6 +19,7 @@ import type { DutyView } from "../../topics/duty-views.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
 import { answerQuestion } from "./answer.ts";
 import { Copies, type CopiesView } from "./copies.ts";
+import { Witnesses } from "./witnesses.ts";
 
 export const IMAGE_COPIES_VIEW: DutyView<ImageCopiesLoop> = { name: "image copies" };
 
@@ -27,6 +28,8 @@ const PAUSE_MS = 2_000;
 /** In a large cluster, the pause grows to this multiple of a plan's own time. */
 const PAUSE_FACTOR = 100;
 const MAX_PAUSE_MS = 60_000;
+/** What the nodes report this soon after an election counts as an earlier leader's copies. */
+const HANDOVER_MS = 60_000;
 const TABLES: readonly Change["table"][] = ["cluster", "node", "service", "task"];
 
 export class ImageCopiesLoop {
@@ -54,6 +57,7 @@ export class ImageCopiesLoop {
     this.#pausedUntil = this.#settledAt;
     this.#view = {
       holdings: this.#holdings,
+      witnesses: new Witnesses(),
       isConnected: (nodeId) => this.#held.reportsOf(nodeId) !== undefined,
       countOn: (nodeId) => this.#imagesOn.get(nodeId)?.length ?? 0,
       newId: () => newId<string>(rng),
@@ -62,6 +66,8 @@ export class ImageCopiesLoop {
     this.#held = topics.open(HELD_IMAGES, (nodeId) => {
       const reports = this.#held.reportsOf(nodeId);
       if (reports !== undefined) this.#setHoldings(nodeId, reports);
+      if (clock.now() < this.#settledAt + HANDOVER_MS)
+        for (const image of reports?.keys() ?? []) this.#view.witnesses.noteCopy(nodeId, image);
       if (this.#noteChange()) this.#wake();
     });
     this.#questions = topics.open(IMAGE_QUESTIONS, (nodeId) => {
@@ -118,6 +124,7 @@ export class ImageCopiesLoop {
     if (clockWentBack) this.#settledAt = now;
     if (now < this.#settledAt) return this.#settledAt;
     if (now >= this.#planAt || clockWentBack) {
+      this.#view.witnesses.update(tx, this.#holdings);
       this.#planAt = this.copies.plan(tx, now);
       const pauseMs = Math.max(PAUSE_MS, (clock.now() - now) * PAUSE_FACTOR);
       this.#pausedUntil = now + Math.min(pauseMs, MAX_PAUSE_MS);

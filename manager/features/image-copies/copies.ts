@@ -18,12 +18,12 @@ import { isPerNode, modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isReachable } from "../../volumes/home.ts";
 import {
-  canSupply,
   couldRun,
   type Holder,
-  type Holdings,
+  type HoldersView,
   holdersOf,
   keyOfUser,
+  vouchersOf,
 } from "./holders.ts";
 
 export interface Copy {
@@ -39,8 +39,7 @@ interface Attempts {
   readonly error: string;
 }
 
-export interface CopiesView {
-  readonly holdings: Holdings;
+export interface CopiesView extends HoldersView {
   readonly isConnected: (nodeId: NodeId) => boolean;
   readonly countOn: (nodeId: NodeId) => number;
   readonly newId: () => string;
@@ -82,15 +81,6 @@ function ableAmong(nodes: readonly Node[]): (service: Service) => readonly Node[
   const known = new Map<string, readonly Node[]>();
   return (service) =>
     cached(known, placementOf(service), () => nodes.filter((node) => couldRun(service, node)));
-}
-
-function hasEnough(tx: ReadTx, service: Service, holders: readonly Holder[]): boolean {
-  let count = 0;
-  for (const holder of holders) {
-    if (couldRun(service, holder.node) && canSupply(tx, service, holder, holder.node)) count++;
-    if (count === HOLDERS) return true;
-  }
-  return false;
 }
 
 export class Copies {
@@ -143,13 +133,28 @@ export class Copies {
     return [...tx.all("service")].flatMap((service) => {
       const group = keyOfUser(service) + placementOf(service);
       if (settled.has(group)) return [];
-      const holders = holdersOf(tx, this.#view.holdings, service);
+      const holders = holdersOf(tx, this.#view, service);
       // Unlike a fetched image, a pulled one counts whatever the service's privileges are.
       const pulled = holders.filter(({ held }) => held.via.length === 0);
-      if (hasEnough(tx, service, pulled)) settled.add(group);
-      const lacks = holders.length > 0 && !hasEnough(tx, service, holders) && mayMove(tx, service);
+      if (this.#hasEnough(tx, service, pulled)) settled.add(group);
+      const lacks =
+        holders.length > 0 && !this.#hasEnough(tx, service, holders) && mayMove(tx, service);
       return lacks ? [[service, holders] as const] : [];
     });
+  }
+
+  #canSupply(tx: ReadTx, user: Service, holder: Holder, target: Node): boolean {
+    return vouchersOf(tx, this.#view, { user, holder, target, isLastResort: true }) !== undefined;
+  }
+
+  #hasEnough(tx: ReadTx, service: Service, holders: readonly Holder[]): boolean {
+    let count = 0;
+    for (const holder of holders) {
+      const { node } = holder;
+      if (couldRun(service, node) && this.#canSupply(tx, service, holder, node)) count++;
+      if (count === HOLDERS) return true;
+    }
+    return false;
   }
 
   #maybeBegin(
@@ -167,6 +172,7 @@ export class Copies {
         (this.#attempts.get(image)?.get(node.id)?.retryAt ?? now) <= now,
     );
     if (target === undefined) return;
+    this.#view.witnesses.noteCopy(target.id, image);
     const login = target.role === "manager" ? service.registryAuth : undefined;
     const bytes = holders[0]?.held.bytes ?? 0;
     this.underway.set(target.id, {
@@ -185,7 +191,7 @@ export class Copies {
       const sole = holders.filter((lost) => {
         const targets = able.filter(({ id }) => id !== lost.node.id);
         const helps = (other: Holder): boolean =>
-          other !== lost && targets.some((target) => canSupply(tx, service, other, target));
+          other !== lost && targets.some((target) => this.#canSupply(tx, service, other, target));
         return isReachable(lost.node) && targets.length > 0 && !holders.some(helps);
       });
       const name = service.spec.Name ?? service.id;

@@ -15,9 +15,13 @@ import type { ReadTx } from "../../store/types.ts";
 import { isReachable } from "../../volumes/home.ts";
 import { reachesNode } from "../access/needs/entry.ts";
 import { needsOfService } from "../access/needs/needs.ts";
+import type { Witnesses } from "./witnesses.ts";
 
-/** What the nodes have last reported, by the image's key. It includes nodes that are down. */
-export type Holdings = ReadonlyMap<string, ReadonlyMap<NodeId, HeldImage>>;
+export interface HoldersView {
+  /** What the nodes have last reported, by the image's key. It includes nodes that are down. */
+  readonly holdings: ReadonlyMap<string, ReadonlyMap<NodeId, HeldImage>>;
+  readonly witnesses: Witnesses;
+}
 
 /** A service with one of its specs. */
 export type ImageUser = Pick<Service, "id" | "spec">;
@@ -55,20 +59,20 @@ function architectureOf({ description }: Node): string {
 }
 
 /** A worker that the service's constraints keep out has no say in its image. */
-function hasSay(tx: ReadTx, { id, spec }: ImageUser, node: Node): boolean {
+function hasSay(tx: ReadTx, view: HoldersView, user: ImageUser, node: Node): boolean {
   return (
     isTrusted(node) ||
-    nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node) ||
-    tx.by("task", "service", id).some(({ nodeId }) => nodeId === node.id)
+    nodeMeets(user.spec.TaskTemplate?.Placement?.Constraints, node) ||
+    view.witnesses.hadTask(tx, node.id, user.id, keyOfUser(user))
   );
 }
 
 /** For a tag without a digest, only the newest image that has run counts. Its holder comes first. */
-export function holdersOf(tx: ReadTx, holdings: Holdings, user: ImageUser): readonly Holder[] {
+export function holdersOf(tx: ReadTx, view: HoldersView, user: ImageUser): readonly Holder[] {
   const image = keyOfUser(user);
-  const all = [...(holdings.get(image) ?? [])].flatMap(([id, held]) => {
+  const all = [...(view.holdings.get(image) ?? [])].flatMap(([id, held]) => {
     const node = tx.get("node", id);
-    return node !== undefined && hasSay(tx, user, node) ? { node, held } : [];
+    return node !== undefined && hasSay(tx, view, user, node) ? { node, held } : [];
   });
   if (image.includes("@")) return all;
   const [newest] = all.sort((a, b) => b.held.namedMs - a.held.namedMs);
@@ -76,20 +80,53 @@ export function holdersOf(tx: ReadTx, holdings: Holdings, user: ImageUser): read
   return all.filter(({ held }) => isSameImage(held, newest.held));
 }
 
+export interface Supply {
+  readonly user: ImageUser;
+  readonly holder: Holder;
+  readonly target: Node;
+  /** Also takes the word of a worker that has the image as a copy, or for the same stack. */
+  readonly isLastResort: boolean;
+}
+
 /**
- * True if the service may run the holder's image on the target. Most engines drop the manifest
- * that ties an image's id to the registry's digest, so that tie is the word of each node that the
- * image has passed. A worker's lie must not give it another machine.
+ * Returns the nodes on whose word the service may run the holder's image on the target, or
+ * undefined if it may not. The target checks the image against its id, but most engines drop the
+ * manifest that ties the id to the registry's digest. A worker that had a task has had the
+ * service's secrets already, but its lie must not give it another machine.
  */
-export function canSupply(tx: ReadTx, user: ImageUser, holder: Holder, target: Node): boolean {
-  if (!isReachable(holder.node)) return false;
-  if (architectureOf(holder.node) !== architectureOf(target)) return false;
-  return [holder.node.id, ...holder.held.via].every((id) => {
+export function vouchersOf(
+  tx: ReadTx,
+  { holdings, witnesses }: HoldersView,
+  { user, holder, target, isLastResort }: Supply,
+): readonly NodeId[] | undefined {
+  if (!isReachable(holder.node)) return undefined;
+  if (architectureOf(holder.node) !== architectureOf(target)) return undefined;
+  const image = keyOfUser(user);
+  if (image.endsWith(`@${holder.held.id}`)) return [];
+  const isSafe = (id: NodeId): boolean => {
     const node = tx.get("node", id);
-    if (id === target.id || (node !== undefined && isTrusted(node))) return true;
-    // A copy must outlast the removal of the lost node that it came from.
-    return (node === undefined || hasSay(tx, user, node)) && !reachesHost(tx, user);
-  });
+    return id === target.id || (node !== undefined && isTrusted(node));
+  };
+  const wasGiven = (id: NodeId): boolean => {
+    const node = tx.get("node", id);
+    if (!node || !nodeMeets(user.spec.TaskTemplate?.Placement?.Constraints, node)) return false;
+    return witnesses.keepsCopy(id, image) || witnesses.ranInStack(tx, id, user.id, image);
+  };
+  const isWitness = (id: NodeId): boolean =>
+    isSafe(id) || witnesses.hadTask(tx, id, user.id, image) || (isLastResort && wasGiven(id));
+  const wordOf = (id: NodeId, { via, services }: HeldImage): readonly NodeId[] | undefined => {
+    const nodes = [...via, id];
+    if (nodes.every(isSafe)) return nodes;
+    // A copy must outlast the node that it came from, and the history of that node's tasks.
+    const counts = isWitness(id) && (services.includes(user.id) || via.every(isWitness));
+    return counts && !reachesHost(tx, user) ? nodes : undefined;
+  };
+  let vouchers = wordOf(holder.node.id, holder.held);
+  for (const [id, held] of holdings.get(image) ?? []) {
+    if (vouchers !== undefined) break;
+    if (held.id === holder.held.id) vouchers = wordOf(id, held);
+  }
+  return vouchers;
 }
 
 /** Of the needs that no grant covers, only mounts concern the host: a path with a template, for example. */

@@ -22,8 +22,10 @@ export interface HeldImage {
   /** The id in the holder's engine. Another kind of engine has another id for the same image. */
   readonly id: string;
   readonly bytes: number;
-  /** The nodes through which the image came. Empty if the holder has pulled it. */
+  /** The nodes on whose word the holder took the image. Empty if it has checked the digest. */
   readonly via: readonly NodeId[];
+  /** The ids of the services for which a leader has accepted that word. */
+  readonly services: readonly string[];
   /** For a tag without a digest: the registry's digests of the image. */
   readonly digests: readonly string[];
   /** For such a tag: when the image got the tag on the node that ran it. */
@@ -78,6 +80,7 @@ const HELD = object({
   id: string,
   bytes: uint64,
   via: list(string),
+  services: list(string),
   digests: list(string),
   namedMs: number,
   isLocal: boolean,
@@ -100,6 +103,7 @@ export const HELD_IMAGES: Topic<object, HeldImage> = {
       id: parseDigest(given.id ?? "") ?? refuse("id", `${show(given.id ?? "")}: expected SHA-256`),
       bytes: given.bytes ?? 0,
       via: shortList("via", given.via) as readonly NodeId[],
+      services: shortList("services", given.services),
       digests: shortList("digests", given.digests),
       namedMs: given.namedMs ?? 0,
       isLocal: given.isLocal ?? false,
