@@ -119,7 +119,8 @@ async function keepListening(
   const timer = setInterval(() => {
     if (!server.listening) return clearInterval(timer);
     if (existsSync(path)) return;
-    server.close();
+    // The old server stays, because containers that have mounted its socket still reach it.
+    clearInterval(timer);
     keepListening(config, path, make).catch((error) =>
       noteLeftOut({ name: `${path} was deleted, and is missing until skepd restarts` }, error),
     );
