@@ -13,14 +13,17 @@ interface ListedContainer {
 }
 
 const MAX_FILL_MS = 10 * 60_000;
+/** Some file systems round their times down. */
+const TIME_SLACK_MS = 2_000;
 
 /**
  * Prints a file that Docker's copy does not explain: one that has changed after its end, or was
- * written after the note. The copies have the times of the image's files.
+ * written after the note. The copies have the times of the image's files. A file that has not
+ * changed since the note has come with its folder, by a mount or a rename.
  */
 const FIND_WRITTEN = `
-find "$1" -mindepth 1 \\( -newerct "@$2" -o -type f ! -empty -newermt "@$3" \\) -print -quit ||
-  echo unreadable`;
+find "$1" -mindepth 1 \\( -newerct "@$2" -o -type f ! -empty -newermt "@$3" \\
+  -o ! -newerct "@$4" \\) -print -quit || echo unreadable`;
 
 const MOVE_ASIDE = `
 umask 077
@@ -42,6 +45,7 @@ async function emptyVolume(repair: Repair, note: WriteNote, name: string): Promi
     folder,
     `${latestEnd(note) / 1000}`,
     `${note.sinceMs / 1000}`,
+    `${(note.sinceMs - TIME_SLACK_MS) / 1000}`,
   );
   const query = { all: true, filters: JSON.stringify({ volume: [name] }) };
   const users = await engine.call<ListedContainer[]>("GET", "/containers/json", { query }, signal);

@@ -158,9 +158,9 @@ test.for([
 });
 
 /** Docker has copied a file into the volume `data`, and skepd has not flushed yet. */
-async function machineThatFills(container: object = {}) {
+async function machineThatFills(container: object = {}, sinceMs = Date.now() - 1_000) {
   const made = await machine();
-  await made.clock.advance(Date.now() - 1_000 - made.clock.now());
+  await made.clock.advance(sinceMs - made.clock.now());
   const finish = await (await made.skepd("a")).begin({ kind: "fill", names: ["data"] }, signal);
   const data = join(made.root, "volumes/data/_data");
   mkdirSync(data, { recursive: true });
@@ -184,6 +184,12 @@ test("moves the files of a cut filling aside, and removes the unstarted containe
   expect(readdirSync(data)).toEqual([]);
   expect(readdirSync(join(root, "skep-torn-volumes", `data-${clock.now()}`))).toEqual(["seed"]);
   expect(changes).toEqual(["DELETE /containers/c1"]);
+});
+
+test("leaves files from before the cut filling, as on a disk that was mounted since", async () => {
+  const { skepd, data } = await machineThatFills({}, Date.now() + 60_000);
+  await (await skepd("b")).awaitVolumes(["data"], signal);
+  expect(readdirSync(data)).toEqual(["seed"]);
 });
 
 test.for([
