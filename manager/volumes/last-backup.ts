@@ -42,10 +42,24 @@ export function lastBackupOf(
 export function noteRestore(tx: WriteTx, name: string, snapshot: MoveSnapshot): void {
   const { id, takenMs, bytes, fromVolume } = snapshot;
   const stored = tx.get("volumeBackup", name);
-  if (fromVolume !== undefined || stored?.last === undefined || stored.last.snapshot === id) return;
+  if (fromVolume !== undefined || stored?.last === undefined) return;
+  if (stored.last.snapshot === id) {
+    resumeSeries(tx, name, stored.last);
+    return;
+  }
   const { drop, ...record } = stored;
   const last = { ...stored.last, snapshot: id, takenMs, bytes };
   tx.update("volumeBackup", { ...record, last, ...(drop && takenMs > drop.beforeMs && { drop }) });
+}
+
+/**
+ * A volume that was forgotten or replaced has the data of its last backup again. An earlier
+ * snapshot resumes no series, because the next backups would then push the later ones out.
+ */
+function resumeSeries(tx: WriteTx, name: string, { series }: GoodBackup): void {
+  const home = tx.get("volumeHome", name);
+  if (binds(home) && home.series === undefined && !isBoundSeries(series))
+    tx.update("volumeHome", { ...home, series });
 }
 
 export interface BackedUp {

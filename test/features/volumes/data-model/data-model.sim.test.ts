@@ -11,6 +11,7 @@ test.each([
   "anywhere: move away, destroy, jump",
   "plain: backup, off, restore, jump, on",
   "plain: backup-cluster, move away, restore-cluster",
+  "plain: clients b 1, backup home 6, cut-off home 10, forget home 3, restore home 10, cut-off c 3, crash away 11",
   "plain: rejoin",
   "plain: scale home 0, backup home 2, restore b 6 0, deploy a 9",
   "anywhere: drain home 6 0, forget home 10",
