@@ -26,6 +26,30 @@ test.each([
   expect(cluster.problems()).toEqual([]);
 });
 
+const NFS = { type: "nfs", o: "addr=nas", device: ":/x" };
+
+test.each([
+  ["one replica on a plain volume", 1, NFS, "plain", []],
+  ["one replica on an earlier share", 1, NFS, "options", []],
+  ["replicas with a folder on each node", 2, { o: "bind", device: "/srv/x" }, "plain", []],
+  ["replicas that should share their data", 2, NFS, "plain", ["warning"]],
+])("judges the ignored options of %s", async (_, Replicas, Options, change, severities) => {
+  const cluster = await ProblemCluster.withManagers();
+  const life = new AbortController();
+  onTestFinished(() => life.abort());
+  const reports = new Map();
+  cluster.views.publish(CHANGED_STORAGE, reports, life.signal);
+  const VolumeOptions = { DriverConfig: { Options } };
+  const Mounts = [{ Type: "volume", Source: "v", Target: "/d", VolumeOptions }];
+  const TaskTemplate = { ContainerSpec: { Image: "app", Mounts } };
+  await cluster.create("db", { Mode: { Replicated: { Replicas } }, TaskTemplate });
+  await cluster.run(12);
+  for (const { id, nodeId } of cluster.tasks("db"))
+    reports.set(nodeId, new Map([["row", { task: id, source: "v", writes: true, change }]]));
+  await cluster.run(40);
+  expect(cluster.problems().map(({ severity }) => severity)).toEqual(severities);
+});
+
 test.each([
   [{ task: "" }, /a task/],
   [{ change: "eaten" }, /change/],

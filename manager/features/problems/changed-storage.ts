@@ -1,8 +1,11 @@
 /** Finds the running tasks whose next start would mount other storage than they have. */
+import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { NextStep, Notice, Subject } from "../../../shared/domain/verdict/problem.ts";
+import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
+import { boundFolderOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { ChangedMount } from "../../../shared/features/problems/changed-storage-topic.ts";
 import { inOrder, sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
@@ -21,41 +24,80 @@ interface Changed extends ChangedMount {
 }
 
 const MAX_CAUSES = 3;
+/** Nodes of a lower feature level report nothing. */
+const REPORTS_SINCE = 6;
+/** By then, a node whose task or skepd has just started has reported. */
+const SPLIT_MS = 30_000;
 const NEXT_FINDS = { missing: "nothing", empty: "an empty folder", filled: "other files" } as const;
 
 export function changedStorageFindings(scene: Scene): readonly Finding[] {
-  return byService(changesIn(scene).filter(isHarmful), (first, all) => {
-    const { service } = first;
-    const key = `changed-storage ${service.id}`;
-    const losesWrites = all.some(({ writes, change }) => writes && change === "deleted");
-    return {
-      key,
-      aliases: [key],
-      kind: "left-data",
-      severity: losesWrites ? "critical" : "warning",
-      title: `${service.spec.Name} runs on other storage than its mounts name`,
-      cause: [...new Set(all.map(causeOf))].slice(0, MAX_CAUSES).join(" "),
-      startedMs: scene.now,
-      evidence: {},
-      consequences: [],
-      next: nextStepOf(first),
-      ...subjectsOf(service, all),
-    };
-  });
+  return byService(
+    changesIn(scene).filter((one) => isHarmful(scene, one)),
+    (first, all) => {
+      const { service } = first;
+      const key = `changed-storage ${service.id}`;
+      const losesWrites = all.some(({ writes, change }) => writes && change === "deleted");
+      return {
+        key,
+        aliases: [key],
+        kind: "left-data",
+        severity: losesWrites ? "critical" : "warning",
+        title: `${service.spec.Name} runs on other storage than its mounts name`,
+        cause: [...new Set(all.map(causeOf))].slice(0, MAX_CAUSES).join(" "),
+        startedMs: scene.now,
+        evidence: {},
+        consequences: [],
+        next: nextStepOf(first),
+        ...subjectsOf(service, all),
+      };
+    },
+  );
 }
 
 export function changedStorageNotices(scene: Scene): readonly Notice[] {
-  const harmless = changesIn(scene).filter((changed) => !isHarmful(changed));
+  const harmless = changesIn(scene).filter((changed) => !isHarmful(scene, changed));
   return byService(harmless, (first, all) => ({
     kind: "outdated-mount",
-    text: `${causeOf(first)} To use those: \`${sh`skep service restart ${first.service.spec.Name ?? ""}`}\`.`,
+    text: `${causeOf(first)} ${adviceOf(first)}`,
     ...subjectsOf(first.service, all),
   }));
 }
 
-/** A reader loses nothing when its path leads to a newer folder, as with a link to the current release. */
-function isHarmful({ writes, change, now }: Changed): boolean {
+function adviceOf({ change, service }: Changed): string {
+  const restart = `\`${sh`skep service restart ${service.spec.Name ?? ""}`}\``;
+  if (change !== "options" && change !== "plain") return `To use those: ${restart}.`;
+  return (
+    "To keep these data, give the volume in your file the options that the node's volume has. " +
+    `To switch to the storage that the file names, which copies nothing: ${restart}. ` +
+    "If the service still keeps the volume, as a job does, give the volume a new name."
+  );
+}
+
+function isHarmful(scene: Scene, changed: Changed): boolean {
+  const { writes, change, now, service } = changed;
+  if (change === "options" || change === "plain")
+    return writes && isSplit(scene, changed) && scene.hasLasted("left-data", service.id, SPLIT_MS);
+  // A reader loses nothing when its path leads to a newer folder, as with a link to a release.
   return writes || change === "deleted" || now !== "filled";
+}
+
+/** True if the replicas should have one share, and one on another node has other storage. */
+function isSplit({ tx, views }: Scene, { service, source, change, node }: Changed): boolean {
+  const mount = mountsOf(service.spec).find(({ Source }) => Source === source);
+  const { Name, Options } = mount?.VolumeOptions?.DriverConfig ?? {};
+  const isOfNode = boundFolderOf(Name, Options) || Options?.["device"]?.startsWith("/dev/");
+  if (mount === undefined || isOfNode) return false;
+  return tx.by("task", "service", service.id).some((task) => {
+    const other = tx.get("node", task.nodeId);
+    if (other === undefined || other.id === node.id) return false;
+    if (task.status.state !== "running" || !isWanted(task)) return false;
+    const reports = [...(views.read(CHANGED_STORAGE)?.get(other.id)?.values() ?? [])];
+    const hasShare =
+      levelOf(other) >= REPORTS_SINCE &&
+      other.status.state === "ready" &&
+      reports.every((one) => one.source !== source);
+    return change === "plain" || hasShare;
+  });
 }
 
 function changesIn({ tx, views }: Scene): readonly Changed[] {
@@ -95,6 +137,8 @@ function causeOf({ change, source, node, service, movedTo, now = "missing" }: Ch
   const who = `${service.spec.Name} on ${node.name}`;
   if (change === "options")
     return `${who} has the volume ${source} with another device or server than the service names.`;
+  if (change === "plain")
+    return `${who} has ${source} as a plain volume, without the device that the service names.`;
   const fate = {
     deleted: "was deleted",
     moved: `is at ${movedTo}`,
@@ -106,14 +150,14 @@ function causeOf({ change, source, node, service, movedTo, now = "missing" }: Ch
 function nextStepOf(changed: Changed): NextStep {
   const { change, source, node, service, movedTo = "" } = changed;
   const restart = sh`skep service restart ${service.spec.Name ?? ""}`;
-  const orRestart = "If the path is right as it is, restart the service.";
+  const orRestart =
+    "If the path is right as it is, restart the service. A task that then waits says why.";
   switch (change) {
     case "options":
+    case "plain":
       return {
-        text:
-          "If the running task has the right data, give the volume in your file the options that the node's volume has. " +
-          "Otherwise restart the service; on Podman, give the volume a new name instead. Nothing is deleted.",
-        command: restart,
+        text: `Its replicas don't share their data. ${adviceOf(changed)}`,
+        command: sh`skep service ps ${service.spec.Name ?? ""}`,
       };
     case "deleted":
       return {

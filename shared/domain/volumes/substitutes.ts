@@ -21,10 +21,15 @@ export function originalName(name: string): string {
 }
 
 /** True if the mount names a device or a server, and a volume with these options has another. */
-export function namesOtherStorage({ VolumeOptions }: Mount, ofVolume: Options): boolean {
-  const { Name, Options = {} } = VolumeOptions?.DriverConfig ?? {};
-  const wanted = (Name || "local") === "local" ? addressOf(Options) : undefined;
+export function namesOtherStorage(mount: Mount, ofVolume: Options): boolean {
+  const wanted = wantedAddress(mount);
   return wanted !== undefined && wanted !== addressOf(ofVolume);
+}
+
+/** Returns the server and the device that a mount names, if any. */
+export function wantedAddress({ VolumeOptions }: Mount): string | undefined {
+  const { Name, Options = {} } = VolumeOptions?.DriverConfig ?? {};
+  return (Name || "local") === "local" ? addressOf(Options) : undefined;
 }
 
 /** The other options don't change which data the volume has. */

@@ -6,9 +6,12 @@ import { plainLine } from "../../util/plain-text.ts";
 import { MAX_MOUNT_PATH } from "./mounts-topic.ts";
 
 export interface StorageChange {
-  /** What has become of the task's storage. `options`: its volume is another share than the spec's. */
-  readonly change: "deleted" | "moved" | "hidden" | "options";
-  /** What the next task would find at the source. Absent for `options`. */
+  /**
+   * What has become of the task's storage. `options`: its volume is another share than the spec's.
+   * `plain`: its volume has no options, although the spec names a device.
+   */
+  readonly change: "deleted" | "moved" | "hidden" | "options" | "plain";
+  /** What the next task would find at the source. Absent for `options` and `plain`. */
   readonly now?: "missing" | "empty" | "filled";
   /** The host's path of the storage that has `moved`. */
   readonly movedTo?: string;
@@ -18,7 +21,7 @@ export interface StorageChange {
 export interface ChangedMount extends StorageChange {
   /** The node's claim. Only the store knows whether this is its task. */
   readonly task: TaskId;
-  /** A path of the host, or the volume's name for `options`. */
+  /** A path of the host, or the volume's name for `options` and `plain`. */
   readonly source: string;
   readonly writes: boolean;
 }
@@ -27,7 +30,7 @@ const REPORT = object({
   task: string,
   source: string,
   writes: boolean,
-  change: choice("deleted", "moved", "hidden", "options"),
+  change: choice("deleted", "moved", "hidden", "options", "plain"),
   now: choice("missing", "empty", "filled"),
   movedTo: string,
 });

@@ -42,6 +42,7 @@ const GONE = { kind: "missing", birth: "", isEmpty: true, table: ROOT };
 
 test.each([
   ["A: the folder is forgotten", { isReleased: true }, { ...EMPTY, table: ROOT }, "start"],
+  ["A: the task itself mounts there", { propagates: true }, { ...EMPTY, table: ROOT }, "start"],
   ["B: the engine rejects a missing source", {}, GONE, "start"],
   ["C: the node would make the folder", { isMade: true }, GONE, "unmounted"],
   ["C: stale files are under the mount point", {}, { birth: "8", table: ROOT }, "unmounted"],
@@ -61,4 +62,10 @@ test.each([
   expect(
     decideStart({ serviceId: "db", writes: true, ...start }, note, { ...SOURCE, ...source }),
   ).toBe(verdict);
+});
+
+test("a new task starts after a reboot has emptied /tmp", () => {
+  const start = { serviceId: "db", writes: true, isBound: true };
+  const note = { serviceId: "db", point: "/", birth: "7" };
+  expect(decideStart(start, note, { ...SOURCE, ...EMPTY, realPath: "/tmp/cache" })).toBe("start");
 });

@@ -11,6 +11,9 @@ import {
 import type { PathReport } from "../../../../shared/domain/volumes/path-report.ts";
 import type { StorageChange } from "../../../../shared/features/problems/changed-storage-topic.ts";
 
+/** A reboot empties these file systems, as it does `/tmp`. */
+const SCRATCH_TYPES: readonly string[] = ["tmpfs", "ramfs"];
+
 export interface SeenSource {
   readonly kind: PathReport["Kind"];
   /** The path after all symbolic links. Its end need not exist. */
@@ -62,6 +65,8 @@ export interface Start {
   readonly isBound: boolean;
   /** The node makes the folder if it is missing. */
   readonly isMade: boolean;
+  /** The mount has a propagation: the task sees later mounts, or makes them itself. */
+  readonly propagates: boolean;
   /** The managers track the folder and expect no data in it, as after `skep volume forget`. */
   readonly isReleased: boolean;
 }
@@ -71,12 +76,12 @@ export interface Start {
  *
  * |   | first row that applies                                                   | verdict     |
  * |---|--------------------------------------------------------------------------|-------------|
- * | A | the folder is released, or skepd can't tell                              | `start`     |
+ * | A | the folder is released, the mount propagates, or skepd can't tell        | `start`     |
  * | B | a plain bind mount lacks its source, so the engine will reject the task  | `start`     |
  * | C | the path is below the noted mount point, and nothing is mounted there    | `unmounted` |
  * | D | it is the noted folder or has content, or the service has not written it | `start`     |
  * | E | it is an empty folder at another mount point                             | `replaced`  |
- * | F | it is an empty folder on a local disk, which a volume binds              | `replaced`  |
+ * | F | it is an empty folder on a lasting disk, which a volume binds            | `replaced`  |
  * | G | anything else, which a folder's home decides                             | `start`     |
  */
 export function decideStart(
@@ -86,13 +91,14 @@ export function decideStart(
 ): "start" | "unmounted" | "replaced" {
   const { kind, realPath, table, birth, isEmpty } = source;
   const now = locationOf(table, realPath);
-  if (start.isReleased || kind === "unknown" || now === undefined) return "start";
+  if (start.isReleased || start.propagates || kind === "unknown" || now === undefined)
+    return "start";
   if (kind === "missing" && !start.isMade && !start.isBound) return "start";
   const isOnOuterMount = now.point !== note.point && isInFolder(note.point, now.point);
   if (isOnOuterMount && isAtOrIn(realPath, note.point) && birth !== note.birth) return "unmounted";
   const hasWritten = start.writes && start.serviceId === note.serviceId;
   if (birth === note.birth || !isEmpty || !hasWritten) return "start";
   if (now.point !== note.point) return "replaced";
-  const isOnLocalDisk = now.type !== "tmpfs" && !hasServer(now.type);
-  return start.isBound && isOnLocalDisk ? "replaced" : "start";
+  const isScratch = SCRATCH_TYPES.includes(now.type) || isInFolder(realPath, "/tmp");
+  return start.isBound && !isScratch && !hasServer(now.type) ? "replaced" : "start";
 }

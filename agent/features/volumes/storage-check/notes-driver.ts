@@ -14,7 +14,7 @@ import type { Disk } from "../../../volumes/disk.ts";
 import { decideStart, type SeenSource, type SourceNote } from "./decisions.ts";
 import type { Source } from "./sources-driver.ts";
 
-interface NotePorts {
+export interface NotePorts {
   readonly folder: string;
   readonly hostname: string;
   readonly disk: Pick<Disk, "readText" | "writeText">;
@@ -47,6 +47,7 @@ export class SourceNotes {
       writes: mount.ReadOnly !== true,
       isBound: kind === "bound",
       isMade: mount.BindOptions?.CreateMountpoint === true,
+      propagates: /shared|slave/.test(mount.BindOptions?.Propagation ?? ""),
       isReleased: checks.some(({ name, mustExist }) => shownName(name) === path && !mustExist),
     };
     const source = await lookAtSource(path, signal);
@@ -93,6 +94,6 @@ export class SourceNotes {
 }
 
 /** A one-off run or a step goes by the notes of its service. */
-function ownerOf({ task, spec }: KnownTask): string {
+export function ownerOf({ task, spec }: KnownTask): string {
   return runOf(spec)?.Service ?? ownerOfStep(spec) ?? task.serviceName;
 }

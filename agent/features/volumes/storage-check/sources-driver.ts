@@ -3,7 +3,6 @@ import { createHash } from "node:crypto";
 import { join } from "node:path";
 import { isBind, plainPath } from "../../../../shared/domain/labels/api-access.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
-import { mountsOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { boundFolderOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import {
   namesOtherStorage,
@@ -11,7 +10,6 @@ import {
 } from "../../../../shared/domain/volumes/substitutes.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
-import type { RunnableTask } from "../../../runtime/runtime.ts";
 import type { RuntimeVolumes } from "../../../runtime/runtime-volumes.ts";
 
 export type Volumes = Pick<RuntimeVolumes, "find" | "lastUsedName" | "ignoresMountOptions">;
@@ -20,17 +18,6 @@ export interface Source {
   /** `bound` is a volume that binds a folder. */
   readonly kind: "bind" | "bound" | "volume";
   readonly path: string;
-}
-
-/** See shared/domain/volumes/substitutes.ts. */
-export async function withSubstitutes(
-  volumes: Volumes,
-  runnable: RunnableTask,
-  signal: AbortSignal,
-): Promise<RunnableTask> {
-  const mounts: Mount[] = [];
-  for (const mount of mountsOf(runnable.spec)) mounts.push(await asMounted(volumes, mount, signal));
-  return mounts.length === 0 ? runnable : { ...runnable, spec: withMounts(runnable.spec, mounts) };
 }
 
 /** Returns the mount with the name of the volume that a new container must get. */

@@ -7,6 +7,7 @@ import {
   mountedAt,
 } from "../../../../shared/domain/volumes/mount-table.ts";
 import { namesOtherStorage } from "../../../../shared/domain/volumes/substitutes.ts";
+import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type {
   ChangedMount,
   StorageChange,
@@ -80,7 +81,8 @@ export class MountWatch {
       const volume = name === undefined ? undefined : await volumes.find(name, this.#signal);
       if (volume !== undefined && namesOtherStorage(this.#mount, volume.options)) {
         this.#isSettled = true;
-        return { change: "options", source: this.#mount.Source ?? "" };
+        const change = volume.identity === EXTERNAL ? "options" : "plain";
+        return { change, source: this.#mount.Source ?? "" };
       }
       const mount = name === undefined ? this.#mount : { ...this.#mount, Source: name };
       this.#source = await sourceOf(volumes, mount, this.#signal);
