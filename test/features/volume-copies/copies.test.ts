@@ -3,8 +3,9 @@
 import { afterEach, describe, expect, test } from "vitest";
 import { mounting } from "../../lib/volume-cluster.ts";
 import { followAdvice } from "../volumes/data-model/advice.ts";
-import { Operator, SERVICE, type Setup, STACK } from "../volumes/data-model/operator.ts";
+import { Operator, SERVICE, type Setup } from "../volumes/data-model/operator.ts";
 import { parseSequence } from "../volumes/data-model/play.ts";
+import { STACK } from "../volumes/data-model/project/compose-file.ts";
 import { take } from "../volumes/data-model/steps.ts";
 
 const DAY_MS = 86_400_000;

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { HandshakeWatch } from "./handshake-watch.ts";
 
 /** The attempts and answers of a round: all, some or none get in, a few are lost, or nobody comes. */
-const ROUNDS = { A: [5, 5], S: [12, 1], N: [5, 0], F: [6, 5], ".": [0, 0] };
+const ROUNDS = { A: [5, 5], S: [12, 1], N: [5, 0], F: [6, 5], 1: [1, 0], ".": [0, 0] };
 
 test.each([
   ["an edge without visitors", ".".repeat(12), false, 2],
@@ -11,7 +11,7 @@ test.each([
   ["a rate limit", "AAASSSSS", true, 6],
   ["a host that is closed when the first visitor comes", ".NNNNNNNNN", true, 5],
   ["a few lost attempts", "AFFFFFFFF", false, 4],
-  ["one client's retransmissions", "ANN.N..N...N", false, 6],
+  ["one client's retransmissions", "AN111", false, 5],
   ["a repair", "ANNNNA", false, 6],
   ["a short pause of the visitors", "ANNNN...", true, 8],
   ["visitors who stay away", "ANNNN....", false, 9],

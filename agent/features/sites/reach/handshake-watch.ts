@@ -13,7 +13,8 @@ export interface Handshakes {
 
 /** A reading starts a process, so it is rare while the requests keep their pace. */
 const ROUNDS_PER_READING = 6;
-/** One client's retransmissions don't span this many rounds in a row. */
+/** The retransmissions of one connection don't reach this count for so many readings in a row. */
+const MIN_UNANSWERED = 3;
 const FAILING_READINGS = 4;
 /** A failure ends after this many readings without any visitor. */
 const QUIET_READINGS = 4;
@@ -42,7 +43,7 @@ export class HandshakeWatch {
     const answered = Math.max(0, totals.answered - last.answered);
     const unanswered = Math.max(0, totals.asked - last.asked - answered);
     this.#quiet = answered + unanswered === 0 ? this.#quiet + 1 : 0;
-    if (unanswered > answered) this.#failing++;
+    if (unanswered > answered && unanswered >= MIN_UNANSWERED) this.#failing++;
     else if (answered > 0 || !this.isFailing || this.#quiet >= QUIET_READINGS) this.#failing = 0;
     const isSuspect = this.isFailing || unanswered > answered / 10;
     this.#roundsToReading = isSuspect ? 1 : ROUNDS_PER_READING;
