@@ -207,7 +207,7 @@ describe("skep", () => {
     );
     expect(await counts()).toBe("2/2\n1/1");
     if (!skipBecause(findCommand("script") ? undefined : "a terminal needs script")) {
-      const typed = `${process.execPath} ${SKEP} -H ${cluster.node(0).host} scale -p shop app=1 db=2`;
+      const typed = `CI= ${process.execPath} ${SKEP} -H ${cluster.node(0).host} scale -p shop app=1 db=2`;
       const declined = await runCommand("script", ["-qec", typed, "/dev/null"], { input: "n\n" });
       expect(declined.stdout).toMatch(/shop_app scaled to 1.*not scaled: shop_db/s);
       expect(declined.code).toBe(1);

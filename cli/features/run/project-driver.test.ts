@@ -21,7 +21,7 @@ function open() {
   const db = { ID: "db", SkepStoppedAt: "then", Spec: { Name: "shop_db" } };
   const writes = [];
   const call = async (path, { method, query, body } = {}) => {
-    if (body?.Check) return { Refusals: [], Warnings: [] };
+    if (body?.Check) return { Refusals: [], Warnings: [], Services: [] };
     if (method !== "POST") return path === "/services" ? [db] : [];
     writes.push([path, query?.guard]);
     throw REFUSAL;

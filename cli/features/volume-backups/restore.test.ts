@@ -5,6 +5,7 @@ import { registerRestore } from "./restore.ts";
 const ANSWERS = {
   "/nodes": [{ Spec: { Role: "manager" }, ManagerStatus: {}, FeatureLevel: 5 }],
   "/services": [{ Spec: { Name: "shop_db", Labels: { "com.docker.stack.namespace": "shop" } } }],
+  "/skep/v1/access/self": {},
   "/skep/v1/volumes": [
     { Name: "mounted", NodeID: "", Services: ["db"] },
     { Name: "homed", NodeID: "n", Services: [] },

@@ -17,7 +17,14 @@ export class Terminal {
   /** @param enter the command prefix of a system that has util-linux's `script` */
   constructor(enter: readonly string[], commandLine: string, answers: readonly Answer[] = []) {
     const script = ["script", "-qfec", `stty cols 120 rows 40; ${commandLine}`, "/dev/null"];
-    const [command = "", ...args] = [...enter, "env", "TERM=xterm", "SHELL=/bin/bash", ...script];
+    const [command = "", ...args] = [
+      ...enter,
+      "env",
+      "CI=",
+      "TERM=xterm",
+      "SHELL=/bin/bash",
+      ...script,
+    ];
     this.#child = spawn(command, args);
     this.#child.stdin.on("error", () => {}); // it has ended
     this.#child.on("close", (code) => {

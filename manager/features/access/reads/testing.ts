@@ -279,7 +279,7 @@ export async function teamsForTest() {
   const idle = { refresh() {}, isRefreshing() {}, measurementOf() {}, failureOf() {} };
   views.publish(
     COPIES_VIEW,
-    { ...idle, holdings: new Map([[NODE_ID, new Map(held)]]) },
+    { ...idle, hasListed: () => true, holdings: new Map([[NODE_ID, new Map(held)]]) },
     life.signal,
   );
   await clock.advance(6_000);

@@ -101,7 +101,7 @@ async function movedTag(stage: Stage): Promise<void> {
   assert.match(refusal, doubt);
   assert.doesNotMatch(refusal, /moved_cache/);
   assert.match(
-    await refused(shell(stage, folder, 'echo n | script -qec "skep up" /dev/null')),
+    await refused(shell(stage, folder, 'echo n | CI= script -qec "skep up" /dev/null')),
     doubt,
   );
   await ok(stage.skepIn(folder, "up", "--careful", "--pull", "missing"));

@@ -27,7 +27,7 @@ const hasVolumes = (host: Host, names: string): Promise<boolean> =>
 /** Runs `skep` on a terminal, and types the answer. */
 async function onTerminal({ manager }: Stage, answer: string, words: string): Promise<string> {
   const command = `${process.execPath} ${SKEP} -H ${manager.host} ${words}`;
-  const script = `echo ${answer} | script -qec "$0" /dev/null`;
+  const script = `echo ${answer} | CI= script -qec "$0" /dev/null`;
   return (await manager.run("sh", "-c", script, command)).stdout;
 }
 
