@@ -94,6 +94,6 @@ export async function guarded<Answer>(
 }
 
 /** Returns a context in which a guard warns or refuses, but never asks. */
-export function unasked(context: CliContext): CliContext {
+export function withoutQuestions(context: CliContext): CliContext {
   return { ...context, interactive: false };
 }

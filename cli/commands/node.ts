@@ -7,7 +7,7 @@ import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { nodeTroubleOf } from "../api/api-verdict.ts";
-import { type GuardOptions, guarded, unasked, withGuards } from "../api/guard-driver.ts";
+import { type GuardOptions, guarded, withGuards, withoutQuestions } from "../api/guard-driver.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
 import { requireLevel } from "../api/node-versions.ts";
 import { addTasks } from "../api/task-rows.ts";
@@ -98,7 +98,7 @@ async function update(context: CliContext, name: string, options: UpdateOptions)
   const added = parsePairs(labelAdd, "--label-add");
   if (options.careful) await requireLevel(context, 6, "--careful");
   // A drain loses no data, so a terminal does not ask.
-  const answer = await guarded(unasked(context), options, async (guard) => {
+  const answer = await guarded(withoutQuestions(context), options, async (guard) => {
     const { ID, Version, Spec } = await getNode(context, name);
     const Labels = { ...Spec.Labels, ...added };
     for (const key of labelRm) {

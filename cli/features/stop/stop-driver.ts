@@ -11,7 +11,7 @@ import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/tas
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
-import { type GuardOptions, guarded, unasked } from "../../api/guard-driver.ts";
+import { type GuardOptions, guarded, withoutQuestions } from "../../api/guard-driver.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, filtersQuery, warn } from "../../context/context.ts";
@@ -54,7 +54,7 @@ export async function checkChange(
   guards: GuardOptions,
 ): Promise<void> {
   if (request.Services.length === 0) return;
-  await changeServices(unasked(context), verb, { ...request, Check: true }, guards);
+  await changeServices(withoutQuestions(context), verb, { ...request, Check: true }, guards);
 }
 
 async function send(
