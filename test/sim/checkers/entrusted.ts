@@ -25,7 +25,7 @@ export function checkEntrusted(
     if (change.table !== "task" || change.kind === "remove") continue;
     const { before, after } = change;
     if (isChanged("service", after.serviceId) || isChanged("node", after.nodeId)) continue;
-    if (before === undefined && isOlder(tx, after)) {
+    if (before === undefined && isOlder(tx, after, changes)) {
       return new Violation("no older spec unasked", `${after.id} has version ${after.specVersion}`);
     }
     const ends = before?.status.state === "running" && isWanted(before) && !isWanted(after);
@@ -41,7 +41,7 @@ export function checkEntrusted(
  * A canary and a hold ask for the previous spec. An update leaves a slot its own while it is paused,
  * and while the new spec has yet to show that it can start there.
  */
-function isOlder(tx: Tx, task: Task): boolean {
+function isOlder(tx: Tx, task: Task, changes: ChangeBatch["changes"]): boolean {
   const service = tx.get("service", task.serviceId);
   if (service === undefined || task.specVersion >= service.specVersion) return false;
   if ((service.canary ?? service.hold) !== undefined) return false;
@@ -51,9 +51,13 @@ function isOlder(tx: Tx, task: Task): boolean {
   if (state.endsWith("paused")) return own.length === 0;
   const isBeside = (one: Task): boolean => (one.slot || one.nodeId) === (task.slot || task.nodeId);
   const next = others.filter(({ specVersion }) => specVersion === service.specVersion);
+  // The orchestrator cannot know of a start that is committed with its own decision.
+  const hasRun = (one: Task): boolean => {
+    const known = changes.find(({ before }) => before?.id === one.id)?.before ?? one;
+    return known.status.state === "running" && one.status.state === "running";
+  };
   const isUnproven =
-    !next.some(({ status }) => status.state === "running") ||
-    next.some((one) => isBeside(one) && one.status.state === "rejected");
+    !next.some(hasRun) || next.some((one) => isBeside(one) && one.status.state === "rejected");
   return state.endsWith("completed") || !isUnproven || !own.some(isBeside);
 }
 
