@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { digestOfSources } from "./build-sources-driver.ts";
-import { needsNewerSyntax } from "./dockerfile.ts";
+import { imagesReadBy, needsNewerSyntax } from "./dockerfile.ts";
 
 function digestWith(files: Record<string, string>, build = {}) {
   const context = tempFolder();
@@ -65,4 +65,12 @@ test.each([
   ["FROM db\n# COPY --link a /a\nRUN cp --link a b && exit $((1 <<2))", false],
 ])("%j is too new for Docker 20.10: %s", (dockerfile, expected) => {
   expect(needsNewerSyntax(dockerfile)).toBe(expected);
+});
+
+test.each([
+  ["FROM base AS base\nFROM base", ["base"]],
+  ["FROM db AS Build\nFROM scratch\nCOPY --from=build a b", ["db"]],
+  ["ARG V=16\r\nFROM --platform=x db:$V\r\nRUN --mount=from=tools,dst=/t a", ["db:16", "tools"]],
+])("%j reads the images %j", (dockerfile, images) => {
+  expect(imagesReadBy(dockerfile)).toEqual(images);
 });

@@ -35,14 +35,17 @@ export function pathsReadBy(dockerfile: string): readonly string[] | undefined {
 /** Returns the images that the build starts from or copies from, if it can tell their names. */
 export function imagesReadBy(dockerfile: string, args: Build["args"] = {}): readonly string[] {
   const text = instructionsOf(dockerfile).join("\n").replace(/["']/g, "");
-  const all = (pattern: RegExp): readonly string[] =>
-    [...text.matchAll(pattern)].flatMap(([, found]) => found ?? []);
+  const all = (pattern: RegExp, end?: number): readonly string[] =>
+    [...text.slice(0, end).matchAll(pattern)].flatMap(([, found]) => found ?? []);
   const argument = (_match: string, name: string, fallback = ""): string =>
     (args[name] ?? all(new RegExp(`^ARG.*\\s${name}=(\\S*)`, "gim"))[0]) || fallback;
-  const stages = ["scratch", ...all(/^FROM\s.*\sAS\s+(\S+)/gim)];
-  return [...all(/^FROM\s+(?:--\S+\s+)*(\S+)/gim), ...all(/[-,=]from=([^\s,]+)/g)]
-    .map((image) => image.replace(/\$\{?(\w+)(?::-([^}]*))?\}?/g, argument))
-    .filter((image) => /^[a-z\d][\w./:@-]*[a-z\d]$/i.test(image) && !stages.includes(image));
+  return [...text.matchAll(/(?:^FROM\s+(?:--\S+\s+)*|[-,=]from=)([^\s,]+)/gim)].flatMap((use) => {
+    const image = (use[1] ?? "").replace(/\$\{?(\w+)(?::-([^}]*))?\}?/g, argument);
+    // Only earlier stages count, because `FROM base AS base` starts from an image.
+    const stages = ["scratch", ...all(/^FROM\s.*\sAS\s+(\S+)/gim, use.index)];
+    const isStage = stages.some((stage) => stage.toLowerCase() === image.toLowerCase());
+    return /^[a-z\d][\w./:@-]*[a-z\d]$/i.test(image) && !isStage ? image : [];
+  });
 }
 
 function pathsOf(instruction: string): readonly string[] {
