@@ -78,7 +78,7 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     await page.getByRole("combobox").selectOption({ index: 1 });
     await press("Roll back to version 1");
     await expect.poll(() => server.calls.length).toBe(1);
-    expect(server.calls[0]?.path).toMatch(/^\/skep\/v1\/services\/\w+\/rollback$/);
+    expect(server.calls[0]?.path).toMatch(/^\/skep\/v1\/services\/\w+\/rollback\?warnings=1$/);
     expect(server.calls[0]?.body).toEqual({ To: 1 });
   });
 
