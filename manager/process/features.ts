@@ -24,6 +24,7 @@ import { MIGRATION } from "../features/migration/feature.ts";
 import { NOTIFY } from "../features/notify/feature.ts";
 import { PROBLEMS } from "../features/problems/feature.ts";
 import { REBALANCE } from "../features/rebalance/feature.ts";
+import { RESTORE_ON_LOSS } from "../features/restore-on-loss/feature.ts";
 import { RUN } from "../features/run/feature.ts";
 import { SECRET_ROLLOUTS } from "../features/secret-rollouts/feature.ts";
 import { SETTINGS } from "../features/settings/feature.ts";
@@ -67,6 +68,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   VOLUME_MOVES,
   VOLUME_COPIES,
   VOLUME_BACKUPS,
+  RESTORE_ON_LOSS,
   CLUSTER_BACKUPS,
   SECRET_ROLLOUTS,
   RECOVERY,

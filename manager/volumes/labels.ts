@@ -1,5 +1,11 @@
 /** The labels that say how a service's tasks stay with their local volumes. See policy.ts. */
-import { type Label, oneOf, SWITCH } from "../../shared/domain/labels/service-labels.ts";
+import {
+  DURATION,
+  type Label,
+  lacks,
+  oneOf,
+  SWITCH,
+} from "../../shared/domain/labels/service-labels.ts";
 
 export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow"> = {
   name: "skep.volume",
@@ -16,4 +22,17 @@ export const REPLICATED_LABEL: Label<"on" | "off"> = {
   ...SWITCH,
   about:
     "Says that a replica with an empty volume [gets the data from the others](../guides/volumes.md#replicas-that-copy-their-data).",
+};
+
+/** The value is the greatest age of a backup that the leader restores unasked, in milliseconds. */
+export const RESTORE_LABEL: Label<number> = {
+  name: "skep.backup.restore",
+  level: 6,
+  otherWords: ["backupautorestore", "autorestore", "restore"],
+  ...DURATION,
+  examples: ["15m"],
+  misplaced: (spec) => lacks(spec, "skep.backup"),
+  about:
+    "When their node is lost, the volumes are [restored automatically](../guides/restore-on-loss.md), " +
+    "from a backup that was at most that old.",
 };

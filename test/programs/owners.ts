@@ -105,6 +105,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["volume-moves"],
     tests: e2e("order-and-balance"),
   },
+  "restore-on-loss": { onHosts: "skep.backup", scenarios: ["data-model"] },
   run: {
     onHosts: "skep run",
     scenarios: ["run"],

@@ -15,6 +15,7 @@ export const LABELS = {
   backupPassword: { name: "skep.backup.password" },
   backupPause: { name: "skep.backup.pause" },
   backupRepository: { name: "skep.backup.repository" },
+  backupRestore: { name: "skep.backup.restore", otherWords: ["backupautorestore","autorestore","restore"] },
   backupSshKey: { name: "skep.backup.ssh-key" },
   backupTimezone: { name: "skep.backup.timezone", otherWords: ["backuptz"] },
   copiedFolders: { name: "skep.copied-folders" },
