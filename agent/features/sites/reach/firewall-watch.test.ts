@@ -22,6 +22,7 @@ test.each([
   ["a late request on an old connection", "OOccCcc", true, 4],
   ["rules that let requests in after all", `OOcc${"C".repeat(66)}cc`, false, 69],
   ["a single request long after the port has closed", `OOcc${"c".repeat(70)}Ccc`, true, 39],
+  ["half a minute of requests, long after", `OOcc${"c".repeat(70)}CCCCCCcc`, false, 44],
   ["single requests, minutes apart", `OOcc${`${"c".repeat(70)}C`.repeat(7)}cc`, true, 255],
   ["rules that always looked closed", "CCcccc", false, 2],
   ["a port that closes without visitors", `o${"c".repeat(60)}`, true, 2],
