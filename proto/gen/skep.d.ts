@@ -2360,6 +2360,8 @@ export namespace skep {
 
             hasRecordedCopies: boolean;
 
+            loss?: (skep.v1.MoveLoss.$Properties|null);
+
             static encode(message: skep.v1.VolumeMove.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeMove & skep.v1.VolumeMove.$Shape;
@@ -2407,10 +2409,44 @@ export namespace skep {
 
                 hasRecordedCopies?: (boolean|null);
 
+                loss?: (skep.v1.MoveLoss.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.VolumeMove.$Properties;
+        }
+
+        interface IMoveLoss extends skep.v1.MoveLoss.$Properties {
+        }
+
+        class MoveLoss {
+
+            constructor(properties?: skep.v1.MoveLoss.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            fromMs: number;
+
+            untilMs: number;
+
+            static encode(message: skep.v1.MoveLoss.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MoveLoss & skep.v1.MoveLoss.$Shape;
+        }
+
+        namespace MoveLoss {
+
+            interface $Properties {
+
+                fromMs?: (number|null);
+
+                untilMs?: (number|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.MoveLoss.$Properties;
         }
 
         interface IMovedVolume extends skep.v1.MovedVolume.$Properties {
@@ -2794,6 +2830,8 @@ export namespace skep {
 
             listed?: (skep.v1.ListedBackup.$Properties|null);
 
+            missingOn: string;
+
             static encode(message: skep.v1.VolumeBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeBackup & skep.v1.VolumeBackup.$Shape;
@@ -2826,6 +2864,8 @@ export namespace skep {
                 acceptedSnapshot?: (string|null);
 
                 listed?: (skep.v1.ListedBackup.$Properties|null);
+
+                missingOn?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -3030,6 +3070,8 @@ export namespace skep {
 
             makesRepository: boolean;
 
+            isStill: boolean;
+
             static encode(message: skep.v1.BackupRun.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.BackupRun & skep.v1.BackupRun.$Shape;
@@ -3050,6 +3092,8 @@ export namespace skep {
                 place?: (string|null);
 
                 makesRepository?: (boolean|null);
+
+                isStill?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -3128,6 +3172,8 @@ export namespace skep {
 
             place: string;
 
+            stillRun: string;
+
             static encode(message: skep.v1.GoodBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.GoodBackup & skep.v1.GoodBackup.$Shape;
@@ -3150,6 +3196,8 @@ export namespace skep {
                 pausedMs?: (number|null);
 
                 place?: (string|null);
+
+                stillRun?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -7130,6 +7130,8 @@ export const skep = $root.skep = (() => {
 
             VolumeMove.prototype.hasRecordedCopies = false;
 
+            VolumeMove.prototype.loss = null;
+
             VolumeMove.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -7176,6 +7178,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 18, wireType 0 =*/144).bool(message.isCancelled);
                 if (message.hasRecordedCopies != null && $Object.hasOwnProperty.call(message, "hasRecordedCopies") && message.hasRecordedCopies !== false)
                     writer.uint32(/* id 40, wireType 0 =*/320).bool(message.hasRecordedCopies);
+                if (message.loss != null && $Object.hasOwnProperty.call(message, "loss"))
+                    $root.skep.v1.MoveLoss.encode(message.loss, writer.uint32(/* id 100, wireType 2 =*/802).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7376,6 +7380,12 @@ export const skep = $root.skep = (() => {
                                 delete message.hasRecordedCopies;
                             continue;
                         }
+                    case 100: {
+                            if (wireType !== 2)
+                                break;
+                            message.loss = $root.skep.v1.MoveLoss.decode(reader, reader.size(), $undefined, _depth + 1, message.loss);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -7394,6 +7404,101 @@ export const skep = $root.skep = (() => {
             };
 
             return VolumeMove;
+        })();
+
+        v1.MoveLoss = (function() {
+
+            const MoveLoss = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            MoveLoss.prototype.fromMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            MoveLoss.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            MoveLoss.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.fromMs != null && $Object.hasOwnProperty.call(message, "fromMs") && (typeof message.fromMs === "object" ? message.fromMs.low || message.fromMs.high : message.fromMs !== 0))
+                    writer.uint32(/* id 1, wireType 0 =*/8).int64(message.fromMs);
+                if (message.untilMs != null && $Object.hasOwnProperty.call(message, "untilMs") && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int64(message.untilMs);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            MoveLoss.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.MoveLoss();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.fromMs = value;
+                            else
+                                delete message.fromMs;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.untilMs = value;
+                            else
+                                delete message.untilMs;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return MoveLoss;
         })();
 
         v1.MovedVolume = (function() {
@@ -8490,6 +8595,8 @@ export const skep = $root.skep = (() => {
 
             VolumeBackup.prototype.listed = null;
 
+            VolumeBackup.prototype.missingOn = "";
+
             VolumeBackup.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -8521,6 +8628,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 83, wireType 2 =*/666).string(message.acceptedSnapshot);
                 if (message.listed != null && $Object.hasOwnProperty.call(message, "listed"))
                     $root.skep.v1.ListedBackup.encode(message.listed, writer.uint32(/* id 89, wireType 2 =*/714).fork(), _depth + 1).ldelim();
+                if (message.missingOn != null && $Object.hasOwnProperty.call(message, "missingOn") && message.missingOn !== "")
+                    writer.uint32(/* id 100, wireType 2 =*/802).string(message.missingOn);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8639,6 +8748,15 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.listed = $root.skep.v1.ListedBackup.decode(reader, reader.size(), $undefined, _depth + 1, message.listed);
+                            continue;
+                        }
+                    case 100: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.missingOn = value;
+                            else
+                                delete message.missingOn;
                             continue;
                         }
                     }
@@ -9215,6 +9333,8 @@ export const skep = $root.skep = (() => {
 
             BackupRun.prototype.makesRepository = false;
 
+            BackupRun.prototype.isStill = false;
+
             BackupRun.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -9234,6 +9354,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 80, wireType 2 =*/642).string(message.place);
                 if (message.makesRepository != null && $Object.hasOwnProperty.call(message, "makesRepository") && message.makesRepository !== false)
                     writer.uint32(/* id 81, wireType 0 =*/648).bool(message.makesRepository);
+                if (message.isStill != null && $Object.hasOwnProperty.call(message, "isStill") && message.isStill !== false)
+                    writer.uint32(/* id 100, wireType 0 =*/800).bool(message.isStill);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9319,6 +9441,15 @@ export const skep = $root.skep = (() => {
                                 message.makesRepository = value;
                             else
                                 delete message.makesRepository;
+                            continue;
+                        }
+                    case 100: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isStill = value;
+                            else
+                                delete message.isStill;
                             continue;
                         }
                     }
@@ -9511,6 +9642,8 @@ export const skep = $root.skep = (() => {
 
             GoodBackup.prototype.place = "";
 
+            GoodBackup.prototype.stillRun = "";
+
             GoodBackup.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -9532,6 +9665,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).int64(message.pausedMs);
                 if (message.place != null && $Object.hasOwnProperty.call(message, "place") && message.place !== "")
                     writer.uint32(/* id 80, wireType 2 =*/642).string(message.place);
+                if (message.stillRun != null && $Object.hasOwnProperty.call(message, "stillRun") && message.stillRun !== "")
+                    writer.uint32(/* id 100, wireType 2 =*/802).string(message.stillRun);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9626,6 +9761,15 @@ export const skep = $root.skep = (() => {
                                 message.place = value;
                             else
                                 delete message.place;
+                            continue;
+                        }
+                    case 100: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.stillRun = value;
+                            else
+                                delete message.stillRun;
                             continue;
                         }
                     }

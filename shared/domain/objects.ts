@@ -56,6 +56,7 @@ export type {
   MigrationPlace,
   MountRecord,
   MovedVolume,
+  MoveLoss,
   MoveSnapshot,
   Network,
   NetworkAttachment,

@@ -786,11 +786,13 @@ export interface VolumeMove {
   readonly startedMs?: Instant;
   /** when the homes changed, or the move was given up */
   readonly releasedMs?: Instant;
-  /** a person restores while the old home is down, removed or absent */
+  /** it restores while the old home is down, removed or absent */
   readonly isSourceLost: boolean;
   readonly isCancelled: boolean;
   /** what it left on the nodes has VolumeCopy records */
   readonly hasRecordedCopies?: boolean;
+  /** set if the leader restores unasked, for skep.backup.restore */
+  readonly loss?: MoveLoss;
 }
 
 export function encodeVolumeMove(value: VolumeMove): skep.v1.VolumeMove.$Properties {
@@ -815,6 +817,7 @@ export function encodeVolumeMove(value: VolumeMove): skep.v1.VolumeMove.$Propert
   if (value.startedMs !== undefined) wire.startedMs = value.startedMs;
   if (value.releasedMs !== undefined) wire.releasedMs = value.releasedMs;
   if (value.hasRecordedCopies !== undefined) wire.hasRecordedCopies = value.hasRecordedCopies;
+  if (value.loss !== undefined) wire.loss = encodeMoveLoss(value.loss);
   return wire;
 }
 
@@ -840,6 +843,7 @@ export function decodeVolumeMove(wire: skep.v1.VolumeMove.$Properties): VolumeMo
   if (wire.startedMs) value.startedMs = wire.startedMs;
   if (wire.releasedMs) value.releasedMs = wire.releasedMs;
   if (wire.hasRecordedCopies) value.hasRecordedCopies = wire.hasRecordedCopies;
+  if (wire.loss) value.loss = decodeMoveLoss(wire.loss);
   return value;
 }
 
@@ -866,6 +870,8 @@ export interface VolumeBackup {
   /** the operator has accepted its size */
   readonly acceptedSnapshot?: string;
   readonly listed?: ListedBackup;
+  /** this node does not see the last snapshot in the repository's folder */
+  readonly missingOn?: string;
 }
 
 export function encodeVolumeBackup(value: VolumeBackup): skep.v1.VolumeBackup.$Properties {
@@ -883,6 +889,7 @@ export function encodeVolumeBackup(value: VolumeBackup): skep.v1.VolumeBackup.$P
   if (value.drop !== undefined) wire.drop = encodeSizeDrop(value.drop);
   if (value.acceptedSnapshot !== undefined) wire.acceptedSnapshot = value.acceptedSnapshot;
   if (value.listed !== undefined) wire.listed = encodeListedBackup(value.listed);
+  if (value.missingOn !== undefined) wire.missingOn = value.missingOn;
   return wire;
 }
 
@@ -901,6 +908,7 @@ export function decodeVolumeBackup(wire: skep.v1.VolumeBackup.$Properties): Volu
   if (wire.drop) value.drop = decodeSizeDrop(wire.drop);
   if (wire.acceptedSnapshot) value.acceptedSnapshot = wire.acceptedSnapshot;
   if (wire.listed) value.listed = decodeListedBackup(wire.listed);
+  if (wire.missingOn) value.missingOn = wire.missingOn;
   return value;
 }
 
@@ -2858,6 +2866,30 @@ export function decodeMovedVolume(wire: skep.v1.MovedVolume.$Properties): MovedV
   return value;
 }
 
+/** The writes of this period are not in the snapshots of an automatic restore. */
+export interface MoveLoss {
+  /** the snapshots had all data at this time */
+  readonly fromMs: Instant;
+  /** the old home's last heartbeat was no later */
+  readonly untilMs: Instant;
+}
+
+export function encodeMoveLoss(value: MoveLoss): skep.v1.MoveLoss.$Properties {
+  const wire: skep.v1.MoveLoss.$Properties = {
+    fromMs: value.fromMs,
+    untilMs: value.untilMs,
+  };
+  return wire;
+}
+
+export function decodeMoveLoss(wire: skep.v1.MoveLoss.$Properties): MoveLoss {
+  const value: Draft<MoveLoss> = {
+    fromMs: wire.fromMs ?? 0,
+    untilMs: wire.untilMs ?? 0,
+  };
+  return value;
+}
+
 export interface BackupRun {
   /** the volumes of one task share a run */
   readonly id: string;
@@ -2868,6 +2900,8 @@ export interface BackupRun {
   readonly place?: string;
   /** the operator allows a new repository */
   readonly makesRepository?: boolean;
+  /** its tasks are paused or stopped; set only for skep.backup.restore */
+  readonly isStill?: boolean;
 }
 
 export function encodeBackupRun(value: BackupRun): skep.v1.BackupRun.$Properties {
@@ -2879,6 +2913,7 @@ export function encodeBackupRun(value: BackupRun): skep.v1.BackupRun.$Properties
   };
   if (value.place !== undefined) wire.place = value.place;
   if (value.makesRepository !== undefined) wire.makesRepository = value.makesRepository;
+  if (value.isStill !== undefined) wire.isStill = value.isStill;
   return wire;
 }
 
@@ -2891,6 +2926,7 @@ export function decodeBackupRun(wire: skep.v1.BackupRun.$Properties): BackupRun 
   };
   if (wire.place) value.place = wire.place;
   if (wire.makesRepository) value.makesRepository = wire.makesRepository;
+  if (wire.isStill) value.isStill = wire.isStill;
   return value;
 }
 
@@ -2942,6 +2978,8 @@ export interface GoodBackup {
   readonly pausedMs: Instant;
   /** a hash of where its repository is */
   readonly place?: string;
+  /** its run, if that was still and the volume has had no other data since */
+  readonly stillRun?: string;
 }
 
 export function encodeGoodBackup(value: GoodBackup): skep.v1.GoodBackup.$Properties {
@@ -2954,6 +2992,7 @@ export function encodeGoodBackup(value: GoodBackup): skep.v1.GoodBackup.$Propert
     pausedMs: value.pausedMs,
   };
   if (value.place !== undefined) wire.place = value.place;
+  if (value.stillRun !== undefined) wire.stillRun = value.stillRun;
   return wire;
 }
 
@@ -2967,6 +3006,7 @@ export function decodeGoodBackup(wire: skep.v1.GoodBackup.$Properties): GoodBack
     pausedMs: wire.pausedMs ?? 0,
   };
   if (wire.place) value.place = wire.place;
+  if (wire.stillRun) value.stillRun = wire.stillRun;
   return value;
 }
 
