@@ -30,6 +30,8 @@ export interface SurveyRequest {
 export interface Survey {
   /** As in a folder's identity. Undefined if nothing is at the path. */
   readonly birth: string | undefined;
+  /** The mtime of the path itself. A folder's tells when an entry was last added or removed. */
+  readonly modifiedMs?: number | undefined;
   /** That of the path, or of the nearest folder around it. */
   readonly device: number;
   /** Where the folder that was at the path is now, if that is beside it. */

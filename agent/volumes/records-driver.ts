@@ -12,7 +12,7 @@ export interface FolderNote {
   readonly device: number;
   /** When the first task started with it. */
   readonly firstMs: number;
-  /** Present if it had files, but no data: `Survey.newestMs`. */
+  /** Present if it had files, but no data: `Survey.newestMs`. 0 if it went away unused. */
   readonly suppliedMs?: number;
   /** True if it was there when the leader last checked a change of mounts. */
   readonly wasFound: boolean;

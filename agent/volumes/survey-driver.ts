@@ -42,7 +42,8 @@ export async function survey(request: SurveyRequest, signal: AbortSignal): Promi
       ? undefined
       : await findEntry(stats ? dirname(top) : nearest, request.birth);
   const device = (await stat(nearest)).dev;
-  return { ...(found ?? nothingFound()), birth, device, projectPath, renamedTo };
+  const modifiedMs = stats?.mtimeMs;
+  return { ...(found ?? nothingFound()), birth, modifiedMs, device, projectPath, renamedTo };
 }
 
 async function withoutLinks(root: string, path: string): Promise<string> {

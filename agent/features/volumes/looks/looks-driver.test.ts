@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
-import { statSync } from "node:fs";
-import { describe, expect, test, vi } from "vitest";
+import { closeSync, openSync, statSync } from "node:fs";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { unavailable } from "../../../../test/lib/machine.ts";
 import { tempFolder } from "../../../../test/lib/temp-folder.ts";
 import { HOST_DISK as disk } from "../../../volumes/folder-driver.ts";
@@ -116,6 +116,21 @@ describe("a missing folder", () => {
     ["E: was at its home", "d", "filled:1-1", "missing"],
   ])("without a note, %s", async (_name, source, identity, kind) => {
     expect(await (await deployed(":", source, false)).ask({ identity })).toBe(kind);
+  });
+
+  test.each([
+    ["B: was deleted unused", "rmdir d", "none"],
+    ["B: was renamed unused", "mv d e", "none"],
+    ["E: was written, and then deleted", "touch d/row; rm -r d", "missing"],
+  ])("under a running task, %s", async (_name, edit, kind) => {
+    const { cwd, ports, run, ask } = await deployed("mkdir d", "d");
+    const held = openSync(`${cwd}/d`, "r");
+    onTestFinished(() => closeSync(held));
+    run(edit);
+    ports.throughTask = () => `/proc/self/fd/${held}/.`;
+    expect(await ask()).toBe(kind);
+    ports.throughTask = () => undefined;
+    expect(await ask({ isLeft: true })).toBe(kind);
   });
 
   test("is read through the task that still has it, and may be mounted at its new path", async () => {

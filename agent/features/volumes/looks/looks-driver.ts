@@ -81,6 +81,7 @@ async function lookAtFolder(
   if (through !== undefined) {
     const held = await disk.survey({ root, path, subpath, sinceMs, through }, signal);
     if (held.size.files > 0) note = { ...noteOf(held, sinceMs), wasFound: !!note?.wasFound };
+    else if (note && wasNeverFilled(held, note)) note = { ...note, suppliedMs: 0 };
   }
   if (note) await writeNote(ports, path, { ...note, wasFound: note.wasFound && facts.isLeft });
   return { kind: judgeMissing({ ...facts, sinceMs }, note, found) };
@@ -89,6 +90,11 @@ async function lookAtFolder(
 /** People replace files and folders, as with an editor or a checkout. */
 function isPresent({ birth, size }: Survey, expected: string | undefined): boolean {
   return birth !== undefined && (birth === expected || size.files > 0);
+}
+
+/** A folder that `rm -r` or a move to another disk has emptied has a newer mtime. */
+function wasNeverFilled({ birth, isPartial, modifiedMs }: Survey, note: FolderNote): boolean {
+  return birth === note.birth && !isPartial && (modifiedMs ?? Infinity) < note.firstMs;
 }
 
 function contentOf({ birth, hasData, size, isPartial, example }: Survey): Content {

@@ -4,7 +4,7 @@
  * |   | the folder                                                               | content   |
  * |---|--------------------------------------------------------------------------|-----------|
  * | A | was there when the service left it, and has been deleted since           | `none`    |
- * | B | was in a project that is still there, and last had only supplied files   | `none`    |
+ * | B | was in a project that is still there, and had supplied files at most     | `none`    |
  * | C | is a source file of such a project by its name, and the node has no note | `none`    |
  * | D | was never on this node, as far as anybody knows                          | `absent`  |
  * | E | is anything else                                                         | `missing` |
