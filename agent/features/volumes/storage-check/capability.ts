@@ -12,7 +12,7 @@ import type { Capability, CapabilityNode } from "../../../capability/capability.
 import type { TaskHooks } from "../../../task/task-hooks.ts";
 import { HOST_DISK } from "../../../volumes/folder-driver.ts";
 import { InheritedMounts } from "./inherited-driver.ts";
-import { lookAtSource, readMountTable } from "./look-driver.ts";
+import { isStillWritten, lookAtSource, readMountTable } from "./look-driver.ts";
 import { SourceNotes } from "./notes-driver.ts";
 import { asMounted, sourceOf, type Volumes } from "./sources-driver.ts";
 import { MountWatch, type WatchPorts } from "./watch-loop.ts";
@@ -120,6 +120,7 @@ function watcherOf(
         volumes,
         readMountTable,
         lookAtSource,
+        isStillWritten,
         observed: () => worker.lastSeenOf(id),
         remember: (source, until) => notes.remember(known, source, until),
         report: (change) =>

@@ -31,18 +31,25 @@ export interface SeenSource {
  *
  * |   | first row that applies                                    | change    |
  * |---|-----------------------------------------------------------|-----------|
- * | A | the source is a file or a socket, or skepd can't tell     | none      |
+ * | A | the source is a file that loses no writes, or is unusual  | none      |
  * | B | the source leads to what the task has                     | none      |
  * | C | what the task has was deleted                             | `deleted` |
  * | D | another path of the host leads to what the task has       | `moved`   |
  * | E | no path does: its disk is unmounted, or another covers it | `hidden`  |
  *
- * Row A is there because editors and git save a file by replacing it.
+ * Row A is there because editors and git save a file by replacing it. Sockets and paths that skepd
+ * can't see are unusual.
+ * @param losesWrites the task has written its file since another one took that file's path
  */
-export function decideChange(mounted: Location, source: SeenSource): StorageChange | undefined {
+export function decideChange(
+  mounted: Location,
+  source: SeenSource,
+  losesWrites = false,
+): StorageChange | undefined {
   const { kind, realPath, table, isEmpty } = source;
   const next = locationOf(table, realPath);
-  if ((kind !== "folder" && kind !== "missing") || next === undefined) return undefined;
+  const counts = kind === "folder" || kind === "missing" || losesWrites;
+  if (!counts || next === undefined) return undefined;
   if (isSameLocation(mounted, next)) return undefined;
   const now = kind === "missing" ? "missing" : isEmpty ? "empty" : "filled";
   if (mounted.isDeleted) return { change: "deleted", now };

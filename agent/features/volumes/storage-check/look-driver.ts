@@ -1,5 +1,5 @@
 /** Reads the kernel's tables of mounts, and looks at the source of a mount. */
-import { opendir, readFile } from "node:fs/promises";
+import { lstat, opendir, readFile } from "node:fs/promises";
 import { followLinks, hostRoot } from "../../../../shared/node/host-root.ts";
 import { seePath } from "../../../../shared/node/look-at-path.ts";
 import { cached } from "../../../../shared/util/cached.ts";
@@ -27,6 +27,22 @@ export const lookAtSource: PathJob<string, SeenSource> = pathJob(
     const isEmpty = kind === "missing" || (kind === "folder" && (await isBlank(root + realPath)));
     // The look may have triggered an automount, so the table comes last.
     return { kind, realPath, birth, isEmpty, table: await readMountTable() };
+  },
+);
+
+export interface ReplacedFile {
+  /** The path by which the task still has its file. */
+  readonly held: string;
+  /** The host's path, which has another file now. */
+  readonly path: string;
+}
+
+/** A write sets both times of a file, while losing its name sets only the ctime. */
+export const isStillWritten: PathJob<ReplacedFile, boolean> = pathJob(
+  "look at a replaced file",
+  async ({ held, path }: ReplacedFile) => {
+    const [old, next] = await Promise.all([lstat(held), lstat(hostRoot() + path)]);
+    return old.mtimeMs === old.ctimeMs && old.mtimeMs > next.birthtimeMs;
   },
 );
 

@@ -22,6 +22,7 @@ function watch(mount: object = { Type: "bind", Source: "/srv/pg" }, volumeNames 
       node.looks++;
       return { kind: await node.kind(), realPath, table };
     },
+    isStillWritten: async () => node.isWritten,
     remember: async () => {},
     report: (row) => row?.change !== node.changes.at(-1) && node.changes.push(row?.change),
   };
@@ -47,6 +48,19 @@ test("does not report a file that is missing for a moment", async () => {
   await minute();
   expect([node.looks > 1, node.changes]).toEqual([true, []]);
 });
+
+test.each([
+  [false, ["deleted"]],
+  [true, []],
+])(
+  "reports a replaced file once it is written, unless read-only: %s",
+  async (ReadOnly, changes) => {
+    const { node, minute } = watch({ Type: "bind", Source: "/srv/pg", ReadOnly });
+    Object.assign(node, { root: "/srv/pg//deleted", kind: async () => "file", isWritten: true });
+    await minute();
+    expect(node.changes).toEqual(changes);
+  },
+);
 
 test("looks only once at a path that hangs", async () => {
   const { node, minute } = watch();

@@ -18,6 +18,7 @@ import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import type { Observed } from "../../../runtime/runtime.ts";
 import { decideChange, type SeenSource } from "./decisions.ts";
+import type { ReplacedFile } from "./look-driver.ts";
 import { type Source, sourceOf, type Volumes } from "./sources-driver.ts";
 
 type Change = Omit<ChangedMount, "task" | "writes">;
@@ -29,6 +30,7 @@ export interface WatchPorts {
   observed(): Observed | undefined;
   readMountTable(pid?: number): Promise<string>;
   lookAtSource(path: string, signal: AbortSignal): Promise<SeenSource>;
+  isStillWritten(file: ReplacedFile, signal: AbortSignal): Promise<boolean>;
   /** Called until it succeeds, while the task has what the source leads to. */
   remember(source: Source, signal: AbortSignal): Promise<void>;
   report(change: Change | undefined): void;
@@ -99,13 +101,19 @@ export class MountWatch {
 
   /** Touches the path only if the kernel's tables differ, as they do for a symbolic link. */
   async #compare(pid: number, path: string): Promise<StorageChange | undefined> {
-    const { readMountTable, lookAtSource } = this.#ports;
+    const { readMountTable, lookAtSource, isStillWritten } = this.#ports;
     const [ofHost, ofTask] = await Promise.all([readMountTable(), readMountTable(pid)]);
     const layers = mountedAt(ofTask, targetOf(this.#mount));
     const [mounted, next] = [layers.at(-1), locationOf(ofHost, path)];
     // A look would keep an automounter from ever releasing its share.
     if (mounted === undefined || ofTask === ofHost || next?.type === "autofs") return undefined;
     if (layers.some((layer) => isSameLocation(layer, next))) return undefined;
-    return decideChange(mounted, await lookAtSource(path, this.#signal));
+    const source = await lookAtSource(path, this.#signal);
+    // A link may lead to an older file, whose times say nothing about the task's.
+    const isReplaced = source.kind === "file" && source.realPath === path;
+    const held = `/proc/${pid}/root${targetOf(this.#mount)}`;
+    const losesWrites =
+      isReplaced && !this.#mount.ReadOnly && (await isStillWritten({ held, path }, this.#signal));
+    return decideChange(mounted, source, losesWrites);
   }
 }

@@ -63,13 +63,14 @@ const ON_DOCKER: Sequences = {
       await shell(
         stage,
         `mkdir /srv/p; cd /srv/p; mkdir deleted covered disk a b; ln -s a link; ln -s b steady
-         touch conf disk/stale b/row; mount -t tmpfs none disk; mkdir /srv/spare; mount --bind disk /srv/spare`,
+         touch conf app.db disk/stale b/row; mount -t tmpfs none disk; mkdir /srv/spare; mount --bind disk /srv/spare`,
       );
       const services = {
         deleted: app("/srv/p/deleted:/d"),
         covered: app("/srv/p/covered:/d"),
         link: app("/srv/p/link:/d"),
         disk: app("disk:/d"),
+        file: app("/srv/p/app.db:/app.db"),
         harmless: app("/srv/p/conf:/conf", "/srv/p/steady:/d", "plain:/plain"),
       };
       const volumes = { disk: bound("/srv/p/disk"), plain: {} };
@@ -79,9 +80,10 @@ const ON_DOCKER: Sequences = {
       await shell(
         stage,
         `cd /srv/p; rmdir deleted; mkdir deleted; mount -t tmpfs none covered; mkdir covered/lost+found
-         ln -sfn b link; umount disk; touch new; mv new conf`,
+         ln -sfn b link; umount disk; touch new; mv new conf; touch new; mv new app.db`,
       );
-      const found = await problemsOf(stage, "p_deleted", "p_covered", "p_link", "p_disk");
+      await stage.exec("p_file", "echo row >> /app.db");
+      const found = await problemsOf(stage, "p_deleted", "p_covered", "p_link", "p_disk", "p_file");
       assert.match(found.p_deleted.cause, /was deleted/);
       assert.match(found.p_covered.cause, /another mount now covers/);
       assert.match(found.p_link.cause, /is at \/srv\/p\/a\./);
