@@ -5200,6 +5200,8 @@ export namespace skep {
 
             outbox?: (skep.v1.Outbox.$Properties|null);
 
+            isHeartbeat: boolean;
+
             static encode(message: skep.v1.Receiver.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Receiver & skep.v1.Receiver.$Shape;
@@ -5230,6 +5232,8 @@ export namespace skep {
                 wantsLogs?: (boolean|null);
 
                 outbox?: (skep.v1.Outbox.$Properties|null);
+
+                isHeartbeat?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

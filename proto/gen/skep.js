@@ -15778,6 +15778,8 @@ export const skep = $root.skep = (() => {
 
             Receiver.prototype.outbox = null;
 
+            Receiver.prototype.isHeartbeat = false;
+
             Receiver.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -15807,6 +15809,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.wantsLogs);
                 if (message.outbox != null && $Object.hasOwnProperty.call(message, "outbox"))
                     $root.skep.v1.Outbox.encode(message.outbox, writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
+                if (message.isHeartbeat != null && $Object.hasOwnProperty.call(message, "isHeartbeat") && message.isHeartbeat !== false)
+                    writer.uint32(/* id 12, wireType 0 =*/96).bool(message.isHeartbeat);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15931,6 +15935,15 @@ export const skep = $root.skep = (() => {
                             if (wireType !== 2)
                                 break;
                             message.outbox = $root.skep.v1.Outbox.decode(reader, reader.size(), $undefined, _depth + 1, message.outbox);
+                            continue;
+                        }
+                    case 12: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isHeartbeat = value;
+                            else
+                                delete message.isHeartbeat;
                             continue;
                         }
                     }

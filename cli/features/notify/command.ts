@@ -25,6 +25,7 @@ interface AddOptions {
   readonly deploys?: boolean;
   readonly logs?: boolean;
   readonly ca?: string;
+  readonly heartbeat?: boolean;
   readonly json?: boolean;
 }
 
@@ -58,6 +59,12 @@ export function registerNotify(program: Command, context: CliContext): void {
     )
     .option("--deploys", "Also send each new version of a stack or a service")
     .option("--logs", "Include log lines and health checks' output, which may hold secrets")
+    .addOption(
+      new Option(
+        "--heartbeat",
+        "Send no messages, but call the URL each minute while the cluster works, as healthchecks.io and Uptime Kuma expect",
+      ).conflicts(["format", "severity", "deploys", "logs"]),
+    )
     .option("--ca <file>", "The root certificate of a receiver with a private CA")
     .option("--json", "Print the name and the signing secret as JSON")
     .action((url: string | undefined, options: AddOptions) => add(context, url, options));
@@ -105,7 +112,7 @@ async function add(
   url: string | undefined,
   options: AddOptions,
 ): Promise<void> {
-  const { urlFile, name, format, severity, deploys, logs, ca } = options;
+  const { urlFile, name, format, severity, deploys, logs, ca, heartbeat } = options;
   if ((url === undefined) === (urlFile === undefined)) {
     const example = "skep notify add https://ntfy.sh/TOPIC";
     throw new CliError(EXIT.usage, `expected either a URL or --url-file, like: ${example}`);
@@ -116,6 +123,7 @@ async function add(
     ...(format !== undefined && { Format: format }),
     ...(severity !== undefined && { Severity: severity }),
     ...(ca !== undefined && { CA: readText("--ca", ca) }),
+    ...(heartbeat === true && { Heartbeat: true }),
     Deploys: deploys === true,
     Logs: logs === true,
   };
@@ -149,7 +157,8 @@ function readText(flag: string, file: string): string {
 function rowOf(receiver: ReceiverReport, now: number): OutputRow {
   const { Name, Format, Severity, Deploys, Logs, Waiting } = receiver;
   const problems = Severity === "critical" ? "critical problems" : "problems";
-  const Sends = [problems, ...(Logs ? ["logs"] : []), ...(Deploys ? ["deploys"] : [])].join(", ");
+  const news = [problems, ...(Logs ? ["logs"] : []), ...(Deploys ? ["deploys"] : [])].join(", ");
+  const Sends = Format === "heartbeat" ? "a call each minute" : news;
   return { ID: Name, Name, Format, Sends, Waiting, Last: lastOf(receiver, now) };
 }
 

@@ -2,8 +2,11 @@
 import { createHash } from "node:crypto";
 import type { Receiver } from "../../../shared/domain/objects.ts";
 import { SEVERITIES } from "../../../shared/domain/verdict/problem.ts";
-import { MESSAGE_FORMATS, type MessageFormat } from "../../../shared/features/notify/message.ts";
-import type { AddedReceiver } from "../../../shared/features/notify/receiver-report.ts";
+import { MESSAGE_FORMATS } from "../../../shared/features/notify/message.ts";
+import type {
+  AddedReceiver,
+  ReceiverFormat,
+} from "../../../shared/features/notify/receiver-report.ts";
 import {
   boolean,
   choice,
@@ -29,7 +32,9 @@ const SETTINGS = object({
   Deploys: boolean,
   Logs: boolean,
   CA: string,
+  Heartbeat: boolean,
 });
+const ONLY_FOR_MESSAGES = ["Format", "Severity", "Deploys", "Logs"] as const;
 
 const NAME = /^[a-z0-9][\w.-]{0,63}$/i;
 const MAX_RECEIVERS = 16;
@@ -43,7 +48,11 @@ export const addReceiver: ClusterAction = (document) => {
   }
   const { Name, Severity = "warning", Deploys = false, Logs = false, CA } = settings;
   const url = parseUrl(settings.URL ?? "");
-  const format = settings.Format ?? guessFormat(url);
+  const isHeartbeat = settings.Heartbeat === true;
+  const useless = ONLY_FOR_MESSAGES.find((field) => isHeartbeat && settings[field]);
+  if (useless !== undefined) refuse(useless, "a heartbeat gets no messages, so leave this out");
+  const format = isHeartbeat ? "json" : (settings.Format ?? guessFormat(url));
+  const Format = isHeartbeat ? "heartbeat" : format;
   checkUrlFits(url, format);
   if (Name !== undefined && !NAME.test(Name)) {
     refuse("Name", `${showName(Name)}: expected at most 64 letters, digits, dots, - and _`);
@@ -51,13 +60,13 @@ export const addReceiver: ClusterAction = (document) => {
   const caPem = CA === undefined ? undefined : parseRoots(CA, url);
   return (tx, _now, { newId }) => {
     const others = [...tx.all("receiver")];
-    const name = Name ?? freeName(others, format);
+    const name = Name ?? freeName(others, Format);
     checkIsNew(others, name, url);
     // Two ids come from the system's random source, and hold more than 256 bits.
     const key = createHash("sha256")
       .update(newId() + newId())
       .digest("base64");
-    const secret = format === "json" ? SECRET_PREFIX + key : undefined;
+    const secret = Format === "json" ? SECRET_PREFIX + key : undefined;
     tx.create("receiver", {
       id: newId(),
       meta: newMeta(),
@@ -70,8 +79,9 @@ export const addReceiver: ClusterAction = (document) => {
       outbox: emptyOutbox(tx.index),
       ...(secret !== undefined && { secret }),
       ...(caPem !== undefined && { caPem }),
+      ...(isHeartbeat && { isHeartbeat }),
     });
-    const answer: AddedReceiver = { Name: name, Format: format, ...(secret && { Secret: secret }) };
+    const answer: AddedReceiver = { Name: name, Format, ...(secret && { Secret: secret }) };
     return { answer };
   };
 };
@@ -92,7 +102,7 @@ function checkIsNew(others: readonly Receiver[], name: string, url: URL): void {
 }
 
 /** The host is no good as a name, because some services put the secret there. */
-function freeName(others: readonly Receiver[], format: MessageFormat): string {
+function freeName(others: readonly Receiver[], format: ReceiverFormat): string {
   const stem = format === "json" ? "webhook" : format;
   const taken = new Set(others.map(({ name }) => name));
   let name: string = stem;

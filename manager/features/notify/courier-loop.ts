@@ -96,7 +96,9 @@ export function startCourier(ports: CourierPorts, outboxes: Outboxes, signal: Ab
     signal,
     retryMs: PASS_MS,
     pass: async () => {
-      const receivers = store.view((tx) => [...tx.all("receiver")]);
+      const receivers = store.view((tx) =>
+        [...tx.all("receiver")].filter((one) => !one.isHeartbeat),
+      );
       dropFlights(receivers);
       if (receivers.length === 0) return null;
       const look = outboxes.look(clock.now());

@@ -8,6 +8,7 @@ import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { app, shopForTest } from "../stacks/testing.ts";
+import { startHeartbeats } from "./heartbeat-loop.ts";
 import { START_GRACE_MS } from "./lost-quorum.ts";
 import { AttemptCounts, notifyMetrics } from "./metrics.ts";
 import { startNotifying } from "./notify-loop.ts";
@@ -101,6 +102,7 @@ describe("the routes", () => {
     [{ Name: "http://a.test/s3cret" }, "Name: (a URL): expected at most 64 letters"],
     [{ Format: "teams" }, 'Format: "teams": expected one of json, ntfy, slack, discord'],
     [{ CA: "junk" }, "CA: expected the receiver's root certificate"],
+    [{ Heartbeat: true, Deploys: true }, "Deploys: a heartbeat gets no messages"],
     [{ Deploy: true }, '"Deploy": expected one of URL, Name'],
   ])("refuse %j", async (given, message) => {
     const { add, ask, index } = await start();
@@ -303,5 +305,74 @@ describe("a manager without a quorum", () => {
     await boot();
     world.problems = [lost];
     await until(told, ["started quorum-lost-7"]);
+  });
+});
+
+describe("a heartbeat", () => {
+  async function startBeating() {
+    const cluster = await start();
+    const { world, clock, courierPorts, life } = cluster;
+    const begunMs = clock.now();
+    const seconds: number[] = [];
+    const ping = () => {
+      seconds.push(Math.round((clock.now() - begunMs) / 1_000));
+      return world.answer("beat");
+    };
+    const beat = (store = cluster.store) => {
+      const ended = life();
+      startHeartbeats({ ...courierPorts, store, ping }, ended.signal);
+      return ended;
+    };
+    await cluster.add("beat", { Heartbeat: true });
+    return { ...cluster, seconds, beat };
+  }
+
+  test("is called each minute, also across an election, and gets no message", async () => {
+    const { beat, lead, attempts, clock, seconds } = await startBeating();
+    const first = beat();
+    lead();
+    expect(await attempts([web])).toEqual([]);
+    first.abort();
+    beat();
+    await clock.advance(100_000);
+    expect(seconds).toEqual([0, 60, 120]);
+  });
+
+  test("is not called by a leader whose writes hang", async () => {
+    const { beat, store, clock, seconds } = await startBeating();
+    const hanging = new Proxy(store, {
+      get: (real, name) =>
+        name === "update" ? () => new Promise(() => {}) : real[name].bind(real),
+    });
+    beat(hanging);
+    await clock.advance(300_000);
+    expect(seconds).toEqual([]);
+  });
+
+  test("counts its failures in a row, and keeps its rhythm", async () => {
+    const { beat, store, world, clock, seconds, ok } = await startBeating();
+    const failures = () => store.view((tx) => [...tx.all("receiver")][0].outbox.failures);
+    world.answer = async () => ({ isDelivered: false, reason: "HTTP 404 Not Found" });
+    beat();
+    await clock.advance(70_000);
+    expect(failures()).toBe(2);
+    expect(await ok("GET", RECEIVERS_PATH)).toMatchObject([
+      { Format: "heartbeat", LastFailure: "HTTP 404 Not Found" },
+    ]);
+    world.answer = async () => DELIVERED;
+    await clock.advance(60_000);
+    expect([failures(), seconds]).toEqual([0, [0, 60, 120]]);
+  });
+
+  test("is tested with a GET of its URL", async () => {
+    const { ok } = await start();
+    const { origin, requests } = await receiverForTest();
+    const URL = `${origin}/api/push/abc?status=up&msg=OK&ping=`;
+    const added = await ok("POST", RECEIVERS_PATH, { URL, Heartbeat: true });
+    expect(added).toEqual({ Name: "heartbeat", Format: "heartbeat" });
+    expect(await ok("POST", `${RECEIVERS_PATH}/heartbeat/test`)).toMatchObject({ Delivered: true });
+    expect(requests).toMatchObject([
+      { method: "GET", url: "/api/push/abc?status=up&msg=OK&ping=", body: "" },
+    ]);
   });
 });

@@ -1,11 +1,12 @@
-/** Sends the cluster's problems, their ends and its deploys to webhooks. */
+/** Sends the cluster's problems, their ends and its deploys to webhooks, and calls heartbeats. */
 
 import { join } from "node:path";
 import { abortWith } from "../../../shared/node/abort-with.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { RAFT_DIR } from "../../raft/log/raft-folders.ts";
 import { addReceiver, noteTest, removeReceiver } from "./actions.ts";
-import { post } from "./adapters/post.ts";
+import { ping, post } from "./adapters/post.ts";
+import { startHeartbeats } from "./heartbeat-loop.ts";
 import { ATTEMPT_COUNTS, AttemptCounts, notifyMetrics } from "./metrics.ts";
 import { startNotifying } from "./notify-loop.ts";
 import { type QuorumPorts, watchQuorum } from "./quorum-loop.ts";
@@ -27,6 +28,7 @@ export const NOTIFY: ManagerFeature = {
       const end = new AbortController();
       abortWith(end, [leadership.signal, signal]);
       startNotifying(ports, problems, end.signal);
+      startHeartbeats({ ...ports, ping: (one, ended) => ping(one, clock, ended) }, end.signal);
     };
     signal.addEventListener("abort", consensus.onLeadership(lead).close, { once: true });
     lead();

@@ -22,6 +22,10 @@ export class AttemptCounts {
 
 export const ATTEMPT_COUNTS: DutyView<AttemptCounts> = { name: "notifications" };
 
+function failuresOf({ outbox, isHeartbeat }: Receiver): number {
+  return isHeartbeat || waitingOf(outbox) > 0 ? outbox.failures : 0;
+}
+
 export function notifyMetrics(): FeatureMetrics {
   return {
     families(tx, isLeader, _now, views) {
@@ -44,7 +48,7 @@ export function notifyMetrics(): FeatureMetrics {
         gauge(
           "skep_notifications_failed_attempts",
           "Attempts in a row that failed to deliver what waits for a receiver.",
-          isLeader ? each(({ outbox }) => (waitingOf(outbox) > 0 ? outbox.failures : 0)) : [],
+          isLeader ? each(failuresOf) : [],
         ),
       ];
     },

@@ -22,7 +22,7 @@ function reportOf({ outbox, ...receiver }: Receiver): ReceiverReport {
   const waiting = waitingOf(outbox);
   return {
     Name: receiver.name,
-    Format: receiver.format,
+    Format: receiver.isHeartbeat ? "heartbeat" : receiver.format,
     Severity: receiver.severity,
     Deploys: receiver.wantsDeploys,
     Logs: receiver.wantsLogs,

@@ -9,7 +9,7 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import { type Handler, idOf, json } from "../../api/route.ts";
 import { PROBLEMS_VIEW } from "../problems/source.ts";
 import { findReceiver } from "./actions.ts";
-import { post } from "./adapters/post.ts";
+import { ping, post } from "./adapters/post.ts";
 import { managerName, problemsFor } from "./situation.ts";
 
 const LEADER_MS = 2_000;
@@ -36,7 +36,9 @@ export const testReceiver: Handler = async (request, ports) => {
   };
   const createdMs = ports.now();
   const message = { id: `msg_${randomUUID()}`, createdMs, news, isTest: true } as const;
-  const { isDelivered, reason, answer } = await post(receiver, message, systemClock, signal);
+  const { isDelivered, reason, answer } = receiver.isHeartbeat
+    ? await ping(receiver, systemClock, signal)
+    : await post(receiver, message, systemClock, signal);
   signal.throwIfAborted();
   const report: TestReport = {
     Name: receiver.name,

@@ -41,6 +41,7 @@ export function briefly(told: News): string {
 }
 
 export interface Received {
+  readonly method: string;
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
@@ -54,7 +55,7 @@ export async function receiverForTest(
   const server = tls === undefined ? createServer() : createTlsServer(tls);
   server.on("request", async (request, response) => {
     const body = Buffer.concat(await request.toArray()).toString();
-    const received = { url: request.url, headers: request.headers, body };
+    const received = { method: request.method, url: request.url, headers: request.headers, body };
     requests.push(received);
     answer(response, received);
   });

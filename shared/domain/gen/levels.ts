@@ -110,6 +110,9 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field ListedBackup.precedesDrop","level":4,"path":["listed","precedesDrop"]},
     {"name":"the field VolumeBackup.missingOn","level":6,"path":["missingOn"]},
   ],
+  receiver: [
+    {"name":"the field Receiver.isHeartbeat","level":6,"path":["isHeartbeat"]},
+  ],
   clusterBackup: [
     {"name":"the field BackupRun.place","level":4,"path":["run","place"]},
     {"name":"the field BackupRun.makesRepository","level":4,"path":["run","makesRepository"]},

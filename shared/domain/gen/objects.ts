@@ -968,6 +968,8 @@ export interface Receiver {
   /** log lines and the output of health checks */
   readonly wantsLogs: boolean;
   readonly outbox: Outbox;
+  /** gets a call each minute, and no messages */
+  readonly isHeartbeat?: boolean;
 }
 
 export function encodeReceiver(value: Receiver): skep.v1.Receiver.$Properties {
@@ -984,6 +986,7 @@ export function encodeReceiver(value: Receiver): skep.v1.Receiver.$Properties {
   };
   if (value.secret !== undefined) wire.secret = value.secret;
   if (value.caPem !== undefined) wire.caPem = utf8Bytes(value.caPem);
+  if (value.isHeartbeat !== undefined) wire.isHeartbeat = value.isHeartbeat;
   return wire;
 }
 
@@ -1001,6 +1004,7 @@ export function decodeReceiver(wire: skep.v1.Receiver.$Properties): Receiver {
   };
   if (wire.secret) value.secret = wire.secret;
   if (wire.caPem?.length) value.caPem = utf8Text(wire.caPem);
+  if (wire.isHeartbeat) value.isHeartbeat = wire.isHeartbeat;
   return value;
 }
 

@@ -13,18 +13,22 @@ export interface ReceiverSettings {
   readonly Logs?: boolean;
   /** The roots of a private CA, in PEM. */
   readonly CA?: string;
+  /** The URL is called each minute, and gets no messages. */
+  readonly Heartbeat?: boolean;
 }
+
+export type ReceiverFormat = MessageFormat | "heartbeat";
 
 export interface AddedReceiver {
   readonly Name: string;
-  readonly Format: MessageFormat;
+  readonly Format: ReceiverFormat;
   /** Only the format `json` is signed. No later answer has the secret. */
   readonly Secret?: string;
 }
 
 export interface ReceiverReport {
   readonly Name: string;
-  readonly Format: MessageFormat;
+  readonly Format: ReceiverFormat;
   readonly Severity: Severity;
   readonly Deploys: boolean;
   readonly Logs: boolean;

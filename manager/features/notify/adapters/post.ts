@@ -8,7 +8,7 @@ import { bounded } from "../../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import { parseRetryAfter } from "../../sites/certificates/acme/replies.ts";
-import { payloadOf } from "../formats.ts";
+import { type Payload, payloadOf } from "../formats.ts";
 import type { Attempt } from "../outbox.ts";
 import { withoutUrl } from "../receiver-url.ts";
 import type { Message } from "../wording.ts";
@@ -47,13 +47,27 @@ export function post(
   clock: Clock,
   signal: AbortSignal,
 ): Promise<Outcome> {
-  const { headers, body, query = {} } = payloadOf(receiver, message, clock.now());
+  return send(receiver, "POST", payloadOf(receiver, message, clock.now()), clock, signal);
+}
+
+/** Calls a heartbeat's URL. Every such service takes GET, and some take nothing else. */
+export function ping(receiver: Receiver, clock: Clock, signal: AbortSignal): Promise<Outcome> {
+  return send(receiver, "GET", { headers: {}, body: "" }, clock, signal);
+}
+
+function send(
+  receiver: Pick<Receiver, "url" | "caPem">,
+  method: "GET" | "POST",
+  { headers, body, query = {} }: Payload,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<Outcome> {
   const url = new URL(receiver.url);
   const target = new URL(url);
   for (const [name, value] of Object.entries(query)) target.searchParams.set(name, value);
   return bounded(clock, ATTEMPT_MS, signal, async (bound): Promise<Outcome> => {
     const request = (url.protocol === "https:" ? httpsRequest : httpRequest)(target, {
-      method: "POST",
+      method,
       headers: { ...headers, "user-agent": `skep/${SKEP_VERSION}` },
       agent: false,
       signal: bound,
