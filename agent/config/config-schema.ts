@@ -2,6 +2,7 @@
  * skepd's options, named as in dockerd. Flags, environment variables, the configuration file's keys
  * and the help are derived from this table.
  */
+import { DEFAULT_METRICS_ADDR } from "../../shared/domain/nodes/default-ports.ts";
 import { KEPT_LOGS_LIFE_MS } from "../../shared/features/logs/search.ts";
 
 export interface SkepdConfig {
@@ -151,7 +152,7 @@ export const OPTIONS: { readonly [K in OptionKey]: OptionSchema } = {
     form: "name",
   }),
   metricsAddr: flag("metrics-addr", "Address of /metrics and of health checks; empty: off", {
-    default: "127.0.0.1:9323",
+    default: DEFAULT_METRICS_ADDR,
     form: "listen",
     placeholder: "ip:port",
   }),

@@ -14,6 +14,7 @@ import { keptLogs } from "../features/logs/capability.ts";
 import type { SearchCalls } from "../features/logs/search-server.ts";
 import type { MigrationCalls } from "../features/migration/calls-server.ts";
 import { takenOverPorts } from "../features/migration/capability.ts";
+import { metricsPort, type ServeMetrics } from "../features/monitoring/capability.ts";
 import { disks } from "../features/problems/disks/capability.ts";
 import { engineCheck } from "../features/problems/engine-check/capability.ts";
 import { freezeCheck } from "../features/problems/freeze-check/capability.ts";
@@ -41,6 +42,7 @@ export function listCapabilities(
   migration: MigrationCalls,
   searches: SearchCalls,
   managerSocket: () => string,
+  serveMetrics: ServeMetrics,
 ): readonly Capability[] {
   return [
     nameServer,
@@ -69,5 +71,6 @@ export function listCapabilities(
     floatingAddresses,
     takenOverPorts(migration),
     accessPort(proxy),
+    metricsPort(serveMetrics),
   ];
 }

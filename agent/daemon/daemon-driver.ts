@@ -55,7 +55,7 @@ import {
   routeTo,
   writePidFile,
 } from "./host-driver.ts";
-import { serveMetrics } from "./metrics-server.ts";
+import { type MetricsListener, serveMetrics } from "./metrics-server.ts";
 import { SHUTDOWN_MS } from "./shutdown-driver.ts";
 import { serveTaskCalls } from "./task-calls-driver.ts";
 
@@ -130,7 +130,10 @@ class Daemon {
     const { config, runtime, logger } = this.#machine;
     const networksTried = runtime.name === "docker" ? this.#networkSupport.lacking() : undefined;
     // These ports open first, so that a taken one fails before any task is touched.
-    if (config.metricsAddr !== "") await this.#serveMetrics();
+    if (config.metricsAddr !== "") {
+      const awaitsAddress = await this.#life.wasInCluster();
+      await this.#serveMetrics({ addr: config.metricsAddr, awaitsAddress }, this.#end.signal);
+    }
     if (config.uiAddr !== "") await this.#servePage();
     await Promise.all([this.#life.start(), networksTried]);
     this.#removeEdgeOutsideCluster();
@@ -183,6 +186,7 @@ class Daemon {
         migration,
         searches,
         () => this.#life.apiSocket,
+        (listener, signal) => this.#serveMetrics(listener, signal),
       ),
       clock,
       rng: systemRng(),
@@ -234,16 +238,10 @@ class Daemon {
     });
   }
 
-  async #serveMetrics(): Promise<void> {
-    const { config, logger } = this.#machine;
-    const options = {
-      addr: config.metricsAddr,
-      text: () => this.#metrics.text(),
-      life: this.#life,
-      logger,
-      awaitsAddress: await this.#life.wasInCluster(),
-    };
-    await serveMetrics(options, this.#end.signal);
+  async #serveMetrics(listener: MetricsListener, signal: AbortSignal): Promise<void> {
+    const { logger } = this.#machine;
+    const text = (): Promise<string> => this.#metrics.text();
+    await serveMetrics({ ...listener, text, life: this.#life, logger }, signal);
   }
 
   async #servePage(): Promise<void> {

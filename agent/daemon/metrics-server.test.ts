@@ -46,12 +46,14 @@ const WORKER: LocalNodeStatus = {
 async function serve(
   apiSocket: string | undefined,
   status: Partial<LocalNodeStatus> = { controlAvailable: apiSocket !== undefined },
+  admits?: (client: string) => boolean,
 ): Promise<string> {
   const stop = new AbortController();
   stops.push(() => stop.abort());
   const { port } = await serveMetrics(
     {
       addr: "127.0.0.1:0",
+      admits,
       text: async () => "# TYPE own gauge\nown 1\n",
       life: { apiSocket: apiSocket ?? "", status: () => ({ ...WORKER, ...status }) },
       logger: silentLogger,
@@ -142,4 +144,13 @@ test("parses the listen address", () => {
   expect(parseAddr("[::1]:9323")).toEqual({ host: "::1", port: 9323 });
   expect(parseAddr(":9323")).toEqual({ port: 9323 });
   expect(parseAddr("127.0.0.1:0")).toEqual({ host: "127.0.0.1", port: 0 });
+});
+
+test("gives a refused client no answer, also on a connection that was admitted", async () => {
+  const admitted = new Set(["127.0.0.1"]);
+  const base = await serve(undefined, {}, (client) => admitted.has(client));
+  expect(await (await fetch(`${base}/healthz`)).text()).toBe("ok\n");
+  admitted.clear();
+  await expect(fetch(`${base}/healthz`)).rejects.toThrow("fetch failed");
+  await once(connect(Number(new URL(base).port), "127.0.0.1"), "close");
 });

@@ -11,7 +11,7 @@ import {
   type ServerOptions,
   type ServerResponse,
 } from "node:http";
-import type { AddressInfo } from "node:net";
+import type { AddressInfo, Socket } from "node:net";
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
@@ -25,17 +25,22 @@ import { parseAddr } from "../http/listen-driver.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import { refusalOfSwarmRoute } from "../membership/swarm-refusal.ts";
 
-export interface MetricsServiceOptions {
+export interface MetricsListener {
   /** The address has the form host:port. The host may be empty or in brackets. */
   readonly addr: string;
-  readonly text: () => Promise<string>;
-  readonly life: Pick<NodeLife, "status" | "apiSocket">;
-  readonly logger: Logger;
+  /** Gets a client's address. A client that it refuses is cut off without an answer. */
+  readonly admits?: (client: string) => boolean;
   /**
    * If true, the server waits for an address that no device has, instead of failing. A node must be
    * able to start in order to report that its address is gone.
    */
   readonly awaitsAddress?: boolean;
+}
+
+interface MetricsServiceOptions extends MetricsListener {
+  readonly text: () => Promise<string>;
+  readonly life: Pick<NodeLife, "status" | "apiSocket">;
+  readonly logger: Logger;
 }
 
 interface Answer {
@@ -71,9 +76,14 @@ export async function serveMetrics(
 ): Promise<{ readonly port: number }> {
   const refusePages = createPageGuard({ ...options, now: () => Date.now(), readOnly: true });
   const answers = sharedAnswers((path) => answerTo(path, options));
+  const isRefused = ({ remoteAddress = "" }: Socket): boolean =>
+    options.admits?.(remoteAddress) === false;
   const server: Server = createServer(LIMITS, (incoming, outgoing) => {
-    void respond(incoming, outgoing, options, refusePages, answers);
+    // A connection may have outlasted its client's membership.
+    if (isRefused(incoming.socket)) incoming.socket.destroy();
+    else void respond(incoming, outgoing, options, refusePages, answers);
   });
+  server.on("connection", (socket) => isRefused(socket) && socket.destroy());
   limitConnections(server, MAX_CONNECTIONS);
   const { host, port } = parseAddr(options.addr);
   server.listen(port, host);

@@ -21,6 +21,7 @@ import { IMAGE_COPIES } from "../features/image-copies/feature.ts";
 import { IMAGE_VOLUMES } from "../features/image-volumes/feature.ts";
 import { LOGS } from "../features/logs/feature.ts";
 import { MIGRATION } from "../features/migration/feature.ts";
+import { MONITORING } from "../features/monitoring/feature.ts";
 import { NOTIFY } from "../features/notify/feature.ts";
 import { PROBLEMS } from "../features/problems/feature.ts";
 import { REBALANCE } from "../features/rebalance/feature.ts";
@@ -81,6 +82,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   IMAGE_VOLUMES,
   IMAGE_COPIES,
   NOTIFY,
+  MONITORING,
   LOGS,
 ];
 

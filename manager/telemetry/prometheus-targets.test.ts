@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { Network } from "../../shared/domain/objects.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import { hostPort, META, node, service, task } from "../../test/lib/objects.ts";
+import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { storeForTest } from "../store/testing.ts";
 import { prometheusTargets } from "./prometheus-targets.ts";
 
@@ -92,6 +93,25 @@ test.each([
   const self = store.view((tx) => prometheusTargets(tx, n1.id))[0]?.targets[0];
   expect(self).toBe(metricsAddr.startsWith("127.") ? metricsAddr : target);
 });
+
+test.each([
+  ["the default", "127.0.0.1:9323", "0.6.0", "192.0.2.1:9323"],
+  ["its own address", ":9400", "0.6.0", "192.0.2.1:9400"],
+  ["its own address on loopback", "127.0.0.1:9400", "0.6.0", undefined],
+  ["no metrics", "", "0.6.0", undefined],
+  ["an older Skep", "127.0.0.1:9323", "0.5.0", undefined],
+])(
+  "with metrics-port on, finds a node with %s",
+  async (_name, metricsAddr, skepVersion, target) => {
+    const { store } = storeForTest();
+    const n1 = node("n1", { addr: "192.0.2.1" });
+    await store.update((tx) => {
+      tx.create("cluster", { ...clusterForTest(), spec: { MetricsPort: { Open: true } } });
+      tx.create("node", { ...n1, description: { ...n1.description, metricsAddr, skepVersion } });
+    });
+    expect(store.view((tx) => prometheusTargets(tx))[0]?.targets[0]).toBe(target);
+  },
+);
 
 function published(targetPort: number, publishedPort: number) {
   return { ...hostPort(publishedPort), targetPort };

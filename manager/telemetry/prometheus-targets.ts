@@ -6,10 +6,14 @@
  *     prometheus.job=NAME      prometheus.scheme=http prometheus.network=NAME
  */
 
+import { levelOf } from "../../shared/domain/feature-level.ts";
 import { parsePort } from "../../shared/domain/network/values.ts";
+import { DEFAULT_METRICS_ADDR, METRICS_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
+import { joinHostPort } from "../../shared/util/host-port.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { isLoopback, parseIpAddress } from "../../shared/util/ip.ts";
+import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
 
 export interface TargetGroup {
@@ -18,10 +22,8 @@ export interface TargetGroup {
 }
 
 const LABEL_PORT = /^[1-9]\d{0,4}$/;
-
-function hostPort(host: string, port: number): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-}
+/** Older nodes don't know the setting `metrics-port`. */
+const METRICS_PORT_LEVEL = 6;
 
 function nodeLabels(node: Node): Record<string, string> {
   return {
@@ -37,20 +39,24 @@ function nodeLabels(node: Node): Record<string, string> {
  * Uses the node's address as the managers see it; otherwise a node could point Prometheus anywhere.
  * Includes a listener on loopback only for `self`.
  */
-function metricsTarget(node: Node, self: NodeId | undefined): string {
+function metricsTarget(tx: ReadTx, node: Node, self: NodeId | undefined): string {
   const { addr } = node.status;
-  const [, host = "", text = ""] =
-    /^\[?(.*?)\]?:(\d+)$/.exec(node.description?.metricsAddr ?? "") ?? [];
+  const { metricsAddr = "" } = node.description ?? {};
+  const [, host = "", text = ""] = /^\[?(.*?)\]?:(\d+)$/.exec(metricsAddr) ?? [];
   const port = parsePort(Number(text));
   if (port === undefined || addr === "") return "";
+  const followsSetting =
+    metricsAddr === DEFAULT_METRICS_ADDR && levelOf(node) >= METRICS_PORT_LEVEL;
+  if (followsSetting && theCluster(tx)?.spec.MetricsPort?.Open)
+    return joinHostPort(addr, METRICS_PORT);
   const address = parseIpAddress(host);
-  if (host === "" || host === addr) return hostPort(addr, port);
+  if (host === "" || host === addr) return joinHostPort(addr, port);
   const here = node.id === self && address !== undefined && isLoopback(address);
-  return here ? hostPort(host, port) : "";
+  return here ? joinHostPort(host, port) : "";
 }
 
-function nodeTargets(node: Node, self: NodeId | undefined): readonly TargetGroup[] {
-  const target = metricsTarget(node, self);
+function nodeTargets(tx: ReadTx, node: Node, self: NodeId | undefined): readonly TargetGroup[] {
+  const target = metricsTarget(tx, node, self);
   if (target === "") return [];
   const node_name = node.description?.hostname ?? node.id;
   return [{ targets: [target], labels: { job: "skep", node: node_name, ...nodeLabels(node) } }];
@@ -64,7 +70,7 @@ function addressOf(tx: ReadTx, task: Task, node: Node, port: number, network: st
     ({ publishMode, targetPort, publishedPort }) =>
       publishMode === "host" && targetPort === port && publishedPort !== 0,
   );
-  if (bound !== undefined) return hostPort(node.status.addr, bound.publishedPort);
+  if (bound !== undefined) return joinHostPort(node.status.addr, bound.publishedPort);
   for (const attachment of task.networks) {
     const spec = tx.get("network", attachment.networkId)?.spec;
     const fits =
@@ -72,9 +78,9 @@ function addressOf(tx: ReadTx, task: Task, node: Node, port: number, network: st
         ? spec?.Ingress !== true
         : spec?.Name === network || attachment.networkId === network;
     const [address] = attachment.addresses;
-    if (fits && address !== undefined) return hostPort(address.split("/")[0] ?? address, port);
+    if (fits && address !== undefined) return joinHostPort(address.split("/")[0] ?? address, port);
   }
-  return task.networks.length === 0 && network === "" ? hostPort(node.status.addr, port) : "";
+  return task.networks.length === 0 && network === "" ? joinHostPort(node.status.addr, port) : "";
 }
 
 function taskTargets(tx: ReadTx, service: Service): readonly TargetGroup[] {
@@ -112,7 +118,7 @@ function taskTargets(tx: ReadTx, service: Service): readonly TargetGroup[] {
 /** @param self the answering manager's node, if known */
 export function prometheusTargets(tx: ReadTx, self?: NodeId): readonly TargetGroup[] {
   const groups: TargetGroup[] = [];
-  for (const node of tx.all("node")) groups.push(...nodeTargets(node, self));
+  for (const node of tx.all("node")) groups.push(...nodeTargets(tx, node, self));
   for (const service of tx.all("service")) groups.push(...taskTargets(tx, service));
   return groups;
 }

@@ -285,6 +285,7 @@ const SWARM = object({
   NetworkDefaults: atLevel(4, object({ Encrypted: boolean })),
   ClientDefaults: atLevel(6, object({ Careful: boolean })),
   ImageCopies: atLevel(6, object({ Off: boolean })),
+  MetricsPort: atLevel(6, object({ Open: boolean })),
 });
 
 const IPAM_POOL = object({

@@ -63,15 +63,18 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
     NetworkDefaults: _networks,
     ClientDefaults: _clients,
     ImageCopies: _copies,
+    MetricsPort: _metrics,
     ...rest
   } = { ...current, ...wanted };
   const isEncrypted = wanted.NetworkDefaults?.Encrypted ?? current.NetworkDefaults?.Encrypted;
   const areCopiesOff = wanted.ImageCopies?.Off ?? current.ImageCopies?.Off;
+  const isPortOpen = wanted.MetricsPort?.Open ?? current.MetricsPort?.Open;
   const isCareful = wanted.ClientDefaults?.Careful ?? current.ClientDefaults?.Careful;
   return {
     ...rest,
     ...(isEncrypted === true && { NetworkDefaults: { Encrypted: true } }),
     ...(areCopiesOff === true && { ImageCopies: { Off: true } }),
+    ...(isPortOpen === true && { MetricsPort: { Open: true } }),
     ...(isCareful === true && { ClientDefaults: { Careful: true } }),
     Name: CLUSTER_NAME,
     Labels: wanted.Labels ?? current.Labels ?? {},

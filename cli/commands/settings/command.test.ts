@@ -17,19 +17,22 @@ function openCluster({ SkepVersion = "0.6.0" } = {}) {
     MaxTasks: 0,
     Policy: "home",
     Enabled: false,
+    targets: [{ targets: ["192.0.2.1:9323"], labels: { __meta_skep_node_id: "n1" } }],
   };
   const answers = {
     "/swarm": () => ({ Version: { Index: 1 }, Spec: state.spec }),
     "/swarm/unlockkey": () => ({ UnlockKey: "SWMKEY-1-key" }),
     "/nodes": () => [
       {
+        ID: "n1",
         Description: { Hostname: "m1" },
         ManagerStatus: {},
-        Status: {},
+        Status: { Addr: "192.0.2.1" },
         SkepVersion,
         FeatureLevel: levelOfVersion(SkepVersion),
       },
     ],
+    "/skep/v1/prometheus/targets": () => state.targets,
     "/skep/v1/http": () => ({ AccessLog: state.Enabled }),
     "/skep/v1/volumes/policy": () => ({ Policy: state.Policy, Warnings: [] }),
     "/skep/v1/task-limit": () => ({
@@ -69,6 +72,7 @@ const EXAMPLES = {
   "volume-policy": ["anywhere", "away"],
   careful: ["on", "yes"],
   "image-copies": ["off", "2"],
+  "metrics-port": ["on", "9323"],
   "network-encryption": ["on", "yes"],
   "network-ingress": ["open", "on"],
   "http-access-log": ["on", "ON"],
@@ -159,4 +163,11 @@ test("careful is refused while a manager would ignore it", async () => {
   await expect(skep("settings set careful on")).rejects.toThrow("needs Skep 0.6.0 on all managers");
   await skep("settings set careful off");
   expect(requests).not.toContain("/swarm/update");
+});
+
+test("metrics-port names a node that the other nodes can't scrape", async () => {
+  const { skep, state } = openCluster();
+  expect((await skep("settings set metrics-port on")).stderr).not.toContain("not scraped");
+  state.targets[0].targets = ["127.0.0.1:9444"];
+  expect((await skep("settings get metrics-port")).stderr).toContain("m1 is not scraped");
 });

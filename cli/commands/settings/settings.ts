@@ -28,6 +28,7 @@ import { parseCount, parseInteger, usageError } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { printUnlockKey } from "../cluster.ts";
 import { changeSpec, logLimitText, type Swarm, withLabel, withLogLimit } from "./cluster-spec.ts";
+import { setMetricsPort, unscrapedNotes } from "./metrics-port.ts";
 import { TASK_LIMIT_PATH, type TaskLimit, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
 
 export type Get = <Answer>(path: string) => Promise<Answer>;
@@ -136,6 +137,15 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     values: ON_OFF,
     read: fromSpec(({ ImageCopies }) => onOff(ImageCopies?.Off !== true)),
     write: (context, value) => setImageCopies(context, value === "off"),
+  },
+  "metrics-port": {
+    about: "Whether each node serves its metrics to the other nodes",
+    values: ON_OFF,
+    async read(get) {
+      const isOpen = (await get<Swarm>("/swarm")).Spec.MetricsPort?.Open;
+      return { value: onOff(isOpen), notes: isOpen ? await unscrapedNotes(get) : [] };
+    },
+    write: (context, value) => setMetricsPort(context, value === "on"),
   },
   "network-encryption": {
     about: "Whether new overlay networks are encrypted by default",
