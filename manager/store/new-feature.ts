@@ -12,14 +12,27 @@ import { isSame } from "../../shared/util/is-same.ts";
 import { KINDS, TABLE_NAMES } from "./schema.ts";
 import type { TableName } from "./types.ts";
 
+function featuresOfLabel({ name, level, laterValues = {}, parse }: Label): readonly Feature[] {
+  const path = ["spec", "Labels", name];
+  return [
+    {
+      name: `the label ${name}`,
+      level: level ?? BASE_LEVEL,
+      path,
+      accepts: (text) => parse(text) !== undefined,
+    },
+    ...Object.entries(laterValues).map(([value, since]) => ({
+      name: `the label ${name}=${value}`,
+      level: since,
+      path,
+      accepts: (text: string) => text === value,
+    })),
+  ];
+}
+
 function featuresOfKind(table: TableName, labels: readonly Label[]): readonly Feature[] {
   const { level, noun, spec } = KINDS[table];
-  const ofLabels = (table === "service" ? labels : []).map(({ name, level, parse }) => ({
-    name: `the label ${name}`,
-    level: level ?? BASE_LEVEL,
-    path: ["spec", "Labels", name],
-    accepts: (text: string) => parse(text) !== undefined,
-  }));
+  const ofLabels = (table === "service" ? labels : []).flatMap(featuresOfLabel);
   return [
     { name: noun, level, path: [] },
     ...(FIELD_FEATURES[table] ?? []),

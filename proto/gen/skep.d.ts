@@ -3240,6 +3240,8 @@ export namespace skep {
 
             servesTeams: boolean;
 
+            servesStacks: boolean;
+
             static encode(message: skep.v1.ClusterBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterBackup & skep.v1.ClusterBackup.$Shape;
@@ -3274,6 +3276,8 @@ export namespace skep {
                 savedVolumes?: (string|null);
 
                 servesTeams?: (boolean|null);
+
+                servesStacks?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

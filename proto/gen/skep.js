@@ -9827,6 +9827,8 @@ export const skep = $root.skep = (() => {
 
             ClusterBackup.prototype.servesTeams = false;
 
+            ClusterBackup.prototype.servesStacks = false;
+
             ClusterBackup.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -9860,6 +9862,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 12, wireType 2 =*/98).string(message.savedVolumes);
                 if (message.servesTeams != null && $Object.hasOwnProperty.call(message, "servesTeams") && message.servesTeams !== false)
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.servesTeams);
+                if (message.servesStacks != null && $Object.hasOwnProperty.call(message, "servesStacks") && message.servesStacks !== false)
+                    writer.uint32(/* id 14, wireType 0 =*/112).bool(message.servesStacks);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -9993,6 +9997,15 @@ export const skep = $root.skep = (() => {
                                 message.servesTeams = value;
                             else
                                 delete message.servesTeams;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.servesStacks = value;
+                            else
+                                delete message.servesStacks;
                             continue;
                         }
                     }

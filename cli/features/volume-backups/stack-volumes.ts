@@ -8,7 +8,11 @@ import { firstNameOf } from "../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
-import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import {
+  asksForBackups,
+  BACKUP_LABEL_NAME,
+  needsNoBackup,
+} from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { ownSourceText } from "../../../shared/features/volume-backups/backup-words.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { listMembers } from "../../api/stack-api.ts";
@@ -91,14 +95,16 @@ export async function backedUpStack(
   const volumes = all.flatMap((volume) => {
     const users = services.filter(({ Spec }) => volume.Services.includes(Spec.Name ?? ""));
     const writers = users.filter((service) => !onlyReads(service, volume));
-    const owner = writers.find(({ Spec }) => Spec.Labels?.[BACKUP_LABEL_NAME] !== undefined);
+    const owner = writers.find(({ Spec }) => asksForBackups(Spec));
     const home = volume.Homes?.find((one) => one.startsWith(`${owner?.Spec.Name}:`));
     return owner === undefined ? [] : { ...volume, Name: home ?? volume.Name };
   });
   const included = new Set(volumes.flatMap(({ Name, Homes }) => (Homes ? shownName(Name) : Name)));
-  const written = services.flatMap(({ Spec }) =>
-    mountsOf(Spec).flatMap((mount) => (isData(mount) ? firstNameOf(mount) : [])),
-  );
+  const written = services
+    .filter(({ Spec }) => !needsNoBackup(Spec))
+    .flatMap(({ Spec }) =>
+      mountsOf(Spec).flatMap((mount) => (isData(mount) ? firstNameOf(mount) : [])),
+    );
   for (const source of new Set(written.filter((one) => !included.has(one))))
     warn(context, `${source} is left out, because ${name} does not back it up`);
   if (volumes.length > 0) return { name, services, volumes };

@@ -1,8 +1,9 @@
 /** Finds the volumes without a backup, and whether the cluster has one off its machines. Pure. */
 
-import type { BackupSecrets } from "../../../shared/domain/objects.ts";
+import type { BackupSecrets, Service } from "../../../shared/domain/objects.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { BackupCoverage } from "../../../shared/features/cluster-backups/coverage.ts";
+import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
@@ -25,8 +26,15 @@ export function changesCoverage({ table }: Change): boolean {
 
 export function coverageOf(tx: ReadTx): BackupCoverage {
   const homes = [...tx.all("volumeHome")].filter((home) => binds(home) && home.used);
-  const written = writtenVolumes(tx);
-  const names = [...new Set([...homes.map(({ id }) => id), ...written])];
+  const services = [...tx.all("service")];
+  const exempt = services.filter(({ spec }) => needsNoBackup(spec));
+  const needless = writtenVolumes(tx, exempt);
+  const written = writtenVolumes(
+    tx,
+    services.filter(({ spec }) => !needsNoBackup(spec)),
+  );
+  const kept = homes.map(({ id }) => id).filter((name) => !needless.has(name));
+  const names = [...new Set([...kept, ...written])];
   const isSaved = (name: string): boolean =>
     lastBackupOf(tx.get("volumeHome", name), tx.get("volumeBackup", name)) !== undefined;
   const unsaved = names.filter((name) => !isSaved(name));
@@ -39,6 +47,7 @@ export function coverageOf(tx: ReadTx): BackupCoverage {
     volumes: names.length,
     unsaved: unsaved.length,
     unsavedNames: unsaved.slice(0, MAX_NAMES).map((name) => shownName(name)),
+    ...(needless.size > 0 && { hasExempt: true }),
     ...(stopped.length > 0 && { stopped: stopped.length }),
     isClusterScheduled: record !== undefined,
     ...(last && {
@@ -52,8 +61,8 @@ export function coverageOf(tx: ReadTx): BackupCoverage {
 }
 
 /** Also those without a home, such as the volume of several replicas, or a plugin's. */
-function writtenVolumes(tx: ReadTx): ReadonlySet<string> {
-  const names = [...tx.all("service")].flatMap((service) =>
+function writtenVolumes(tx: ReadTx, services: readonly Service[]): ReadonlySet<string> {
+  const names = services.flatMap((service) =>
     (service.spec.TaskTemplate?.ContainerSpec?.Mounts ?? []).filter(holdsData).flatMap((mount) => {
       const volume = volumeOfMount(service, mount, 1);
       if (volume === undefined) return (mount.Type === "volume" && mount.Source) || [];

@@ -21,7 +21,7 @@ import { parseCron } from "../cron/cron-times.ts";
 import { TIMEZONE_LABEL } from "../cron/labels.ts";
 import { zoneIn } from "../cron/respell-cron.ts";
 import { dueMs, partsOf, scheduleOf } from "../volume-backups/due.ts";
-import { BACKUP_LABEL, DEFAULT_KEEP, KEEP_LABEL, MANUAL } from "../volume-backups/labels.ts";
+import { DEFAULT_KEEP, KEEP_LABEL, MANUAL, SCHEDULE_LABEL } from "../volume-backups/labels.ts";
 import { placeOf } from "../volume-backups/place.ts";
 import { SECRETS } from "../volume-backups/request.ts";
 import { rescheduled } from "../volume-backups/runs.ts";
@@ -77,14 +77,16 @@ export function cleanTimes(
 /** What the request leaves out stays as it is. An empty name removes a secret from the schedule. */
 export const setSchedule: ClusterAction = (document) => {
   const given = conform(document, SET, "");
-  const { expression, timezone } = cleanTimes(BACKUP_LABEL, given.Schedule, given.Timezone);
+  const { expression, timezone } = cleanTimes(SCHEDULE_LABEL, given.Schedule, given.Timezone);
   const keep = cleanOption("Keep", KEEP_LABEL, given.Keep);
   return (tx, now) => {
     const stored = backupOf(tx);
     const before = stored && partsOf(stored.schedule);
     const times = {
       expression:
-        expression ?? before?.expression ?? refuse("Schedule", `expected ${BACKUP_LABEL.expected}`),
+        expression ??
+        before?.expression ??
+        refuse("Schedule", `expected ${SCHEDULE_LABEL.expected}`),
       timezone: timezone ?? before?.timezone ?? "UTC",
     };
     const schedule = scheduleOf(times);

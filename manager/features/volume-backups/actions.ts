@@ -67,7 +67,7 @@ function jobOf(tx: ReadTx, name: string): BackupJob {
       "NOT_FOUND",
     );
   }
-  const remedy = `Give its service the label ${BACKUP_LABEL_NAME}, and those that name the secrets`;
+  const remedy = `Give its service a schedule in the label ${BACKUP_LABEL_NAME}`;
   return refuse("", `${titleOf(name)} has no backups. ${remedy}`, "FAILED_PRECONDITION");
 }
 

@@ -5,7 +5,10 @@ import type { Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
-import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import {
+  BACKUP_LABEL_NAME,
+  needsNoBackup,
+} from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -41,6 +44,7 @@ export function checkBackups(
   stored: Service | undefined,
   now: Instant,
 ): readonly string[] {
+  if (needsNoBackup(spec)) return [];
   const stopped = stored === undefined ? [] : stopWarnings(tx, spec, stored);
   const settings = settingsOf(spec);
   if (settings === undefined) return [...stopped, ...heirWarnings(tx, spec, stored)];

@@ -9,6 +9,7 @@ import {
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
   BACKUP_LABEL_NAME,
+  NO_BACKUP,
   SECRET_LABELS,
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import {
@@ -30,7 +31,8 @@ const ofBackups = {
   misplaced: (spec: ServiceSpec): string | undefined => lacks(spec, BACKUP_LABEL_NAME),
 };
 
-export const BACKUP_LABEL: Label<string> = {
+/** The schedule of the cluster's backups takes these values too. */
+export const SCHEDULE_LABEL: Label<string> = {
   name: BACKUP_LABEL_NAME,
   level: 3,
   otherWords: ["backups", "backupschedule", "backupcron"],
@@ -43,6 +45,19 @@ export const BACKUP_LABEL: Label<string> = {
     return zone === undefined ? {} : { [ZONE_LABEL.name]: zone };
   },
   about: "The service's volumes are [backed up](../guides/volume-backups.md) at these times.",
+};
+
+const BACKUP_LABEL: Label<string> = {
+  ...SCHEDULE_LABEL,
+  laterValues: { [NO_BACKUP]: 6 },
+  expected: `a cron expression, like 0 3 * * *, or ${MANUAL}, or ${NO_BACKUP}`,
+  examples: [...SCHEDULE_LABEL.examples, NO_BACKUP],
+  parse: (text) => (text === NO_BACKUP ? text : SCHEDULE_LABEL.parse(text)),
+  respell: (text) =>
+    /^(none|never)$/i.test(text) || parseSwitch(text) === false
+      ? NO_BACKUP
+      : (SCHEDULE_LABEL.respell?.(text) ?? text),
+  about: `${SCHEDULE_LABEL.about} \`${NO_BACKUP}\` says that they need no backup.`,
 };
 
 const ZONE_LABEL: Label<string> = {
@@ -143,7 +158,7 @@ export interface BackupSettings {
 /** Returns undefined for a service without backups. */
 export function settingsOf(spec: ServiceSpec): BackupSettings | undefined {
   const expression = labelOf(spec, BACKUP_LABEL);
-  if (expression === undefined) return undefined;
+  if (expression === undefined || expression === NO_BACKUP) return undefined;
   const command = labelOf(spec, COMMAND_LABEL);
   return {
     expression,

@@ -13,7 +13,10 @@ import {
   withPlainVolumes,
 } from "../../../shared/domain/volumes/local-volumes.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
-import { BACKUP_LABEL_NAME } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import {
+  BACKUP_LABEL_NAME,
+  needsNoBackup,
+} from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { mayTouch } from "../../volumes/owner.ts";
@@ -84,7 +87,8 @@ export function writtenBy(tx: ReadTx, { id, spec }: Described): readonly string[
 
 /** The schedule belongs to the volume, so the next service that writes the volume inherits the duty. */
 function heirOf(tx: ReadTx, name: string): Service | undefined {
-  return [...tx.all("service")].find((service) => writtenBy(tx, service).includes(name));
+  const writers = [...tx.all("service")].filter((one) => writtenBy(tx, one).includes(name));
+  return writers.find(({ spec }) => !needsNoBackup(spec));
 }
 
 /**
@@ -100,7 +104,9 @@ export function lapseOf(
   const heir = record && isOrphaned(tx, record) ? heirOf(tx, record.id) : undefined;
   if (isAccepted(record) && heir === undefined) return undefined;
   if (asker !== undefined) return { owner: asker, reason: NOT_LOCAL };
-  const owner = record?.last && (heir ?? ownerOf(tx, record));
+  const former = record?.last && (heir ?? ownerOf(tx, record));
+  // The label speaks only for its own service, and another one may write the volume too.
+  const owner = former && needsNoBackup(former.spec) ? heirOf(tx, record.id) : former;
   return owner && { owner, reason: whyNotBackedUp(tx, owner, record.id) };
 }
 

@@ -121,6 +121,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field GoodBackup.stillRun","level":6,"path":["last","stillRun"]},
     {"name":"the field BackupSecrets.team","level":5,"path":["secrets","team"]},
     {"name":"the field ClusterBackup.servesTeams","level":5,"path":["servesTeams"]},
+    {"name":"the field ClusterBackup.servesStacks","level":6,"path":["servesStacks"]},
   ],
   access: [
     {"name":"the field Access.waits","level":5,"path":["waits"]},

@@ -1185,6 +1185,8 @@ export interface ClusterBackup {
   readonly savedVolumes: string;
   /** teams' volumes that name no secrets use its place */
   readonly servesTeams?: boolean;
+  /** so do the volumes that belong to no team */
+  readonly servesStacks?: boolean;
 }
 
 export function encodeClusterBackup(value: ClusterBackup): skep.v1.ClusterBackup.$Properties {
@@ -1203,6 +1205,7 @@ export function encodeClusterBackup(value: ClusterBackup): skep.v1.ClusterBackup
   if (value.last !== undefined) wire.last = encodeGoodBackup(value.last);
   if (value.lastNodeId !== undefined) wire.lastNodeId = value.lastNodeId;
   if (value.servesTeams !== undefined) wire.servesTeams = value.servesTeams;
+  if (value.servesStacks !== undefined) wire.servesStacks = value.servesStacks;
   return wire;
 }
 
@@ -1222,6 +1225,7 @@ export function decodeClusterBackup(wire: skep.v1.ClusterBackup.$Properties): Cl
   if (wire.last) value.last = decodeGoodBackup(wire.last);
   if (wire.lastNodeId) value.lastNodeId = (wire.lastNodeId) as NodeId;
   if (wire.servesTeams) value.servesTeams = wire.servesTeams;
+  if (wire.servesStacks) value.servesStacks = wire.servesStacks;
   return value;
 }
 

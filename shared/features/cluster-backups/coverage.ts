@@ -10,6 +10,8 @@ export interface BackupCoverage {
   readonly unsavedNames: readonly string[];
   /** How many of the others are written, and no longer backed up. */
   readonly stopped?: number;
+  /** True if `skep.backup=none` keeps some volumes out of these numbers. */
+  readonly hasExempt?: boolean;
   readonly isClusterScheduled: boolean;
   /** The cluster's last good backup in its repository. */
   readonly cluster?: {
@@ -33,9 +35,11 @@ function volumesText({
   unsaved,
   unsavedNames,
   stopped,
+  hasExempt,
 }: BackupCoverage): string | undefined {
   if (volumes === 0) return undefined;
-  if (unsaved === 0) return stopped ? undefined : "every volume has a backup";
+  const all = `every volume ${hasExempt ? "that needs one " : ""}has a backup`;
+  if (unsaved === 0) return stopped ? undefined : all;
   const named = unsavedNames.slice(0, MAX_NAMED);
   const more = unsaved > named.length ? ` and ${unsaved - named.length} more` : "";
   return `no backup of ${unsaved === 1 ? "volume" : "volumes"} ${named.join(", ")}${more}`;

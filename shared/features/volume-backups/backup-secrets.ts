@@ -5,6 +5,17 @@ import type { BackupSecrets } from "../../domain/objects.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 
 export const BACKUP_LABEL_NAME = "skep.backup";
+/** This value of the label says that the service's volumes need no backup. */
+export const NO_BACKUP = "none";
+
+export function needsNoBackup({ Labels }: ServiceSpec): boolean {
+  return Labels?.[BACKUP_LABEL_NAME] === NO_BACKUP;
+}
+
+/** For clients, which don't parse the schedule. */
+export function asksForBackups(spec: ServiceSpec): boolean {
+  return spec.Labels?.[BACKUP_LABEL_NAME] !== undefined && !needsNoBackup(spec);
+}
 
 export type SecretRole = Exclude<keyof BackupSecrets, "team">;
 

@@ -206,6 +206,36 @@ describe("a volume that is no longer backed up", () => {
     expect(problems()).toEqual([]);
   });
 
+  test("is no problem with skep.backup=none", async () => {
+    await deploy();
+    await backUp();
+    const level = () => cluster.store.view((tx) => tx.level);
+    expect(level()).toBeLessThan(6);
+    const Labels = { ...LABELS, "skep.backup": "none" };
+    expect(await cluster.update("db", { Labels })).toEqual([]);
+    await cluster.run();
+    expect([problems(), summary().Schedule, level()]).toEqual([[], "", 6]);
+    expect(coverage()).toMatch(/^the cluster has no backup/);
+  });
+
+  test("needs no backup only if each service that writes it says so", async () => {
+    await deploy();
+    await backUp();
+    const Labels = { "skep.backup": "none" };
+    await cluster.create("cache", mounting(["cache"], { Labels }));
+    await cluster.create(
+      "web",
+      mounting(["tmp"], { Labels, Mode: { Replicated: { Replicas: 2 } } }),
+    );
+    await cluster.run();
+    expect(coverage()).toMatch(/^every volume that needs one has a backup;/);
+    await cluster.create("other", mounting(["cache", "data"]));
+    await cluster.update("db", { Labels });
+    await cluster.run();
+    expect(coverage()).toMatch(/^no backup of volume cache;/);
+    expect(problems()).toEqual([expect.stringContaining("other has no label skep.backup")]);
+  });
+
   test("is no problem for a later service that only reads it", async () => {
     await deploy();
     await backUp();

@@ -1,7 +1,7 @@
 /** Tells a person what a move, or the way back, is about to do with each service. */
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import { isKept, mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import { BACKUP_LABEL_NAME } from "../../../../shared/features/volume-backups/backup-secrets.ts";
+import { asksForBackups } from "../../../../shared/features/volume-backups/backup-secrets.ts";
 import { isLive } from "../swarm/snapshot.ts";
 import { leftInSkep } from "./differences.ts";
 import { type ClusterName, type Facts, type Member, nodeOf, TITLES } from "./facts.ts";
@@ -24,7 +24,7 @@ export function planLines(facts: Facts, to: ClusterName): readonly string[] {
 }
 
 function backupsOf({ skep }: Member, to: ClusterName): string {
-  const hasBackups = skep.spec.Labels?.[BACKUP_LABEL_NAME] !== undefined;
+  const hasBackups = asksForBackups(skep.spec);
   return to === "swarm" && hasBackups ? "; its volumes are then no longer backed up" : "";
 }
 
