@@ -129,6 +129,7 @@ const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
   backupPassword: backupSecret("password"),
   backupPause: FREE,
   backupRepository: backupSecret("repository"),
+  backupRestore: FREE,
   backupSshKey: backupSecret("sshKey"),
   backupTimezone: FREE,
   copiedFolders: FREE,
