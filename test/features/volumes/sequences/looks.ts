@@ -1,9 +1,11 @@
 /** The node tells data from what a checkout or an image has supplied. Each service has one edit. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
+import { SKEP } from "../../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { IDLE, isGreen, isRed } from "./edits.ts";
+import { makeImage } from "./image-volumes.ts";
 import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
 interface Edit {
@@ -33,6 +35,7 @@ const HARMLESS: Edits = {
   dropped: { make: source("src"), from: "./src:/src" },
   removed: { make: source("old"), from: "./old:/old", edit: "rm -r old" },
   bare: { from: "./logs:/logs", write: "mkdir /logs/app" },
+  stray: { from: "./dtaa:/data", edit: "rmdir dtaa", to: "./data:/data" },
   carried: { from: "./db:/db", write: "touch /db/row", edit: "mv db db2", to: "./db2:/db" },
   misnamed: { from: "one:/data", to: "two:/data" },
   seeded: { from: "three:/seeds" },
@@ -131,13 +134,53 @@ export const LOOKS: Sequences = {
     },
   },
 
+  "several-writers": {
+    title: "one of several writers may drop its mount, and its rename only warns a CI job",
+    async play(stage) {
+      const writer = { ...IDLE, volumes: ["uploads:/uploads"] };
+      const file = (services: object): string =>
+        stage.project("writers", {
+          services: { web: writer, ...services },
+          volumes: { uploads: {} },
+        });
+      await ok(stage.skepIn(file({ worker: writer, cron: writer }), "up"));
+      await stage.exec("writers_web", "touch /uploads/photo");
+      await ok(stage.skepIn(file({ worker: writer, cron: IDLE }), "up", "--careful"));
+      const folder = file({ jobs: writer, cron: IDLE });
+      assert.match(await refused(stage.skepIn(folder, "up", "--careful")), /--prune.*--yes/s);
+      const { manager } = stage;
+      const up = `env -C ${folder} CI=true ${process.execPath} ${SKEP} -H ${manager.host} up`;
+      const said = await ok(manager.run("script", "-qefc", up, "/dev/null"));
+      assert.match(said, /writers_worker, which the file no longer has/);
+      assert.doesNotMatch(said, /y\/N/);
+      await isGreen(stage);
+    },
+  },
+
+  "unused-volumes": {
+    title: "a volume that no task has written may be rolled back, and split by a second replica",
+    async play(stage) {
+      await makeImage(stage.hosts.nodes, "unused");
+      const file = (...volumes: string[]): string =>
+        stage.project("unused", {
+          services: { web: { ...IDLE, image: "unused", volumes } },
+          volumes: { cache: {} },
+        });
+      await ok(stage.skepIn(file(), "up"));
+      await ok(stage.skepIn(file("cache:/cache"), "up"));
+      await ok(stage.skep("stack", "rollback", "--careful", "unused"));
+      await ok(stage.skep("service", "scale", "--careful", "unused_web=2"));
+      await isGreen(stage);
+    },
+  },
+
   "problems-after-upgrade": {
     title: "the problems that 0.5.0 has without any data end with the upgrade",
     hosts: { release: "0.5.0" },
     async play(stage) {
       const skep = (folder: string, ...args: string[]) =>
         stage.releasedSkep("0.5.0", folder, ...args);
-      const { removed: _, ...known } = HARMLESS;
+      const { removed: _, stray: __, ...known } = HARMLESS;
       const shared = { from: "./up:/up", write: "touch /up/photo" };
       const scaled = { from: "/tmp", to: "/tmp" };
       const edits = { ...known, worker: shared, web: { ...shared, to: shared.from }, scaled };
