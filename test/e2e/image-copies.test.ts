@@ -140,6 +140,20 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))(
       await runs("undo", 0, first);
     });
 
+    test("a scheduled job first runs after its login has expired", async () => {
+      const payload = await push("nightly");
+      await manager.dockerOk(
+        ...["service", "create", "--detach", "--name", "nightly", "--with-registry-auth"],
+        ...["--mode", "replicated-job", "--label", "skep.cron=@yearly", "--constraint", on(3)],
+        ...[imageOf("nightly"), "cat", `/${payload}`],
+      );
+      await eventually("the manager has the image", BOUND_MS, async () =>
+        (await manager.engine("images", "--digests")).includes("/nightly"),
+      );
+      registry.revokePassword();
+      await manager.skepOk("cron", "run", "nightly");
+    });
+
     test("the copies of a removed service leave the nodes", async () => {
       await eventually("no copy is left", 25_000, async () => {
         const lists = await Promise.all(hosts.nodes.map((host) => host.engine("images")));

@@ -37,6 +37,8 @@ export function imageCopies(images: Images): Capability {
           if (outcome.kind === "failed") throw new Error(outcome.why);
           return;
         }
+        // The leader can't tell a scheduled job's build from a registry's image.
+        if (held.isKeptByManagers(image)) return;
         if (!(await held.inspect(image))) await transfers.requireRoom(bytes, isCrowded, signal);
         await node.runtime.pull?.(
           image,

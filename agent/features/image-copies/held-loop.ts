@@ -103,9 +103,13 @@ export class HeldImages {
     return this.#engine.call("GET", `${imagePath(name)}/json`, request, this.#node.signal);
   }
 
+  isKeptByManagers(image: string): boolean {
+    return this.#images.kept.some(({ digest }) => digest === keyOf(image));
+  }
+
   /** Describes the image that has this very name in the engine, unless the managers keep it. */
   async describe(image: string): Promise<HeldImage | undefined> {
-    if (this.#images.kept.some(({ digest }) => digest === keyOf(image))) return undefined;
+    if (this.isKeptByManagers(image)) return undefined;
     const found = await this.inspect(image);
     if (found === undefined) return undefined;
     const pulled = { id: found.Id, bytes: Math.max(0, found.Size ?? 0), via: [], services: [] };

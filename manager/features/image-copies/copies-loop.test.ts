@@ -14,7 +14,13 @@ const PINNED = `registry.example/app@${idOf("d")}`;
 const SOCKET = { Type: "bind", Source: "/var/run/docker.sock", Target: "/docker.sock" };
 
 /** The service runs on the worker a, which has its image. The other workers are b and c. */
-async function open({ Image = PINNED, Mounts = [], Constraints = [], isLate = false } = {}) {
+async function open({
+  Image = PINNED,
+  Mounts = [],
+  Constraints = [],
+  isLate = false,
+  isHeld = true,
+} = {}) {
   const cluster = await VolumeCluster.start();
   const { store, clock, rng } = cluster;
   cluster.machine("a").folders.set(SOCKET.Source, "socket");
@@ -53,7 +59,7 @@ async function open({ Image = PINNED, Mounts = [], Constraints = [], isLate = fa
   };
   const hold = (id, more = {}) => report(HELD_IMAGES, id, Image, { id: idOf("1"), ...more });
   if (isLate) await cluster.run(70);
-  hold("a");
+  if (isHeld) hold("a");
   const copies = async (seconds = 3) => {
     await cluster.run(seconds);
     return [...orders.get(IMAGE_WORK)].flatMap(([on, work]) =>
@@ -100,6 +106,43 @@ test("a failed copy goes to the next node and is retried later; only a manager g
   expect(await copies()).toEqual([]);
   expect(sole()[0].why).toBe("the copy to host-b has failed: no space");
   expect(await copies(35)).toMatchObject([{ on: "b" }]);
+});
+
+/** No node holds any image, and c is the manager. The job has never run. */
+async function scheduled({ Image = PINNED, Constraints = [], login = "login" } = {}) {
+  const opened = await open({ isHeld: false });
+  const { cluster, change } = opened;
+  await change("node", "c", () => ({ role: "manager" }));
+  const TaskTemplate = { ContainerSpec: { Image }, Placement: { Constraints } };
+  const Labels = { "skep.cron": "@yearly" };
+  await cluster.create("job", { Labels, Mode: { ReplicatedJob: {} }, TaskTemplate });
+  const [{ id }] = cluster.store.view((tx) => tx.by("service", "name", "job"));
+  if (login) await change("service", id, () => ({ registryAuth: Buffer.from(login) }));
+  return opened;
+}
+
+test("a manager pulls a scheduled job's image while the login is valid, and a worker fetches it", async () => {
+  const { cluster, report, hold, copies, ask } = await scheduled({ Constraints: ["node.id==b"] });
+  await cluster.remove("app");
+  const [first] = await copies();
+  expect(first).toMatchObject({ on: "c", image: PINNED, registryAuth: "login" });
+  hold("c");
+  report(IMAGE_WORK, "c", first.key, {});
+  expect(await copies()).toMatchObject([{ on: "b" }]);
+  expect((await ask("b")).source.nodeId).toBe("c");
+});
+
+test("the only node of a cluster pulls a scheduled job's image too", async () => {
+  const { cluster, copies } = await scheduled();
+  for (const id of "ab") await cluster.removeNode(id);
+  expect(await copies()).toMatchObject([{ on: "c" }]);
+});
+
+test.each([
+  ["without a login", { login: "" }],
+  ["without a digest", { Image: "app:1" }],
+])("a scheduled job %s gets its image at its first run", async (_what, job) => {
+  expect(await (await scheduled(job)).copies()).toEqual([]);
 });
 
 test("only a node that needs an image is paired with its holder", async () => {

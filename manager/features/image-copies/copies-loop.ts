@@ -18,7 +18,7 @@ import type { Change, ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
 import { answerQuestion } from "./answer.ts";
-import { Copies, type CopiesView } from "./copies.ts";
+import { Copies, type CopiesView, needsEarlyPull } from "./copies.ts";
 import { Witnesses } from "./witnesses.ts";
 
 export const IMAGE_COPIES_VIEW: DutyView<ImageCopiesLoop> = { name: "image copies" };
@@ -81,7 +81,8 @@ export class ImageCopiesLoop {
       apply: (change) => {
         if (change.table === "node" && change.kind === "remove")
           this.#setHoldings(change.before.id, new Map());
-        return TABLES.includes(change.table) && this.#noteChange();
+        const job = change.table === "service" && change.after;
+        return TABLES.includes(change.table) && this.#noteChange(job && needsEarlyPull(job));
       },
       plan: (tx, clockWentBack) => this.#pass(tx, clockWentBack),
       execute: async (next) => (Number.isFinite(next) ? next : null),
@@ -90,8 +91,8 @@ export class ImageCopiesLoop {
   }
 
   /** Makes a plan due, and returns whether the loop must wake. */
-  #noteChange(): boolean {
-    const hasWork = this.#holdings.size > 0 || this.copies.underway.size > 0;
+  #noteChange(mayNeedPull = false): boolean {
+    const hasWork = mayNeedPull || this.#holdings.size > 0 || this.copies.underway.size > 0;
     const isNews = hasWork && this.#planAt > this.#pausedUntil;
     if (isNews) this.#planAt = this.#pausedUntil;
     return isNews || this.#answers.size > 0;

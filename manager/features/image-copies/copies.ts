@@ -33,6 +33,9 @@ export interface Copy {
   readonly deadline: Instant;
 }
 
+/** A service whose image needs another holder, and the present ones. */
+type Lack = readonly [Service, readonly Holder[]];
+
 interface Attempts {
   readonly count: number;
   readonly retryAt: Instant;
@@ -62,6 +65,17 @@ function mayMove(tx: ReadTx, { id, spec, schedule }: Service): boolean {
   if (isPerNode(modeOf(spec))) return false;
   const tasks = tx.by("task", "service", id);
   return schedule !== undefined || tasks.some((task) => isWanted(task) && isOnNode(task));
+}
+
+/** True for a scheduled job whose login may expire before its first run. */
+export function needsEarlyPull(service: Service): boolean {
+  const { schedule, registryAuth } = service;
+  return schedule !== undefined && registryAuth !== undefined && keyOfUser(service).includes("@");
+}
+
+/** Only managers get the login. Those that could run the job come first. */
+function pullersAmong(nodes: readonly Node[], able: readonly Node[]): readonly Node[] {
+  return [...able, ...nodes].filter(({ role }) => role === "manager");
 }
 
 /** True while tasks get the image. A copy would compete with them, and may turn out needless. */
@@ -103,7 +117,7 @@ export class Copies {
 
   /** Updates `underway`, and returns when to plan again if nothing changes. */
   plan(tx: ReadTx, now: Instant): Instant {
-    const lacking = areCopiesOff(tx) ? [] : this.#lacking(tx);
+    const lacking = areCopiesOff(tx) ? [] : [...this.#unpulled(tx), ...this.#lacking(tx)];
     const images = new Set(lacking.map(([service]) => keyOfUser(service)));
     for (const image of this.#attempts.keys()) if (!images.has(image)) this.#attempts.delete(image);
     for (const [nodeId, copy] of this.underway) {
@@ -121,13 +135,22 @@ export class Copies {
     const ableFor = ableAmong(nodes);
     for (const [service, holders] of lacking) {
       if (this.underway.size === COPIES_AT_ONCE) break;
-      if (!isPulling(tx, service)) this.#maybeBegin(service, holders, ableFor(service), now);
+      if (isPulling(tx, service)) continue;
+      const able = ableFor(service);
+      const targets = holders.length > 0 ? able : pullersAmong(nodes, able);
+      this.#maybeBegin(service, holders, targets, now);
     }
     const isWaiting = this.underway.size > 0 || this.#attempts.size > 0;
     return isWaiting ? now + RETRY.firstMs : Number.POSITIVE_INFINITY;
   }
 
-  #lacking(tx: ReadTx): readonly (readonly [Service, readonly Holder[]])[] {
+  #unpulled(tx: ReadTx): readonly Lack[] {
+    return [...tx.all("service")]
+      .filter((one) => needsEarlyPull(one) && holdersOf(tx, this.#view, one).length === 0)
+      .map((service) => [service, []]);
+  }
+
+  #lacking(tx: ReadTx): readonly Lack[] {
     if (tx.count("node") < HOLDERS || this.#view.holdings.size === 0) return [];
     const settled = new Set<string>();
     return [...tx.all("service")].flatMap((service) => {
