@@ -4,11 +4,24 @@ import { on, ProblemCluster } from "../../../test/features/problems/problem-clus
 import { CHANGED_STORAGE } from "./changed-storage.ts";
 
 const MOVED = { source: "/srv/pg", writes: true, change: "moved", now: "filled", movedTo: "/x" };
+const LOCKED = { owner: 999, mode: 0o700 };
 
 test.each([
   ["a writer's moved folder is a warning", "a", {}, ["warning"]],
   ["a writer's deleted folder is critical", "a", { change: "deleted" }, ["critical"]],
   ["a reader whose path has other files is no problem", "a", { writes: false }, []],
+  [
+    "a folder that its task can't open is critical",
+    "a",
+    { ...LOCKED, change: "no-access" },
+    ["critical"],
+  ],
+  [
+    "a folder that its task can only read is no problem",
+    "a",
+    { ...LOCKED, change: "no-write" },
+    [],
+  ],
   ["a node can't report another node's task", "b", {}, []],
 ])("%s", async (_, node, report, severities) => {
   const cluster = await ProblemCluster.withManagers();

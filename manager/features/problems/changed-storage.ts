@@ -18,10 +18,8 @@ export const CHANGED_STORAGE: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, C
   name: "changed-storage",
 };
 
-interface Changed extends ChangedMount {
-  readonly service: Service;
-  readonly node: Subject;
-}
+export type Reported = ChangedMount & { readonly service: Service; readonly node: Subject };
+type Changed = Exclude<Reported, { owner: number }>;
 
 const MAX_CAUSES = 3;
 /** Nodes of a lower feature level report nothing. */
@@ -95,12 +93,17 @@ function isSplit({ tx, views }: Scene, { service, source, change, node }: Change
     const hasShare =
       levelOf(other) >= REPORTS_SINCE &&
       other.status.state === "ready" &&
-      reports.every((one) => one.source !== source);
+      reports.every((one) => one.source !== source || "owner" in one);
     return change === "plain" || hasShare;
   });
 }
 
-function changesIn({ tx, views }: Scene): readonly Changed[] {
+function changesIn(scene: Scene): readonly Changed[] {
+  return reportsIn(scene).filter((one): one is Changed => !("owner" in one));
+}
+
+/** Returns the reports that are about running tasks of the reporting node. */
+export function reportsIn({ tx, views }: Scene): readonly Reported[] {
   return [...(views.read(CHANGED_STORAGE) ?? [])].flatMap(([nodeId, reports]) => {
     const node = tx.get("node", nodeId);
     if (node === undefined || node.status.state === "down") return [];
@@ -113,17 +116,17 @@ function changesIn({ tx, views }: Scene): readonly Changed[] {
   });
 }
 
-function byService<Result>(
-  changes: readonly Changed[],
-  describe: (first: Changed, all: readonly Changed[]) => Result,
+export function byService<Report extends Reported, Result>(
+  changes: readonly Report[],
+  describe: (first: Report, all: readonly Report[]) => Result,
 ): readonly Result[] {
   const groups = [...groupBy(changes, ({ service }) => service.id).values()];
   return groups.flatMap((all) => (all[0] === undefined ? [] : [describe(all[0], all)]));
 }
 
-function subjectsOf(
+export function subjectsOf(
   service: Service,
-  all: readonly Changed[],
+  all: readonly Reported[],
 ): Pick<Notice, "services" | "nodes" | "owner"> {
   const nodes = new Map(all.map(({ node }) => [node.id, node]));
   return {

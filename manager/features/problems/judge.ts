@@ -45,6 +45,7 @@ import { fewNotices, type Ledger, record } from "./ledger.ts";
 import { leftDataFindings } from "./left-data.ts";
 import { localBackupFindings } from "./local-backups.ts";
 import { fullAuditFindings, waitingLoginFindings } from "./logins.ts";
+import { lostAccessFindings, lostAccessNotices } from "./lost-access.ts";
 import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
 import { oomKillNotices } from "./oom-kills.ts";
@@ -165,6 +166,7 @@ export class Judge {
     const findings = [
       ...withSilentMounts(scene, serviceFindings(scene, verdicts)),
       ...changedStorageFindings(scene),
+      ...lostAccessFindings(scene),
       ...frozenTaskFindings(scene),
       ...closedPortFindings(scene, this.#verdicts),
       ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
@@ -196,6 +198,7 @@ export class Judge {
             ...observed.notices,
             ...oomKillNotices(scene),
             ...changedStorageNotices(scene),
+            ...lostAccessNotices(scene),
             ...ipv4OnlyNotices(scene),
           ]),
         }

@@ -1,4 +1,5 @@
 /** Checks that tasks have the storage that they should have: before they start, and while they run. */
+import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { TaskStatus } from "../../../../shared/domain/objects.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
@@ -11,8 +12,9 @@ import type { TaskId } from "../../../../shared/util/ids.ts";
 import type { Capability, CapabilityNode } from "../../../capability/capability.ts";
 import type { TaskHooks } from "../../../task/task-hooks.ts";
 import { HOST_DISK } from "../../../volumes/folder-driver.ts";
+import { watchAccess } from "./access-loop.ts";
 import { InheritedMounts } from "./inherited-driver.ts";
-import { isStillWritten, lookAtSource, readMountTable } from "./look-driver.ts";
+import { isStillWritten, lookAtSource, readMountTable, usersOf } from "./look-driver.ts";
 import { SourceNotes } from "./notes-driver.ts";
 import { asMounted, sourceOf, type Volumes } from "./sources-driver.ts";
 import { MountWatch, type WatchPorts } from "./watch-loop.ts";
@@ -113,23 +115,27 @@ function watcherOf(
     watched.set(id, end);
     void inherited.remember(known, mounts);
     for (const [index, mount] of mounts.entries()) {
-      const key = `${id} ${index}`;
-      const ports: WatchPorts = {
-        clock,
-        logger,
-        volumes,
-        readMountTable,
-        lookAtSource,
-        isStillWritten,
-        observed: () => worker.lastSeenOf(id),
-        remember: (source, until) => notes.remember(known, source, until),
-        report: (change) =>
-          topic.report(key, change && { ...change, task: id, writes: mount.ReadOnly !== true }),
-      };
       const watch = new AbortController();
       abortWith(watch, [end.signal, signal]);
-      watch.signal.addEventListener("abort", () => ports.report(undefined));
+      const reporterFor = (key: string): WatchPorts["report"] => {
+        watch.signal.addEventListener("abort", () => topic.report(key, undefined));
+        return (change) =>
+          topic.report(key, change && { ...change, task: id, writes: mount.ReadOnly !== true });
+      };
+      const common = { clock, logger, readMountTable, observed: () => worker.lastSeenOf(id) };
+      const ports: WatchPorts = {
+        ...common,
+        volumes,
+        lookAtSource,
+        isStillWritten,
+        remember: (source, until) => notes.remember(known, source, until),
+        report: reporterFor(`${id} ${index}`),
+      };
       void new MountWatch(ports, mount, watch.signal).run();
+      if (mount.ReadOnly) continue;
+      // The root of a local mount stays in the kernel's memory, so `stat` does not hang.
+      const report = reporterFor(`${id} ${index} access`);
+      void watchAccess({ ...common, rightsAt: stat, usersOf, report }, mount, watch.signal);
     }
   };
   const run = async (): Promise<void> => {

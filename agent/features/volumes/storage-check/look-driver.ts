@@ -4,6 +4,7 @@ import { followLinks, hostRoot } from "../../../../shared/node/host-root.ts";
 import { seePath } from "../../../../shared/node/look-at-path.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { type PathJob, pathJob } from "../../../paths/jobs-driver.ts";
+import { parseUser, type User } from "./access.ts";
 import type { SeenSource } from "./decisions.ts";
 
 /** The reads that are under way. All mounts of a node ask for the host's table at the same time. */
@@ -15,6 +16,17 @@ export function readMountTable(pid?: number): Promise<string> {
     const file = `/proc/${pid ?? (hostRoot() === "" ? "self" : 1)}/mountinfo`;
     return readFile(file, "utf8").finally(() => reads.delete(pid));
   });
+}
+
+/** Returns the users of a process and its descendants, without those that end meanwhile. */
+export async function usersOf(pid: number): Promise<readonly User[]> {
+  const read = (name: string): Promise<string> =>
+    readFile(`/proc/${pid}/${name}`, "utf8").catch(() => "");
+  const user = parseUser(await read("status"));
+  const users = user === undefined ? [] : [user];
+  for (const child of (await read(`task/${pid}/children`)).match(/\d+/g) ?? [])
+    users.push(...(await usersOf(Number(child))));
+  return users;
 }
 
 export const lookAtSource: PathJob<string, SeenSource> = pathJob(

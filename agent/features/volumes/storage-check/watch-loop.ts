@@ -9,7 +9,7 @@ import {
 import { namesOtherStorage } from "../../../../shared/domain/volumes/substitutes.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type {
-  ChangedMount,
+  LostAccess,
   StorageChange,
 } from "../../../../shared/features/problems/changed-storage-topic.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
@@ -21,7 +21,7 @@ import { decideChange, type SeenSource } from "./decisions.ts";
 import type { ReplacedFile } from "./look-driver.ts";
 import { type Source, sourceOf, type Volumes } from "./sources-driver.ts";
 
-type Change = Omit<ChangedMount, "task" | "writes">;
+type Change = (StorageChange | LostAccess) & { readonly source: string };
 
 export interface WatchPorts {
   readonly clock: Clock;
@@ -36,7 +36,7 @@ export interface WatchPorts {
   report(change: Change | undefined): void;
 }
 
-const PERIOD_MS = 20_000;
+export const PERIOD_MS = 20_000;
 /** A change counts if it is still there after this time, because git and editors delete before they write. */
 const CONFIRM_MS = 3_000;
 

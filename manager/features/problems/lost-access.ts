@@ -1,0 +1,47 @@
+/** Finds the running tasks that a change of a mount's owner or mode has locked out. */
+import type { Notice } from "../../../shared/domain/verdict/problem.ts";
+import { sh } from "../../../shared/util/command-line.ts";
+import { byService, type Reported, reportsIn, subjectsOf } from "./changed-storage.ts";
+import type { Finding, Scene } from "./finding.ts";
+
+type Locked = Extract<Reported, { owner: number }>;
+
+export function lostAccessFindings(scene: Scene): readonly Finding[] {
+  return byService(lockedIn(scene, "no-access"), (first, all) => {
+    const { service, node, source } = first;
+    const key = `lost-access ${service.id}`;
+    return {
+      key,
+      aliases: [key],
+      kind: "waiting-volume",
+      severity: "critical",
+      title: `${service.spec.Name} can no longer open its files on ${node.name}`,
+      cause: causeOf(first),
+      startedMs: scene.now,
+      evidence: {},
+      consequences: [],
+      next: {
+        text: `On ${node.name}, give it and its files the earlier owner and mode again. If the change is right, restart the service.`,
+        command: sh`ls -lan ${source}`,
+      },
+      ...subjectsOf(service, all),
+    };
+  });
+}
+
+/** A task that can still read may never have needed to write. */
+export function lostAccessNotices(scene: Scene): readonly Notice[] {
+  return byService(lockedIn(scene, "no-write"), (first, all) => ({
+    kind: "unwritable-mount",
+    text: `${first.service.spec.Name} on ${first.node.name} can no longer write one of its mounts. ${causeOf(first)}`,
+    ...subjectsOf(first.service, all),
+  }));
+}
+
+function lockedIn(scene: Scene, change: Locked["change"]): readonly Locked[] {
+  return reportsIn(scene).filter((one): one is Locked => one.change === change);
+}
+
+function causeOf({ source, owner, mode }: Locked): string {
+  return `The owner or the mode of ${source} has changed. It had the task's user ${owner} as its owner, and the mode ${mode.toString(8)}.`;
+}
