@@ -38,7 +38,7 @@ export async function isCareful(context: CliContext, options: GuardOptions): Pro
 }
 
 /** A CI job may have a terminal that nobody watches. `skep plan` sets the other variable. */
-function mayAsk({ interactive }: CliContext): boolean {
+export function mayAsk({ interactive }: CliContext): boolean {
   const { CI, SKEP_PLAN } = process.env;
   return interactive && process.stdin.isTTY === true && !CI && SKEP_PLAN === undefined;
 }

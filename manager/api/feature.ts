@@ -40,6 +40,8 @@ export interface ManagerFeature {
   readonly overrule?: (spec: ServiceSpec, stored: Service) => Overruled | undefined;
   /** Runs for every request that gives a service a spec, also for an earlier one of its specs. */
   readonly check?: ServiceCheck;
+  /** Returns warnings for a service whose spec a stack's deploy leaves as it is, but not its secrets. */
+  readonly checkUnchanged?: (tx: ReadTx, service: Service) => readonly string[];
   /**
    * Gets the service that a client's create or update is about to store, and returns the service
    * to store. It throws a ClusterError to refuse the request.

@@ -2,6 +2,7 @@
 
 import { createHmac } from "node:crypto";
 import { utf8Text } from "../../shared/domain/api/json-bytes.ts";
+import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type { BackupSecrets } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import {
@@ -13,10 +14,11 @@ import {
   CLUSTER_REPOSITORY,
   parseAccess,
   type RepositoryAccess,
+  repositoryName,
   type SecretTexts,
 } from "../../shared/features/volume-backups/repository.ts";
 import { refuse } from "../../shared/util/document.ts";
-import { stackOfOwner } from "../store/owners.ts";
+import { ownerOfVolume, stackOfOwner } from "../store/owners.ts";
 import type { ReadTx } from "../store/types.ts";
 
 export function secretsOfLabels(tx: ReadTx, spec: ServiceSpec): BackupSecrets {
@@ -24,7 +26,7 @@ export function secretsOfLabels(tx: ReadTx, spec: ServiceSpec): BackupSecrets {
 }
 
 /**
- * A team that names no secret gets the cluster's place, if an admin has opened that to teams. The
+ * A service that names no secret gets the cluster's place, if an admin has opened that to it. The
  * two never mix, or a team's own URL or CA could get the cluster's keys.
  * @param given these come before the secrets of the labels
  */
@@ -34,10 +36,40 @@ export function secretsOfService(
   given: BackupSecrets = {},
 ): BackupSecrets {
   const named = { ...secretsOfLabels(tx, spec), ...given };
+  if (Object.keys(named).length > 0) return named;
+  return inClusterPlace(tx, owner, () => sectionOf(spec));
+}
+
+/** For a volume that no service backs up now. Only the cluster's place may still have its backups. */
+export function secretsOfVolume(tx: ReadTx, name: string): BackupSecrets {
+  return inClusterPlace(tx, ownerOfVolume(tx, name), () => {
+    const known = [...tx.all("backupRepository")].filter(({ volume }) => volume === name);
+    const sections = known
+      .sort((a, b) => b.endedMs - a.endedMs)
+      .flatMap(({ place }) => /\.(.+)/.exec(place)?.[1] ?? []);
+    return sections[0];
+  });
+}
+
+/** @param section names the part of the place for what belongs to no team */
+function inClusterPlace(
+  tx: ReadTx,
+  owner: string | undefined,
+  section: () => string | undefined,
+): BackupSecrets {
   const place = tx.get("clusterBackup", CLUSTER_REPOSITORY);
-  if (Object.keys(named).length > 0 || !place?.servesTeams) return named;
-  const team = stackOfOwner(tx, owner);
-  return team === undefined ? named : { ...place.secrets, team };
+  if (!(owner === undefined ? place?.servesStacks : place?.servesTeams)) return {};
+  const team = owner === undefined ? section() : stackOfOwner(tx, owner);
+  return team === undefined ? {} : { ...place?.secrets, team };
+}
+
+/**
+ * A stack has the same section as with a team, so a hand-over keeps its backups. A service outside
+ * a stack gets a name that no stack can have. The stack's label is any text, and becomes a path.
+ */
+function sectionOf({ Name, Labels }: ServiceSpec): string | undefined {
+  const stack = Labels?.[STACK_LABEL];
+  return stack ? repositoryName(stack) : Name && `_${Name}`;
 }
 
 /** Throws a ClusterError, which quotes nothing of a secret, if one is missing or faulty. */

@@ -127,6 +127,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "registry")).each(LINKS)(
         machines.map(({ name, station }) => `${name[0]} ready manager ${station.hosterAddress}`),
       );
       await skep(...acmeArguments(internet.pebble));
+      await type(blocksOf(PAGE, "Say where backups go").join(""));
       const [makeFolder, ...files] = blocksOf(PAGE, "Write the application");
       await type(makeFolder);
       for (const [at, name] of ["index.php", "Dockerfile", "compose.yaml"].entries())

@@ -103,6 +103,8 @@ describe.skipIf(unavailable(...NEEDS))("the tutorial", { ...LONG, timeout: 1_800
     const directory = `${pebble.directory} --ca ${pebble.directoryCaFile}`;
     await type(account.replace("letsencrypt", directory), "/root").succeeds();
 
+    await type(read("Say where backups go")[0], "/root").succeeds();
+
     const [makeFolder, ...files] = read("Write the application");
     await type(makeFolder, "/root").succeeds();
     for (const [at, name] of ["index.php", "Dockerfile", "compose.yaml"].entries()) {

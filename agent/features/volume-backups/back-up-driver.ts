@@ -44,6 +44,12 @@ export async function backUp(job: BackupJob, signal: AbortSignal): Promise<Backu
   const warnings = await runCommand(job, signal);
   if (order.command) for (const backup of backups) await backup.findDumps(commandMs, signal);
   if (order.taskId) warnings.push(...(await imageVolumeWarnings(host, order.taskId, signal)));
+  const current = order.skipsUnchanged ? await currentSnapshots(backups, signal) : undefined;
+  if (current !== undefined && order.isScheduled) {
+    warnings.push(...backups.flatMap((backup) => backup.warnings));
+    warnings.push(...order.volumes.flatMap(({ name }) => host.saved.get(name)?.warning ?? []));
+    return { state: "done", snapshots: current, drops: [], pausedMs: 0, ...messageFor(warnings) };
+  }
   let pausedMs = 0;
   if (order.pauseMs > 0) pausedMs = await copyWithPause(job, backups, signal);
   else await copy(job, backups, "copying", "vanished", signal);
@@ -58,12 +64,25 @@ export async function backUp(job: BackupJob, signal: AbortSignal): Promise<Backu
     warnings.push(...backup.warnings);
   }
   try {
-    for (const backup of backups) await backup.prune(order.keep, signal);
+    for (const backup of backups) await backup.prune(order, signal);
   } catch (error) {
     warnings.push(`old snapshots were not removed: ${messageOf(error)}`);
   }
-  const warning = warnings.length > 0 && { message: warnings.join("; ") };
-  return { state: "done", snapshots, drops, pausedMs, ...warning };
+  return { state: "done", snapshots, drops, pausedMs, ...messageFor(warnings) };
+}
+
+function messageFor(warnings: readonly string[]): Pick<BackupReport, "message"> {
+  return warnings.length > 0 ? { message: warnings.join("; ") } : {};
+}
+
+/** Returns undefined if any volume may have changed, because a task's snapshots must be of one moment. */
+async function currentSnapshots(
+  backups: readonly VolumeBackup[],
+  signal: AbortSignal,
+): Promise<readonly Snapshot[] | undefined> {
+  const snapshots: (Snapshot | undefined)[] = [];
+  for (const backup of backups) snapshots.push(await backup.compare(signal));
+  return snapshots.every((one) => one !== undefined) ? snapshots : undefined;
 }
 
 function tooLong(): ClusterError {

@@ -19,6 +19,7 @@ import { listReport } from "./decisions.ts";
 import type { Pauser } from "./pause-driver.ts";
 import { Restic, ResticError, type ResticHost } from "./restic-driver.ts";
 import { StallWatch, type WatchedOrder } from "./stall-driver.ts";
+import type { SavedVolume } from "./volume-backup-driver.ts";
 
 /** Each restic takes all cores and much memory, and all schedules tend to name the same hour. */
 const ORDERS_AT_ONCE = 2;
@@ -26,12 +27,13 @@ const MAX_MESSAGE_LENGTH = 2_000;
 
 /** Returns a function that resolves when all tasks run again and all programs have ended. */
 export function followBackups(host: CapabilityNode, pauser: Pauser): () => Promise<void> {
+  const saved = new Map<string, SavedVolume>();
   const carryOut = (
     order: BackupOrder | ListOrder,
     { onProgress, onActive, onWait }: StallWatch,
     signal: AbortSignal,
   ): Promise<BackupReport> => {
-    const watched = { ...host, onActive, onWait };
+    const watched = { ...host, saved, onActive, onWait };
     return order.action === "list"
       ? list(watched, order, signal)
       : backUp({ host: watched, pauser, order, onProgress }, signal);

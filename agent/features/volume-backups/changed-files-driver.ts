@@ -13,7 +13,7 @@ import { ClusterError } from "../../../shared/util/errors.ts";
 import { pathJob } from "../../paths/jobs-driver.ts";
 
 /** File systems round their times down, some to a whole second. */
-const COARSE_TIME_MS = 1_100;
+export const COARSE_TIME_MS = 1_100;
 const FILES_AT_ONCE = 16;
 const DUMP_DEPTH = 3;
 

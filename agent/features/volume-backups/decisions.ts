@@ -30,6 +30,8 @@ import {
   type MeasuredSnapshot,
   openDrop,
 } from "../../../shared/features/volume-backups/size-drop.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import { DAY_MS } from "../../../shared/util/time-units.ts";
 
 /**
  * Says why the backup must fail. A new repository in the place of a lost one would most often be
@@ -111,6 +113,12 @@ export function judgeSnapshot(
     ? `${titleOf(name)} is empty. Check that the service writes its data there`
     : undefined;
   return { drop, appliesRule: true, warning };
+}
+
+/** Goes by days in UTC. A limit of 24 hours would make a daily backup prune only every other day. */
+export function isFirstOfDay(history: readonly Snapshot[], now: Instant): boolean {
+  const dayOf = (ms: Instant): number => Math.floor(ms / DAY_MS);
+  return !history.some(({ takenMs }) => dayOf(takenMs) === dayOf(now));
 }
 
 /** Lists as many of the newest snapshots as fit into a report. */

@@ -168,7 +168,7 @@ const ADVICE: Readonly<Record<Exclude<Trouble, "other">, string>> = {
     "another restic has locked the repository. The lock of one that has died expires after 30 minutes",
 };
 
-/** A team names no secret, and `repositoryName` begins the names of its repositories so. */
+/** `repositoryName` begins the names of a stack's repositories in the cluster's place so. */
 const TEAMS_REPOSITORY = /\/_[^/]+\.[^/]+$/;
 const TEAMS_PASSWORD =
   "wrong password: the stack's password comes from that of the cluster's backups, and does not open the repository. " +

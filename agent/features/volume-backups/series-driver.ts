@@ -118,17 +118,21 @@ export class Series {
     return found;
   }
 
-  /** Removes the snapshots with these ids, and those of the series that the rule does not keep. */
+  /**
+   * Removes the snapshots with these ids, and those of the series that the rule does not keep.
+   * @param freesData false leaves their data in the repository, because finding those is slow
+   */
   async prune(
     keep: KeepRule | undefined,
     ids: readonly string[],
     signal: AbortSignal,
+    freesData = true,
   ): Promise<void> {
     const rule = Object.entries(keep ?? {}).flatMap(([unit, n]) => [`--keep-${unit}`, `${n}`]);
     const byRule = ["--group-by", "", "--tag", seriesTag(this.#target.series), ...rule];
     const choices = [keep === undefined ? [] : byRule, ids].filter(({ length }) => length > 0);
     for (const choice of choices) {
-      const isLast = choice === choices.at(-1);
+      const isLast = freesData && choice === choices.at(-1);
       const prune = isLast ? ["--prune", "--cleanup-cache"] : [];
       const call = { patienceMs: PRUNE_PATIENCE_MS, maxRetries: isLast ? Infinity : FEW_RETRIES };
       await this.restic.run(["forget", ...prune, ...choice], call, signal);

@@ -4,8 +4,8 @@ import type { SizeDrop } from "../../../shared/domain/objects.ts";
 import { isAtOrIn, parseFolderName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { EXTERNAL, isSameVolume, MISSING } from "../../../shared/domain/volumes/volume-identity.ts";
 import type {
+  BackupOrder,
   How,
-  KeepRule,
   Snapshot,
   VolumeToBackUp,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
@@ -22,7 +22,8 @@ import type { Runtime } from "../../runtime/runtime.ts";
 import { folderIdOf } from "../../volumes/folder-driver.ts";
 import { refusal, VolumeStore } from "../../volumes/volume-store-driver.ts";
 import { changedNearTop } from "./changed-files-driver.ts";
-import { judgeSnapshot, type Verdict } from "./decisions.ts";
+import { isFirstOfDay, judgeSnapshot, type Verdict } from "./decisions.ts";
+import { fingerprintOf } from "./fingerprint-driver.ts";
 import { ResticError, type ResticHost, SHORT_CALL } from "./restic-driver.ts";
 import {
   finishedTags,
@@ -36,6 +37,15 @@ import { type MadeSnapshot, type OnBytes, Series } from "./series-driver.ts";
 
 export interface BackupHost extends ResticHost {
   readonly runtime: Pick<Runtime, "volumes" | "folderIdentity">;
+  /** By the volume's name. After a restart of skepd it is empty, so no first run is skipped. */
+  readonly saved: Map<string, SavedVolume>;
+}
+
+/** A snapshot, and the volume's fingerprint from before its backup began. */
+export interface SavedVolume {
+  readonly fingerprint: string;
+  readonly snapshot: string;
+  readonly warning: string | undefined;
 }
 
 /** Which files a pass may miss: any, those that vanish while it runs, or none. */
@@ -59,6 +69,7 @@ export class VolumeBackup {
   /** The files that changed while the command ran. */
   #written: readonly string[] = [];
   #appliesRule = false;
+  #fingerprint: string | undefined;
 
   private constructor(host: BackupHost, volume: VolumeToBackUp, series: Series, folder: Folder) {
     this.#host = host;
@@ -152,6 +163,9 @@ export class VolumeBackup {
     const { drop, appliesRule, warning } = judge(found.id, found.takenMs);
     this.#appliesRule = appliesRule;
     if (warning !== undefined) this.warnings.push(warning);
+    // A skipped run would hide a drop in size, or a snapshot from the future.
+    if (this.#fingerprint !== undefined && how === "still" && appliesRule)
+      this.#host.saved.set(name, { fingerprint: this.#fingerprint, snapshot: found.id, warning });
     return { snapshot: { id: found.id, takenMs: found.takenMs, bytes, series }, drop };
   }
 
@@ -172,9 +186,21 @@ export class VolumeBackup {
   }
 
   /** Removes the series' snapshots that the rule does not keep, and all unfinished ones. */
-  prune(keep: KeepRule, signal: AbortSignal): Promise<void> {
+  prune({ keep, isScheduled }: BackupOrder, signal: AbortSignal): Promise<void> {
     const { unfinished } = listingOf(this.#series.snapshots);
-    return this.#series.prune(this.#appliesRule ? keep : undefined, unfinished, signal);
+    const freesData = !isScheduled || isFirstOfDay(this.#history, this.#host.clock.now());
+    return this.#series.prune(this.#appliesRule ? keep : undefined, unfinished, signal, freesData);
+  }
+
+  /** Call this before the first pass. Returns the last snapshot, if the volume still has its data. */
+  async compare(signal: AbortSignal): Promise<Snapshot | undefined> {
+    this.#fingerprint = await fingerprintOf(this.path, this.#host.clock.now(), signal);
+    const saved = this.#host.saved.get(this.#volume.name);
+    const newest = this.#history.findLast((one) => one.series === this.#volume.series);
+    if (saved === undefined || saved.fingerprint !== this.#fingerprint) return undefined;
+    if (newest?.id !== saved.snapshot) return undefined;
+    const { id, takenMs, bytes, series } = newest;
+    return { id, takenMs, bytes, series, how: "still" };
   }
 }
 

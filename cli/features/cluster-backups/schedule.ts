@@ -2,6 +2,7 @@
 import { type Command, Option } from "commander";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
 import type {
+  ScheduleChange,
   ScheduleReport,
   Sheet,
 } from "../../../shared/features/cluster-backups/schedule-report.ts";
@@ -12,18 +13,22 @@ import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repo
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
+import { mayAsk } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { escapedTexts, factLines, renderObject } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
+import { confirm } from "../../context/confirm-driver.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { followBackup } from "../volume-backups/follow-backup.ts";
-import { requireReading } from "../volume-backups/restore.ts";
+import { requireLevel } from "../volume-backups/restore.ts";
 import { sheetText } from "./sheet.ts";
 
 interface ScheduleOptions extends BackupSecrets {
   readonly keep?: string;
   readonly timezone?: string;
   readonly teams?: boolean;
+  readonly stacks?: boolean;
+  readonly yes?: boolean;
   readonly remove?: boolean;
   readonly detach?: boolean;
   readonly json?: boolean;
@@ -39,7 +44,11 @@ interface NowOptions {
 
 const SCHEDULE = "/skep/v1/backup/schedule";
 const RUN = "/skep/v1/backup/run";
-const SETTINGS = [...SECRET_ROLES, "keep", "timezone", "teams"] as const;
+const SETTINGS = [...SECRET_ROLES, "keep", "timezone", "teams", "stacks"] as const;
+const STACKS_LEVEL = 6;
+const NODES_GET_KEYS =
+  "with --stacks, each node that stores a volume with backups gets the storage's keys. It can't read " +
+  "the backups of the cluster or of other stacks, but it can delete them, unless the storage forbids that";
 
 export function registerSchedule(backup: Command, context: CliContext): void {
   backup
@@ -61,6 +70,9 @@ export function registerSchedule(backup: Command, context: CliContext): void {
     .option("--timezone <name>", "The schedule's time zone. Default: UTC")
     .option("--teams", "Let teams back up volumes to the place, each with a password of its own")
     .option("--no-teams", "End the teams' backups to the place; the snapshots stay")
+    .option("--stacks", "The same for all services outside teams: they then need only skep.backup")
+    .option("--no-stacks", "End their backups to the place; the snapshots stay")
+    .option("-y, --yes", "Don't ask before --stacks gives nodes the storage's keys")
     .option("-d, --detach", "Don't wait for the first backup")
     .addOption(
       new Option("--remove", "End the backups; the snapshots stay").conflicts([...SETTINGS]),
@@ -106,7 +118,7 @@ async function schedule(
   cron: string | undefined,
   options: ScheduleOptions,
 ): Promise<void> {
-  const { keep, timezone, teams, remove, detach = false, json = false } = options;
+  const { keep, timezone, teams, stacks, remove, detach = false, json = false } = options;
   const print = (value: object, text: string): void =>
     context.write(renderObject(value, { json }, () => text));
   if (remove) {
@@ -121,9 +133,13 @@ async function schedule(
   if (cron === undefined && SETTINGS.every((name) => options[name] === undefined))
     return showSchedule();
   const Secrets = Object.fromEntries(SECRET_ROLES.map((role) => [role, options[role]]));
-  if (teams) await requireReading(context, "--teams");
-  const body = { Schedule: cron, Timezone: timezone, Keep: keep, Secrets, Teams: teams };
-  const set = await context.api().call<{ Warnings: string[] }>(SCHEDULE, { method: "POST", body });
+  if (teams) await requireLevel(context, "--teams");
+  if (stacks) await confirmStacks(context, options);
+  const users = { Teams: teams, Stacks: stacks };
+  const body = { Schedule: cron, Timezone: timezone, Keep: keep, Secrets, ...users };
+  const set = await context.api().call<ScheduleChange>(SCHEDULE, { method: "POST", body });
+  for (const name of set.ShutOut ?? [])
+    warn(context, `${name} has no place for its backups now, so they will fail`);
   if (SECRET_ROLES.every((role) => options[role] === undefined)) return showSchedule();
   for (const warning of set.Warnings) warn(context, warning);
   const sheet = await readSheet(context, false);
@@ -138,6 +154,13 @@ async function schedule(
   await showSchedule(`\n${sheetText(sheet)}`);
 }
 
+/** A script gets only the warning, because the option says what it wants. */
+async function confirmStacks(context: CliContext, { yes }: ScheduleOptions): Promise<void> {
+  await requireLevel(context, "--stacks", STACKS_LEVEL);
+  warn(context, NODES_GET_KEYS);
+  if (!yes && mayAsk(context)) await confirm(context, "Open the storage to all stacks?");
+}
+
 function scheduleText(report: ScheduleReport, now: number): string {
   const { Schedule, Keep, Secrets, IsRunning, Next, Last, Node, ...outcome } = escapedTexts(report);
   const last =
@@ -149,6 +172,7 @@ function scheduleText(report: ScheduleReport, now: number): string {
     ["Keep", Keep],
     ["Secrets", Object.values(Secrets).join(", ")],
     ["Teams", report.Teams ? "may back up their volumes there" : undefined],
+    ["Stacks", report.Stacks ? "may back up their volumes there" : undefined],
     ["Last", last ?? "none"],
     ["Next", IsRunning ? "under way" : Next && formatMinute(Date.parse(Next))],
     ["Error", outcome.Error],

@@ -125,7 +125,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
     if (from !== undefined) {
       if (from.includes("") || from.length !== Math.max(1, names.length))
         throw new CliError(EXIT.usage, "--from: expected one name for each volume, or one stack");
-      await requireReading(context, "--from");
+      await requireLevel(context, "--from");
     }
     if (stack !== undefined) return restoreStack(context, stack, options);
     const sources = from && (await namesOf(context, from, options));
@@ -156,7 +156,7 @@ function registerExtract(volume: Command, context: CliContext): void {
       checkSubject([typed, Path, destination], {});
       const [Name = typed] = await namesOf(context, [typed], options);
       const target = await freeTarget(destination, namesIn(Path).at(-1) ?? repositoryName(Name));
-      await requireReading(context, "`skep volume extract`");
+      await requireLevel(context, "`skep volume extract`");
       const { snapshot, ...others } = options;
       const choice = { ...others, ...(snapshot !== undefined && { snapshot: [snapshot] }) };
       for (const { ID, Time } of await chooseSnapshots(context, [{ Name }], choice)) {
@@ -174,10 +174,13 @@ function registerExtract(volume: Command, context: CliContext): void {
 }
 
 /** An older leader would ignore the other volume's name, or answer that it knows no such request. */
-export async function requireReading(context: CliContext, what: string): Promise<void> {
-  if (managersLevel(await context.api().call<readonly ApiNode[]>("/nodes")) >= READING_LEVEL)
-    return;
-  const needs = `${what} needs ${releasesWith(READING_LEVEL)} on every manager`;
+export async function requireLevel(
+  context: CliContext,
+  what: string,
+  level: number = READING_LEVEL,
+): Promise<void> {
+  if (managersLevel(await context.api().call<readonly ApiNode[]>("/nodes")) >= level) return;
+  const needs = `${what} needs ${releasesWith(level)} on every manager`;
   throw new CliError(EXIT.failed, `${needs}. Run \`skep upgrade\` first`);
 }
 

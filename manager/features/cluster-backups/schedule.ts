@@ -16,12 +16,18 @@ import { cleanValue } from "../../control/respell-labels.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { secretsOfLabels } from "../../volumes/repository-access.ts";
+import { secretsOfLabels, secretsOfService } from "../../volumes/repository-access.ts";
 import { parseCron } from "../cron/cron-times.ts";
 import { TIMEZONE_LABEL } from "../cron/labels.ts";
 import { zoneIn } from "../cron/respell-cron.ts";
 import { dueMs, partsOf, scheduleOf } from "../volume-backups/due.ts";
-import { DEFAULT_KEEP, KEEP_LABEL, MANUAL, SCHEDULE_LABEL } from "../volume-backups/labels.ts";
+import {
+  DEFAULT_KEEP,
+  KEEP_LABEL,
+  MANUAL,
+  SCHEDULE_LABEL,
+  settingsOf,
+} from "../volume-backups/labels.ts";
 import { placeOf } from "../volume-backups/place.ts";
 import { SECRETS } from "../volume-backups/request.ts";
 import { rescheduled } from "../volume-backups/runs.ts";
@@ -41,6 +47,7 @@ const SET = object({
   Keep: string,
   Secrets: SECRETS,
   Teams: boolean,
+  Stacks: boolean,
 });
 const ON_CLUSTER =
   "the place is a folder, or an address of this cluster. Unless it leads to another machine's disk, the backups are lost with the cluster";
@@ -96,7 +103,7 @@ export const setSchedule: ClusterAction = (document) => {
     const secrets = mergeSecrets(stored?.secrets, given.Secrets);
     clusterAccess(tx, secrets);
     const settings = { keep: keep ?? stored?.keep ?? DEFAULT_KEEP, secrets };
-    const { servesTeams, ...rest }: ClusterBackup = stored
+    const { servesTeams, servesStacks, ...rest }: ClusterBackup = stored
       ? { ...(isNew ? rescheduled(stored, schedule, now) : stored), ...settings }
       : {
           id: RECORD_ID,
@@ -107,14 +114,28 @@ export const setSchedule: ClusterAction = (document) => {
           savedVolumes: "",
           ...settings,
         };
-    const record = (given.Teams ?? servesTeams) ? { ...rest, servesTeams: true } : rest;
+    const record = {
+      ...rest,
+      ...((given.Teams ?? servesTeams) && { servesTeams: true }),
+      ...((given.Stacks ?? servesStacks) && { servesStacks: true }),
+    };
+    const users = usersOfPlace(tx);
     if (stored === undefined) tx.create("clusterBackup", record);
     else tx.update("clusterBackup", record);
     const isNewKey = stored && passwordOf(tx, stored.secrets) !== passwordOf(tx, secrets);
-    const Warnings = [...warningsOf(tx, secrets), ...(isNewKey ? teamsAtStake(tx, secrets) : [])];
-    return { answer: { ...reportOf(tx, record, now), Warnings } };
+    const Warnings = [...warningsOf(tx, secrets), ...(isNewKey ? stacksAtStake(tx, secrets) : [])];
+    const remaining = new Set(usersOfPlace(tx));
+    const ShutOut = users.filter((name) => !remaining.has(name));
+    return { answer: { ...reportOf(tx, record, now), Warnings, ShutOut } };
   };
 };
+
+/** Returns the names of the services that back up to the cluster's place. */
+function usersOfPlace(tx: ReadTx): readonly string[] {
+  return [...tx.all("service")]
+    .filter((one) => settingsOf(one.spec) !== undefined && secretsOfService(tx, one).team)
+    .map(({ spec }) => spec.Name ?? "");
+}
 
 function warningsOf(tx: ReadTx, secrets: BackupSecrets): readonly string[] {
   const sharer = [...tx.all("service")].find(
@@ -133,14 +154,14 @@ function passwordOf(tx: ReadTx, { password = "" }: BackupSecrets): string {
 }
 
 /** Says which stacks have repositories in the place, if any. */
-function teamsAtStake(tx: ReadTx, secrets: BackupSecrets): readonly string[] {
+function stacksAtStake(tx: ReadTx, secrets: BackupSecrets): readonly string[] {
   const prefix = placeOf(tx, { ...secrets, team: "" });
   const stacks = [...tx.all("backupRepository")].flatMap(({ place }) =>
     place.startsWith(prefix) ? place.slice(prefix.length) : [],
   );
   if (stacks.length === 0) return [];
   return [
-    `a new password changes those of the teams' backups too (${[...new Set(stacks)].sort().join(", ")}). ` +
+    `a new password changes those of the stacks' backups too (${[...new Set(stacks)].sort().join(", ")}). ` +
       "Only the old one opens them until each repository has its new one, by `restic key add`",
   ];
 }
@@ -152,9 +173,12 @@ function mergeSecrets(stored: BackupSecrets = {}, given: BackupSecrets = {}): Ba
 
 /** A backup that is under way ends. The snapshots stay. */
 export const removeSchedule: ClusterAction = () => (tx) => {
-  const { id, servesTeams } = requireSchedule(tx);
-  const remedy = "To end those too, first run `skep backup schedule --no-teams`";
-  if (servesTeams) refuse("", `teams' backups use its place. ${remedy}`, "FAILED_PRECONDITION");
+  const { id, servesTeams, servesStacks } = requireSchedule(tx);
+  if (servesTeams || servesStacks) {
+    const users = servesTeams ? "teams" : "stacks";
+    const remedy = `To end those too, first run \`skep backup schedule --no-${users}\``;
+    refuse("", `${users}' backups use its place. ${remedy}`, "FAILED_PRECONDITION");
+  }
   tx.remove("clusterBackup", id);
   return { answer: {} };
 };
@@ -169,6 +193,7 @@ export function reportOf(tx: ReadTx, record: ClusterBackup, now: Instant): Sched
     Keep: keep,
     Secrets: secrets,
     ...(record.servesTeams && { Teams: true }),
+    ...(record.servesStacks && { Stacks: true }),
     IsRunning: run !== undefined,
     ...(Number.isFinite(nextMs) && { Next: new Date(nextMs).toISOString() }),
     ...(last && {
@@ -184,7 +209,7 @@ export function reportOf(tx: ReadTx, record: ClusterBackup, now: Instant): Sched
   };
 }
 
-/** New data would erase the password, which may be the only key to the teams' backups. */
+/** New data would erase the password, which may be the only key to the stacks' backups. */
 export function checkSecret(tx: ReadTx, write: SecretWrite): void {
   const { Name } = write.stored.spec;
   const { secrets = {} } = backupOf(tx) ?? {};
@@ -193,7 +218,7 @@ export function checkSecret(tx: ReadTx, write: SecretWrite): void {
     const isNewKey =
       nameKey(Name) === nameKey(secrets.password) &&
       utf8Text(write.data).trim() !== passwordOf(tx, secrets);
-    const [risk] = isNewKey ? teamsAtStake(tx, secrets) : [];
+    const [risk] = isNewKey ? stacksAtStake(tx, secrets) : [];
     const remedy = "So keep this secret, and name another: skep backup schedule --password SECRET";
     if (risk) refuse("", `secret '${Name}': ${risk}. ${remedy}`, "FAILED_PRECONDITION");
     return;

@@ -104,6 +104,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   } of wanted) {
     if (!leaving.includes(Name)) outcome.warn("service", Name, notices);
   }
+  for (const { stored } of wanted.filter(isUnchanged)) if (stored) checkUnchanged(write, stored);
   noteDeploy(write, wanted, deploy);
   const renewed = afterDeploy(write, (service) => !deploy.isPart || !isUnlisted(service));
   const retries = wanted
@@ -121,6 +122,11 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   const objects = [...files, ...[...listed].map((name) => ({ kind: "service", name }))];
   noteCommand(write, { kind: "deploy", began, version, objects, prunes, kept: [...kept] });
   return { ...result, Specs: specsOf(tx, wanted.map(nameOf)) };
+}
+
+function checkUnchanged({ tx, outcome, features }: StackWrite, service: Service): void {
+  const warnings = features.flatMap((feature) => feature.checkUnchanged?.(tx, service) ?? []);
+  outcome.warn("service", nameOf(service), warnings);
 }
 
 /** As `docker compose up` does. Returns their names. */

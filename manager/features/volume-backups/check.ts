@@ -13,6 +13,7 @@ import { stopWarning } from "../../../shared/features/volume-backups/backup-word
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
+import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { SecretWrite } from "../../api/feature.ts";
@@ -28,13 +29,12 @@ import { MANUAL, settingsOf } from "./labels.ts";
 import { isNotLocal, isOrphaned, whyNotBackedUp, writtenBy } from "./lapse.ts";
 import { leftOutMounts } from "./left-out.ts";
 import { hasUncheckedPipe } from "./pipefail.ts";
+import { whyNoPlace } from "./place.ts";
 
 const FIELD = `Labels[${show(BACKUP_LABEL_NAME)}]`;
 const WITH_HOME =
   "a volume with a home that it may write: a local named volume of one replica, or one with {{.Task.Slot}} in its name";
 const NOW_MANUAL = "its backups now run only when you ask for one with `skep volume backup`";
-const NO_PLACE =
-  "expected a secret for skep.backup.repository too, or a place for teams, which an admin opens with `skep backup schedule --teams`";
 const UNCHECKED_PIPE =
   "skep.backup.command starts another shell for a pipeline, and a failure of its first parts would go unnoticed. Begin that shell's line with `set -o pipefail;`";
 
@@ -124,8 +124,9 @@ function repositoryWarnings(
   const owner = stored ? stored.owner : expectedOwner(tx, spec);
   const secrets = secretsOfService(tx, { spec, owner });
   const isKnown = stored && before && isSame(secrets, secretsOfService(tx, stored));
-  if (isKnown) return [];
-  if (owner !== undefined && Object.keys(secrets).length === 0) refuse(FIELD, NO_PLACE);
+  if (isKnown) return accessWarnings(tx, stored);
+  const closed = whyNoPlace(secrets, owner);
+  if (closed !== undefined) refuse(FIELD, closed);
   const access = accessOf(tx, secrets, first);
   const inFolder =
     `${spec.Name}: its backups go to a folder of the volume's own node. ` +
@@ -135,6 +136,21 @@ function repositoryWarnings(
     ...storageWarnings(access).map((text) => `${spec.Name}: ${text}`),
     ...sharedWarnings(tx, spec, stored, names),
   ];
+}
+
+/** The secrets' data may have changed while the labels stay, as from a folder to SFTP without a key. */
+export function accessWarnings(tx: ReadTx, service: Service): readonly string[] {
+  const [name] = settingsOf(service.spec) === undefined ? [] : volumesToBackUp(service);
+  if (name === undefined) return [];
+  const secrets = secretsOfService(tx, service);
+  let fault = whyNoPlace(secrets, service.owner);
+  try {
+    if (fault === undefined) accessOf(tx, secrets, name);
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    fault = error.message;
+  }
+  return fault === undefined ? [] : [`${service.spec.Name}: its backups will fail: ${fault}`];
 }
 
 /** A new service gets its owner only when it is stored. A login's may lack its stack's label. */
@@ -160,7 +176,7 @@ function sharedWarnings(
   });
 }
 
-/** New data are not checked, because a change of the storage changes several secrets, one by one. */
+/** New data are not refused, because a change of the storage changes several secrets, one by one. */
 export function checkSecret(tx: ReadTx, { kind, stored }: SecretWrite): void {
   if (kind !== "remove") return;
   const { Name = "" } = stored.spec;

@@ -44,5 +44,6 @@ export function backupEvent(change: Change): FeatureEvent | undefined {
   }
   const snapshot = shortSnapshotId(after.last?.snapshot ?? "");
   const warning = warningOf(after);
-  return event({ backup: "complete", snapshot, ...(warning && { warning }) });
+  const isSame = after.last?.snapshot === before?.last?.snapshot && { unchanged: "true" };
+  return event({ backup: "complete", snapshot, ...isSame, ...(warning && { warning }) });
 }

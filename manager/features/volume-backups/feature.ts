@@ -3,7 +3,7 @@
 import type { ManagerFeature } from "../../api/feature.ts";
 import { acceptChange, backUpVolume, followBackup, listSnapshots } from "./actions.ts";
 import { startBackups } from "./backups-loop.ts";
-import { checkBackups, checkSecret } from "./check.ts";
+import { accessWarnings, checkBackups, checkSecret } from "./check.ts";
 import { backupEvent } from "./event.ts";
 import { planExtraction } from "./extract-driver.ts";
 import { BACKUP_LABELS } from "./labels.ts";
@@ -15,6 +15,7 @@ import { BACKUP_ROUTES } from "./routes.ts";
 export const VOLUME_BACKUPS: ManagerFeature = {
   labels: BACKUP_LABELS,
   check: checkBackups,
+  checkUnchanged: accessWarnings,
   checkSecret,
   actingDuty: startBackups,
   routes: BACKUP_ROUTES,

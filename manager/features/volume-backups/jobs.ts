@@ -33,7 +33,7 @@ import { VolumeView } from "../../volumes/volume-view.ts";
 import { isBound, standInHome } from "./bound.ts";
 import { type BackupSettings, DEFAULT_PAUSE_MS, settingsOf } from "./labels.ts";
 import { withPipefail } from "./pipefail.ts";
-import { heldSeriesOf, neighboursOf } from "./place.ts";
+import { heldSeriesOf, neighboursOf, whyNoPlace } from "./place.ts";
 
 /** The volumes of one slot that lie on one node. They are backed up together. */
 export interface BackupJob {
@@ -174,6 +174,9 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
   const mayPause = argv !== settings.command || isAtRest(tx, job);
   const pauseMs = settings.pauseMs || (mayPause ? DEFAULT_PAUSE_MS : 0);
   const secrets = secretsOfService(tx, service);
+  const closed = whyNoPlace(secrets, service.owner);
+  if (closed !== undefined) refuse("", closed, "FAILED_PRECONDITION");
+  const isScheduled = homes.every(({ id }) => tx.get("volumeBackup", id)?.run?.isManual === false);
   return {
     action: "back-up",
     volumes: homes.map((home) => {
@@ -196,6 +199,8 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
       };
     }),
     keep: settings.keep,
+    ...(isScheduled && { isScheduled }),
+    ...(settings.skipsUnchanged && { skipsUnchanged: true }),
     ...(job.task && { taskId: job.task.id }),
     pauseMs,
     ...(argv !== undefined && { command: { ...withPipefail(argv), serviceId: service.id, slot } }),

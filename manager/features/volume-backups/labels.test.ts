@@ -38,3 +38,16 @@ test("a command takes the place of the pause, unless the label asks for both", (
   };
   expect(settingsOf({ Labels })?.pauseMs).toBe(5_000);
 });
+
+test("skep.backup.restore keeps hourly snapshots by default, and at least the last two", () => {
+  const restored = (Labels) =>
+    settingsOf({ Labels: { "skep.backup": "@hourly", "skep.backup.restore": "2h", ...Labels } });
+  expect(restored({})).toMatchObject({
+    keep: { ...DEFAULT_KEEP, hourly: 24 },
+    skipsUnchanged: true,
+  });
+  expect(restored({ "skep.backup.keep": "daily=2" }).keep).toEqual({ daily: 2, last: 2 });
+  const command = { "skep.backup.command": "sync", "skep.backup.pause": "1m" };
+  expect(restored(command).skipsUnchanged).toBe(false);
+  expect(settings("keep", "1").skipsUnchanged).toBe(false);
+});

@@ -17,12 +17,14 @@ import {
   type KeepRule,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { parseSwitch } from "../../../shared/util/typed-text.ts";
+import { RESTORE_LABEL, VOLUME_LABEL } from "../../volumes/labels.ts";
 import { parseCron } from "../cron/cron-times.ts";
 import { TIMEZONE_LABEL } from "../cron/labels.ts";
 import { respellCron, zoneIn } from "../cron/respell-cron.ts";
 
 export const MANUAL = "manual";
 export const DEFAULT_KEEP = "last=3,daily=7,weekly=4,monthly=6";
+const HOURLY_KEEP = `${DEFAULT_KEEP},hourly=24`;
 export const DEFAULT_PAUSE_MS = 60_000;
 const MAX_PAUSE_MS = 24 * 3_600_000;
 
@@ -75,7 +77,7 @@ export const KEEP_LABEL: Label<KeepRule> = {
   expected: `a number of at least 1, or such numbers for ${KEEP_UNITS.join(", ")}, like daily=7,weekly=4`,
   examples: ["14", "daily=7,weekly=4"],
   parse: parseKeep,
-  about: `[These snapshots stay](../guides/volume-backups.md#old-snapshots). The default is \`${DEFAULT_KEEP}\`.`,
+  about: `[These snapshots stay](../guides/volume-backups.md#old-snapshots). The default is \`${DEFAULT_KEEP}\`, and with \`skep.backup.restore\` also \`hourly=24\`.`,
 };
 
 const COMMAND_LABEL: Label<readonly string[]> = {
@@ -153,6 +155,8 @@ export interface BackupSettings {
   readonly keep: KeepRule;
   readonly command: readonly string[] | undefined;
   readonly pauseMs: number;
+  /** True if a scheduled run is skipped while the volumes stay as they are. */
+  readonly skipsUnchanged: boolean;
 }
 
 /** Returns undefined for a service without backups. */
@@ -160,12 +164,17 @@ export function settingsOf(spec: ServiceSpec): BackupSettings | undefined {
   const expression = labelOf(spec, BACKUP_LABEL);
   if (expression === undefined || expression === NO_BACKUP) return undefined;
   const command = labelOf(spec, COMMAND_LABEL);
+  const restores = labelOf(spec, RESTORE_LABEL) !== undefined;
+  const keep = labelOf(spec, KEEP_LABEL) ?? keepRuleOf(restores ? HOURLY_KEEP : DEFAULT_KEEP);
+  const pauseMs = labelOf(spec, PAUSE_LABEL) ?? (command === undefined ? DEFAULT_PAUSE_MS : 0);
   return {
     expression,
     timezone: labelOf(spec, ZONE_LABEL) ?? "UTC",
-    keep: labelOf(spec, KEEP_LABEL) ?? keepRuleOf(DEFAULT_KEEP),
+    // A node that is cut off ends its run unheard, and must leave the snapshot that the leader knows.
+    keep: restores ? { ...keep, last: Math.max(2, keep.last ?? 0) } : keep,
     command,
-    pauseMs: labelOf(spec, PAUSE_LABEL) ?? (command === undefined ? DEFAULT_PAUSE_MS : 0),
+    pauseMs,
+    skipsUnchanged: restores && command === undefined && pauseMs > 0,
   };
 }
 
@@ -173,4 +182,9 @@ export function settingsOf(spec: ServiceSpec): BackupSettings | undefined {
 export function reliesOnDump(service: { readonly spec: ServiceSpec } | undefined): boolean {
   const { command, pauseMs } = (service && settingsOf(service.spec)) ?? {};
   return command !== undefined && pauseMs === 0;
+}
+
+/** True if the service's volumes only hold the dump that each backup writes again, on whichever node. */
+export function holdsOnlyDump(service: { readonly spec: ServiceSpec }): boolean {
+  return reliesOnDump(service) && labelOf(service.spec, VOLUME_LABEL) === "anywhere";
 }

@@ -104,7 +104,8 @@ export function lapseOf(
   const heir = record && isOrphaned(tx, record) ? heirOf(tx, record.id) : undefined;
   if (isAccepted(record) && heir === undefined) return undefined;
   if (asker !== undefined) return { owner: asker, reason: NOT_LOCAL };
-  const former = record?.last && (heir ?? ownerOf(tx, record));
+  if (record?.last === undefined) return undefined;
+  const former = heir ?? ownerOf(tx, record);
   // The label speaks only for its own service, and another one may write the volume too.
   const owner = former && needsNoBackup(former.spec) ? heirOf(tx, record.id) : former;
   return owner && { owner, reason: whyNotBackedUp(tx, owner, record.id) };

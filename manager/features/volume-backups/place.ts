@@ -26,6 +26,13 @@ export function placeOf(tx: ReadTx, secrets: BackupSecrets): string {
   return placeHash(placeText(tx, secrets)) + (secrets.team === undefined ? "" : `.${secrets.team}`);
 }
 
+/** Returns undefined unless the service names no secret, and the cluster's place is closed to it. */
+export function whyNoPlace(secrets: BackupSecrets, owner: string | undefined): string | undefined {
+  if (Object.keys(secrets).length > 0) return undefined;
+  const users = owner === undefined ? "stacks" : "teams";
+  return `expected a secret for skep.backup.repository too, or a place for ${users}, which an admin opens with \`skep backup schedule --${users}\``;
+}
+
 export function isInFolder(tx: ReadTx, secrets: BackupSecrets): boolean {
   return FOLDER.test(placeText(tx, secrets));
 }

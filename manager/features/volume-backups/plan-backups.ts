@@ -1,11 +1,17 @@
 /** Decides which backups start and end, and which node has which order. No I/O, no clock. */
 
-import type { BackupRun, Service, VolumeBackup } from "../../../shared/domain/objects.ts";
+import type {
+  BackupRun,
+  Service,
+  VolumeBackup,
+  VolumeHome,
+} from "../../../shared/domain/objects.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import type {
   BackupOrder,
   BackupReport,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { isBoundSeries } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
@@ -14,12 +20,14 @@ import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
 import { dueMs, isFromFuture, scheduleOf } from "./due.ts";
 import { type BackupJob, homeObstacle, jobsOf, nodeOf, obstacleOf, orderOf } from "./jobs.ts";
+import { holdsOnlyDump } from "./labels.ts";
 import { askedFor, isAccepted, isNotLocal, isOrphaned, lapseOf } from "./lapse.ts";
 import { type Ending, endingOf, endRun, type Scheduled, setSchedule, startRun } from "./runs.ts";
 
 export type BackupWrite =
   | ({ readonly kind: "schedule"; readonly before: VolumeBackup | undefined } & Scheduled)
   | { readonly kind: "remove"; readonly name: string; readonly before: VolumeBackup }
+  | { readonly kind: "series"; readonly home: VolumeHome; readonly series: string }
   | { readonly kind: "start"; readonly job: BackupJob; readonly nodeId: NodeId }
   | {
       readonly kind: "end";
@@ -70,7 +78,9 @@ export function planBackups(
       .map(({ id: name }) => ({ name, before: tx.get("volumeBackup", name) }))
       .filter(({ before }) => !hasSchedule(before, { schedule, serviceId }, now));
     for (const one of stale) writes.push({ kind: "schedule", ...one, schedule, serviceId });
-    if (stale.length > 0 || own.some(({ run }) => run !== undefined)) continue;
+    const continued = continuedSeries(tx, job);
+    writes.push(...continued);
+    if (stale.length + continued.length > 0 || own.some(({ run }) => run !== undefined)) continue;
     const due = Math.min(...own.map(dueMs));
     const nodeId = nodeOf(tx, job)?.id;
     if (due > now) wakeAt = Math.min(wakeAt, due);
@@ -79,6 +89,17 @@ export function planBackups(
     }
   }
   return { writes, orders, wakeAt };
+}
+
+/** A dump's source does not change when its task gets a new volume on another node. */
+function continuedSeries(tx: ReadTx, { service, homes }: BackupJob): readonly BackupWrite[] {
+  if (!holdsOnlyDump(service)) return [];
+  return homes.flatMap((home) => {
+    const { series } = tx.get("volumeBackup", home.id)?.last ?? {};
+    // `skep volume forget` leaves a former place without a node.
+    const hasMoved = home.series === undefined && !!home.former?.nodeId;
+    return hasMoved && series && !isBoundSeries(series) ? { kind: "series", home, series } : [];
+  });
 }
 
 function planWithoutJob(
@@ -162,6 +183,10 @@ export function writeBackup(tx: WriteTx, write: BackupWrite, runId: string, now:
     case "remove":
       if (tx.get("volumeBackup", write.name) === write.before)
         tx.remove("volumeBackup", write.name);
+      break;
+    case "series":
+      if (tx.get("volumeHome", write.home.id) === write.home)
+        tx.update("volumeHome", { ...write.home, series: write.series });
       break;
     case "end":
       endRun(tx, write.runId, write.names, write.ending, now);

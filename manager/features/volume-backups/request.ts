@@ -9,10 +9,9 @@ import {
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { object, refuse, type Shape, show, string } from "../../../shared/util/document.ts";
 import { lookUpNode } from "../../api/lookup.ts";
-import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { mayTouch } from "../../volumes/owner.ts";
-import { secretsOfService } from "../../volumes/repository-access.ts";
+import { secretsOfService, secretsOfVolume } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { findJob } from "./jobs.ts";
 import { settingsOf } from "./labels.ts";
@@ -50,8 +49,10 @@ export function secretsOf(tx: ReadTx, name: string, given: BackupSecrets = {}): 
       .find(({ service: one }) => settingsOf(one.spec) !== undefined && mayTouch(tx, [one], [name]))
       ?.service;
   const own = SECRET_ROLES.flatMap((role) => (given[role] ? [[role, given[role]]] : []));
-  const user = service ?? { spec: {}, owner: ownerOfVolume(tx, name) };
-  const secrets = secretsOfService(tx, user, Object.fromEntries(own));
+  const secrets =
+    service === undefined && own.length === 0
+      ? secretsOfVolume(tx, name)
+      : secretsOfService(tx, service ?? { spec: {} }, Object.fromEntries(own));
   if (secrets.repository !== undefined && secrets.password !== undefined) return secrets;
   const problem = `no service with the label ${BACKUP_LABEL_NAME} has ${titleOf(name)}`;
   const remedy = "Name the secrets of its backups with --repository and --password";

@@ -1,8 +1,12 @@
 /** Describes a volume's copies with what only the leader knows: the nodes' lists and measurements. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import type { VolumePlace } from "../../../shared/domain/objects.ts";
-import { isSameVolume, type VolumeFault } from "../../../shared/domain/volumes/volume-identity.ts";
+import type { VolumeCopy, VolumePlace } from "../../../shared/domain/objects.ts";
+import {
+  isMarked,
+  isSameVolume,
+  type VolumeFault,
+} from "../../../shared/domain/volumes/volume-identity.ts";
 import type {
   CopyReport,
   CopySurvey,
@@ -13,7 +17,9 @@ import type { ClusterAction } from "../../api/action.ts";
 import { copiesOf, isHomesCopy } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, engineOf, isAt, isReachable } from "../../volumes/home.ts";
+import { lastBackupOf } from "../../volumes/last-backup.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
+import { holdsOnlyDump } from "../volume-backups/labels.ts";
 import { reportCopy, sizeFields } from "../volumes/copy-report.ts";
 import { COPIES_VIEW, type CopiesView } from "./copies-loop.ts";
 import { targetOfHome, withMeasurement } from "./measured.ts";
@@ -67,11 +73,25 @@ function describe(
   const isHomeGone = !places.some(({ isHome }) => isHome);
   const others = recorded.map((stored) => {
     const copy = withMeasurement(stored, copies.measurementOf(stored.id));
-    const report = reportCopy(view, copy);
+    const saved = isOldDump(view, copy) && ({ PrecedesBackup: true } as const);
+    const report = { ...reportCopy(view, copy), ...saved };
     const isEmptied = ofHome?.size?.files === 0 && copy.size?.files !== 0;
     return isHomeGone || isEmptied ? { ...report, IsUnique: true } : report;
   });
   return [...named, ...others];
+}
+
+/** A task that only writes dumps leaves one behind when it starts on another node. */
+export function isOldDump(
+  view: VolumeView,
+  { volume, role, identity, size, isDisputed }: VolumeCopy,
+): boolean {
+  const writers = view.mountersOf(volume).filter((user) => user.volume.writes);
+  const isDump = writers.length > 0 && writers.every(({ service }) => holdsOnlyDump(service));
+  if (!isDump || role !== "other" || isDisputed || !isMarked(identity)) return false;
+  const record = view.backupOf(volume);
+  const last = record?.drop === undefined ? lastBackupOf(view.homeOf(volume), record) : undefined;
+  return size !== undefined && last !== undefined && size.lastWriteMs <= last.endedMs;
 }
 
 /** The stored home learns of a deleted volume only when a task needs it. */

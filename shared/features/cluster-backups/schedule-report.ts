@@ -9,10 +9,18 @@ export interface ScheduleReport extends BackupSummary {
   readonly Secrets: BackupSecrets;
   /** True if teams' volumes may use the place too. */
   readonly Teams?: boolean;
+  /** The same for the volumes that belong to no team. */
+  readonly Stacks?: boolean;
   /** Absent if the schedule has no later time. */
   readonly Next?: string;
   /** The manager that made the last good backup. */
   readonly Node?: string;
+}
+
+export interface ScheduleChange extends ScheduleReport {
+  readonly Warnings: readonly string[];
+  /** The services whose backups have lost their place by this change. Skep 0.5.0 does not say it. */
+  readonly ShutOut?: readonly string[];
 }
 
 /** What the operator must keep outside the cluster. */

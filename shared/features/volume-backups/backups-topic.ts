@@ -69,6 +69,10 @@ export interface BackupOrder {
   readonly action: "back-up";
   readonly volumes: readonly VolumeToBackUp[];
   readonly keep: KeepRule;
+  /** Such a run frees unused data only if it is the day's first. */
+  readonly isScheduled?: boolean;
+  /** A scheduled run then reports the last snapshots again, if no volume has changed since. */
+  readonly skipsUnchanged?: boolean;
   /** The task whose volumes these are, if one is on the node. */
   readonly taskId?: TaskId;
   /** Runs before the first pass. */

@@ -16,7 +16,7 @@ export interface CopyReport {
   readonly LastWrite?: string;
   /** It has writes that exist nowhere else, as far as Skep can see, so only a person deletes it. */
   readonly IsUnique: boolean;
-  /** The last backup was made from newer data than this copy has. Skep keeps the copy all the same. */
+  /** The last backup has this copy's data, or newer ones. Skep keeps the copy all the same. */
   readonly PrecedesBackup?: true;
   /** The node whose copy was made from this one, or from which this incoming copy was made. */
   readonly HeldBy?: string;

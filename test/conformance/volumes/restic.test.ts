@@ -1,7 +1,15 @@
 /** A node's backups and restores with real restic, without a cluster. test/features/volume-moves has the pauses. */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statfsSync,
+} from "node:fs";
 import { createServer } from "node:http";
 import { connect } from "node:net";
 import { hostname, tmpdir } from "node:os";
@@ -21,29 +29,35 @@ import { parseAccess } from "../../../shared/features/volume-backups/repository.
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { condaProgram, lacksConda } from "../../lib/hosts/conda.ts";
+import { LONG } from "../../lib/later.ts";
 import { isRoot, unavailable } from "../../lib/machine.ts";
 import { describeTree, shell } from "./node-pair.ts";
 
 const PASSWORD = "open sesame \n\n";
+const isOnExt4 = statfsSync(tmpdir()).type === 0xef53;
 const { signal } = new AbortController();
 let root: string;
 let volume: string;
 let repository: string;
 let credentials: string | undefined;
 let helper: ChildProcess | undefined;
+let saved: Map<string, object>;
+/** Added to the node's time, so that a test need not wait until its writes are old enough. */
+let aheadMs: number;
 
 const host = () => ({
   config: { dataRoot: root },
-  clock: systemClock,
+  clock: { ...systemClock, now: () => Date.now() + aheadMs },
+  saved,
   runtime: { volumes: new ProcessVolumes(root, async () => false) },
 });
 const access = () => parseAccess({ repository, password: PASSWORD, credentials }, "data");
 
 /** Keeps one snapshot. `inPause` runs between the two passes. */
-function backUpData(more: object = {}, inPause?: () => void) {
+function backUpData(more: object = {}, inPause?: () => void, settings: object = {}) {
   const own = { name: "data", identity: "", series: "s", hasBackup: false, deadHosts: [] };
   const volumes = [{ ...own, access: access(), ...more }];
-  const order = { volumes, keep: { last: 1 }, pauseMs: inPause ? 60_000 : 0 };
+  const order = { volumes, keep: { last: 1 }, pauseMs: inPause ? 60_000 : 0, ...settings };
   const pause = async ({ work }) => {
     inPause?.();
     await work(signal);
@@ -69,6 +83,8 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     volume = join(root, "process-volumes", "data");
     repository = join(root, "backups");
     credentials = undefined;
+    saved = new Map();
+    aheadMs = 0;
     mkdirSync(volume, { recursive: true });
     shell(root, `printf '${PASSWORD}' > password; echo first > ${volume}/file`);
   });
@@ -168,6 +184,38 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     rmSync(path, { recursive: true });
     await recover("web", second);
     expect(readFileSync(join(path, "file"), "utf8")).toBe("second\n");
+  });
+
+  test.runIf(isOnExt4)("is skipped only while the volume and its snapshot stay", LONG, async () => {
+    aheadMs = 5_000;
+    const isSkipped = async (isScheduled = true) => {
+      let isPaused = false;
+      const pause = () => {
+        isPaused = true;
+      };
+      const { snapshots } = await backUpData({}, pause, { isScheduled, skipsUnchanged: true });
+      expect(snapshots).toHaveLength(1);
+      return !isPaused;
+    };
+    expect([await isSkipped(), await isSkipped()]).toEqual([false, true]);
+    expect([await isSkipped(false), await isSkipped()]).toEqual([false, true]);
+    shell(volume, "echo other > file");
+    expect(await isSkipped()).toBe(false);
+    execFileSync("restic", [...byHand(), "forget", saved.get("data").snapshot]);
+    expect(await isSkipped()).toBe(false);
+  });
+
+  test("by a schedule frees unused data only once a day", LONG, async () => {
+    const keepsData = async () => {
+      shell(volume, "head -c 1000000 /dev/urandom > file");
+      await backUpData({}, undefined, { isScheduled: true });
+      return Number.parseInt(execFileSync("du", ["-sb", repository]).toString(), 10) > 1_900_000;
+    };
+    await keepsData();
+    // The day of the first backup may end at any moment.
+    expect((await keepsData()) || (await keepsData())).toBe(true);
+    aheadMs = 86_400_000;
+    expect(await keepsData()).toBe(false);
   });
 
   test("does not create a repository that has held backups", async () => {

@@ -18,7 +18,7 @@ import { eventually } from "../../lib/wait.ts";
 import { loadPostgresImage } from "../volumes/entrusted/postgres-image.ts";
 
 export const WAIT_MS = 180_000;
-const GITEA = { spec: "gitea", folder: "conda-gitea", command: "gitea" };
+export const GITEA = { spec: "gitea", folder: "conda-gitea", command: "gitea" };
 const FORGE = fileURLToPath(new URL("./forge", import.meta.url));
 
 /** One project's folder on the laptop, and the hosts that run it. In a command, `$C` is the program. */

@@ -105,6 +105,22 @@ describe("a schedule", () => {
     expect([summary().Error, metric("failures")]).toEqual([undefined, 0]);
   });
 
+  test("counts the snapshot of a skipped run as current, and lets no manual run be skipped", async () => {
+    await deploy({ "skep.backup": "*/5 * * * *", "skep.backup.restore": "15m" });
+    await cluster.clock.advance(5 * 60_000);
+    const takenMs = cluster.clock.now();
+    await succeed();
+    await cluster.clock.advance(10 * 60_000);
+    const [{ volumes, ...order }] = ordered();
+    expect(order).toMatchObject({ isScheduled: true, skipsUnchanged: true });
+    const same = { id: SNAPSHOT, takenMs, bytes: 2048, series: volumes[0].series, how: "still" };
+    await report({ state: "done", snapshots: [same] });
+    expect(Date.parse(summary().Last.Time)).toBeGreaterThan(takenMs);
+    expect(cluster.events.at(-1)).toMatchObject({ backup: "complete", unchanged: "true" });
+    await act("back-up-volume", { Name: "data" });
+    expect(ordered()[0]).not.toHaveProperty("isScheduled");
+  });
+
   test("follows a clock that was set back", async () => {
     cluster.clock.set(100 * 24 * HOUR_MS);
     await deploy();

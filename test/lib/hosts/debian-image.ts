@@ -15,6 +15,8 @@ export interface DebianImage {
   readonly programs: readonly string[];
   /** Other files and folders of that system. */
   readonly files?: readonly string[];
+  /** Files of this machine, by their paths in the image. */
+  readonly copies?: Readonly<Record<string, string>>;
   /** Scripts for /bin, by name. */
   readonly scripts?: Readonly<Record<string, string>>;
   /** Empty folders, each with the id of its owner. */
@@ -28,8 +30,9 @@ export type WithEngine = Pick<Host, "folder" | "file" | "engine">;
 export async function loadDebianImage(
   hosts: readonly WithEngine[],
   name: string,
-  { system = SERVERS, programs, files = [], scripts = {}, folders = {}, changes }: DebianImage,
+  { system = SERVERS, programs, changes, ...more }: DebianImage,
 ): Promise<void> {
+  const { files = [], copies = {}, scripts = {}, folders = {} } = more;
   const [first] = hosts;
   if (first === undefined) return;
   const debian = await debianRoot(system);
@@ -43,6 +46,7 @@ export async function loadDebianImage(
   for (const [at, path] of paths.entries()) {
     cpSync(join(debian, reals[at] ?? path), join(root, path), { recursive: true });
   }
+  for (const [path, source] of Object.entries(copies)) cpSync(source, join(root, path));
   for (const [script, text] of Object.entries(scripts)) {
     writeFileSync(join(root, "bin", script), text, { mode: 0o755 });
   }

@@ -55,12 +55,15 @@ export function leftData(facts: ClusterFacts, holdings: Holdings): readonly Left
   return [...new Map(all.map((one) => [one.key, one])).values()];
 }
 
-function leftCopy({ ID, Volume, Role, IsUnique, State }: NodeCopy): readonly LeftData[] {
+function leftCopy(found: NodeCopy): readonly LeftData[] {
+  const { ID, Volume, Role, IsUnique, PrecedesBackup, State } = found;
   if (Role === "current" || State === "being deleted") return [];
   const key = `copy ${ID || Volume}`;
   const copy = `The ${Role} copy ${ID} of the volume ${Volume}`;
   if (!IsUnique)
     return [{ key, text: `${copy} has nothing that its home lacks.`, isOnlyCopy: false }];
+  if (Role === "other" && PrecedesBackup)
+    return [{ key, text: `${copy} is no newer than the last backup.`, isOnlyCopy: false }];
   const discard = `skep volume discard ${shellWord(Volume)} --copy ${ID}`;
   const text = `${copy} has writes that exist nowhere else. \`${discard}\` deletes it.`;
   return [{ key, text, isOnlyCopy: true }];

@@ -1,7 +1,8 @@
-/** Teams back up their volumes to the place of the cluster's backups. */
+/** Teams and other stacks back up their volumes to the place of the cluster's backups. */
 import { expect, test } from "vitest";
 import { newMeta } from "../../../store/new-meta.ts";
 import { accessOf } from "../../../volumes/repository-access.ts";
+import { inventoryOf } from "../../cluster-backups/recover/inventory.ts";
 import { checkSecret } from "../../cluster-backups/schedule.ts";
 import { placeOf } from "../../volume-backups/place.ts";
 import { secretsOf } from "../../volume-backups/request.ts";
@@ -76,6 +77,70 @@ test("the place is open only to teams, and only while an admin says so", async (
   expect((await admin.send("DELETE", SCHEDULE)).message).toContain("--no-teams");
   expect(await ok(admin.post(SCHEDULE, { Teams: false }))).not.toHaveProperty("Teams");
   await ok(admin.send("DELETE", SCHEDULE));
+});
+
+test("--stacks opens the place to the others, each with a password of its own", async () => {
+  const { admin, jane, store, repositoryOf } = await start(false);
+  expect((await admin.create(backedUp("plain"))).message).toContain("schedule --stacks");
+  expect(await ok(admin.post(SCHEDULE, { Stacks: true }))).toMatchObject({ Stacks: true });
+  expect(store.view((tx) => tx.level)).toBe(6);
+  expect((await jane.create(backedUp("shop"))).message).toContain("schedule --teams");
+  const alone = (Name, Labels = {}) => ({
+    ...backedUp("x", {}, `${Name}-data`),
+    Name,
+    Labels: { "skep.backup": "@daily", ...Labels },
+  });
+  const own = { "skep.backup.repository": "url", "skep.backup.password": "password" };
+  const odd = alone("odd", { "com.docker.stack.namespace": "../a b" });
+  for (const spec of [backedUp("plain"), alone("plain"), odd, backedUp("named", own)])
+    await ok(admin.create(spec));
+  const all = ["plain_data", "plain-data", "odd-data", "named_data"].map((v) => repositoryOf(v));
+  expect(all.map(({ location }) => location.slice(PLACE.length))).toEqual([
+    "/_plain.plain_data",
+    "/__plain.plain-data",
+    expect.stringMatching(/^\/_a-b-\w+\.odd-data$/),
+    "/named_data",
+  ]);
+  expect(new Set(all.map(({ password }) => password)).size).toBe(4);
+  expect((await admin.send("DELETE", SCHEDULE)).message).toContain("--no-stacks");
+  const { ShutOut } = await ok(admin.post(SCHEDULE, { Stacks: false }));
+  expect(ShutOut.sort()).toEqual(["odd", "plain", "plain_db"]);
+});
+
+test("a recovery finds a stack's repository in the place, also after its service's removal", async () => {
+  const { admin, store, repositoryOf } = await start(false);
+  await ok(admin.post(SCHEDULE, { Stacks: true }));
+  await ok(admin.create(backedUp("plain")));
+  const { place, ...access } = repositoryOf("plain_data");
+  await store.update((tx) => {
+    const fields = { place, volume: "plain_data", series: "s", nodeId: "n", endedMs: 1 };
+    tx.create("backupRepository", { id: `${place}/plain_data`, meta: newMeta(), ...fields });
+    const [cluster] = tx.all("cluster");
+    tx.update("cluster", { ...cluster, awaitedVolumes: [{ name: "plain_data", nodeIds: ["n"] }] });
+  });
+  const tried = () =>
+    store.view((tx) => inventoryOf(tx, "")).volumes[0].repositories.map((one) => one.access);
+  expect(tried()).toEqual([access]);
+  await ok(admin.send("DELETE", "/services/plain_db"));
+  expect(tried()).toContainEqual(access);
+  expect(repositoryOf("plain_data")).toMatchObject(access);
+});
+
+test("a deploy warns when a secret's new data leave an unchanged service without backups", async () => {
+  const { admin } = await start(false);
+  const labels = { "skep.backup.repository": "own", "skep.backup.password": "password" };
+  const Labels = { "com.docker.stack.namespace": "plain" };
+  const warnings = async (text) => {
+    const Secrets = [{ Name: "plain_own", Labels, Data: btoa(text) }];
+    const { Warnings } = await ok(
+      admin.deploy({ Services: [backedUp("plain", labels)], Secrets }, {}, "plain"),
+    );
+    return Warnings.map(({ Message }) => Message);
+  };
+  expect(await warnings(PLACE)).toEqual([]);
+  expect(await warnings("sftp:me@b.example.com:/x")).toEqual([
+    "plain_db: its backups will fail: expected a secret for skep.backup.ssh-key too",
+  ]);
 });
 
 test("a later stack of the same name gets none of the earlier one's backups", async () => {

@@ -15,13 +15,17 @@ import type {
 } from "../../../../shared/features/cluster-backups/inventory.ts";
 import { isBoundSeries } from "../../../../shared/features/volume-backups/repository.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
-import { ownerOfVolume } from "../../../store/owners.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { isBack, isHeld } from "../../../volumes/awaited.ts";
 import { binds } from "../../../volumes/home.ts";
 import { recordsOf } from "../../../volumes/records.ts";
-import { accessOf, secretsOfLabels, secretsOfService } from "../../../volumes/repository-access.ts";
+import {
+  accessOf,
+  secretsOfLabels,
+  secretsOfService,
+  secretsOfVolume,
+} from "../../../volumes/repository-access.ts";
 import { isUnderWay } from "../../../volumes/under-way.ts";
 import { reliesOnDump, settingsOf } from "../../volume-backups/labels.ts";
 import { askedFor } from "../../volume-backups/lapse.ts";
@@ -125,8 +129,9 @@ function repositoriesOf(
   const place = tx.get("volumeBackup", name)?.last?.place;
   const isThere = (secrets: BackupSecrets): boolean =>
     place === undefined || placeOf(tx, secrets) === place;
-  const ofTeam = secretsOfService(tx, { spec: {}, owner: ownerOfVolume(tx, name) });
-  const known = [ofTeam, ...others].filter((one) => one.repository !== undefined && isThere(one));
+  const known = [secretsOfVolume(tx, name), ...others].filter(
+    (one) => one.repository !== undefined && isThere(one),
+  );
   const borrowed = own !== undefined && isThere(own) ? [] : known.slice(0, MAX_BORROWED);
   let accessError: string | undefined;
   const repositories = [...borrowed, ...(own === undefined ? [] : [own])].flatMap((secrets) => {
