@@ -174,6 +174,39 @@ export const LOOKS: Sequences = {
     },
   },
 
+  "replicas-after-upgrade": {
+    title: "what 0.4.0 has scaled stays green, and rolls back without its removed build secret",
+    hosts: { release: "0.4.0" },
+    async play(stage) {
+      await makeImage(stage.hosts.nodes, "scaled");
+      const web = { ...IDLE, image: "scaled" };
+      const skep = (folder: string, ...args: string[]) =>
+        ok(stage.releasedSkep("0.4.0", folder, ...args));
+      await skep(stage.project("scaled", { services: { web } }), "up");
+      await skep("/", "service", "scale", "scaled_web=2");
+      const file = (VERSION: string): string =>
+        stage.project("built", {
+          services: {
+            web: {
+              build: { context: ".", secrets: ["npmrc"] },
+              ...IDLE,
+              image: "built",
+              environment: { VERSION },
+              deploy: { placement: { constraints: ["node.role==manager"] } },
+            },
+          },
+          secrets: { npmrc: { file: "npmrc" } },
+        });
+      shell(file("1"), `echo token > npmrc; echo FROM ${BUSYBOX_IMAGE} > Dockerfile`);
+      for (const version of ["1", "2"]) await skep(file(version), "up");
+      await stage.upgradeAll();
+      await stage.manager.dockerOk("secret", "rm", "built_npmrc");
+      await ok(stage.skep("stack", "rollback", "built"));
+      assert.equal(await stage.exec("built_web", "echo $VERSION"), "1");
+      await isGreen(stage);
+    },
+  },
+
   "problems-after-upgrade": {
     title: "the problems that 0.5.0 has without any data end with the upgrade",
     hosts: { release: "0.5.0" },
