@@ -3,7 +3,9 @@ import { mayInherit } from "./earlier.ts";
 import { decideLeaving, staysLeft } from "./fates.ts";
 import { contentFrom } from "./looks.ts";
 import { decideSecondLook } from "./second-look.ts";
-import { decideSplit } from "./splits.ts";
+import { decideParts, decideStranding } from "./leaving.ts";
+import { decideFinding } from "./records.ts";
+import { decideMaySplit, decideSplit } from "./splits.ts";
 import { decideWriter } from "./writers.ts";
 
 test.each([
@@ -87,4 +89,55 @@ test.each([
   ["no row: other files", { origin: "other", isNew: true, isSimilar: true }, undefined],
 ])("a second writer, %s", (_name, facts, sign) => {
   expect(decideWriter(facts)).toBe(sign);
+});
+
+test.each([
+  [
+    "A: another image finds the data at its VOLUME",
+    { needsOtherImage: true, isAtVolume: true },
+    true,
+  ],
+  ["A: and not at their target", { needsOtherImage: true, atTarget: "the-data" }, false],
+  ["B: the target has the data", { atTarget: "the-data" }, true],
+  ["B: a config has taken a file's place", { atTarget: "config-or-secret" }, true],
+  ["C: the target has other storage", { atTarget: "other", isElsewhere: true }, false],
+  ["D: pinned data have another path", { isPinned: true, isElsewhere: true }, false],
+  ["D: pinned data are at a VOLUME", { isPinned: true, isAtVolume: true }, true],
+  ["E: the data have another path", { isElsewhere: true }, true],
+  ["E: the data are not mounted", {}, false],
+])("finding %s", (_, facts, isFound) => {
+  const usual = { atTarget: "nothing", isAtVolume: false, isElsewhere: false };
+  expect(decideFinding({ ...usual, ...facts })).toBe(isFound);
+});
+
+test.each([
+  ["A: a record that is not reached", { isReached: false, hidesParts: true }, "all"],
+  ["B: hidden parts", { hidesParts: true, hasMovedVolume: true }, "hidden-parts"],
+  ["C: a moved VOLUME", { hasMovedVolume: true }, "all-for-image"],
+  ["D: no change", {}, "nothing"],
+])("parts %s", (_, facts, left) => {
+  expect(decideParts({ isReached: true, ...facts })).toBe(left);
+});
+
+test.each([
+  ["A: the task runs with the volume", { isListed: true, runsOnlyThere: true }, "none"],
+  ["B: the task may run elsewhere", { isListed: true, isUncertain: true }, "left"],
+  ["C: a node does not answer", { isUncertain: true }, "unseen"],
+  ["D: no node has the volume", {}, "none"],
+])("stranding %s", (_, facts, record) => {
+  expect(decideStranding(facts)).toBe(record);
+});
+
+test.each([
+  ["A: a home is coming", { home: "coming" }, true],
+  ["A: no home", { home: "none" }, false],
+  ["B: a lasting mount", { storage: "lasting-mount", awayNodes: "none" }, true],
+  ["C: replicas follow their folder", { storage: "folder" }, false],
+  ["D: replicas must spread", { storage: "folder", mustSpread: true }, true],
+  ["D: the folder's home is not allowed", { storage: "folder", awayNodes: "all" }, true],
+  ["D: another node is allowed", {}, true],
+  ["D: only the home is allowed", { awayNodes: "none" }, false],
+])("splitting %s", (_, facts, maySplit) => {
+  const usual = { home: "used", storage: "volume", awayNodes: "some" };
+  expect(decideMaySplit({ ...usual, ...facts })).toBe(maySplit);
 });

@@ -1,6 +1,6 @@
 /** Finds the data that a service's next spec leaves behind. */
 
-import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
@@ -33,6 +33,31 @@ import {
 } from "./storage.ts";
 import { mayWrite, programOf } from "./writers.ts";
 
+interface PartFacts {
+  /** See `reaches`. */
+  readonly isReached: boolean;
+  /** A new writable mount below the record's target hides some of its files. */
+  readonly hidesParts: boolean;
+  /** See `hasMovedVolume`. */
+  readonly hasMovedVolume: boolean;
+}
+
+/**
+ * |   | first row that applies                  | what is left                           |
+ * |---|-----------------------------------------|----------------------------------------|
+ * | A | the next task does not reach the record | `all`                                  |
+ * | B | new mounts hide parts of it             | `hidden-parts`                         |
+ * | C | a new image has its `VOLUME` elsewhere  | `all-for-image`: the old one finds it  |
+ * | D | anything else                           | `nothing`                              |
+ */
+export function decideParts(
+  facts: PartFacts,
+): "all" | "hidden-parts" | "all-for-image" | "nothing" {
+  if (!facts.isReached) return "all";
+  if (facts.hidesParts) return "hidden-parts";
+  return facts.hasMovedVolume ? "all-for-image" : "nothing";
+}
+
 /** Returns the record, or those parts of it, that the next task won't find. */
 export function leftParts(
   tx: ReadTx,
@@ -40,7 +65,6 @@ export function leftParts(
   record: MountRecord,
   earlier: readonly MountRecord[],
 ): readonly MountRecord[] {
-  if (!reaches(tx, after, record)) return [record];
   const had = [...earlier, ...(before ? storagesOf(before) : [])].map(({ target }) => target);
   had.push(...(record.innerTargets ?? []));
   const isNewImage = imageOf(after.spec) !== record.image;
@@ -53,9 +77,18 @@ export function leftParts(
     .filter(({ target }) => !had.some((one) => isBetween(one, record.target, target)))
     .map((one) => ({ one, part: partAt(record, one.target) }))
     .flatMap(({ one, part }) => (isSamePlace(part, one) ? [] : [part]));
-  if (hidden.length > 0 || !isNewImage) return hidden;
   const named = added.flatMap(({ origin, target }) => (origin === "image" ? target : []));
-  return hasMovedVolume(after, record, named, had) ? [{ ...record, needsImage: true }] : [];
+  const left = decideParts({
+    isReached: reaches(tx, after, record),
+    hidesParts: hidden.length > 0,
+    hasMovedVolume: isNewImage && hasMovedVolume(after, record, named, had),
+  });
+  return {
+    all: [record],
+    "hidden-parts": hidden,
+    "all-for-image": [{ ...record, needsImage: true }],
+    nothing: [],
+  }[left];
 }
 
 /**
@@ -138,6 +171,30 @@ function isMountedElsewhere({ tx, changes }: Scene, service: Service, name: stri
     .some((other) => storagesOf(other).some((storage) => storage.name === name));
 }
 
+interface StrandingFacts {
+  /** Some nodes list a volume of this name. */
+  readonly isListed: boolean;
+  /** Some nodes are down, or have not sent their list. */
+  readonly isUncertain: boolean;
+  /** The constraints allow only nodes that list it. */
+  readonly runsOnlyThere: boolean;
+}
+
+/**
+ * Judges a newly mounted volume that the cluster knows nothing about.
+ *
+ * |   | first row that applies                      | record                      |
+ * |---|---------------------------------------------|-----------------------------|
+ * | A | it is listed, and the task runs only there  | `none`                      |
+ * | B | it is listed                                | `left`, on those nodes      |
+ * | C | a node that does not answer may have it     | `unseen`, without a warning |
+ * | D | anything else                               | `none`                      |
+ */
+export function decideStranding(facts: StrandingFacts): "left" | "unseen" | "none" {
+  if (facts.isListed) return facts.runsOnlyThere ? "none" : "left";
+  return facts.isUncertain ? "unseen" : "none";
+}
+
 /** Returns records of the nodes that have a volume's data, if its one task may run on another. */
 export function strandedData(
   scene: Scene,
@@ -149,24 +206,34 @@ export function strandedData(
   if (!local || local.folder || !needsHome(after.spec, local)) return [];
   const old = before && storagesOf(before).find((one) => one.name === name);
   if (before !== undefined && old !== undefined) {
-    // The last of several replicas stays where it runs.
     const home = hasOneTask(after.spec) ? splitHomeOf(tx, before, old) : undefined;
-    if (home === undefined) return [];
-    const tasks = tx.by("task", "service", after.id).filter(isWanted);
-    const isAway = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>
-      nodeId !== "" && !isAt(home, nodeId, (id) => tx.get("node", id));
-    const isLeft = tasks.length > 0 && tasks.every(isAway);
+    const isLeft = home !== undefined && runsAwayFrom(tx, after, home);
     return isLeft ? [newRecord(after, storage, { nodeIds: [home.nodeId] })] : [];
   }
-  if (tx.get("volumeHome", name) !== undefined) return [];
-  if (tx.by("mountRecord", "storage", name).some(({ state }) => state === "forgotten")) return [];
+  const isForgotten = tx
+    .by("mountRecord", "storage", name)
+    .some(({ state }) => state === "forgotten");
+  if (isForgotten || tx.get("volumeHome", name) !== undefined) return [];
   const nodes = [...tx.all("node")];
   const nodeIds = nodes.flatMap(({ id }) => (lists.has(id, name) ? id : []));
   const away = nodes.flatMap(({ id, status }) =>
     status.state === "down" || lists.isExpected?.(id) ? id : [],
   );
-  if (nodeIds.length + away.length === 0 || isMountedElsewhere(scene, after, name)) return [];
-  if (nodeIds.length === 0) return [newRecord(after, storage, { state: "unseen", nodeIds: away })];
-  const isSafe = nodesFor(tx, after.spec).every(({ id }) => nodeIds.includes(id));
-  return isSafe ? [] : [newRecord(after, storage, { nodeIds })];
+  const record = decideStranding({
+    isListed: nodeIds.length > 0,
+    isUncertain: away.length > 0,
+    runsOnlyThere: nodesFor(tx, after.spec).every(({ id }) => nodeIds.includes(id)),
+  });
+  if (record === "none" || isMountedElsewhere(scene, after, name)) return [];
+  return [
+    newRecord(after, storage, record === "left" ? { nodeIds } : { state: "unseen", nodeIds: away }),
+  ];
+}
+
+/** The last of several replicas stays where it runs, which need not be the home. */
+function runsAwayFrom(tx: ReadTx, service: Service, home: VolumeHome): boolean {
+  const tasks = tx.by("task", "service", service.id).filter(isWanted);
+  const isAway = ({ nodeId }: { readonly nodeId: NodeId }): boolean =>
+    nodeId !== "" && !isAt(home, nodeId, (id) => tx.get("node", id));
+  return tasks.length > 0 && tasks.every(isAway);
 }

@@ -162,25 +162,55 @@ export function isAtVolume(service: Service, record: MountRecord): boolean {
     .some((one) => paths.includes(one.target) && isSamePlace(record, one));
 }
 
+interface FindingFacts {
+  /** The record counts only for another image than the service's. */
+  readonly needsOtherImage: boolean;
+  /** What the task sees at the record's target. An image's empty `VOLUME` is `other`. */
+  readonly atTarget: "the-data" | "config-or-secret" | "other" | "nothing";
+  readonly isPinned: boolean;
+  /** The data are mounted at a `VOLUME` of the service's image. */
+  readonly isAtVolume: boolean;
+  /** The data are mounted at another path. One inside the target must not shift the files. */
+  readonly isElsewhere: boolean;
+}
+
+/**
+ * |   | first row that applies                            | the task finds the data |
+ * |---|---------------------------------------------------|-------------------------|
+ * | A | the record needs another image                    | only at a `VOLUME`      |
+ * | B | the target has the data, or a config or a secret  | yes                     |
+ * | C | the target has anything else                      | no                      |
+ * | D | the record is pinned to its target                | only at a `VOLUME`      |
+ * | E | anything else                                     | if they are elsewhere   |
+ */
+export function decideFinding(facts: FindingFacts): boolean {
+  if (facts.needsOtherImage) return facts.isAtVolume;
+  if (facts.atTarget !== "nothing") return facts.atTarget !== "other";
+  return facts.isPinned ? facts.isAtVolume : facts.isElsewhere;
+}
+
 /** True if the service's tasks find the recorded data, as far as their mounts decide that. */
 export function finds(service: Service, record: MountRecord): boolean {
-  const storages = storagesOf(service);
-  const isDeclared = imageVolumesOf(service)?.paths.includes(record.target) === true;
-  if (record.needsImage && imageOf(service.spec) !== record.image)
-    return isAtVolume(service, record);
-  const there = storageAt(storages, record.target);
-  if (there !== undefined && isSamePlace(record, there)) return true;
-  // A config or a secret takes the place of a file.
-  if (there?.target !== record.target && covers(service.spec, record.target)) return true;
-  // The engine puts an empty volume at an image's `VOLUME`.
-  if (there !== undefined || isDeclared) return false;
-  if (isPinned(record)) return isAtVolume(service, record);
-  // The mount has another path. One inside the old path must not shift the files.
-  return storages.some((one) =>
-    one.target.startsWith(`${record.target}/`)
-      ? isSamePlace(partAt(record, one.target), one)
-      : sharesData(record, one),
-  );
+  return decideFinding({
+    needsOtherImage: record.needsImage === true && imageOf(service.spec) !== record.image,
+    atTarget: seenAtTarget(service, record),
+    isPinned: isPinned(record),
+    isAtVolume: isAtVolume(service, record),
+    isElsewhere: storagesOf(service).some((one) =>
+      one.target.startsWith(`${record.target}/`)
+        ? isSamePlace(partAt(record, one.target), one)
+        : sharesData(record, one),
+    ),
+  });
+}
+
+function seenAtTarget(service: Service, record: MountRecord): FindingFacts["atTarget"] {
+  const { target } = record;
+  const there = storageAt(storagesOf(service), target);
+  if (there !== undefined && isSamePlace(record, there)) return "the-data";
+  if (there?.target !== target && covers(service.spec, target)) return "config-or-secret";
+  const isImageVolume = imageVolumesOf(service)?.paths.includes(target) === true;
+  return there !== undefined || isImageVolume ? "other" : "nothing";
 }
 
 /** Like `finds`, but a folder must be on the same node too. */

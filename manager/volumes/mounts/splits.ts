@@ -71,6 +71,31 @@ export function isKeptAtHome(tx: ReadTx, name: string): boolean {
   );
 }
 
+interface ReachFacts {
+  /** `used`: see `splitHomeOf`. `coming`: another service is about to give the volume its home. */
+  readonly home: "used" | "coming" | "none";
+  readonly storage: "volume" | "lasting-mount" | "folder";
+  /** How many of the nodes that the constraints allow are not the home. */
+  readonly awayNodes: "none" | "some" | "all";
+  /** The service is global, or has a limit of replicas per node. */
+  readonly mustSpread: boolean;
+}
+
+/**
+ * |   | first row that applies                                  | several tasks may split    |
+ * |---|---------------------------------------------------------|----------------------------|
+ * | A | the storage has no used home                            | if a home is coming        |
+ * | B | a lasting mount, which only the first replica gets      | yes                        |
+ * | C | a folder whose home is allowed, if they need not spread | no, they follow it         |
+ * | D | anything else                                           | if another node is allowed |
+ */
+export function decideMaySplit({ home, storage, awayNodes, mustSpread }: ReachFacts): boolean {
+  if (home !== "used") return home === "coming";
+  if (storage === "lasting-mount") return true;
+  if (storage === "folder" && awayNodes === "some" && !mustSpread) return false;
+  return awayNodes !== "none";
+}
+
 /** True if the scheduler may give some of the service's tasks other data than those at the home. */
 export function maySplit(tx: ReadTx, service: Service, storage: Storage): boolean {
   const { spec } = service;
@@ -78,21 +103,15 @@ export function maySplit(tx: ReadTx, service: Service, storage: Storage): boolea
   if (local === undefined || hasOneTask(spec)) return false;
   const nodes = nodesFor(tx, spec);
   const home = splitHomeOf(tx, service, storage);
-  if (home === undefined) {
-    // Another service is about to give the volume its home.
-    const isShared = !local.folder && !local.perSlot && !isPerNode(spec) && nodes.length > 1;
-    return (
-      isShared &&
-      !usedHomeOf(tx, storage) &&
-      waitsFor(spec, local, clusterWaits(tx)) &&
-      isKeptAtHome(tx, name)
-    );
-  }
-  if (origin !== undefined) return true;
-  const away = nodes.filter(({ id }) => !isAt(home, id, (one) => tx.get("node", one)));
-  // Replicas follow their folder, unless they must spread.
-  const mustSpread = isPerNode(spec) || !!spec.TaskTemplate?.Placement?.MaxReplicas;
-  return away.length > 0 && !(local.folder && !mustSpread && away.length < nodes.length);
+  const isShared = !local.folder && !local.perSlot && !isPerNode(spec) && nodes.length > 1;
+  const lacksHome = !usedHomeOf(tx, storage) && waitsFor(spec, local, clusterWaits(tx));
+  const away = nodes.filter(({ id }) => home && !isAt(home, id, (one) => tx.get("node", one)));
+  return decideMaySplit({
+    home: home ? "used" : isShared && lacksHome && isKeptAtHome(tx, name) ? "coming" : "none",
+    storage: origin !== undefined ? "lasting-mount" : local.folder ? "folder" : "volume",
+    awayNodes: away.length === 0 ? "none" : away.length < nodes.length ? "some" : "all",
+    mustSpread: isPerNode(spec) || !!spec.TaskTemplate?.Placement?.MaxReplicas,
+  });
 }
 
 /**
