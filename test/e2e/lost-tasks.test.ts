@@ -1,8 +1,9 @@
-/** Connections to a lost task end by every way that leads to it, and no other connection does. */
+/** Connections to and from a lost task end by every way, and no other connection does. */
 import { spawn } from "node:child_process";
 import { createInterface } from "node:readline";
 import { setTimeout as pause } from "node:timers/promises";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
+import { runCommand } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../lib/engine.ts";
 import { closeFirewall } from "../lib/hosts/firewall.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
@@ -41,6 +42,15 @@ describe.skipIf(unavailable(...HOSTS_NEED))("lost tasks", { ...LONG, timeout: 5 
   let far: Host;
   /** Each place, with the addresses by which it reaches a task on `far`. */
   let ways: readonly (readonly [enter: readonly string[], addresses: readonly string[]])[];
+
+  /** The same for the task on `far`, as a client of the one on `near`. */
+  let back: (typeof ways)[number];
+  /** The number of connections that the server on `near` has. */
+  const served = async (): Promise<number> => {
+    const list = ["-Htn", "state", "established", "sport = :7"];
+    const { stdout } = await runCommand("nsenter", [ways[0][0][1], "ss", ...list]);
+    return stdout.split("\n").filter(Boolean).length;
+  };
 
   const open = ([enter, addresses]: (typeof ways)[number]): Client => {
     const [nsenter = "", ...words] = [...enter, process.execPath, "-e", CLIENT, ...addresses];
@@ -116,12 +126,17 @@ describe.skipIf(unavailable(...HOSTS_NEED))("lost tasks", { ...LONG, timeout: 5 
       [near.station.enter, ["127.0.0.1:8000", ...published]],
       [hosts.outsider.enter, published],
     ];
+    const db = await far.engine("ps", "-q", "--filter", "name=^db");
+    const dbPid = await far.engine("inspect", "--format", "{{.State.Pid}}", db);
+    const toApp = await Promise.all(["app.plain", "app.secret", "tasks.app"].map(lookUp));
+    back = [["nsenter", `--net=${far.file(`/proc/${dbPid}/ns/net`)}`], [...new Set(toApp.flat())]];
+    expect(back[1].length).toBeGreaterThanOrEqual(4);
   }, 600_000);
   beforeEach(({ onTestFailed }) => onTestFailed(() => console.log(hosts.words())));
   afterAll(() => hosts?.stop());
 
   test("keeps the connections to a node that has only lost its skepd", async () => {
-    const clients = ways.map(open);
+    const clients = [...ways, back].map(open);
     await echo(clients, "before");
     far.kill("SIGKILL");
     await farIs("down");
@@ -131,16 +146,17 @@ describe.skipIf(unavailable(...HOSTS_NEED))("lost tasks", { ...LONG, timeout: 5 
     await farIs("ready");
   });
 
-  test("ends the connections to a node that is cut off, and lets new ones in when it is back", async () => {
+  test("ends the connections to and from a node that is cut off, and lets new ones in when it is back", async () => {
     const [waiting, sending] = [ways.map(open), ways.map(open)];
     const bystander = open([ways[0][0], [`${near.address}:8001`]]);
-    await echo([...waiting, ...sending, bystander], "before");
+    await echo([...waiting, ...sending, bystander, open(back)], "before");
     far.cut();
     for (const client of sending) client.send("unheard");
     await farIs("down");
     const downAt = Date.now();
     await pause(5_000);
     expect(others([...waiting, ...sending], /^before$/), "within the wait").toEqual([]);
+    expect(await served(), "within the wait").toBe(back[1].length + 1);
 
     await become([...waiting.slice(0, 2), ...sending.slice(0, 2)], /^ECONN(ABORTED|RESET)$/);
     console.log(`the connections ended ${Date.now() - downAt} ms after the node was down`);
@@ -148,6 +164,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("lost tasks", { ...LONG, timeout: 5 
     waiting[2].send("next");
     await become([waiting[2], sending[2]], /^ECONNRESET$/);
     await become(ways.map(open), /^ECONNREFUSED$/);
+    await expect.poll(served, POLL).toBe(1);
     await echo([bystander], "after");
 
     far.heal();

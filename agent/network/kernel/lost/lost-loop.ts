@@ -1,4 +1,4 @@
-/** Probes the nodes that are down, and ends the connections to lost tasks (lost-tasks.ts). */
+/** Probes the nodes that are down, and ends the connections to and from lost tasks (lost-tasks.ts). */
 
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
@@ -10,7 +10,7 @@ import type { TakenPortsOptions } from "../mesh/taken-ports-loop.ts";
 import type { DataPlanePass } from "../pass-driver.ts";
 import { knock } from "./knock-driver.ts";
 import type { NodeProbe } from "./lost-tasks.ts";
-import { socketsTo, stillRefused } from "./plan-aborts.ts";
+import { socketsTo, socketsWith, stillRefused } from "./plan-aborts.ts";
 
 export interface LostLoopOptions extends Omit<TakenPortsOptions, "host"> {
   readonly commands: NetCommands;
@@ -32,15 +32,22 @@ export function watchLostTasks(options: LostLoopOptions): Pick<Reconciler, "wake
   const tasks = options.pass.lostTasks;
   const onFailure = (error: unknown): void =>
     logger.warn({ err: messageOf(error) }, "connections to lost tasks end at their next packet");
-  const abortIn = async (place: NetCommands, lost: NetworkMember[], onHost = new Set<string>()) => {
-    const entries = await place.must("sh", ["-c", LIST_ENTRIES], signal);
-    const sockets = socketsTo(stillRefused(lost, options.pass.inForce.topology), entries, onHost);
+  const refused = (lost: NetworkMember[]): ReadonlySet<string> =>
+    stillRefused(lost, options.pass.inForce.topology);
+  const abort = async (place: NetCommands, sockets: readonly string[]): Promise<void> => {
     for (let at = 0; at < sockets.length; at += SOCKETS_PER_FILTER) {
       const filter = sockets.slice(at, at + SOCKETS_PER_FILTER).join(" or ");
       await place.must("ss", [...ABORT, filter], signal);
     }
+  };
+  const abortIn = async (place: NetCommands, lost: NetworkMember[], onHost = new Set<string>()) => {
+    const entries = await place.must("sh", ["-c", LIST_ENTRIES], signal);
+    const sockets = socketsTo(refused(lost), entries, onHost);
+    await abort(place, sockets);
     return new Set(sockets);
   };
+  const inContainers = (): readonly NetCommands[] =>
+    containers.programmed.map(({ pid }) => new NetCommands(enterProcess(pid)));
   const pass = async (): Promise<Instant | null> => {
     const nextAt = clock.now() + ROUND_MS;
     // An agent outside the engine's namespace has no route to the overlays.
@@ -54,11 +61,13 @@ export function watchLostTasks(options: LostLoopOptions): Pick<Reconciler, "wake
     if (added.length > 0 || tasks.lost.size !== before.size) await passes.next(signal);
     if (added.length > 0) {
       logger.info({ tasks: added.map(({ id }) => id) }, "ending the connections to lost tasks");
+      // Servers go first, so that a client that connects again finds the lost one's locks free.
+      for (const place of inContainers())
+        await abort(place, socketsWith(refused(added))).catch(onFailure);
       // Every connection of a container to another node also passes the host.
       const onHost = await abortIn(commands, added);
-      for (const { pid } of onHost.size === 0 ? [] : containers.programmed) {
-        await abortIn(new NetCommands(enterProcess(pid)), added, onHost).catch(onFailure);
-      }
+      for (const place of onHost.size === 0 ? [] : inContainers())
+        await abortIn(place, added, onHost).catch(onFailure);
     }
     return tasks.suspects.size > 0 ? nextAt : null;
   };

@@ -4,7 +4,7 @@ import { NetworkModel } from "../../model.ts";
 import { withIngressIpv6 } from "../mesh/ingress-ipv6.ts";
 import { topologyOf } from "../topology.ts";
 import { LostTasks } from "./lost-tasks.ts";
-import { socketsTo, stillRefused } from "./plan-aborts.ts";
+import { socketsTo, socketsWith, stillRefused } from "./plan-aborts.ts";
 import { addressesOf, planLost, withLost } from "./plan-lost.ts";
 
 const DOWN = { nodeDown: true };
@@ -145,6 +145,15 @@ describe("the sockets to abort", () => {
       "( src 10.0.0.5:40000 and dst 10.0.0.100:80 )",
       "( src [2001:db8::5]:40000 and dst [2001:db8::1]:80 )",
     ]);
+  });
+
+  test("include those that a server has with a lost client", () => {
+    const { tasks, rounds, topology } = world(row(OVERDUE));
+    const sockets = () => socketsWith(stillRefused([...tasks.lost.values()], topology()));
+    rounds("ss");
+    expect(sockets()).toEqual([]);
+    rounds("s");
+    expect(sockets()).toEqual(["dst 10.0.0.9", "dst [fd53:6b65:7000::a00:9]"]);
   });
 
   test("exclude one that has used a port again, and reached another task", () => {

@@ -11,7 +11,8 @@ import { addressesOf } from "./plan-lost.ts";
 
 const ENTRY = /\btcp .*? src=(\S+) dst=(\S+) sport=(\d+) dport=(\d+) .*?src=(\S+)/g;
 
-const endpoint = (ip: string, port = ""): string => `${ip.includes(":") ? `[${ip}]` : ip}:${port}`;
+const hostOf = (ip: string): string => (ip.includes(":") ? `[${ip}]` : ip);
+const endpoint = (ip: string, port = ""): string => `${hostOf(ip)}:${port}`;
 
 /** Leaves out an address that has a new holder, or whose node is back. */
 export function stillRefused(
@@ -20,6 +21,15 @@ export function stillRefused(
 ): ReadonlySet<string> {
   const refused = new Set(inForce.lost);
   return new Set(tasks.flatMap(addressesOf).filter((address) => refused.has(address)));
+}
+
+/**
+ * Returns a condition of `ss` for the sockets whose peer is a lost address. A server has one for
+ * each connection of a lost client, and would keep that client's locks until TCP gives up. No NAT
+ * changes a task's source address on an overlay, so this needs no conntrack.
+ */
+export function socketsWith(lost: ReadonlySet<string>): readonly string[] {
+  return [...lost].map((address) => `dst ${hostOf(address)}`);
 }
 
 /**
