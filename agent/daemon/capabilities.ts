@@ -23,6 +23,7 @@ import { mountCheck } from "../features/problems/mount-check/capability.ts";
 import { networkCheck } from "../features/problems/network-check/capability.ts";
 import { portCheck } from "../features/problems/port-check/capability.ts";
 import { rebootCheck } from "../features/problems/reboot-check/capability.ts";
+import { lateReboot } from "../features/setup/capability.ts";
 import { edge } from "../features/sites/capability.ts";
 import { floatingAddresses } from "../features/sites/floating/capability.ts";
 import { volumeBackups } from "../features/volume-backups/capability.ts";
@@ -61,6 +62,7 @@ export function listCapabilities(
     portCheck,
     freezeCheck,
     rebootCheck,
+    lateReboot,
     loadSignals,
     containerAttachments,
     volumeTransfers({ snapshot: snapshotFiller }),

@@ -30,6 +30,7 @@ import { RUN } from "../features/run/feature.ts";
 import { SECRET_ROLLOUTS } from "../features/secret-rollouts/feature.ts";
 import { SETTINGS } from "../features/settings/feature.ts";
 import { CERTIFICATES } from "../features/sites/certificates/feature.ts";
+import { LATE_REBOOTS } from "../features/setup/feature.ts";
 import { SITES } from "../features/sites/feature.ts";
 import { FLOATING_ADDRESSES } from "../features/sites/floating/feature.ts";
 import { STACKS } from "../features/stacks/feature.ts";
@@ -78,6 +79,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   STACKS,
   AUTOSCALE,
   PROBLEMS,
+  LATE_REBOOTS,
   MIGRATION,
   IMAGE_VOLUMES,
   IMAGE_COPIES,

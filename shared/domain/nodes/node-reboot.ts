@@ -13,6 +13,7 @@ import {
   object,
   string,
 } from "../../util/document.ts";
+import { DAY_MS } from "../../util/time-units.ts";
 import type { NodeSpec } from "../spec.ts";
 
 export const REBOOT_LABEL = "skep.reboot";
@@ -26,7 +27,7 @@ export const REBOOT_LABEL = "skep.reboot";
  * | `stopping` | drain | the other tasks have stopped, and the updates are installed |
  * | `rebooting` | drain | the node connects again. The leader writes the next step |
  * | `returning` | one that takes its tasks back | the services are well |
- * | `postponed` | the same, after Ctrl-C or a failure in `stopping` | the next run finds them well |
+ * | `postponed` | the same, after Ctrl-C, a failure, or an overdue step | the next run finds them well |
  */
 const STEPS = [
   "queued",
@@ -112,6 +113,22 @@ function availabilityIn({ step, availability, waits, enough }: Reboot): Reboot["
   if (step !== "returning" && step !== "postponed") return "drain";
   const returns = (id: string): boolean => availability === "pause" || !(id in enough);
   return waits.some(returns) ? "active" : availability;
+}
+
+export function isHoldingTasksOff({ step }: Reboot): boolean {
+  return step !== "queued" && step !== "returning" && step !== "postponed";
+}
+
+/** Returns the spec that Ctrl-C would have left, for a node whose command is gone. */
+export function abandoned(spec: NodeSpec): NodeSpec {
+  const reboot = rebootOf(spec);
+  if (reboot === undefined) return spec;
+  const { step, runMs, availability } = reboot;
+  if (step !== "finishing" && step !== "leaving")
+    return atStep(spec, { ...reboot, step: "postponed", keeps: [] });
+  const blank = { waits: [], keeps: [], enough: {} };
+  const queued = { ...reboot, ...blank, step: "queued", untilMs: runMs + DAY_MS } as const;
+  return withReboot({ ...spec, Availability: availability }, queued);
 }
 
 export function rebootCommand({ named, upgrade, ifNeeded }: RebootRequest): CommandLine {

@@ -140,6 +140,8 @@ export class NodeReboot implements Turn<Facts> {
     this.#hasBegunApt = true;
     await upgradeSystem(this.#machine, "install", { onLine, signal: IGNORES_CTRL_C });
     signal.removeEventListener("abort", tell);
+    // apt may have used up the step's time, after which the leader would give the tasks back.
+    if (!signal.aborted) await this.#write({});
     // A new Node.js or engine makes the node connect again, and a backup may have begun.
     await this.#unlock();
     await this.#wait(0, awaited.toStop);
@@ -245,8 +247,10 @@ export class NodeReboot implements Turn<Facts> {
   async #look(): Promise<readonly [Facts, ApiNode]> {
     const facts = await this.#managers.facts();
     const node = facts.nodes.find(({ ID }) => ID === this.node.ID);
-    if (node && queuedRebootOf(node.Spec)?.runMs === this.#reboot.runMs) return [facts, node];
+    if (node && awaited.isStillOwn(node.Spec, this.#reboot)) return [facts, node];
+    const isLate = queuedRebootOf(node?.Spec)?.runMs === this.#reboot.runMs;
     this.#reboot = this.#run.queued;
+    if (isLate) throw new CliError(EXIT.failed, "its step was overdue, so it took its tasks back");
     throw new CliError(EXIT.failed, "another command has taken, changed or removed it");
   }
 

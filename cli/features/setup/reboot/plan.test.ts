@@ -1,6 +1,12 @@
 import { describe, expect, test } from "vitest";
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
-import { type Reboot, rebootOf, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
+import {
+  abandoned,
+  queuedRebootOf,
+  type Reboot,
+  rebootOf,
+  withReboot,
+} from "../../../../shared/domain/nodes/node-reboot.ts";
 import { rebootAt } from "../../../../test/lib/reboot.ts";
 import { verdictsOf } from "../../../api/api-verdict.ts";
 import {
@@ -415,6 +421,14 @@ describe("the availability", () => {
     const last = rebootAt("stopping", { availability: "pause", waits: ["db"] });
     const spec = awaited.specAt(withReboot({}, last), last, { ...last, step: "postponed" });
     expect(spec.Availability).toBe("active");
+  });
+
+  test.each(["leaving", "stopping"] as const)("stays once the leader has ended %s", (step) => {
+    const last = rebootAt(step, { waits: ["db"] });
+    const spec = abandoned(withReboot({ Availability: "drain" }, last));
+    expect(awaited.specAt(spec, last, { ...last, step: "rebooting" })).toBe(spec);
+    const resumed = queuedRebootOf(spec);
+    expect(rebootOf(awaited.specAt(spec, resumed, rebootAt("finishing"))).step).toBe("finishing");
   });
 
   test("stays if another run has the node", () => {

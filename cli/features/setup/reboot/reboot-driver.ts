@@ -1,6 +1,7 @@
 /** Checks the cluster and its machines, shows the plan, asks, and queues the nodes. */
 
 import {
+  isHoldingTasksOff,
   queuedRebootOf,
   type Reboot,
   rebootOf,
@@ -99,7 +100,10 @@ async function carryOut(
       const begun = rebootOf(spec);
       // Another command may have begun the node while this one asked.
       if (begun && !rebootOf(node.Spec)) return spec;
-      return withReboot(spec, { ...(begun ?? queued), runMs: queued.runMs });
+      // A step that keeps tasks off gets its time again, or the leader would end it under this run.
+      const untilMs = context.now() + aheadMs + options.timeoutMs;
+      const renewed = begun && isHoldingTasksOff(begun) && { untilMs };
+      return withReboot(spec, { ...(begun ?? queued), ...renewed, runMs: queued.runMs });
     });
   }
   const own = nodes.filter(isManager).flatMap(({ ID }) => machines.get(ID)?.api ?? []);

@@ -1,11 +1,21 @@
 /** What the managers do for a node with the label of `skep node reboot`, on virtual time. */
-import { describe, expect, test } from "vitest";
+import { describe, expect, onTestFinished, test } from "vitest";
+import { watchQuiet } from "../../../../agent/features/setup/quiet-loop.ts";
 import { updateNode } from "../../../../manager/control/node-writes.ts";
 import { applyNodeUpdate } from "../../../../manager/dispatcher/node-writes.ts";
 import { problemsFor } from "../../../../manager/features/notify/situation.ts";
 import { NEEDS_REBOOT, withReboots } from "../../../../manager/features/problems/reboots.ts";
-import { type Reboot, rebootOf, withReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
+import { LATE_REBOOTS } from "../../../../manager/features/setup/feature.ts";
+import {
+  queuedRebootOf,
+  type Reboot,
+  rebootOf,
+  withReboot,
+} from "../../../../shared/domain/nodes/node-reboot.ts";
 import type { NodeSpec, ServiceSpec } from "../../../../shared/domain/spec.ts";
+import { LATE_REBOOT_TOPIC } from "../../../../shared/features/setup/late-reboot-topic.ts";
+import { silentLogger } from "../../../../shared/util/logger.ts";
+import { HandTopics } from "../../../lib/hand-topics.ts";
 import { MoveCluster } from "../../../lib/move-cluster.ts";
 import { drainedFor, rebootAt } from "../../../lib/reboot.ts";
 import { mounting } from "../../../lib/volume-cluster.ts";
@@ -98,6 +108,81 @@ describe("the tasks of a node that reboots", () => {
       expect(rebootOf({ Labels: { "skep.reboot": text } })).toBeUndefined();
     },
   );
+});
+
+describe("a reboot whose command is gone", () => {
+  /** The leader's duty, and the agent of the node a. Its step is overdue after 100 s. */
+  async function leftAt(step: Reboot["step"]) {
+    const cluster = await MoveCluster.withServices({ db: mounting(["data"]) });
+    const [topics, end, machine] = [new HandTopics(), new AbortController(), { runsApt: false }];
+    onTestFinished(() => end.abort());
+    const { store, clock } = cluster;
+    const ports = { store, clock, logger: silentLogger, signal: end.signal };
+    LATE_REBOOTS.actingDuty({ ...ports, topics: topics.leader }, end.signal);
+    const topic = topics.of(LATE_REBOOT_TOPIC);
+    const ask = watchQuiet(
+      ports,
+      async () => machine.runsApt,
+      (key, isQuiet) => {
+        topic.reports.set("a", new Map(isQuiet ? [[key, {}]] : []));
+        topic.onChange("a");
+      },
+    );
+    const run = async (seconds: number): Promise<unknown> => {
+      for (let left = seconds; left > 0; left--) {
+        ask([...(topic.orders?.get("a")?.keys() ?? [])][0]);
+        await cluster.run(1);
+      }
+      return [queuedRebootOf(specOf(cluster)).step, ...cluster.nodesOf("db")].join(" on ");
+    };
+    const waits = idsOf(cluster, "db");
+    const keeps = step === "finishing" || step === "leaving" ? waits : [];
+    const begin = () =>
+      drain(cluster, rebootAt(step, { waits, keeps, untilMs: clock.now() + 100_000 }));
+    await begin();
+    return { cluster, machine, run, begin };
+  }
+
+  test.each([
+    ["finishing", "finishing on a", "queued on a"],
+    ["leaving", "leaving on a", "queued on a"],
+    ["stopping", "stopping", "postponed on a"],
+    ["rebooting", "rebooting", "postponed on a"],
+  ])(
+    "at the step %s gives the node its tasks back after that step's time",
+    async (step, ...seen) => {
+      const { cluster, run } = await leftAt(step);
+      expect([await run(100), await run(30)]).toEqual(seen);
+      expect(specOf(cluster).Availability).toBe("active");
+    },
+  );
+
+  test("waits for the package manager, and through a pause between two of its runs", async () => {
+    const { machine, run } = await leftAt("stopping");
+    for (const [runsApt, seconds] of [
+      [true, 200],
+      [false, 20],
+      [true, 5],
+      [false, 25],
+    ] as const) {
+      machine.runsApt = runsApt;
+      expect(await run(seconds)).toBe("stopping");
+    }
+    expect(await run(25)).toBe("postponed on a");
+  });
+
+  test("leaves a step alone that a command has renewed", async () => {
+    const { run, begin } = await leftAt("stopping");
+    await run(105);
+    await begin();
+    expect(await run(70)).toBe("stopping");
+  });
+
+  test("keeps the step of a node that is still away", async () => {
+    const { cluster, run } = await leftAt("rebooting");
+    await cluster.setState("a", "down");
+    expect(await run(200)).toBe("rebooting");
+  });
 });
 
 describe("the problems of a reboot", () => {
