@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { factLines } from "../base/output.ts";
 import { targetFrom } from "../connection/api-client.ts";
-import { readContext, writeContext } from "../connection/docker-context.ts";
+import { readContext } from "../connection/docker-context.ts";
 import {
   atSkepd,
   choiceText,
@@ -12,7 +12,7 @@ import {
 } from "../connection/endpoint.ts";
 import { checkManager } from "../connection/failover-driver.ts";
 import { readKnownClusters, updateKnownClusters } from "../connection/known-clusters.ts";
-import { readManagers, writeManagers } from "../connection/known-managers.ts";
+import { repoint } from "../connection/known-managers.ts";
 import type { CliContext } from "../context/context.ts";
 import { warnIfOverridden } from "../context/default-context.ts";
 
@@ -54,8 +54,7 @@ export function registerContext(program: Command, context: CliContext): void {
       const endpoint = atSkepd(readContext(name, env));
       const [before, { host }] = [{ name, host: endpoint.host }, atSkepd({ host: address })];
       await checkManager(targetFrom(host, tlsFrom(endpoint), "unattended"), before, context.signal);
-      await writeManagers({ name, host }, readManagers(before));
-      await writeContext(name, host, env);
+      await repoint(before, host);
       context.write(`${name}\n`);
     });
   command

@@ -1,5 +1,4 @@
 /** `skep ui` opens the web page of a cluster. */
-import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
@@ -8,6 +7,7 @@ import { startProgram } from "../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import type { CliContext } from "../context/context.ts";
+import { PageManager } from "../page/manager-driver.ts";
 import { openPage } from "../page/page.ts";
 import { registerUiToken } from "./ui-token.ts";
 
@@ -40,8 +40,9 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
   }
   const self = await api.find<SelfReport>(SELF_PATH);
   context.nameCluster?.();
+  const manager = new PageManager(api);
   const page = await openPage({
-    target: api.target,
+    target: manager,
     port: parseCount(options.port, "--port"),
     folder: options.folder,
     role: self?.Role === "read" ? "read-only" : "operator",
@@ -49,8 +50,7 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
   });
   context.write(`${page.address()}\nThis address works once. Ctrl-C ends the page.\n`);
   if (options.open) openBrowser(page.address());
-  if (!context.signal.aborted) await once(context.signal, "abort");
-  page.close();
+  await manager.watch(context).finally(() => page.close());
 }
 
 function openBrowser(address: string): void {

@@ -158,6 +158,11 @@ export class ApiClient {
     return this.#open(path, options, 0);
   }
 
+  /** Resolves with any answer, also a refusal. */
+  send(request: ApiRequest): Promise<IncomingMessage> {
+    return this.#client.send(request);
+  }
+
   /** Passes on another client's request. Resolves with any answer, also a refusal. */
   forward(
     path: string,

@@ -22,10 +22,13 @@ export type TlsFiles = Readonly<Record<"ca.pem" | "cert.pem" | "key.pem", string
 
 interface ContextMeta {
   readonly Name?: string;
+  readonly Metadata?: { readonly Description?: string };
   readonly Endpoints?: {
     readonly docker?: { readonly Host?: string; readonly SkipTLSVerify?: boolean };
   };
 }
+
+const DESCRIPTION = "Skep cluster";
 
 export const SKEPD_SOCKET = "/run/skep/skep.sock";
 /** The name of the context that docker keeps no file of: this machine. */
@@ -80,11 +83,17 @@ export function hasContext(name: string, env: NodeJS.ProcessEnv): boolean {
   return name === DOCKERS_DEFAULT || existsSync(join(folderOf("meta", name, env), "meta.json"));
 }
 
+/** True if skep has written the context. It then means a cluster, and not one machine. */
+export function isOfCluster(name: string, env: NodeJS.ProcessEnv): boolean {
+  const meta = readJson(join(folderOf("meta", name, env), "meta.json")) as ContextMeta;
+  return meta.Metadata?.Description === DESCRIPTION;
+}
+
 /** Returns the text of a context's meta.json. */
 export function contextMeta(name: string, host: string, metadata: object = {}): string {
   return JSON.stringify({
     Name: name,
-    Metadata: { Description: "Skep cluster", ...metadata },
+    Metadata: { Description: DESCRIPTION, ...metadata },
     Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
   });
 }

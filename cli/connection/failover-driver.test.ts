@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import { createServer as createTcpServer } from "node:net";
@@ -10,6 +10,7 @@ import { certifyPort, createAccessCa } from "../../shared/node/access-ca.ts";
 import { createSigningRequest } from "../../shared/node/pki.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
+import { contextMeta, readContext, writeContext } from "./docker-context.ts";
 import { checkManager, Failover } from "./failover-driver.ts";
 import { updateKnownClusters } from "./known-clusters.ts";
 import { candidatesOf, readManagers, writeManagers } from "./known-managers.ts";
@@ -41,6 +42,7 @@ beforeEach(() => {
   [env, notes, seen] = [{ XDG_CONFIG_HOME: folder }, [], []];
   writeFileSync(join(folder, "ssh"), SSH, { mode: 0o755 });
   vi.stubEnv("XDG_CONFIG_HOME", folder);
+  vi.stubEnv("DOCKER_CONFIG", folder);
   vi.stubEnv("PATH", `${folder}:${process.env["PATH"]}`);
   return () => vi.unstubAllEnvs();
 });
@@ -113,6 +115,33 @@ describe("over ssh", { timeout: 60_000 }, () => {
       expect(logins).toMatch(/BatchMode=yes -o StrictHostKeyChecking=yes .* root@b /);
     },
   );
+
+  test.each([
+    ["off", ["a", "b"], "a"],
+    ["off", ["b", "c"], "b"],
+    ["refuse", ["b", "c"], "b"],
+  ])("with its manager %s and the managers %j, the context leads to %s", async (does, all, end) => {
+    await writeContext("prod", ssh("a"), process.env);
+    if (does !== "off") await start("a", does);
+    await start("b", "answer", all);
+    await clientAt(ssh("a")).call("/nodes");
+    await expect.poll(() => notes.length).toBe(end === "a" ? 1 : 2);
+    const { host } = readContext("prod", process.env);
+    expect(host).toBe(ssh(end));
+    expect(readManagers({ name: "prod", host }).nodes.map(({ ID }) => ID)).toEqual(all);
+  });
+
+  test("keeps a context that the user has made for a machine that still answers", async () => {
+    await writeContext("prod", ssh("a"), process.env);
+    const meta = join(folder, "contexts/meta", readdirSync(join(folder, "contexts/meta"))[0]);
+    writeFileSync(join(meta, "meta.json"), contextMeta("prod", ssh("a"), { Description: "" }));
+    await writeManagers(context, { nodes: managers("b"), version: "b", hasLeft: true });
+    await start("a", "refuse");
+    await start("b", "answer", ["b"]);
+    await clientAt(ssh("a")).call("/nodes");
+    expect(notes).toEqual([expect.stringContaining("`skep context update prod ssh://root@b`")]);
+    expect(readContext("prod", process.env).host).toBe(ssh("a"));
+  });
 
   test("repeats no write that was sent, and then reads elsewhere", async () => {
     const [a] = [await start("a"), await start("b")];

@@ -9,15 +9,17 @@ import type { ApiRequest } from "../../shared/node/docker-client/docker-client.t
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { abridgedLine, shellWord } from "../../shared/util/plain-text.ts";
-import { CliError, EXIT, UnreachableError } from "../base/exit.ts";
+import { CliError, EXIT, RefusalError, UnreachableError } from "../base/exit.ts";
 import { reasonOf } from "../base/system-errors.ts";
 import { type ApiTarget, clientOf, errorOf, isLogin, targetFrom } from "./api-client.ts";
+import { isOfCluster } from "./docker-context.ts";
 import { hostText } from "./endpoint.ts";
 import {
   type ContextAddress,
   candidatesOf,
   learnManagers,
   readManagers,
+  repoint,
 } from "./known-managers.ts";
 
 interface FailoverOptions extends ContextAddress {
@@ -63,7 +65,7 @@ export async function checkManager(
 
 export class Failover {
   target: ApiTarget;
-  readonly #options: FailoverOptions;
+  #options: FailoverOptions;
   readonly #targets: Map<string, ApiTarget>;
   /** The requests that wait for `target`, and may be repeated elsewhere. */
   readonly #waiting = new Set<ClientRequest>();
@@ -73,6 +75,8 @@ export class Failover {
   #pinned: ApiTarget | undefined;
   #hasAnswered = false;
   #version: string | undefined;
+  /** True if the context's own machine has answered, but not as a manager. */
+  #hasRefused = false;
 
   constructor(target: ApiTarget, options: FailoverOptions) {
     this.target = target;
@@ -120,7 +124,9 @@ export class Failover {
       if (typeof version === "string" && version !== this.#version) {
         this.#version = version;
         // The list serves later commands. The next one tries again, so this one must not fail for it.
-        learnManagers(this.#options, from).catch(() => {});
+        learnManagers(this.#options, from)
+          .then(() => this.#follow())
+          .catch(() => {});
       }
       // The skepd of a former or a locked manager refuses in the manager's place.
       const isManager = version !== undefined || answer.statusCode !== 503;
@@ -165,6 +171,9 @@ export class Failover {
     // The list may be older than the cluster that `from` manages, so it is not held against `from`.
     const own = failure ? Promise.reject(failure) : probe(from, signal).then(() => from);
     const late = once(withTimeout(signal, PATIENCE_MS), "abort").then(() => "no answer");
+    own.catch((error: unknown) => {
+      this.#hasRefused ||= from.name === usual && error instanceof RefusalError;
+    });
     const headStart = Promise.race([late, own.catch(briefly)]);
     const failures: string[] = [];
     const tries = this.#others().map(async (host) => {
@@ -183,10 +192,27 @@ export class Failover {
     if (winner === from) return;
     this.target = winner;
     for (const outgoing of this.#waiting) outgoing.destroy(new Error("no answer"));
+    // If the context can't be written, the warning below says what to do.
+    if (await this.#follow().catch(() => false)) return;
     const next = hostText(winner.name);
     const line = `cannot use ${hostText(from.name)} (${await headStart}), so skep goes on through ${next}`;
     const update = `\`skep context update ${shellWord(name)} ${shellWord(next)}\``;
     note(winner.name === usual ? line : `${line}. To point the context there: ${update}`);
+  }
+
+  /**
+   * Points the context at the present manager if its own has left for good. A context that the
+   * user has made for a machine that still answers may mean that machine, as for `skep leave`.
+   */
+  async #follow(): Promise<boolean> {
+    const [before, host] = [this.#options, this.target.name];
+    if (host === before.host || readManagers(before).hasLeft !== true) return false;
+    if (this.#hasRefused && !isOfCluster(before.name, process.env)) return false;
+    this.#options = { ...before, host };
+    await repoint(before, host);
+    const gone = `${hostText(before.host)} is no manager any more`;
+    before.note(`${gone}, so the context "${before.name}" now leads to ${hostText(host)}`);
+    return true;
   }
 }
 

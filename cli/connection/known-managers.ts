@@ -6,9 +6,10 @@ import type { PortStatus } from "../../shared/features/access/api.ts";
 import { loginHosts, MANAGERS_HEADER, MANAGERS_PATH } from "../../shared/features/access/api.ts";
 import { writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { isRefusal, readText } from "../../shared/node/docker-client/answers.ts";
-import { conform, list, object, string } from "../../shared/util/document.ts";
+import { boolean, conform, list, object, string } from "../../shared/util/document.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 import { type ApiTarget, clientOf } from "./api-client.ts";
+import { writeContext } from "./docker-context.ts";
 import { knownLogins, settingsFolder } from "./known-clusters.ts";
 
 export type ContextAddress = Readonly<Record<"name" | "host", string>>;
@@ -18,10 +19,18 @@ interface KnownManagers {
   readonly version?: string;
   readonly nodes?: readonly Readonly<Partial<Record<"ID" | "Node" | "Address", string>>>[];
   readonly logins?: readonly string[];
+  /** True if an earlier list had the context's own manager, and this one lacks it. */
+  readonly hasLeft?: boolean;
 }
 
 const NODE = object({ ID: string, Node: string, Address: string });
-const KNOWN = object({ host: string, version: string, nodes: list(NODE), logins: list(string) });
+const KNOWN = object({
+  host: string,
+  version: string,
+  nodes: list(NODE),
+  logins: list(string),
+  hasLeft: boolean,
+});
 const MAX_CANDIDATES = 32;
 /** A command that has ended waits this long at most for the list. */
 const LEARN_TIMEOUT_MS = 2_000;
@@ -65,9 +74,30 @@ export async function learnManagers(
   const isEarly = port.Port !== undefined && port.Managers.some(({ State }) => State === "unknown");
   const version = isEarly ? "" : String(answer.headers[MANAGERS_HEADER]);
   const nodes = port.Managers.map(({ ID = "", Node, Address }) => ({ ID, Node, Address }));
-  const known = { version, nodes, logins: loginHosts(port) };
-  if (!isSame(known, readManagers(context))) await writeManagers(context, known);
+  const before = readManagers(context);
+  const wasThere = before.hasLeft === true || hasOwnManager(context, before);
+  const hasLeft = wasThere && !hasOwnManager(context, { nodes });
+  const known = { version, nodes, logins: loginHosts(port), ...(hasLeft && { hasLeft }) };
+  if (!isSame(known, before)) await writeManagers(context, known);
   return known;
+}
+
+/** False also for an address that tells nothing of its node, such as an alias of ssh. */
+function hasOwnManager({ host }: ContextAddress, { nodes = [] }: KnownManagers): boolean {
+  const [, login, name = ""] =
+    /^\w+:\/\/((?:[^/]*@)?\[?([^/]+?)\]?(?::\d+)?)(?:\/|$)/.exec(host) ?? [];
+  const machines = knownLogins(process.env);
+  return nodes.some(
+    ({ ID = "", Node, Address }) =>
+      machines.get(ID) === login || name === Address || `${name}.`.startsWith(`${Node}.`),
+  );
+}
+
+/** Points the context at another manager of its cluster, and keeps its list. */
+export async function repoint(context: ContextAddress, host: string): Promise<void> {
+  const { hasLeft: _, ...known } = readManagers(context);
+  await writeManagers({ name: context.name, host }, known);
+  await writeContext(context.name, host, process.env);
 }
 
 /** Returns the addresses that may lead to the context's cluster, and its managers' node ids. */

@@ -8,7 +8,7 @@ import { systemClock } from "../../shared/node/clock.ts";
 import { OneTimeLogins } from "../../shared/node/page-server/one-time-logins.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../../shared/node/page-server/page-server.ts";
-import { PageUpstream } from "../../shared/node/page-server/upstream.ts";
+import { type PageClient, PageUpstream } from "../../shared/node/page-server/upstream.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -25,7 +25,7 @@ export interface LocalPage {
 }
 
 export interface LocalPageOptions {
-  readonly target: ApiTarget;
+  readonly target: Pick<ApiTarget, "address"> | PageClient;
   /** 0: any free one. */
   readonly port: number;
   readonly folder?: string | undefined;
@@ -55,7 +55,7 @@ export async function openPage(options: LocalPageOptions): Promise<LocalPage> {
   const logins = new OneTimeLogins({ clock: systemClock, renewed, role: options.role });
   const server = createServer(PAGE_LIMITS);
   servePage(server, {
-    upstream: new PageUpstream(target.address),
+    upstream: new PageUpstream("address" in target ? target.address : target),
     logins,
     clock: systemClock,
     logger: silentLogger,

@@ -31,14 +31,15 @@ const JSON_LIMIT: SizeLimit = {
 };
 const JSON_TIMEOUT_MS = 30_000;
 
+/** For a way to the API that may change its manager. */
+export type PageClient = Pick<DockerClient, "send" | "upgrade">;
+
 export class PageUpstream {
-  readonly #address: ApiAddress;
-  readonly #client: DockerClient;
+  readonly #client: PageClient;
   readonly #headers: OutgoingHttpHeaders;
 
-  constructor(address: ApiAddress, headers: OutgoingHttpHeaders = {}) {
-    this.#address = address;
-    this.#client = new DockerClient({ address, failure: unreachable });
+  constructor(to: ApiAddress | PageClient, headers: OutgoingHttpHeaders = {}) {
+    this.#client = "send" in to ? to : new DockerClient({ address: to, failure: unreachable });
     this.#headers = headers;
   }
 
@@ -46,7 +47,7 @@ export class PageUpstream {
   as({ name, identity }: Login, { remoteAddress = "" }: Socket): PageUpstream {
     const { host: from } = peerAddress(remoteAddress, 0);
     const caller = formatApiCaller({ ...identity, name, from });
-    return new PageUpstream(this.#address, { [CALLER_HEADER]: caller });
+    return new PageUpstream(this.#client, { [CALLER_HEADER]: caller });
   }
 
   /** Resolves with any answer, also a refusal. */
@@ -82,7 +83,7 @@ export class PageUpstream {
   }
 }
 
-function unreachable(cause: Error): ClusterError {
+export function unreachable(cause: unknown): ClusterError {
   return new ClusterError("UNAVAILABLE", `cannot reach skepd: ${messageOf(cause)}`, { cause });
 }
 
