@@ -18,6 +18,7 @@ import type { CliContext, ListOptions } from "../context/context.ts";
 import { gather, warn } from "../context/context.ts";
 import { registerNodeAdd } from "../features/setup/command.ts";
 import { registerReboot } from "../features/setup/reboot/command.ts";
+import { registerReplace } from "../features/setup/replace/command.ts";
 import { registerRetire } from "../features/setup/retire/command.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 
@@ -54,6 +55,7 @@ export function registerNode(program: Command, context: CliContext): void {
   registerUpdates(node, context);
   registerReboot(node, context);
   registerRetire(node, context);
+  registerReplace(node, context);
   addRemove(node, context, "/nodes")
     .description("Remove nodes that have left")
     .argument("<node...>")

@@ -14,7 +14,7 @@ const OF_ONE_MACHINE = [
 const AT_SELF_BY_DEFAULT = ["volume import"];
 /** These act over ssh or on this computer, so a plan's socket can't contain them. */
 const BEYOND_A_PLAN = [
-  ...["setup", "upgrade", "node add", "node reboot", "node retire", "login"],
+  ...["setup", "upgrade", "node add", "node reboot", "node retire", "node replace", "login"],
   ...["context use", "context update", "context clear"],
 ];
 

@@ -28,6 +28,10 @@ export interface Work {
   readonly onNode: (login: string, node: ClusterNode) => Promise<void>;
   /** Runs on the manager before any machine joins. It has the terminal to itself. */
   readonly recover?: ((job: Job) => Promise<void>) | undefined;
+  /** Runs when all machines have Skep. */
+  readonly beforeJoin?: () => Promise<void>;
+  /** The name of a node that is known to be lost, so that its silence is no finding. */
+  readonly lostPeer?: string | undefined;
 }
 
 export interface Applied {
@@ -46,6 +50,7 @@ export async function applyPlan(context: CliContext, work: Work): Promise<Applie
   try {
     await steps.prepare(jobs.filter(({ own }) => hasSteps(own)));
     await steps.recover();
+    await work.beforeJoin?.();
     await steps.enter(members);
     // Raft changes its members one at a time.
     for (const job of managers) await steps.enter([job]);
@@ -114,7 +119,8 @@ class Steps {
     return this.#onEach(jobs, async ({ own, machine }, show) => {
       show("running the network doctor");
       const problems: string[] = [];
-      for (const { level, subject, message } of await askDoctor(this.#context, machine, nodes)) {
+      const findings = await askDoctor(this.#context, machine, nodes, this.#work.lostPeer);
+      for (const { level, subject, message } of findings) {
         if (level === "problem") problems.push(`\n  ${plainLine(`${subject}: ${message}`)}`);
         else this.#warnings.push(`${own.login}: ${subject}: ${message}`);
       }

@@ -14,7 +14,7 @@ import { isContextName } from "./plan/context-name.ts";
 import { type SetupOptions, setUp } from "./setup-driver.ts";
 import { readCluster } from "./survey/facts-driver.ts";
 import type { ClusterFacts } from "./survey/survey.ts";
-import { surveyMachines } from "./survey/survey-driver.ts";
+import { type Survey, surveyMachines } from "./survey/survey-driver.ts";
 
 export interface Options extends SetupOptions, LoginOptions {
   readonly name?: string;
@@ -52,22 +52,38 @@ export function registerNodeAdd(node: Command, context: CliContext): void {
     );
   withMachineOptions(command).action(async (names: readonly string[], options: Options) => {
     const addresses = parseAddresses(names, options);
-    const api = context.api();
-    const facts = await readCluster(api, context.signal);
+    const facts = await readCluster(context.api(), context.signal);
     context.nameCluster?.();
-    const member = memberAddress(facts, addresses);
-    await withMachines(context, [...addresses, ...member], options, async (machines) => {
-      const sinceMs = context.now();
-      const found = machines[addresses.length];
-      const witness = found instanceof MachineError ? undefined : found;
-      if (witness === undefined) {
-        const cause = found instanceof MachineError ? found.message : "no node's login is known";
-        warn(context, `UDP ports are tested only after the join: ${cause}`);
-      }
-      const named = machines.slice(0, addresses.length);
-      const survey = await surveyMachines(context, named, { api, facts, witness });
-      await setUp(context, { survey, options, sinceMs });
-    });
+    await withNewcomers(context, { addresses, facts, options }, (survey, sinceMs) =>
+      setUp(context, { survey, options, sinceMs }),
+    );
+  });
+}
+
+interface Newcomers {
+  readonly addresses: readonly MachineAddress[];
+  readonly facts: ClusterFacts;
+  readonly options: LoginOptions;
+}
+
+/** Logs in to machines that are to join the cluster, examines them, and calls `use`. */
+export function withNewcomers<Result>(
+  context: CliContext,
+  { addresses, facts, options }: Newcomers,
+  use: (survey: Survey, sinceMs: number) => Promise<Result>,
+): Promise<Result> {
+  const member = memberAddress(facts, addresses);
+  return withMachines(context, [...addresses, ...member], options, async (machines) => {
+    const sinceMs = context.now();
+    const found = machines[addresses.length];
+    const witness = found instanceof MachineError ? undefined : found;
+    if (witness === undefined) {
+      const cause = found instanceof MachineError ? found.message : "no node's login is known";
+      warn(context, `UDP ports are tested only after the join: ${cause}`);
+    }
+    const named = machines.slice(0, addresses.length);
+    const existing = { api: context.api(), facts, witness };
+    return use(await surveyMachines(context, named, existing), sinceMs);
   });
 }
 

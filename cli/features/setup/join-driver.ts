@@ -103,6 +103,7 @@ export function askDoctor(
   context: CliContext,
   machine: Machine,
   nodes: readonly ClusterNode[],
+  lostPeer?: string,
 ): Promise<readonly Finding[]> {
   const { signal } = context;
   const peers = new Set(nodes.flatMap(({ name, isReady }) => (isReady ? `peer ${name}` : [])));
@@ -113,7 +114,9 @@ export function askDoctor(
     interrupted: "interrupted",
     ask: async () =>
       (await machine.api.call<readonly Finding[]>("/skep/v1/network/doctor", options))
-        .filter(({ level }) => level !== "ok")
+        .filter(
+          ({ level, subject }) => level !== "ok" && subject !== (lostPeer && `peer ${lostPeer}`),
+        )
         .map((one): Finding => (peers.has(one.subject) ? { ...one, level: "problem" } : one)),
     until: (findings) => findings.every(({ level }) => level !== "problem"),
   });

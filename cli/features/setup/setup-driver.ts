@@ -31,12 +31,8 @@ export interface Setup {
 
 export async function setUp(context: CliContext, setup: Setup): Promise<void> {
   const { survey, options, recover } = setup;
-  const packages = await packagesFor(context, survey, options.package ?? []);
-  const version = [...packages.values()][0]?.version ?? SKEP_VERSION;
-  const wanted = { ...options, version, recovers: recover !== undefined };
-  const plan = planSetup(survey.machines, survey.cluster?.facts, survey.probes, wanted);
-  const refusals = new Map([...survey.refusals, ...plan.refusals]);
-  for (const [login, reason] of refusals) context.note(`✘ ${login}: ${reason}.\n`);
+  const recovers = recover !== undefined;
+  const { plan, jobs, refusals } = await planMachines(context, survey, { ...options, recovers });
   const hasWork = plan.machines.some(hasSteps);
   if (refusals.size > 0 && (options.yes === true || !hasWork)) {
     if (plan.refusals.size > 0) context.write(firewallText(plan));
@@ -59,7 +55,6 @@ export async function setUp(context: CliContext, setup: Setup): Promise<void> {
     await confirm(context, `Set up these machines${without}?`);
   }
   const sinceMs = setup.sinceMs + context.now() - askedMs;
-  const jobs = jobsOf(plan, survey, packages);
   const manager = survey.cluster?.api ?? jobs[0]?.machine.api;
   if (manager === undefined) throw unusable(refusals);
   const { nodes: all, aptMs } = await applyPlan(context, {
@@ -69,10 +64,7 @@ export async function setUp(context: CliContext, setup: Setup): Promise<void> {
     recover,
     onNode: async (login, { id }) => {
       await local?.onNode(login);
-      await updateKnownClusters(process.env, (known) => ({
-        ...known,
-        machines: { ...known.machines, [id]: login },
-      }));
+      await rememberLogin(id, login);
     },
   });
   // A recovery says itself what to do with the lost nodes.
@@ -86,6 +78,35 @@ export async function setUp(context: CliContext, setup: Setup): Promise<void> {
   if (down.length > 0) warn(context, `not ready: ${down.join(", ")}. See \`skep status\``);
   const [total, apt] = [context.now() - sinceMs, aptMs].map((ms) => Math.round(ms / 1000));
   if (hasWork) context.write(`Took ${total} s, ${apt} s of them in the package manager.\n`);
+}
+
+export interface Planned {
+  readonly plan: Plan;
+  readonly jobs: readonly Job[];
+  /** The machines that can't be used, by login. */
+  readonly refusals: ReadonlyMap<string, string>;
+}
+
+/** Gets the packages, plans, and prints why machines can't be used. */
+export async function planMachines(
+  context: CliContext,
+  survey: Survey,
+  options: SetupOptions & Pick<Wanted, "recovers">,
+): Promise<Planned> {
+  const packages = await packagesFor(context, survey, options.package ?? []);
+  const version = [...packages.values()][0]?.version ?? SKEP_VERSION;
+  const wanted = { ...options, version };
+  const plan = planSetup(survey.machines, survey.cluster?.facts, survey.probes, wanted);
+  const refusals = new Map([...survey.refusals, ...plan.refusals]);
+  for (const [login, reason] of refusals) context.note(`✘ ${login}: ${reason}.\n`);
+  return { plan, jobs: jobsOf(plan, survey, packages), refusals };
+}
+
+export function rememberLogin(nodeId: string, login: string): Promise<void> {
+  return updateKnownClusters(process.env, (known) => ({
+    ...known,
+    machines: { ...known.machines, [nodeId]: login },
+  }));
 }
 
 function unusable(refusals: ReadonlyMap<string, string>): CliError {

@@ -225,7 +225,7 @@ function secretsIn(options: RepositoryOptions): BackupSecrets {
   return Object.fromEntries(SECRET_ROLES.map((role) => [role, options[role]]));
 }
 
-async function listSnapshots(
+export async function listSnapshots(
   context: CliContext,
   Name: string,
   options: RepositoryOptions,

@@ -18,6 +18,7 @@ import { bringsData, rejoinedAs } from "../../volumes/recovery.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { reportCopy } from "./copy-report.ts";
+import { reportSource } from "./source-report.ts";
 
 /** Leaves out volumes that neither have a home nor need one. */
 export function reportVolumes(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
@@ -61,6 +62,7 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
         ...moveOf(view, name),
         ...copyFieldsOf(view, name),
         ...adviceOf(view, name, home),
+        ...reportSource(view, home),
         ...(backup !== undefined && { Backup: summaryOf(view, home, backup) }),
       },
     ];

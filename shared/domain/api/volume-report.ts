@@ -47,7 +47,32 @@ export interface VolumeReport {
   /** The same advice as a list. Absent from a manager of 0.4.0. */
   readonly Choice?: Advice;
   readonly Backup?: BackupSummary;
+  /** Only while the home's node is down or removed. Absent from a manager of 0.5.0. */
+  readonly Source?: VolumeSource;
+  /** With `Source`: the other volumes and folders of the tasks that use this one. */
+  readonly Beside?: readonly string[];
 }
+
+/** Where the newest data of a volume are, now that its node is gone. */
+export type VolumeSource =
+  /** No task has used the volume, or its machine has joined again. It needs no command. */
+  | { readonly Kind: "unneeded" }
+  /** The other replicas fill an empty volume. */
+  | { readonly Kind: "replicas" }
+  /** A node still measures a copy that may be the newest. */
+  | { readonly Kind: "unknown" }
+  | {
+      readonly Kind: "copy";
+      readonly NodeID: string;
+      readonly Node: string;
+      /** Absent for a copy that has the volume's own name. */
+      readonly Copy?: string;
+      /** The copy lacks later writes. Absent if it has them all. */
+      readonly Time?: string;
+    }
+  /** Restored managers may not know the snapshot. */
+  | { readonly Kind: "backup"; readonly Snapshot?: string }
+  | { readonly Kind: "none" };
 
 /** What a volume's earlier home keeps after a move or a restore. */
 export interface OldCopyReport {

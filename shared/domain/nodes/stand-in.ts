@@ -29,7 +29,7 @@ const NONE: readonly never[] = [];
 const known: WeakMap<Labels, readonly Predecessor[]> = new WeakMap();
 
 /** Returns the labels of a node that stands in for this one, and for those that this one stood in for. */
-export function standInLabels(lost: Node, role: Node["role"]): Labels {
+export function standInLabels(lost: Traits, role: Node["role"]): Labels {
   const labels = Object.entries(lost.spec.Labels ?? {});
   const isInherited = ([name]: readonly [string, string]): boolean =>
     name.startsWith(STAND_IN_PREFIX);

@@ -6,6 +6,7 @@ export const program = longTests({
     "setup-troubles",
     "setup-upgrade",
     "setup-retire",
+    "setup-replace",
     "setup-losses",
     "tutorial",
   ].map((name) => `test/e2e/${name}.test.ts`),

@@ -239,6 +239,7 @@ describe("a dead home", () => {
       `The last backup is 2 hours old. If the node is off for good: \`${command}\`.`,
     );
     expect(summary().Restore).toBe(command);
+    expect(cluster.list()[0].Source).toEqual({ Kind: "backup", Snapshot: summary().Last.Snapshot });
   });
 
   test("names the backups that there are, and the volume that has none", async () => {

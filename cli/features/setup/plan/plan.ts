@@ -22,6 +22,8 @@ export interface Wanted {
   readonly encrypt?: boolean | undefined;
   /** The first machine gets its cluster from a backup, which can't be read before the plan. */
   readonly recovers?: boolean;
+  /** The id of a node that leaves when the new machine has joined. */
+  readonly replaces?: string;
   /** Of Skep, for new machines. */
   readonly version: string;
 }
@@ -210,15 +212,16 @@ const BUILD_BYTES = 1.75 * 2 ** 30;
 function cautions(
   joining: readonly MachinePlan[],
   cluster: ClusterFacts | undefined,
-  { managers: wanted, version }: Wanted,
+  { managers: wanted, version, replaces }: Wanted,
   isExposed: boolean,
 ): readonly string[] {
-  const nodes = [...(cluster?.nodes ?? []), ...joining];
+  const staying = cluster?.nodes.filter(({ id }) => id !== replaces) ?? [];
+  const nodes = [...staying, ...joining];
   const managers = nodes.filter(({ isManager }) => isManager).length;
   const roles = "`skep node promote` and `demote` change roles";
   const isFew = wanted === undefined && managers === 1 && nodes.length >= DEFAULT_MANAGERS;
   const isOlder = (one: string): boolean => one.localeCompare(version, "en", { numeric: true }) < 0;
-  const older = cluster?.nodes.filter((node) => node.version !== "" && isOlder(node.version)) ?? [];
+  const older = staying.filter((node) => node.version !== "" && isOlder(node.version));
   const oldBuilders = joining.filter(({ isManager, facts }) => isManager && facts.hasOldDocker);
   const small = joining.filter(
     ({ isManager, facts }) => isManager && facts.memoryBytes < BUILD_BYTES,

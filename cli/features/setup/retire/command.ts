@@ -11,7 +11,7 @@ interface Flags {
   readonly timeout?: number;
 }
 
-const DEFAULT_TIMEOUT_MS = 10 * 60_000;
+export const DEFAULT_TIMEOUT_MS: number = 10 * 60_000;
 
 export function registerRetire(node: Command, context: CliContext): void {
   node

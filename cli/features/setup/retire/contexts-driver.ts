@@ -21,16 +21,25 @@ export interface Detour {
   end(): Promise<void>;
 }
 
-export async function detourAround(context: CliContext, { ID }: ApiNode): Promise<Detour> {
-  const { env } = process;
-  const { machines } = readKnownClusters(env);
-  const isSelf = (await selfId(context)) === ID;
-  const login = machines[ID];
+/** Returns the names of docker's contexts that lead to the node over ssh. */
+export function contextsAt(context: CliContext, nodeId: string, isSelf: boolean): string[] {
+  const login = readKnownClusters(process.env).machines[nodeId];
   const hosts = [login && contextHostOf(login), isSelf && context.api().target.name];
-  const names = [...contextHosts(env)].flatMap(([name, host]) =>
+  return [...contextHosts(process.env)].flatMap(([name, host]) =>
     hosts.includes(host) && host.startsWith("ssh://") ? name : [],
   );
-  const next = isSelf || names.length > 0 ? await findManager(context, ID, machines) : undefined;
+}
+
+/** @param successorId the manager that is tried first */
+export async function detourAround(
+  context: CliContext,
+  { ID }: ApiNode,
+  successorId?: string,
+): Promise<Detour> {
+  const { env } = process;
+  const isSelf = (await selfId(context)) === ID;
+  const names = contextsAt(context, ID, isSelf);
+  const next = isSelf || names.length > 0 ? await findManager(context, ID, successorId) : undefined;
   const lines = next
     ? names.map((name) => `The context "${name}" will lead to ${next.login}.\n`)
     : [];
@@ -57,10 +66,14 @@ export async function detourAround(context: CliContext, { ID }: ApiNode): Promis
 async function findManager(
   context: CliContext,
   retiredId: string,
-  logins: Readonly<Record<string, string>>,
+  successorId: string | undefined,
 ): Promise<{ readonly login: string; readonly api: ApiClient } | undefined> {
   const nodes = await context.api().call<ApiNode[]>("/nodes", { signal: context.signal });
-  for (const { ID } of nodes.filter((node) => isManager(node) && isReady(node))) {
+  const logins = readKnownClusters(process.env).machines;
+  const managers = nodes
+    .filter((node) => isManager(node) && isReady(node))
+    .sort((a, b) => Number(b.ID === successorId) - Number(a.ID === successorId));
+  for (const { ID } of managers) {
     const login = logins[ID];
     if (ID === retiredId || login === undefined) continue;
     const api = new ApiClient(targetFrom(contextHostOf(login)));

@@ -96,7 +96,7 @@ function leftVolume(
 }
 
 /** The mounts of the service's spec, and of its tasks on the node, which may have an earlier one. */
-function mountsOf(facts: ClusterFacts, { ID, Spec }: ApiService): readonly Mount[] {
+export function mountsOf(facts: ClusterFacts, { ID, Spec }: ApiService): readonly Mount[] {
   const own = tasksOn(facts).filter(({ ServiceID }) => ServiceID === ID);
   const specs = [Spec.TaskTemplate, ...own.map((task) => task.Spec)];
   return specs.flatMap((spec) => spec?.ContainerSpec?.Mounts ?? []);
@@ -114,11 +114,15 @@ function unusedFolders(facts: ClusterFacts): readonly LeftData[] {
     }));
 }
 
+export function isDataPath(path: string): boolean {
+  return !isSystemPath(path) && !path.endsWith(".sock");
+}
+
 /** Swarm's plain bind mounts, and those of several replicas, have no home. */
 function homelessFolders(facts: ClusterFacts, service: ApiService): readonly LeftData[] {
   const { Name } = service.Spec;
   return mountsOf(facts, service).flatMap(({ Type, Source = "", ReadOnly }) => {
-    if (Type !== "bind" || isSystemPath(Source) || Source.endsWith(".sock")) return [];
+    if (Type !== "bind" || !isDataPath(Source)) return [];
     if (homesOn(facts).some((home) => home.Name === Source)) return [];
     const text = ReadOnly
       ? `${Name} reads the path ${Source}. Its next node needs that path too.`

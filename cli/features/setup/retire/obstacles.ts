@@ -43,6 +43,7 @@ function absenceText(facts: ClusterFacts): string {
     single.length > 0 &&
       `If it still runs, its removal starts a second task of ${single.join(", ")}.`,
     `Start it again. If it is off for good: ${demote}\`skep node rm ${node.ID}\`.`,
+    "`skep node replace` puts another machine in its place.",
   ]
     .filter(Boolean)
     .join(" ");

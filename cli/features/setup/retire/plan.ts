@@ -72,7 +72,7 @@ export function asPlainWorker(spec: NodeSpec): NodeSpec {
   return { ...spec, ...(edge === "on" && { Labels }), Role: "worker" };
 }
 
-function bullets(texts: readonly string[]): readonly string[] {
+export function bullets(texts: readonly string[]): readonly string[] {
   return texts.map((text) => `  - ${escapedLine(text)}`);
 }
 

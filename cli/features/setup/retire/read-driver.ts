@@ -156,13 +156,19 @@ async function isPulled(context: CliContext, image: EngineImage, path: string): 
 /**
  * Moves the volumes and drains the node in a plan, which is a copy of the cluster. So the managers'
  * own code chooses each volume's node, and counts the room that the earlier moves have taken.
+ *
+ * @param successorId the node that gets all volumes instead
  */
-export function rehearse(context: CliContext, facts: ClusterFacts): Promise<Rehearsal> {
+export function rehearse(
+  context: CliContext,
+  facts: ClusterFacts,
+  successorId?: string,
+): Promise<Rehearsal> {
   // A node that is drained already gets its waiting tasks back first, so that the report has them.
   const wasDrained = facts.node.Spec.Availability === "drain";
   const caller = { ...context, cancel: context.signal };
   return inPlan(context.api(), context.signal, async (prefix) => {
-    const moved = await rehearseMoves(context, facts, prefix);
+    const moved = await rehearseMoves(context, facts, prefix, successorId);
     for (const Availability of wasDrained ? ["active", "drain"] : ["drain"]) {
       await updateNode(caller, facts.node.ID, (spec) => ({ ...spec, Availability }), prefix);
     }
@@ -174,13 +180,15 @@ async function rehearseMoves(
   { api, signal }: CliContext,
   facts: ClusterFacts,
   prefix: string,
+  successorId: string | undefined,
 ): Promise<Pick<Rehearsal, "moves" | "refusals">> {
   const moves: MoveReport[] = [];
   const refusals: string[] = [];
   for (const { Name } of homesOn(facts).filter((home) => !isFolder(home))) {
     if (moves.some(({ Volumes }) => Volumes.includes(Name))) continue;
     try {
-      const body = { Name, AnyNode: true };
+      const body =
+        successorId === undefined ? { Name, AnyNode: true } : { Name, Node: successorId };
       moves.push(await api().call(`${prefix}${MOVES_PATH}`, { method: "POST", body, signal }));
     } catch (error) {
       if (!(error instanceof RefusalError) || error.exitCode === EXIT.unavailable) throw error;

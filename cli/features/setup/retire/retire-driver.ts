@@ -3,6 +3,7 @@
  * record of its own, so a second run goes on where the first one has ended.
  */
 
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
@@ -44,7 +45,8 @@ export interface RetireOptions {
 const POLL_MS = 1_000;
 /** A task without a health check may crash just after its start. */
 const STEADY_MS = 5_000;
-const AGAIN = "run the command again to finish";
+const SUCCESSOR_MS = 120_000;
+export const AGAIN = "run the command again to finish";
 
 export async function retire(own: CliContext, name: string, options: RetireOptions): Promise<void> {
   const node = await getNode(own, name);
@@ -69,7 +71,7 @@ export async function retire(own: CliContext, name: string, options: RetireOptio
   if (!options.yes) await confirm(context, `Retire ${hostname}?`);
   await detour.begin();
   const baseline = baselineOf(plan.facts, problems, plan.oldCopies);
-  await new Run(context, plan, baseline, options.timeoutMs).finish();
+  await new Run(context, plan, baseline, options).finish();
   context.write(
     `Retired ${hostname}. Its data are still on its disk. ` +
       "Before you use the machine for something else, run `skep leave` there.\n",
@@ -77,7 +79,48 @@ export async function retire(own: CliContext, name: string, options: RetireOptio
   await detour.end();
 }
 
-async function examine(context: CliContext, nodeId: string): Promise<Retirement> {
+export interface Handover {
+  readonly node: ApiNode;
+  readonly successorId: string;
+  /** The data that the user has given up. */
+  readonly left: readonly LeftData[];
+  readonly timeoutMs: number;
+}
+
+/** Retires a node without a question, and moves its volumes to the node that has just joined for it. */
+export async function handOver(own: CliContext, handover: Handover): Promise<void> {
+  const { node, successorId, left, timeoutMs } = handover;
+  const detour = await detourAround(own, node, successorId);
+  const { context } = detour;
+  const show = progressPrinter(context);
+  // A new edge needs a moment to serve, and a new manager to fetch the cluster's images.
+  const { plan, trouble } = await awaitSteady(context, {
+    steadyMs: 0,
+    timeoutMs: Math.min(timeoutMs, SUCCESSOR_MS),
+    look: async () => {
+      const plan = await askPatiently(context, AGAIN, () => examine(context, node.ID, successorId));
+      const lines = refusalOf(plan, (data) => isAmong(left, data));
+      return { plan, trouble: lines.length === 0 ? undefined : { text: lines.join("\n") } };
+    },
+    show: () => show("wait", "waiting until the new node can take over"),
+  }).finally(() => show("", ""));
+  const head = `cannot retire ${escapedLine(nameOf(node))} yet. When this is fixed, ${AGAIN}:`;
+  if (trouble) throw new CliError(EXIT.failed, `${head}\n${trouble.text}`);
+  await detour.begin();
+  const baseline = baselineOf(plan.facts, await readProblems(context), plan.oldCopies);
+  await new Run(context, plan, baseline, { timeoutMs, successorId }).finish();
+  await detour.end();
+}
+
+function isAmong(shown: readonly LeftData[], { key }: LeftData): boolean {
+  return shown.some((one) => one.key === key && one.isOnlyCopy);
+}
+
+async function examine(
+  context: CliContext,
+  nodeId: string,
+  successorId?: string,
+): Promise<Retirement> {
   await followMovesUnderWay(context, await readCluster(context, nodeId));
   const facts = await readCluster(context, nodeId);
   const obstacles = obstaclesToAsking(facts);
@@ -85,7 +128,7 @@ async function examine(context: CliContext, nodeId: string): Promise<Retirement>
     return planRetirement(
       facts,
       await readHoldings(context, facts),
-      await rehearse(context, facts),
+      await rehearse(context, facts, successorId),
     );
   }
   const rehearsal = { moves: [], refusals: [], services: [] };
@@ -142,8 +185,29 @@ async function move(
   return followMove(context, await context.api().call(MOVES_PATH, { method: "POST", body }));
 }
 
-function readProblems({ api, signal }: CliContext): Promise<ProblemList> {
+export function readProblems({ api, signal }: CliContext): Promise<ProblemList> {
   return api().call("/skep/v1/problems", { signal });
+}
+
+/** The node's own reports change its version, so a write may be out of sequence. */
+export async function updatePatiently(
+  context: CliContext,
+  nodeId: string,
+  change: (spec: NodeSpec) => NodeSpec,
+): Promise<void> {
+  const refusal = await askPatiently(context, AGAIN, () =>
+    updateNode(context, nodeId, change).catch((error: unknown) => {
+      const isFinal = error instanceof CliError && error.exitCode === EXIT.failed;
+      if (isFinal && !isBecause(error, "out-of-sequence")) return error;
+      throw error;
+    }),
+  );
+  if (refusal !== undefined) throw refusal;
+}
+
+interface RunOptions {
+  readonly timeoutMs: number;
+  readonly successorId?: string;
 }
 
 class Run {
@@ -151,16 +215,16 @@ class Run {
   readonly #first: Retirement;
   readonly #id: string;
   readonly #baseline: Baseline;
-  readonly #timeoutMs: number;
+  readonly #options: RunOptions;
   #hasDrained = false;
   #hasWaited = false;
 
-  constructor(context: CliContext, first: Retirement, baseline: Baseline, timeoutMs: number) {
+  constructor(context: CliContext, first: Retirement, baseline: Baseline, options: RunOptions) {
     this.#context = context;
     this.#first = first;
     this.#id = first.facts.node.ID;
     this.#baseline = baseline;
-    this.#timeoutMs = timeoutMs;
+    this.#options = options;
   }
 
   async finish(): Promise<void> {
@@ -177,10 +241,9 @@ class Run {
 
   async #examine(): Promise<Retirement> {
     const context = this.#context;
-    const plan = await askPatiently(context, AGAIN, () => examine(context, this.#id));
-    const wasShown = ({ key }: LeftData): boolean =>
-      this.#first.left.some((one) => one.key === key && one.isOnlyCopy);
-    const lines = refusalOf(plan, wasShown);
+    const { successorId } = this.#options;
+    const plan = await askPatiently(context, AGAIN, () => examine(context, this.#id, successorId));
+    const lines = refusalOf(plan, (data) => isAmong(this.#first.left, data));
     if (lines.length === 0) return plan;
     const head = `cannot retire ${escapedLine(nameOf(plan.facts.node))} any more:`;
     throw new CliError(EXIT.failed, [head, ...lines].join("\n"));
@@ -199,14 +262,14 @@ class Run {
       await this.#wait(0, async (now) => runningJobs(now).map((job) => `the job ${job} runs`)[0]);
     } else if (node.Spec.Availability !== "drain") {
       this.#hasDrained = true;
-      await this.#update((spec) => ({ ...spec, Availability: "drain" }));
+      await updatePatiently(context, this.#id, (spec) => ({ ...spec, Availability: "drain" }));
       await this.#awaitServices();
       context.write(`Drained ${name}.\n`);
     } else if (!this.#hasWaited || (await this.#awaited(facts)) !== undefined) {
       await this.#awaitServices();
     } else if (isManager(node) || isEdge) {
       // An edge that is told so closes its ports in order, and deletes the sites' keys.
-      await this.#update(asPlainWorker);
+      await updatePatiently(context, this.#id, asPlainWorker);
       await this.#wait(POLL_MS, async (now) =>
         isManager(now.node) ? `${name} is still a manager` : undefined,
       );
@@ -246,7 +309,7 @@ class Run {
     try {
       const { trouble } = await awaitSteady(context, {
         steadyMs,
-        timeoutMs: this.#timeoutMs,
+        timeoutMs: this.#options.timeoutMs,
         look: async () => {
           const text = await askPatiently(context, AGAIN, ask);
           return { trouble: text === undefined ? undefined : { text } };
@@ -257,19 +320,6 @@ class Run {
     } finally {
       show("", "");
     }
-  }
-
-  /** The node's own reports change its version, so a write may be out of sequence. */
-  async #update(change: (spec: NodeSpec) => NodeSpec): Promise<void> {
-    const context = this.#context;
-    const refusal = await askPatiently(context, AGAIN, () =>
-      updateNode(context, this.#id, change).catch((error: unknown) => {
-        const isFinal = error instanceof CliError && error.exitCode === EXIT.failed;
-        if (isFinal && !isBecause(error, "out-of-sequence")) return error;
-        throw error;
-      }),
-    );
-    if (refusal !== undefined) throw refusal;
   }
 
   /** Lets the tasks that found no other node run here again. Returns what the user reads last. */
