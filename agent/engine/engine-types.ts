@@ -41,6 +41,7 @@ export interface EngineContainer {
     readonly Healthcheck?: {
       readonly Retries?: number;
       readonly StartPeriod?: number;
+      readonly StartInterval?: number;
       readonly Interval?: number;
     } | null;
   };

@@ -36,6 +36,7 @@ const DEFAULT_INTERVAL_MS = 30_000;
 const DEFAULT_TIMEOUT_MS = 30_000;
 export const DEFAULT_RETRIES = 3;
 const DEFAULT_START_INTERVAL_MS = 5_000;
+const EARLY_INTERVAL_MS = 1_000;
 
 /** Null without an enabled health check. */
 export function planHealth(config: HealthConfig | undefined): HealthPlan | null {
@@ -81,4 +82,39 @@ function nextProbe(plan: HealthPlan, state: HealthState, fromMs: Instant): Insta
   const inStartPeriod =
     state.status === "starting" && fromMs - state.startedMs < plan.startPeriodMs;
   return fromMs + (inStartPeriod ? plan.startIntervalMs : plan.intervalMs);
+}
+
+/** The time until a container's first probe, if no start interval shortens it. */
+export function firstProbeMs({
+  Interval,
+  StartPeriod,
+  StartInterval,
+}: HealthConfig): number | undefined {
+  return StartPeriod && StartInterval ? undefined : orDefault(Interval, DEFAULT_INTERVAL_MS);
+}
+
+/**
+ * Returns the settings that probe a new container every second, until it passes or its first probe
+ * that counts would be due. Failures count from then on, so it turns unhealthy no sooner than
+ * without them. Undefined if the container has no check, or a start interval of its own.
+ *
+ * @param ofImage fills in what `own` leaves open, as the engine does
+ */
+export function earlyProbes(
+  own: HealthConfig = {},
+  ofImage: HealthConfig = {},
+): Pick<HealthConfig, "StartPeriod" | "StartInterval"> | undefined {
+  const plan = planHealth({
+    Test: (own.Test?.length ? own.Test : ofImage.Test) ?? [],
+    Interval: own.Interval || ofImage.Interval || 0,
+    StartPeriod: own.StartPeriod || ofImage.StartPeriod || 0,
+  });
+  if (plan === null || own.StartInterval || ofImage.StartInterval) return undefined;
+  const { intervalMs, startPeriodMs, startIntervalMs } = plan;
+  if (intervalMs <= EARLY_INTERVAL_MS && startPeriodMs === 0) return undefined;
+  const periodMs = Math.max(intervalMs, startPeriodMs > 0 ? startPeriodMs + startIntervalMs : 0);
+  return {
+    StartPeriod: Math.ceil(periodMs) * NS_PER_MS,
+    StartInterval: EARLY_INTERVAL_MS * NS_PER_MS,
+  };
 }

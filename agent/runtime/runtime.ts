@@ -33,6 +33,8 @@ export interface RunnableTask extends LogDefaults {
   readonly configs: readonly RunnableFile[];
   /** The owners of teams' volumes, by the indexes of their mounts. */
   readonly volumeOwners?: Readonly<Record<number, VolumeOwner>>;
+  /** The task follows one that has run, so its first health check need not wait for its interval. */
+  readonly checksEarly?: true;
   /** Networks that the runtime creates itself. */
   readonly nodeLocalNetworks?: readonly NodeLocalNetwork[];
   /** Absent: the engine knows the spec's networks. */
@@ -90,6 +92,8 @@ export interface Observed {
   readonly health: HealthStatus;
   /** While the health is `starting`: the check's start period and one interval, if either is set. */
   readonly startPeriodMs?: number;
+  /** While the health is `starting`: the time until the first check, if the engine runs none sooner. */
+  readonly firstCheckMs?: number;
   readonly exitCode: number;
   readonly oomKilled: boolean;
   /**

@@ -15,11 +15,16 @@ export function decodeAssignments(wire: skep.v1.Assignments.$Properties): Assign
     complete: wire.complete ?? false,
     ...(wire.keepsUnknownTasks === true && { keepsUnknownTasks: true }),
     specs: (wire.specs ?? []).map(decodeSpec),
-    tasks: (wire.tasks ?? []).map(({ task, specRevision, volumeOwnersJson: owners }) => ({
-      task: decodeTask(task ?? {}),
-      specRevision: specRevision ?? "",
-      ...(owners?.length && { volumeOwners: parseJsonBytes<MountOwners>(owners, "volume owners") }),
-    })),
+    tasks: (wire.tasks ?? []).map(
+      ({ task, specRevision, volumeOwnersJson: owners, checksEarly }) => ({
+        task: decodeTask(task ?? {}),
+        specRevision: specRevision ?? "",
+        ...(owners?.length && {
+          volumeOwners: parseJsonBytes<MountOwners>(owners, "volume owners"),
+        }),
+        ...(checksEarly === true && { checksEarly }),
+      }),
+    ),
     removedTasks: (wire.removedTasks ?? []) as TaskId[],
     secrets: (wire.secrets ?? []).map(decodeSecret),
     configs: (wire.configs ?? []).map(decodeConfig),

@@ -36,6 +36,8 @@ export interface AssignedTask {
   /** Id of an AssignedSpec; empty for a task with its own spec. */
   readonly specRevision: string;
   readonly volumeOwners?: MountOwners;
+  /** See `RunnableTask`. */
+  readonly checksEarly?: true;
 }
 
 export interface AssignmentChange {
@@ -124,6 +126,7 @@ export class Assignment {
         assigned.volumeOwners ?? Object.fromEntries(newVolumeMounts.map((at) => [at, older]));
       const own = {
         ...credentials,
+        ...(assigned.checksEarly && { checksEarly: assigned.checksEarly }),
         ...(Object.keys(owners).length > 0 && { volumeOwners: owners }),
       };
       return { task, spec, nodeLocalNetworks: networks, ...own, ...files };

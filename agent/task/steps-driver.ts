@@ -62,7 +62,7 @@ interface StopRules {
 }
 
 type SlottedStep = Exclude<EngineStep, { kind: "connect" | "release" }>;
-type AttachableTask = Pick<RunnableTask, "task" | "spec">;
+type AttachableTask = Pick<RunnableTask, "task" | "spec" | "checksEarly">;
 
 /** What a step reads of the task's loop, and tells it, while the step runs. */
 export interface StepsLoop {

@@ -48,6 +48,7 @@ const MAX_FIRST_INSPECTIONS = 7;
 const MAX_REMOVALS = 10;
 const AFTER_REMOVAL: Backoff = { firstMs: 100, mostMs: 1_000 };
 const LONG_START_MS = 60_000;
+const LATE_CHECK_MS = 5_000;
 /** A task that has not started ends after this time without its engine, which may hang. */
 const UNSTARTED_STOP_MS = 3_000;
 const RETRY: Backoff = { firstMs: 250, mostMs: 10_000 };
@@ -335,14 +336,15 @@ export class TaskLoop {
     return true;
   }
 
-  /** The managers would take a long start period for a start that hangs. */
+  /** A long start period looks like a start that hangs, and so does an update's late first check. */
   #tellStartPeriod(): void {
-    const { startPeriodMs = 0, startedMs } = this.observed ?? {};
-    if (this.#status.state !== "starting" || startPeriodMs <= LONG_START_MS) return;
-    const error = taskError({ kind: "start-period", ms: startPeriodMs });
+    const { startPeriodMs = 0, firstCheckMs = 0, startedMs } = this.observed ?? {};
+    const isLate = firstCheckMs > LATE_CHECK_MS && this.#host.attachable(this.id)?.checksEarly;
+    if (this.#status.state !== "starting" || (startPeriodMs <= LONG_START_MS && !isLate)) return;
+    const error = taskError({ kind: "start-period", ms: Math.max(startPeriodMs, firstCheckMs) });
     if (this.#status.err === error.err) return;
     const { clock } = this.#host;
-    const leftMs = (startedMs ?? 0) + LONG_START_MS - clock.now();
+    const leftMs = isLate ? 0 : (startedMs ?? 0) + LONG_START_MS - clock.now();
     if (leftMs > 0) this.#slowStart = clock.after(leftMs, () => this.pump());
     else this.#become({ state: "starting", message: "starting", ...error });
   }

@@ -127,9 +127,9 @@ export class TaskWorker {
       hasHeardManagers: () => this.#hasHeardManagers,
       drainsSkipped: () => this.#drains.signal,
       attachable: (id) => {
-        const task = this.#assignment.tasks.get(id)?.task;
+        const { task, checksEarly } = this.#assignment.tasks.get(id) ?? {};
         const spec = this.#assignment.specOf(id);
-        return task && { task, spec: spec ?? {} };
+        return task && { task, spec: spec ?? {}, ...(checksEarly && { checksEarly }) };
       },
       runnable: (id) => ({
         ...this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),

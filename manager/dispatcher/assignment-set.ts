@@ -29,6 +29,7 @@ export interface AssignmentSource {
   spec(id: SpecRevisionId): SourceSpec | undefined;
   /** They go with each task, because they may change while the node has its spec. */
   volumeOwners?(task: Task, spec: ServiceSpec): Uint8Array | undefined;
+  checksEarly?(task: Task, spec: ServiceSpec): boolean;
 }
 
 export interface SourceSpec {
@@ -162,7 +163,13 @@ export class AssignmentSet {
       const sent = endpointPorts === task.endpointPorts ? task : { ...task, endpointPorts };
       const volumeOwnersJson = spec && source.volumeOwners?.(task, spec);
       const owners = volumeOwnersJson && { volumeOwnersJson };
-      tasks.push({ task: encodeTask(sent), specRevision: after.revision ?? "", ...owners });
+      const early = spec && source.checksEarly?.(task, spec) && { checksEarly: true };
+      tasks.push({
+        task: encodeTask(sent),
+        specRevision: after.revision ?? "",
+        ...owners,
+        ...early,
+      });
     }
     if (before === undefined) return;
     this.#releaseFiles(before);

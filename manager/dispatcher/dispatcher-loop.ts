@@ -19,6 +19,7 @@ import type { Change, ChangeBatch, ReadTx, Store } from "../store/types.ts";
 import { TopicHub } from "../topics/topic-hub.ts";
 import { ClusterViews, type ViewOptions } from "./agent-view.ts";
 import { DispatchWindow } from "./dispatch-window.ts";
+import { earlyChecksIn } from "./early-checks.ts";
 import { Incoming, type IncomingOptions } from "./incoming-loop.ts";
 import { NetworkView } from "./network-view.ts";
 import { NodeWatch, SWEEP_MS } from "./node-watch-driver.ts";
@@ -416,6 +417,7 @@ export class LeaderLoop {
       config: (id) => tx.get("config", id),
       spec: (id) => this.#specs.get(tx, id),
       volumeOwners: (task, spec) => volumeOwnersOf(tx, task, spec),
+      checksEarly: earlyChecksIn(tx),
       isRestored: () => [...tx.all("cluster")].some(({ restored }) => restored !== undefined),
       networkRows: (networkHost) => this.#networks.rowsOf(networkHost),
       now: this.#options.clock.now(),

@@ -8289,6 +8289,8 @@ export namespace skep {
 
             volumeOwnersJson: Uint8Array;
 
+            checksEarly: boolean;
+
             static encode(message: skep.v1.AssignedTask.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignedTask & skep.v1.AssignedTask.$Shape;
@@ -8303,6 +8305,8 @@ export namespace skep {
                 specRevision?: (string|null);
 
                 volumeOwnersJson?: (Uint8Array|null);
+
+                checksEarly?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -24754,6 +24754,8 @@ export const skep = $root.skep = (() => {
 
             AssignedTask.prototype.volumeOwnersJson = $util.newBuffer([]);
 
+            AssignedTask.prototype.checksEarly = false;
+
             AssignedTask.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -24767,6 +24769,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 2, wireType 2 =*/18).string(message.specRevision);
                 if (message.volumeOwnersJson != null && $Object.hasOwnProperty.call(message, "volumeOwnersJson") && message.volumeOwnersJson.length)
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.volumeOwnersJson);
+                if (message.checksEarly != null && $Object.hasOwnProperty.call(message, "checksEarly") && message.checksEarly !== false)
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.checksEarly);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24822,6 +24826,15 @@ export const skep = $root.skep = (() => {
                                 message.volumeOwnersJson = value;
                             else
                                 delete message.volumeOwnersJson;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.checksEarly = value;
+                            else
+                                delete message.checksEarly;
                             continue;
                         }
                     }

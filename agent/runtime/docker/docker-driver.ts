@@ -6,7 +6,6 @@ import { hostRoot } from "../../../shared/node/host-root.ts";
 import { LeasedSlots } from "../../../shared/node/leased-slots.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { parseEngineAddress, speaks } from "../../engine/address.ts";
@@ -41,6 +40,7 @@ import {
 import { ensureSubpaths } from "../subpaths-driver.ts";
 import { ContainerFiles, requireBoundFiles } from "./container-files-driver.ts";
 import { type ContainerPlan, containerPlan, taskTemplate } from "./container-plan.ts";
+import { withEarlyCheck } from "./early-checks-driver.ts";
 import { EngineLife } from "./engine-life-driver.ts";
 import { type EventsOptions, watchEvents } from "./events-driver.ts";
 import { execIn } from "./exec-driver.ts";
@@ -59,7 +59,7 @@ import {
 } from "./observed.ts";
 import { ContainerProcesses } from "./processes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "./pull-driver.ts";
-import { asPartRemoved, throwAsUnreadable } from "./rejection.ts";
+import { asPartRemoved, noContainer, throwAsUnreadable } from "./rejection.ts";
 import { deleteContainer } from "./removal-driver.ts";
 import { StartProbe } from "./start-probe-driver.ts";
 import { askOfEach, MAX_CALLS, TaskContainers } from "./task-containers-driver.ts";
@@ -198,7 +198,9 @@ export class DockerRuntime implements Runtime {
       image === "" ? { name: "" } : await this.#puller.ensureFor({ image, ...runnable }, signal);
     await this.#networks.ensure(id, runnable.nodeLocalNetworks ?? [], signal);
     const logDriver = await this.#logOptions.driverFor(runnable, known, signal);
-    const plan = containerPlan(await this.#withFolders(runnable, signal), {
+    const engine = { client: this.#client, volumes: this.#volumes };
+    const checked = await withEarlyCheck(runnable, known, engine, signal);
+    const plan = containerPlan(await this.#withFolders(checked, signal), {
       apiVersion: await this.#client.version(signal),
       image: known,
       cdiDevices,
@@ -492,8 +494,4 @@ export class DockerRuntime implements Runtime {
     this.#pauses.forget(taskId);
     this.#checks.drop(taskId);
   }
-}
-
-function noContainer(taskId: TaskId): ClusterError {
-  return new ClusterError("NOT_FOUND", `No such container: task ${taskId}`);
 }

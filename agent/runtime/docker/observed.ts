@@ -14,6 +14,7 @@ import type {
   EnginePlugin,
   EngineStats,
 } from "../../engine/engine-types.ts";
+import { firstProbeMs } from "../../health/health.ts";
 import type { HealthStatus, Observed, Runtime, UsageSample } from "../runtime.ts";
 import { TASK_LABEL } from "./container-plan.ts";
 import { lacksNetwork } from "./rejection.ts";
@@ -27,8 +28,11 @@ export function taskOfLabels(
 export function observedFrom(taskId: TaskId, container: EngineContainer): Observed {
   const { State } = container;
   const state = stateFrom(State);
-  const { StartPeriod = 0, Interval = 0 } = container.Config?.Healthcheck ?? {};
-  const startPeriodMs = State.Health?.Status === "starting" ? (StartPeriod + Interval) / 1e6 : 0;
+  const check = container.Config?.Healthcheck ?? {};
+  const { StartPeriod = 0, Interval = 0 } = check;
+  const isStarting = State.Health?.Status === "starting";
+  const startPeriodMs = isStarting ? (StartPeriod + Interval) / 1e6 : 0;
+  const firstCheckMs = isStarting ? firstProbeMs(check) : undefined;
   const volumes = (container.Mounts ?? []).flatMap(({ Name, Destination = "" }) =>
     Name ? [[targetOf({ Target: Destination }), Name] as const] : [],
   );
@@ -46,6 +50,7 @@ export function observedFrom(taskId: TaskId, container: EngineContainer): Observ
     pid: State.Pid ?? 0,
     health: healthFrom(State.Health?.Status),
     ...(startPeriodMs > 0 && { startPeriodMs }),
+    ...(firstCheckMs !== undefined && { firstCheckMs }),
     exitCode: state === "exited" ? (State.ExitCode ?? 0) : 0,
     oomKilled: State.OOMKilled ?? false,
     error: State.Error ?? "",

@@ -1,4 +1,6 @@
 /** Decides which of the engine's refusals end a task. */
+import { ClusterError } from "../../../shared/util/errors.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import { EngineError } from "../../engine/client-driver.ts";
 import { PartRemoved, TaskRejected, Unreadable } from "../runtime.ts";
 
@@ -28,4 +30,8 @@ export function asRejection(error: unknown): unknown {
 export function throwAsUnreadable(error: unknown): never {
   const isInternal = error instanceof EngineError && error.status === 500;
   throw isInternal ? new Unreadable(error.message, { cause: error }) : error;
+}
+
+export function noContainer(taskId: TaskId): ClusterError {
+  return new ClusterError("NOT_FOUND", `No such container: task ${taskId}`);
 }

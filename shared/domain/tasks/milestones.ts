@@ -17,6 +17,11 @@ const MILESTONES_REACHED: ReadonlyMap<TaskState, number> = new Map<TaskState, nu
 
 export type StateTime = Pick<TaskStatus, "state" | "timestampMs">;
 
+/** True if the task is or was RUNNING, so that its health check has passed. */
+export function hasRun({ status, milestonesMs = [] }: Task): boolean {
+  return status.state === "running" || milestonesMs.length >= MILESTONES.length;
+}
+
 /** The first milestone, for a task that gets its addresses at `now`. */
 export function allocatedAt({ meta }: Task, now: Instant): readonly number[] {
   return [Math.max(0, now - meta.createdMs)];

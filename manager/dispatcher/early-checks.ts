@@ -1,0 +1,53 @@
+/**
+ * Chooses the tasks whose first health check need not wait for its interval: those that an update
+ * of `skep up` starts. The choice goes with the assignment and is not stored.
+ *
+ * A first start is left alone, and so is a start with new storage. A database may then set itself
+ * up with a temporary server, which passes an early check.
+ */
+
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import { isInStack } from "../../shared/domain/labels/service-labels.ts";
+import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
+import type { Task } from "../../shared/domain/objects.ts";
+import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
+import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { hasRun } from "../../shared/domain/tasks/milestones.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { cached } from "../../shared/util/cached.ts";
+import { groupBy } from "../../shared/util/group-by.ts";
+import { specRevisionId } from "../../shared/util/ids.ts";
+import type { ReadTx } from "../store/types.ts";
+
+/** The result reads each service's tasks once, so it is valid only as long as `tx`. */
+export function earlyChecksIn(tx: ReadTx): (task: Task, spec: ServiceSpec) => boolean {
+  const slots = new Map<string, ReadonlyMap<number | string, readonly Task[]>>();
+  return (task, spec) => {
+    const { serviceId, specVersion, status } = task;
+    // `docker stack deploy` sets no such label, and its tasks start as in a Swarm.
+    if (labelOf(spec, START_TIMEOUT_LABEL) === undefined || !isInStack(spec)) return false;
+    const update = tx.get("service", serviceId)?.updateStatus;
+    if (update === undefined || update.completedMs !== undefined) return false;
+    if (compareTaskStates(status.state, "running") >= 0) return false;
+    const bySlot = cached(slots, serviceId, () =>
+      groupBy(tx.by("task", "service", serviceId).filter(hasRun), slotOf),
+    );
+    return (bySlot.get(slotOf(task)) ?? []).some((earlier) => {
+      const then = tx.get("specRevision", specRevisionId(serviceId, earlier.specVersion))?.spec;
+      return earlier.specVersion !== specVersion && then !== undefined && hasStorageOf(then, spec);
+    });
+  };
+}
+
+function slotOf({ slot, nodeId }: Task): number | string {
+  return slot || nodeId;
+}
+
+function hasStorageOf(earlier: ServiceSpec, spec: ServiceSpec): boolean {
+  const placeOf = ({ Source, VolumeOptions }: Mount): string =>
+    `${Source} ${VolumeOptions?.Subpath ?? ""}`;
+  const known = mountsOf(earlier).map(placeOf);
+  return mountsOf(spec).every(
+    (mount) => mount.ReadOnly || mount.Type === "tmpfs" || known.includes(placeOf(mount)),
+  );
+}
