@@ -3,6 +3,8 @@
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
+import { USER_NAME } from "../../shared/domain/api/api-caller.ts";
+import { USER_HEADER } from "../../shared/domain/api/docker-api.ts";
 import { isTooOld } from "../../shared/domain/live-peers.ts";
 import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
@@ -13,6 +15,7 @@ import {
   type Query,
   SilenceError,
 } from "../../shared/node/docker-client/docker-client.ts";
+import { cached } from "../../shared/util/cached.ts";
 import { isBecause, parseReason } from "../../shared/util/error-reason.ts";
 import type { Refusal } from "../../shared/util/errors.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
@@ -41,11 +44,16 @@ export function isLogin({ address }: ApiTarget): boolean {
   return tls.rejectUnauthorized === true && tls.ca !== undefined;
 }
 
+const clients: WeakMap<ApiTarget, DockerClient> = new WeakMap();
+
+/** Over ssh, connections are kept. So read each answer to its end, or ask for a `newConnection`. */
 export function clientOf(target: ApiTarget): DockerClient {
-  return new DockerClient({
-    address: target.address,
-    failure: (error, { signal }) => failureOf(target, error, signal),
-  });
+  const { address, tunnel } = target;
+  const use =
+    tunnel && address.kind === "dial" ? ({ connections: "dialed", address } as const) : { address };
+  const failure = (error: Error, { signal }: ApiRequest): CliError =>
+    failureOf(target, error, signal);
+  return cached(clients, target, () => new DockerClient({ ...use, failure }));
 }
 
 function onlyTo(target: ApiTarget): Transport {
@@ -171,25 +179,32 @@ export class ApiClient {
   ): Promise<IncomingMessage> {
     const { method, body } = request;
     const { host: _host, connection: _connection, ...headers } = request.headers;
-    return this.#client.send({ method, path, headers, body, signal });
+    return this.#client.send({ method, path, headers, body, signal, newConnection: true });
   }
 
   /** Opens a connection that becomes a byte stream. */
   async upgrade(path: string, document?: object): Promise<Duplex> {
     const client = clientOf(await this.pin());
-    const { answer, socket } = await client.upgrade({ method: "POST", path, document });
+    const { answer, socket } = await client.upgrade({
+      method: "POST",
+      path,
+      document,
+      newConnection: true,
+    });
     if (socket === undefined) throw errorOf(await readRefusal(answer));
     return socket;
   }
 
   async #open(path: string, options: CallOptions, timeoutMs: number): Promise<IncomingMessage> {
-    const { method = "GET", query, headers, body, signal } = options;
+    const { method = "GET", query, body, signal } = options;
+    const namesUser = method !== "GET" && this.target.tunnel !== undefined;
+    const headers = namesUser ? { ...userHeader(), ...options.headers } : options.headers;
     if (signal?.aborted === true) throw interrupted();
     if (method !== "GET") this.#listeners.beforeChange?.();
     const content =
       body instanceof Readable
-        ? { body, timeoutMs: UPLOAD_TIMEOUT_MS }
-        : { document: body, timeoutMs };
+        ? { body, timeoutMs: UPLOAD_TIMEOUT_MS, newConnection: true }
+        : { document: body, timeoutMs, newConnection: timeoutMs === 0 };
     // Don't set Host: over TLS, Node.js checks the certificate against it.
     const answer = await this.#client.send({ method, path, query, headers, signal, ...content });
     this.#tooOld ??= this.#versionIfTooOld(answer);
@@ -219,6 +234,12 @@ export class ApiClient {
     onTooOld(version);
     return version;
   }
+}
+
+function userHeader(): Readonly<Record<string, string>> {
+  const { USER, LOGNAME } = process.env;
+  const user = USER ?? LOGNAME ?? "";
+  return USER_NAME.test(user) ? { [USER_HEADER]: user } : {};
 }
 
 function interrupted(): CliError {

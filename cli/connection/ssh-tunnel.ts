@@ -10,6 +10,7 @@ import { duringAll } from "../../shared/node/abort-with.ts";
 import { runProgramSync } from "../../shared/node/programs/run.ts";
 import { startProgram } from "../../shared/node/programs/start.ts";
 import { HOUR_MS } from "../../shared/util/time-units.ts";
+import { ANSWER_MS, SpareChannels } from "./ssh-channels-driver.ts";
 import { relayThrough } from "./ssh-relay-driver.ts";
 
 export interface SshAddress {
@@ -36,8 +37,6 @@ const OPTIONS = [
 ];
 /** `ufw limit` refuses the sixth connection in 30 s, so commands that follow each other share one. */
 const SHARING = ["-o", "ControlMaster=auto", "-o", "ControlPersist=15"];
-/** A shared connection or a forwarding that works says something within this time. */
-const ANSWER_MS = 5_000;
 /** By Linux's numbers. */
 const SOCKET_ERRORS: Readonly<Record<number, string>> = {
   2: "ENOENT",
@@ -63,17 +62,27 @@ export interface Tunnel {
   (when?: "early"): Promise<string>;
   /** Ends an ssh that has not logged in yet. */
   cancelLogin(): void;
+  readonly spares: SpareChannels;
+}
+
+/** What a tunnel keeps from one ssh process to the next. */
+interface Owner {
+  readonly events: EventTarget;
+  readonly spares: SpareChannels;
+  readonly onClosed: () => void;
 }
 
 /** Starts ssh at the first call. It ends with this process, however that ends. */
 export function tunnelOverSsh(address: SshAddress): Tunnel {
   let tunnel: Promise<string> | undefined;
-  const login = new EventTarget();
+  const events = new EventTarget();
+  const spares = new SpareChannels();
   const forget = (): void => {
     tunnel = undefined;
+    spares.close();
   };
   const open = (when?: "early"): Promise<string> => {
-    tunnel ??= openTunnel(address, login, forget).catch((error: unknown) => {
+    tunnel ??= openTunnel(address, { events, spares, onClosed: forget }).catch((error: unknown) => {
       forget();
       throw error;
     });
@@ -82,11 +91,17 @@ export function tunnelOverSsh(address: SshAddress): Tunnel {
     const waiting = setTimeout(() => {}, HOUR_MS);
     return tunnel.finally(() => clearTimeout(waiting));
   };
-  return Object.assign(open, { cancelLogin: () => void login.dispatchEvent(new Event("cancel")) });
+  return Object.assign(open, {
+    spares,
+    cancelLogin: () => void events.dispatchEvent(new Event("cancel")),
+  });
 }
 
 export async function connectThrough(tunnel: Tunnel): Promise<Socket> {
-  const socket = connect(await tunnel());
+  const path = await tunnel();
+  const spare = tunnel.spares.take();
+  if (spare !== undefined) return spare;
+  const socket = connect(path);
   await once(socket, "connect");
   return socket;
 }
@@ -117,16 +132,12 @@ function controlPathOf(login: readonly string[]): string | undefined {
 class SilentConnection extends Error {}
 
 /** @returns the local socket that leads to skepd's */
-async function openTunnel(
-  address: SshAddress,
-  events: EventTarget,
-  onClosed: () => void,
-): Promise<string> {
+async function openTunnel(address: SshAddress, owner: Owner): Promise<string> {
   const login = [...(address.port === undefined ? [] : ["-p", address.port]), "--", address.host];
   const control = controlPathOf(login);
-  if (control === undefined) return startSsh(address, login, events, onClosed);
+  if (control === undefined) return startSsh(address, login, owner);
   const start = (limitMs?: number): Promise<string> =>
-    startSsh(address, [...SHARING, "-S", control, ...login], events, onClosed, limitMs).catch(
+    startSsh(address, [...SHARING, "-S", control, ...login], owner, limitMs).catch(
       (error: unknown) => {
         // The login works while skepd is away, and `ufw limit` would count a new one for each try.
         const { code } = error as NodeJS.ErrnoException;
@@ -140,26 +151,17 @@ async function openTunnel(
   return start(existsSync(control) ? ANSWER_MS : undefined);
 }
 
-/** ssh closes a connection that sshd refuses to forward. skepd answers even one without a request. */
-function isRefused(path: string): Promise<boolean> {
-  const socket = connect(path).unref().setTimeout(ANSWER_MS);
-  socket.write("?\r\n\r\n");
-  return new Promise<boolean>((resolve) => {
-    for (const event of ["data", "timeout"]) socket.once(event, () => resolve(false));
-    for (const event of ["error", "close"]) socket.on(event, () => resolve(true));
-  }).finally(() => socket.destroy());
-}
-
 async function startSsh(
   { socketPath, isUnattended }: SshAddress,
   login: readonly string[],
-  events: EventTarget,
-  onClosed: () => void,
+  { events, spares, onClosed }: Owner,
   limitMs?: number,
 ): Promise<string> {
   const folder = makeSocketFolder();
   const path = join(folder, "api.sock");
   const forwarding = `${path}:${socketPath}`;
+  const starting = new AbortController();
+  const forwards = spares.prepare(path, starting.signal);
   // Its own session lets it outlive this process, also after Ctrl-C or SIGKILL.
   const cleaner = startProgram(["/bin/sh", "-c", CLEAN_UP, "sh", folder, forwarding, ...login], {
     stdio: ["pipe", "ignore", "ignore"],
@@ -196,7 +198,7 @@ async function startSsh(
   const errors = readText(child.stderr);
   const opened = once(child.stdout, "data").then(async () => {
     clearTimeout(timer);
-    if (!(await isRefused(path))) return path;
+    if (await forwards()) return path;
     const relayed = join(folder, "relay.sock");
     await relayThrough(child, socketPath, relayed);
     return relayed;
@@ -215,10 +217,12 @@ async function startSsh(
       throw new Error("no answer");
     });
     return Promise.all([once(cleaner, "spawn"), Promise.race([opened, failed, cancelled, late])]);
-  }).catch((error: unknown) => {
-    end();
-    throw error;
-  });
+  })
+    .catch((error: unknown) => {
+      end();
+      throw error;
+    })
+    .finally(() => starting.abort());
   child.once("close", onClosed);
   return local;
 }

@@ -1,12 +1,17 @@
 /** Finds the handler of a request, whatever connection the request came over. */
 
 import findMyWay, { type HTTPMethod } from "find-my-way";
-import { CALLER_HEADER, parseApiCaller } from "../../shared/domain/api/api-caller.ts";
+import {
+  CALLER_HEADER,
+  clientWithUser,
+  parseApiCaller,
+} from "../../shared/domain/api/api-caller.ts";
 import {
   CLIENT_HEADER,
   MAX_API_VERSION,
   requireSupported,
   splitTarget,
+  USER_HEADER,
 } from "../../shared/domain/api/docker-api.ts";
 import { GUARD_PARAMETER } from "../../shared/domain/api/guard.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
@@ -69,8 +74,8 @@ export function createRouter(ports: RouterPorts, isOldSkepd = false): Router {
     const query = new URLSearchParams(target.query);
     const version = target.version ?? MAX_API_VERSION;
     return async ({ header, body, signal }) => {
-      const [client = "", text = ""] = [header(CLIENT_HEADER), header(CALLER_HEADER)];
-      const caller = parseApiCaller(text, isOldSkepd);
+      const caller = parseApiCaller(header(CALLER_HEADER) ?? "", isOldSkepd);
+      const client = clientWithUser(header(CLIENT_HEADER) ?? "", caller, header(USER_HEADER));
       const guard = query.get(GUARD_PARAMETER);
       const control = sentBy(ports.control, caller, { client, ...(guard && { guard }) });
       const request = {

@@ -189,7 +189,10 @@ async function printRunning(
     // A stream that follows may be silent for ever, so no line can wait for it.
     if (options.follow === true) await followServices(reading, names, services, follow);
     else {
-      const streams = await Promise.all(services.map(({ ID }) => open(reading, ID, asked)));
+      const [streams] = await Promise.all([
+        Promise.all(services.map(({ ID }) => open(reading, ID, asked))),
+        options.raw === true || tasks.learn(),
+      ]);
       await show(mergeByTime(streams.map(linesOf)));
     }
   } finally {

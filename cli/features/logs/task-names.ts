@@ -50,22 +50,23 @@ export class TaskNames {
 
   /** Asks the cluster when a task is new. A task that is gone already keeps its id. */
   async prefixOf({ taskId }: LogLine): Promise<string> {
-    if (taskId !== "" && !this.#names.has(taskId)) await this.#learn();
+    if (taskId !== "" && !this.#names.has(taskId)) await this.learn();
     const name = this.#names.get(taskId) ?? taskId.slice(0, 12);
     this.#names.set(taskId, name);
     return this.#prefixes.of(name);
   }
 
-  async #learn(): Promise<void> {
+  async learn(): Promise<void> {
     const api = this.#context.api();
     const services = this.#services;
     // The API refuses a filter for a service that has been removed meanwhile.
     const filters = filtersQuery([...services.keys()].map((id) => `service=${id}`));
     const query = new URLSearchParams({ filters: filters ?? "" });
-    const tasks =
-      (await api.find<readonly ApiTask[]>(`/tasks?${query}`)) ??
-      (await api.call<readonly ApiTask[]>("/tasks"));
-    const nodes = await api.call<readonly ApiNode[]>("/nodes");
+    const [own, nodes] = await Promise.all([
+      api.find<readonly ApiTask[]>(`/tasks?${query}`),
+      api.call<readonly ApiNode[]>("/nodes"),
+    ]);
+    const tasks = own ?? (await api.call<readonly ApiTask[]>("/tasks"));
     const hosts = new Map(nodes.map(({ ID, Description }) => [ID, Description?.Hostname]));
     for (const { ID, ServiceID, Slot, NodeID } of tasks) {
       if (NodeID === undefined || !services.has(ServiceID)) continue;

@@ -34,16 +34,19 @@ export function isUndecided({ problems, settling }: ProblemList): boolean {
 
 /** The list comes first, because only this route answers without a quorum. */
 export async function readStatus(context: CliContext): Promise<ClusterStatus> {
-  const [list, limited] = await Promise.all([readProblems(context), isKnownLimited(context)]);
-  if (!isClear(list)) return { list, ...(await readLeader(context, limited)) };
+  const [listed, leader] = [readProblems(context), readLeader(context)];
+  // If both fail, the list's error says more.
+  await Promise.allSettled([listed, leader]);
+  const list = await listed;
+  if (!isClear(list)) return { list, ...(await leader) };
   try {
-    return { ...(await readConfirmed(context)), ...(await readLeader(context, limited)) };
+    return { ...(await readConfirmed(context)), ...(await leader) };
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
     // The list names a lost quorum only once an election would have been over.
     const later = await readProblems(context);
     if (isClear(later)) throw error;
-    return { list: later, ...(await readLeader(context, limited)) };
+    return { list: later, ...(await readLeader(context)) };
   }
 }
 
@@ -95,11 +98,8 @@ export async function readEvidence(context: CliContext): Promise<EvidenceList | 
   }
 }
 
-async function readLeader(
-  context: CliContext,
-  isLimited: boolean,
-): Promise<Pick<ClusterStatus, "leader">> {
-  if (isLimited) return {};
+async function readLeader(context: CliContext): Promise<Pick<ClusterStatus, "leader">> {
+  if (await isKnownLimited(context)) return {};
   const { Members } = await ask<RaftStatus>(context, "/skep/v1/raft/status");
   const leader = Members.find(({ Role }) => Role === "leader");
   return leader === undefined ? {} : { leader: leader.Hostname || leader.NodeID };

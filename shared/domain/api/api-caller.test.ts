@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { formatApiCaller, parseApiCaller, SKEPD } from "./api-caller.ts";
+import { clientWithUser, formatApiCaller, parseApiCaller, SKEPD } from "./api-caller.ts";
 
 const named = { name: "jane", from: "192.0.2.7" };
 
@@ -33,4 +33,14 @@ test("reads the callers of 0.4.0, and names Skep itself as that release does", (
   expect(old({ ...named, accessId: "id" })).toEqual({ kind: "login", accessId: "id", ...named });
   expect(() => parseApiCaller("", true)).toThrow("missing");
   expect(formatApiCaller(SKEPD)).toBe('{"name":"skepd","from":"its own work"}');
+});
+
+test.each([
+  [{ kind: "admin", name: "the unix socket" }, "ada", "ada (unverified) via a"],
+  [{ kind: "admin", name: "the unix socket" }, undefined, "a"],
+  [{ kind: "admin", name: "the unix socket" }, "ada) and (bob", "a"],
+  [{ kind: "admin", name: "a certificate's name" }, "ada", "a"],
+  [{ kind: "login", name: "the unix socket" }, "ada", "a"],
+])("a history names %j with the user %j as %j", (caller, user, expected) => {
+  expect(clientWithUser("a", caller, user)).toBe(expected);
 });

@@ -36,6 +36,7 @@ export const UNIX_SOCKET = "the unix socket";
 
 /** A leader of 0.4.0 knows Skep's own writes by exactly this text. */
 const SKEPD_TEXT = JSON.stringify({ name: SKEPD.name, from: SKEPD.from });
+export const USER_NAME: RegExp = /^\w[\w.@-]{0,39}$/;
 const KIND = choice("admin", "login", "nobody");
 const CALLER = object({
   kind: KIND,
@@ -61,6 +62,15 @@ export function formatApiCaller(caller: ApiCaller): string {
 export function callerHeaders(caller: ApiCaller): Readonly<Record<string, string>> {
   const client = caller.name === UNIX_SOCKET ? caller.from : caller.name;
   return { [CLIENT_HEADER]: ascii(client), [CALLER_HEADER]: formatApiCaller(caller) };
+}
+
+/**
+ * Returns the name that histories show. Over ssh, skepd knows only its own node, so the user whom
+ * the client names is added. No right and no record of the audit depends on that name.
+ */
+export function clientWithUser(client: string, caller: ApiCaller, user = ""): string {
+  const isShown = caller.kind === "admin" && caller.name === UNIX_SOCKET && USER_NAME.test(user);
+  return isShown ? `${user} (unverified) via ${client}` : client;
 }
 
 /** The headers of skepd's own requests. */

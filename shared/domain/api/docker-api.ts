@@ -16,6 +16,8 @@ export const MIN_API_VERSION: ApiVersion = { major: 1, minor: 24 };
 
 /** From skepd's proxy to the gateway: who asks. Replaces what the client sent. */
 export const CLIENT_HEADER = "skep-client";
+/** From a CLI over ssh: the name of its user on that computer. Nothing proves it. */
+export const USER_HEADER = "skep-user";
 /** Marks skepd's own calls to its manager below `/agent`, which the proxy passes on for nobody. */
 export const AGENT_HEADER = "skep-agent";
 /** A parameter of a service's create and update: whether skepd pins the image, always or never. */

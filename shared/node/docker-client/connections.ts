@@ -21,8 +21,10 @@ export type ApiAddress =
       readonly port: number;
       readonly tls: ConnectionOptions;
     }
-  /** The caller opens each connection, for example through an ssh tunnel. */
-  | { readonly kind: "dial"; readonly dial: () => Promise<Duplex> };
+  | DialAddress;
+
+/** The caller opens each connection, for example through an ssh tunnel. */
+type DialAddress = { readonly kind: "dial"; readonly dial: () => Promise<Duplex> };
 
 /**
  * How a client uses its connections. README.md says who needs which.
@@ -31,11 +33,13 @@ export type ApiAddress =
  * - `proxy`: each request opens a connection, on which either end may stop sending first.
  * - `kept`: idle connections serve later requests.
  * - `reused`: likewise, but no request is repeated. The server must never close an idle connection.
+ * - `dialed`: likewise, and only a GET is repeated.
  */
 export type ConnectionUse =
   | { readonly connections?: "single"; readonly address: ApiAddress }
   | { readonly connections: "proxy"; readonly address: ProxyAddress }
-  | { readonly connections: "kept" | "reused"; readonly address: SocketAddress };
+  | { readonly connections: "kept" | "reused"; readonly address: SocketAddress }
+  | { readonly connections: "dialed"; readonly address: DialAddress };
 
 const MAX_IDLE_CONNECTIONS = 16;
 /** The client closes a `reused` connection after this time without a request. */
@@ -64,7 +68,12 @@ export function agentFor(use: ConnectionUse): Agent | false {
   }
   if (use.connections === "reused") return new Agent({ keepAlive: true, timeout: IDLE_MS });
   if (use.connections === "proxy") return new ProxyAgent(use.address);
-  return use.address.kind === "dial" ? new DialingAgent(use.address.dial) : false;
+  if (use.connections === "dialed") return new DialingAgent(use.address.dial, true);
+  return singleAgentFor(use.address);
+}
+
+export function singleAgentFor(address: ConnectionUse["address"]): Agent | false {
+  return address.kind === "dial" ? new DialingAgent(address.dial, false) : false;
 }
 
 function connectHalfOpen(address: ProxyAddress): Duplex {
@@ -102,8 +111,8 @@ class ProxyAgent extends Agent {
 class DialingAgent extends Agent {
   readonly #dial: () => Promise<Duplex>;
 
-  constructor(dial: () => Promise<Duplex>) {
-    super();
+  constructor(dial: () => Promise<Duplex>, keepAlive: boolean) {
+    super({ keepAlive });
     this.#dial = dial;
   }
 

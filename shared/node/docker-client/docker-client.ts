@@ -8,7 +8,7 @@ import {
 } from "node:http";
 import { request as httpsRequest } from "node:https";
 import { type Duplex, Readable } from "node:stream";
-import { agentFor, type ConnectionUse, requestOptionsOf } from "./connections.ts";
+import { agentFor, type ConnectionUse, requestOptionsOf, singleAgentFor } from "./connections.ts";
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
@@ -60,13 +60,13 @@ export class SilenceError extends Error {
 export class DockerClient {
   readonly #address: ConnectionUse["address"];
   readonly #agent: Agent | false;
-  readonly #keepsConnections: boolean;
+  readonly #use: ConnectionUse["connections"];
   readonly #failure: NonNullable<DockerClientOptions["failure"]>;
 
   constructor(options: DockerClientOptions) {
     this.#address = options.address;
     this.#agent = agentFor(options);
-    this.#keepsConnections = options.connections === "kept";
+    this.#use = options.connections;
     this.#failure = options.failure ?? ((error) => error);
   }
 
@@ -102,13 +102,14 @@ export class DockerClient {
     request: ApiRequest,
     fail: (error: unknown) => void,
     listen: (outgoing: ClientRequest) => void,
-    mayRepeat = this.#keepsConnections,
+    mayRepeat = this.#use === "kept" || (this.#use === "dialed" && request.method === "GET"),
   ): void {
     const { method, signal, timeoutMs } = request;
     const { body, headers } = encodeBody(request);
+    const isAlone = request.newConnection && (this.#use === "kept" || this.#use === "dialed");
     const outgoing = (this.#address.kind === "tls" ? httpsRequest : httpRequest)({
       ...requestOptionsOf(this.#address),
-      agent: this.#keepsConnections && request.newConnection === true ? false : this.#agent,
+      agent: isAlone ? singleAgentFor(this.#address) : this.#agent,
       method,
       path: request.path + encodeQuery(request.query),
       headers,

@@ -34,9 +34,10 @@ async function runningSpecs(context: CliContext, stack: string): Promise<readonl
 }
 
 export async function clusterFacts(context: CliContext, stack: string): Promise<ClusterFacts> {
-  const [nodes, limited] = await Promise.all([
+  const [nodes, limited, running] = await Promise.all([
     context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal }),
     isLimited(context),
+    runningSpecs(context, stack),
   ]);
   return {
     level: managersLevel(nodes),
@@ -54,7 +55,7 @@ export async function clusterFacts(context: CliContext, stack: string): Promise<
         (one) => (one.NamedResourceSpec ?? one.DiscreteResourceSpec)?.Kind?.toLowerCase() === GPU,
       ),
     })),
-    running: await runningSpecs(context, stack),
+    running,
     isLimited: limited,
   };
 }
