@@ -17,16 +17,17 @@ function wait(
   before: (now: number, interrupt: AbortController) => void,
   timeoutMs = 60_000,
   answers = {},
+  target = { name: "unix:///skep.sock", address: { kind: "unix" } },
 ) {
   const interrupt = new AbortController();
   const printed: string[] = [];
   let now = 0;
   const call = async (path: string) => {
-    before(now, interrupt);
+    before(now, interrupt, path);
     return { ...ANSWERS, ...answers }[path];
   };
   const context = {
-    api: () => ({ call, target: { name: "unix:///skep.sock" } }),
+    api: () => ({ call, target }),
     write: (text: string) => printed.push(text),
     note: (text: string) => printed.push(text),
     rawNote: (text: string) => printed.push(text),
@@ -55,6 +56,26 @@ test("goes on after an election", async () => {
     "shop is up.\n",
   ]);
 });
+
+test.each([
+  ["dial", 6, true],
+  ["dial", 5, false],
+  ["unix", 6, false],
+])(
+  "over %s, a manager of level %d is asked to wait for a change: %s",
+  async (kind, FeatureLevel, asks) => {
+    const paths = [];
+    const answers = {
+      "/nodes": [{ ...node(1), ManagerStatus: {}, FeatureLevel }],
+      "/tasks": [task("t", "starting", { ServiceID: "web" })],
+      "/skep/v1/why/shop_web": { Waiting: [] },
+    };
+    const target = { name: "ssh://box/skep.sock", address: { kind } };
+    const { ended } = wait((_now, _interrupt, path) => paths.push(path), 20_000, answers, target);
+    await expect(ended).rejects.toThrow("is not up");
+    expect(paths.includes("/skep/v1/stacks/shop/change")).toBe(asks);
+  },
+);
 
 test("watches tasks that run at the timeout to the end", async () => {
   await expect(wait(() => {}, 1_000).ended).resolves.toBeUndefined();

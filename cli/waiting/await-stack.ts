@@ -6,18 +6,32 @@ import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type CliContext, warn } from "../context/context.ts";
 import { addressLines } from "./addresses.ts";
+import { delayLine } from "./delays.ts";
 import { ProgressDisplay } from "./display.ts";
 import { adviceLines } from "./problem-text.ts";
 import { withMisbound } from "./reach.ts";
 import { Reaches } from "./reach-driver.ts";
-import { readEvidence, readNewestVersion, readSiteWarnings, readSnapshot } from "./read-driver.ts";
-import { culpritsOf, describeOutcome, type Ending } from "./report.ts";
+import {
+  awaitChange,
+  readEvidence,
+  readNewestVersion,
+  readSiteWarnings,
+  readSnapshot,
+} from "./read-driver.ts";
+import {
+  culpritsOf,
+  describeFailure,
+  describeOutcome,
+  type Ending,
+  type Evidence,
+} from "./report.ts";
 import type { Snapshot } from "./snapshot.ts";
 import {
   awaitedOf,
   failedBy,
   judgeStack,
   POLL_MS,
+  patienceOf,
   pauseAfter,
   QUICK_POLL_MS,
   type StackProgress,
@@ -32,6 +46,19 @@ interface Followed {
   readonly progress: StackProgress;
   /** Those that the wait has ended with. */
   readonly problems: readonly Problem[];
+}
+
+/** The wait has ended, and the stack does not run. */
+export class NotUp extends CliError {
+  readonly ending: Ending;
+  /** The message without its advice, for a command that takes the next step itself. */
+  readonly failure: string;
+
+  constructor(ending: Ending, evidence: ReadonlyMap<string, Evidence>) {
+    super(EXIT.notConverged, describeOutcome(ending, evidence));
+    this.ending = ending;
+    this.failure = describeFailure(ending, evidence);
+  }
 }
 
 /**
@@ -75,6 +102,8 @@ export async function awaitStack(
     const heads =
       stopped.length === 0 ? [headline] : stopped.map(({ Spec }) => `${stoppedText(Spec.Name)}.`);
     context.write([...heads, ...addressLines(reaches), ""].join("\n"));
+    const delay = delayLine(watch.delays, snapshot);
+    if (delay !== undefined) context.note(`${delay}\n`);
     for (const warning of await readSiteWarnings(context, snapshot)) {
       warn(context, warning);
     }
@@ -110,6 +139,7 @@ async function follow(
 ): Promise<Followed> {
   let watch = before;
   let firstRead: number | undefined;
+  let hasWaited = false;
   const last = await awaitServices(context, {
     everyMs: POLL_MS,
     deadline,
@@ -129,12 +159,18 @@ async function follow(
         outcome === "waiting" || outcome === "settling" ? outcome : "over";
       return { state, awaited: awaitedOf(progress), now, began, snapshot, progress };
     },
-    meanwhile: ({ progress, snapshot, notices }) =>
+    meanwhile: async ({ progress, snapshot, notices, now }) => {
       display.show(
         addresses.withServing(progress.services, snapshot),
         notices.map(({ text }) => text),
-      ),
-    pauseAfter: ({ progress, began, now }) => {
+      );
+      hasWaited =
+        !addresses.isTrying &&
+        (await awaitChange(context, name, snapshot, patienceOf(progress, now)));
+    },
+    pauseAfter: ({ progress, began, now }, tookMs) => {
+      // A stack that changes all the time is read for at most half of it.
+      if (hasWaited) return Math.max(0, 2 * Math.max(QUICK_POLL_MS, now - began) - tookMs);
       const waitedMs = now - (firstRead ?? began);
       const wanted = addresses.isTrying ? QUICK_POLL_MS : pauseAfter(progress, waitedMs, now);
       // A manager that is slow to answer gets as long a rest.
@@ -175,5 +211,5 @@ async function failure(
       return [id, { ...found, advice }] as const;
     }),
   );
-  return new CliError(EXIT.notConverged, describeOutcome({ ...ending, newest }, new Map(evidence)));
+  return new NotUp({ ...ending, newest }, new Map(evidence));
 }

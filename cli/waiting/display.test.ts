@@ -18,6 +18,7 @@ test("writes a line for each change where there is no terminal", () => {
   display.show([line("db", "pulls"), line("web", "waits")]);
   display.show([line("db", "pulls"), line("web", "waits")]);
   display.show([line("db", "starts\u001b[2J"), line("web", "waits")]);
+  display.show([line("db", "pulls"), line("web", "waits")]);
   display.warn("no answer");
   display.warn("no answer");
   display.finish();

@@ -31,6 +31,8 @@ export class ProgressDisplay {
   #services: readonly Line[] = [];
   #warnings: readonly string[] = [];
   #shown: readonly string[] = [];
+  /** The lines of waiting services that were written without a terminal. */
+  readonly #waits = new Set<string>();
   #isFinished = false;
 
   constructor(write: (text: string) => void, terminal: Terminal | false) {
@@ -62,7 +64,12 @@ export class ProgressDisplay {
     const before = this.#shown;
     if (this.#terminal === false) {
       this.#shown = this.#lines(this.#services);
-      const changed = this.#shown.filter((line, at) => line !== before[at]);
+      // A rolling update passes the same steps again and again, and a log needs each one once.
+      const changed = this.#shown.filter(
+        (line, at) => line !== before[at] && !this.#waits.has(line),
+      );
+      for (const [at, line] of this.#shown.entries())
+        if (this.#services[at]?.state === "waiting") this.#waits.add(line);
       if (changed.length > 0) this.#write(joined(changed));
       return;
     }

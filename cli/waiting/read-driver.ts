@@ -2,7 +2,11 @@
 
 import type { ApiInfo, ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
-import type { StackChange, StackVersionReport } from "../../shared/domain/api/stack.ts";
+import {
+  CHANGE_LEVEL,
+  type StackChange,
+  type StackVersionReport,
+} from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { isUnhealthy } from "../../shared/domain/verdict/task-words.ts";
 import type { HttpReport } from "../../shared/features/sites/http-report.ts";
@@ -12,7 +16,7 @@ import { bounded } from "../../shared/node/with-timeout.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
-import { taskFacts } from "../api/api-verdict.ts";
+import { managersLevel, taskFacts } from "../api/api-verdict.ts";
 import { stackPath } from "../api/stack-api.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { framesOf, isMultiplexed } from "../base/frames.ts";
@@ -59,6 +63,34 @@ export async function readSnapshot(
     others: new Map(services.filter(({ ID }) => !ids.includes(ID)).map((one) => [one.ID, one])),
     nodes: new Map(nodes.map((node) => [node.ID, node])),
   };
+}
+
+/**
+ * Waits until the stack differs from the snapshot, or for `ms`. Returns false if the caller must pause
+ * instead. Only a distant manager is asked, because a reading over a local socket costs little.
+ */
+export async function awaitChange(
+  { api, signal }: CliContext,
+  stack: string,
+  { services, others, nodes }: Snapshot,
+  ms: number,
+): Promise<boolean> {
+  const kind = api().target.address.kind;
+  if ((kind !== "dial" && kind !== "tls") || managersLevel([...nodes.values()]) < CHANGE_LEVEL)
+    return false;
+  const own = [...services.values()].flatMap((service) => [service, ...service.tasks]);
+  const after = [...own, ...(others?.values() ?? [])].reduce(
+    (newest, { Version }) => Math.max(newest, Version?.Index ?? 0),
+    0,
+  );
+  const options = { query: { after, ms: Math.ceil(ms) }, signal, timeoutMs: ANSWER_MS };
+  return api()
+    .call(stackPath(stack, "change"), options)
+    .then(
+      () => true,
+      // The next reading reports an outage.
+      () => false,
+    );
 }
 
 /** Undefined if the stack is gone, or nobody answers: the wait's own failure must be reported. */

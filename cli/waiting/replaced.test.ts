@@ -62,7 +62,7 @@ function wait(present, removed = [], timeoutMs = 600_000) {
     }[path];
   };
   const context = {
-    api: () => ({ call, target: { name: "unix:///skep.sock" } }),
+    api: () => ({ call, target: { name: "unix:///skep.sock", address: { kind: "unix" } } }),
     ...Object.fromEntries(["write", "note", "rawNote"].map((name) => [name, () => {}])),
     interactive: false,
     signal: new AbortController().signal,

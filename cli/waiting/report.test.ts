@@ -48,6 +48,16 @@ test("shows the health check's output at the timeout", () => {
   expect(text).toContain("The health check's last output:\n  | refused\n");
 });
 
+test.each([
+  ["10m", "It had 10m to become healthy (skep.start.timeout, the default of `skep up`)."],
+  ["25s", "It had 25s to become healthy (skep.start.timeout, set as a label or by a deploy's"],
+])("names the limit of %s that has stopped a slow task", (limit, expected) => {
+  const Err = "task: non-zero exit (143): dockerexec: unhealthy container";
+  const slow = crashed("t", { Err, Message: "starting" });
+  const spec = { TaskTemplate: ONCE.TaskTemplate, Labels: { "skep.start.timeout": limit } };
+  expect(report({}, "update", [service("db", [slow], spec)])).toContain(expected);
+});
+
 test("lets no control character of a log through", () => {
   const log = "\u001b[31mred\u001b[0m\r\n10%\r99%\n\u001b]0;title\u0007\u009b2J\b\u202e\0x\n";
   const text = report({ log, remarks: ["\u001bc"] });

@@ -1,8 +1,11 @@
 /** Writes why a wait ended without success, what still serves, and what to do next. */
 import { stripVTControlCharacters } from "node:util";
 import type { StackResult, StackVersionReport } from "../../shared/domain/api/stack.ts";
+import { startLimitText } from "../../shared/domain/labels/start-timeout.ts";
+import { wasUnhealthy } from "../../shared/domain/task-reasons/reason.ts";
 import { awaitedBy } from "../../shared/domain/verdict/facts.ts";
 import { abridgedLine, plainLine } from "../../shared/util/plain-text.ts";
+import { apiReason } from "../api/api-verdict.ts";
 import { isWanted } from "./rollout.ts";
 import type { ServiceProgress } from "./service-progress.ts";
 import { hostnameOf, mustComplete, runs, type Snapshot, slotOf } from "./snapshot.ts";
@@ -42,6 +45,16 @@ export function culpritsOf({ services }: StackProgress): readonly ServiceProgres
   return services.filter(({ state }) => state === worst).slice(0, MAX_CULPRITS);
 }
 
+/** Names the failure and its evidence, without what serves and without advice. */
+export function describeFailure(ending: Ending, evidence: ReadonlyMap<string, Evidence>): string {
+  const culprits = culpritsOf(ending.progress);
+  const { stack } = ending;
+  return textOf([
+    [`${stack} did not come up${ending.progress.outcome === "failed" ? "" : " in time"}.`],
+    ...culprits.map((one) => explain(one, ending.snapshot, evidence.get(one.id))),
+  ]);
+}
+
 /** @param evidence by service id */
 export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Evidence>): string {
   const { stack, progress, newest } = ending;
@@ -63,6 +76,10 @@ export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Ev
           progress.outcome === "canary" ? [] : nextSteps(ending, culprits[0]?.name ?? ""),
         ]),
   ];
+  return textOf(paragraphs);
+}
+
+function textOf(paragraphs: readonly (readonly string[])[]): string {
   return paragraphs
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.map((line) => plainLine(line).trimEnd()).join("\n"))
@@ -85,9 +102,14 @@ function explain(
   { log, health, remarks, advice = [] }: Evidence = { remarks: [] },
 ): readonly string[] {
   const lines = remarks.map((remark) => `  ${remark}`);
+  const spec = snapshot.services.get(id)?.Spec ?? {};
+  const wasTooSlow =
+    task?.isUpToDate && task.Status.Message === "starting" && wasUnhealthy(apiReason(task));
+  const limit = wasTooSlow ? startLimitText(spec) : undefined;
+  if (limit !== undefined) lines.push(`  ${limit}`);
   if (health !== undefined) lines.push(...quote("The health check's last output", health));
   if (task !== undefined && log !== undefined) {
-    const slot = slotOf(task, snapshot.services.get(id)?.Spec ?? {});
+    const slot = slotOf(task, spec);
     lines.push(...quote(`The log of ${name}.${slot} on ${hostnameOf(task, snapshot)}`, log));
   }
   return [abridged(`${name}: ${text}`), ...advice, ...lines.map(abridged)];

@@ -15,6 +15,7 @@ export interface StackProgress {
 export const POLL_MS = 400;
 export const QUICK_POLL_MS = 100;
 const QUICK_FOR_MS = 10_000;
+const CHANGE_MS = 1_000;
 
 /** @param watch has seen `snapshot` already */
 export function judgeStack(watch: Watch, snapshot: Snapshot, now: Instant): StackProgress {
@@ -42,6 +43,12 @@ export function pauseAfter({ services }: StackProgress, waitedMs: number, now: I
     return state !== "done" && waitedMs < QUICK_FOR_MS ? QUICK_POLL_MS : POLL_MS;
   });
   return Math.min(POLL_MS, ...pauses);
+}
+
+/** Returns how long to wait for a change. Some rules depend on the time alone, or on the nodes. */
+export function patienceOf({ services }: StackProgress, now: Instant): number {
+  const left = services.map(({ watchedUntil = now }) => watchedUntil - now);
+  return Math.min(CHANGE_MS, ...left.filter((ms) => ms > 0));
 }
 
 export function awaitedOf({ services }: StackProgress): readonly Awaited[] {

@@ -7,7 +7,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { MarkedTask } from "./rollout.ts";
 import type { Snapshot, StackService } from "./snapshot.ts";
 import { judgeStack, type StackProgress } from "./stack-progress.ts";
-import { afterOutage, applySnapshot, newWatch } from "./watch.ts";
+import { afterOutage, applySnapshot, newWatch, type Watch } from "./watch.ts";
 
 const START = Date.parse("2026-01-01T12:00:00Z");
 
@@ -79,6 +79,7 @@ export interface Played {
   readonly progress: StackProgress;
   readonly snapshot: Snapshot;
   readonly result: StackResult;
+  readonly watch: Watch;
 }
 
 /** Looks once a second, until the outcome is known or two minutes have passed. */
@@ -100,6 +101,6 @@ export function play(
     if (snapshot === undefined) continue;
     const progress = judgeStack(watch, snapshot, now);
     const goesOn = ["waiting", "settling"].includes(progress.outcome) && second < 120;
-    if (!goesOn) return { second, progress, snapshot, result };
+    if (!goesOn) return { second, progress, snapshot, result, watch };
   }
 }

@@ -55,7 +55,7 @@ test.each([
   ["failed-job", { ID: "db", Spec: { Labels: { "skep.cron": "@daily" } } }, [0]],
   ["update", { ID: "db", ...back, PreviousSpec: {} }, [45_000]],
   ["update", { ID: "db", ...back }, [0]],
-  ["update", { ID: "db", UpdateStatus: { State: "paused" } }, [0]],
+  ["update", { ID: "db", UpdateStatus: { State: "paused" } }, [45_000]],
 ])("after a success, a problem of the kind %s of %j gets %j ms", (kind, deployed, waits) => {
   const problem = { kind, services: GONE.services };
   expect(leftOver([problem], [deployed]).map(({ waitMs }) => waitMs)).toEqual(waits);

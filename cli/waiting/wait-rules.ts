@@ -105,5 +105,5 @@ function mayEnd({ kind }: Problem, { Spec, PreviousSpec, UpdateStatus }: Deploye
   const { State: state = "" } = UpdateStatus ?? {};
   // Only an automatic rollback drops the previous spec.
   const isRolledBack = state === "rollback_completed" && PreviousSpec === undefined;
-  return kind !== "update" || !(isRolledBack || state.endsWith("paused"));
+  return kind !== "update" || !isRolledBack;
 }

@@ -6,6 +6,7 @@
 import type { StackChange, StackResult } from "../../shared/domain/api/stack.ts";
 import { dependenciesOf } from "../../shared/domain/labels/after-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import { type Delays, withDelays } from "./delays.ts";
 import type { MarkedTask } from "./rollout.ts";
 import { isWanted } from "./rollout.ts";
 import {
@@ -42,6 +43,9 @@ export interface Watch {
   readonly crashes: ReadonlyMap<string, readonly Crash[]>;
   /** By service, the last task that it wanted while none ran. Scaling to zero removes the task. */
   readonly notRunning: ReadonlyMap<string, MarkedTask>;
+  readonly delays: Delays;
+  /** Of the last snapshot, unless an outage has followed it. */
+  readonly seenAt?: Instant;
 }
 
 /** A task that is this much older than the wait needs no watching, even after a crash or on another clock. */
@@ -58,10 +62,16 @@ export function newWatch(result: StackResult): Watch {
     runningSince: new Map(),
     crashes: new Map(),
     notRunning: new Map(),
+    delays: new Map(),
   };
 }
 
-export function afterOutage({ steadySince: _, misboundSince: __, ...watch }: Watch): Watch {
+export function afterOutage({
+  steadySince: _,
+  misboundSince: __,
+  seenAt: ___,
+  ...watch
+}: Watch): Watch {
   return { ...watch, runningSince: new Map(), notRunning: new Map() };
 }
 
@@ -94,7 +104,9 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
       .map((task) => ({ task, seenAt: now, isExcused: isExcused(task, service, watch, snapshot) }));
     crashes.set(ID, [...known, ...added]);
   }
-  return { ...watch, first, steadySince, runningSince, misboundSince, crashes, notRunning };
+  const delays = withDelays(watch.delays, watch.services, snapshot, now - (watch.seenAt ?? now));
+  const times = { steadySince, runningSince, misboundSince, seenAt: now };
+  return { ...watch, ...times, first, crashes, notRunning, delays };
 }
 
 /**

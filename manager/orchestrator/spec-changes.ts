@@ -1,5 +1,6 @@
 /** Names what differs between two specs, in one line for a service's history. */
 
+import { BUILD_RECORD_LABEL, IMAGE_ID_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { keepUnchanged } from "../../shared/domain/specs/same-spec.ts";
 import { type Change, changesBetween } from "../../shared/util/changes.ts";
@@ -21,12 +22,15 @@ function isSame({ name, from, to }: Change<unknown>): boolean {
   return deepEqual({ [name]: from }, { [name]: to });
 }
 
+/** `skep up` describes a built image in two labels, which nobody has changed as labels. */
 function flat({ TaskTemplate: template, Mode: mode, ...spec }: ServiceSpec): Fields {
   const { ContainerSpec: container, ...task } = template ?? {};
   const { Labels: containerLabels, Image: image, ...fields } = container ?? {};
+  const { [IMAGE_ID_LABEL]: imageId, ...ContainerLabels } = containerLabels ?? {};
+  const { [BUILD_RECORD_LABEL]: _, ...Labels } = spec.Labels ?? {};
   const Replicas = mode?.Replicated && (mode.Replicated.Replicas ?? DEFAULTS.replicated.Replicas);
   const Image = image?.replace(/@sha256:.*/, "");
-  const digest = image?.slice(Image?.length);
-  const all: Fields = { Image, Replicas, ...fields, ContainerLabels: containerLabels, ...task };
-  return { ...all, ...spec, "image content": digest };
+  const content = image?.slice(Image?.length) || imageId;
+  const all: Fields = { Image, Replicas, ...fields, ContainerLabels, ...task };
+  return { ...all, ...spec, ...(spec.Labels && { Labels }), "image content": content };
 }

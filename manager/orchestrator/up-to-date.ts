@@ -3,8 +3,10 @@
  * a scaling still match.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
+import type { Instant } from "../../shared/util/clock.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
-import type { FrozenTx } from "../store/types.ts";
+import type { FrozenTx, ReadTx } from "../store/types.ts";
 import { isDirty } from "./dirty.ts";
 
 export function isUpToDate(tx: FrozenTx, service: Service, task: Task): boolean {
@@ -14,4 +16,20 @@ export function isUpToDate(tx: FrozenTx, service: Service, task: Task): boolean 
     task.jobIteration === service.jobIteration &&
     !isDirty(service, task, specOf, tx.get("node", task.nodeId))
   );
+}
+
+/** An update watches its new tasks as long by default. */
+const STEADY_MS = 5_000;
+
+/**
+ * True if every task runs the present spec, and has done so for a moment. An update stays paused
+ * after a task's failure, also when the next task works and nothing is left to replace.
+ */
+export function hasRecovered(tx: ReadTx, service: Service, now: Instant): boolean {
+  const wanted = tx.by("task", "service", service.id).filter(isWanted);
+  const isSteady = (task: Task): boolean =>
+    task.status.state === "running" &&
+    now - task.meta.updatedMs >= STEADY_MS &&
+    isUpToDate(tx, service, task);
+  return wanted.length > 0 && wanted.every(isSteady);
 }

@@ -198,10 +198,12 @@ export function whyText(given: WhyReport, now: number): string {
   if (Kind === "service") text.push(`${Name}: ${Running} of ${Wanted} tasks run\n`);
   if (Kind === "service" && Update !== undefined) text.push(`Update ${Update}\n`);
   for (const waiting of Waiting) text.push(waitingText("waits", waiting));
+  if (why.Next !== undefined) text.push(choiceText("Next: ", why.Next));
   if (why.IsStopped)
     text.push(`${stoppedText(Kind === "service" ? Name : Name.replace(/\.[^.]*$/, ""))}.\n`);
   else if (why.Limit !== undefined) text.push(`${capital(why.Limit)}.\n`);
-  else if (Kind === "service" && Waiting.length === 0) text.push("It waits for nothing.\n");
+  else if (Kind === "service" && Waiting.length === 0 && !why.Next)
+    text.push("It waits for nothing.\n");
   for (const notice of why.Notices ?? []) text.push(`${notice}\n`);
   if (why.Scale !== undefined) text.push(scaleText(why.Scale, now));
   text.push(

@@ -1,17 +1,20 @@
 /** `skep up` and `skep stack deploy`, which deploy Compose files, and `skep stack`. */
 import { type Command, Option } from "commander";
+import { UNDO_LEVEL } from "../../../shared/domain/api/stack.ts";
 import { type GuardOptions, withGuards } from "../../api/guard-driver.ts";
+import { requireLevel } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
 import { type CliContext, gather, parsed } from "../../context/context.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { PULL_CHOICES } from "../../project/pull-policy.ts";
 import { type ProjectOptions, resolveProject } from "../../project/read/project-driver.ts";
-import { awaitStack } from "../../waiting/await-stack.ts";
+import { awaitStack, NotUp } from "../../waiting/await-stack.ts";
 import { END_STEPS, registerStackCommands } from "./commands.ts";
 import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
 import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
 import { withStart } from "./order-driver.ts";
+import { undoDeploy } from "./undo-driver.ts";
 
 interface CommandOptions extends ProjectOptions, ImageOptions, GuardOptions {
   readonly dryRun?: boolean;
@@ -22,6 +25,7 @@ interface CommandOptions extends ProjectOptions, ImageOptions, GuardOptions {
   readonly timeout?: number;
   readonly strict?: boolean;
   readonly wait?: boolean;
+  readonly rollback?: boolean;
   /** `docker stack deploy` names unchanged services too, and runs their jobs again. */
   readonly isLikeDocker?: boolean;
 }
@@ -38,6 +42,7 @@ export function registerStack(program: Command, context: CliContext): void {
     .description("Run a Compose file on the cluster, and wait until it runs")
     .argument("[stack]", "Default: the project's name, as for docker compose")
     .option("-d, --detach", "Do not wait")
+    .option("--rollback", "Go back to the last good version if a new task fails")
     // These are for the fingers that know docker compose.
     .option("-f, --file <file>", "The same as --compose-file", gather)
     .option("-p, --project-name <stack>", "The same as the argument")
@@ -48,6 +53,8 @@ export function registerStack(program: Command, context: CliContext): void {
       if (stack !== undefined && projectName !== stack) {
         throw usageError("--project-name", String(projectName), `${stack}, as the argument says`);
       }
+      if (given.rollback && !wait)
+        throw new CliError(EXIT.usage, "--rollback and --detach exclude each other");
       const prune = given.prune === true || given.removeOrphans === true;
       const options = { ...given, composeFile: [...composeFile, ...file], prune, wait };
       return deploy(context, projectName, { ...options, strict: true });
@@ -118,6 +125,7 @@ async function deploy(
   // `skep plan` sets this variable. In a plan the end is reached at once, or never.
   const isPlan = process.env["SKEP_PLAN"] !== undefined;
   const [resolved, began] = isPlan ? [await read()] : await withStart(context, read);
+  if (options.rollback) await requireLevel(context, UNDO_LEVEL, "--rollback");
   const { isLikeDocker = false } = options;
   const result = await deployProject(context, resolved, {
     ...options,
@@ -132,5 +140,10 @@ async function deploy(
   context.write(changes.map(changeLine).join(""));
   for (const name of result.Started ?? []) context.write(`Starting service ${name}\n`);
   if (options.wait !== true || isPlan) return;
-  await awaitStack(context, resolved.project.name, result, timeoutMs ?? DEFAULT_TIMEOUT_MS);
+  await awaitStack(context, resolved.project.name, result, timeoutMs ?? DEFAULT_TIMEOUT_MS).catch(
+    (error: unknown) => {
+      if (!options.rollback || !(error instanceof NotUp)) throw error;
+      return undoDeploy(context, error, began);
+    },
+  );
 }

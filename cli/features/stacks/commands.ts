@@ -167,7 +167,7 @@ async function rollBack(
   await awaitStack(output, name, { ...result, Specs }, timeoutMsOf(options));
 }
 
-function describeRollback(name: string, { To, Version, Changes }: StackRollback): string {
+export function describeRollback(name: string, { To, Version, Changes }: StackRollback): string {
   const lines = Changes.filter(({ Action }) => Action !== "none").map(
     ({ Action, Kind, Name }) => `${capital(Action)}d ${Kind} ${Name}\n`,
   );

@@ -172,11 +172,22 @@ describe("restarts and order", () => {
     expect(said).toEqual([]);
   });
 
-  test("a service keeps its time to start unless the deploy has one", () => {
-    const stored = running({ Labels: { "skep.start.timeout": "30m" } });
-    expect(convertWeb({}, {}, stored).labels["skep.start.timeout"]).toBe("30m");
-    const given = { ...stored, startTimeoutMs: 90_000 };
-    expect(convertWeb({}, {}, given).labels["skep.start.timeout"]).toBe("90s");
+  const goesBack = { deploy: { update_config: { failure_action: "rollback" } } };
+  test.each([
+    ["keeps a long time", "30m", undefined, {}, "30m"],
+    ["keeps a long time through a short --timeout", "30m", 25_000, {}, "30m"],
+    ["takes a long --timeout", "30m", 900_000, {}, "15m"],
+    ["does not take a short --timeout", "10m", 25_000, {}, "10m"],
+    ["loses a short time that an earlier deploy has left", "25s", undefined, {}, "10m"],
+    ["without a time gets none unasked", undefined, undefined, {}, undefined],
+    ["without a time gets the default with a short --timeout", undefined, 25_000, {}, "10m"],
+    ["that goes back by itself takes a short --timeout", "10m", 25_000, goesBack, "25s"],
+    ["that goes back by itself loses it with the next deploy", "25s", undefined, goesBack, "10m"],
+    ["that is a job keeps its time", "25s", undefined, { deploy: { mode: "global-job" } }, "25s"],
+  ])("to start, a service %s", (_, stored, startTimeoutMs, service, expected) => {
+    const Labels = stored && { "skep.start.timeout": stored };
+    const { labels } = convertWeb(service, {}, { ...running({ Labels }), startTimeoutMs });
+    expect(labels["skep.start.timeout"]).toBe(expected);
   });
 
   test("a platform chooses nodes", () => {

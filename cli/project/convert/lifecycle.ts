@@ -1,7 +1,12 @@
 /** Converts how many tasks a service has, where they run, and when they start and restart. */
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { StartCondition } from "../../../shared/domain/labels/start-condition.ts";
+import {
+  DEFAULT_START_TIMEOUT_MS,
+  START_TIMEOUT_LABEL,
+} from "../../../shared/domain/labels/start-timeout.ts";
 import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import {
   DEFAULTS,
@@ -16,7 +21,8 @@ import { defined, nanoseconds, type Part, type ServiceScope, someOf } from "./sc
 type RestartPolicy = NonNullable<TaskSpec["RestartPolicy"]>;
 type Placement = NonNullable<TaskSpec["Placement"]>;
 
-export const DEFAULT_TIMEOUT_MS: number = 10 * 60_000;
+/** A command waits as long as a new task may take. */
+export const DEFAULT_TIMEOUT_MS: number = DEFAULT_START_TIMEOUT_MS;
 
 const CONDITIONS: Readonly<Record<string, StartCondition>> = {
   service_started: "started",
@@ -171,15 +177,28 @@ function orderOf({ project, service, say }: ServiceScope): Labels {
   return { [LABELS.after.name]: after.join(","), [LABELS.afterUpdates.name]: "on" };
 }
 
-function startTimeoutOf({ startTimeoutMs, stored }: ServiceScope): Labels {
-  const { name } = LABELS.startTimeout;
+/**
+ * A short `--timeout` ends only the command's wait. In the spec, it would later stop a task that is
+ * slow after a rollback or a crash. But a service that goes back by itself does so only when its
+ * task is stopped, so it has the short time until its next deploy.
+ */
+function startTimeoutOf({ project, name, service, startTimeoutMs, stored }: ServiceScope): Labels {
+  const label = START_TIMEOUT_LABEL.name;
+  const text = stored?.Labels?.[label];
+  const kept = text === undefined ? {} : { [label]: text };
   // Another label would run a step again, and stop its service for that.
-  if (stored !== undefined && (startTimeoutMs === undefined || ownerOfStep(stored))) {
-    const value = stored.Labels?.[name];
-    return value === undefined ? {} : { [name]: value };
+  if (stored !== undefined && ownerOfStep(stored)) return kept;
+  const goesBack = service.deploy?.update_config?.failure_action === "rollback";
+  const isStored = goesBack || (startTimeoutMs ?? 0) >= DEFAULT_START_TIMEOUT_MS;
+  const givenMs = isStored ? startTimeoutMs : undefined;
+  if (stored !== undefined && givenMs === undefined) {
+    const keptMs = labelOf(stored, START_TIMEOUT_LABEL) ?? startTimeoutMs;
+    // Another label would run a job again, too.
+    const isJob = service.deploy?.mode?.endsWith("-job") || isAwaited(project, name);
+    if (isJob || keptMs === undefined || keptMs >= DEFAULT_START_TIMEOUT_MS) return kept;
   }
-  const seconds = Math.ceil((startTimeoutMs ?? DEFAULT_TIMEOUT_MS) / 1_000);
-  return { [name]: seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s` };
+  const seconds = Math.ceil((givenMs ?? DEFAULT_START_TIMEOUT_MS) / 1_000);
+  return { [label]: seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s` };
 }
 
 function placementOf(scope: ServiceScope): Placement | undefined {

@@ -92,8 +92,8 @@ test("a deploy's --timeout leaves a step as it is, which would otherwise run aga
   const running = convertProject(project).spec.Services;
   const { Services } = convertProject(project, {
     cluster: { running },
-    startTimeoutMs: 5_000,
+    startTimeoutMs: 900_000,
   }).spec;
-  expect(Services.map(({ Labels }) => Labels["skep.start.timeout"])).toEqual(["5s", "10m"]);
+  expect(Services.map(({ Labels }) => Labels["skep.start.timeout"])).toEqual(["15m", "10m"]);
   expect(Services[1]).toEqual(running[1]);
 });

@@ -1,10 +1,13 @@
 /** Says why a task failed, and what to do about that. */
 
 import type { Alternative } from "../../../shared/domain/advice.ts";
+import { startLimitText } from "../../../shared/domain/labels/start-timeout.ts";
 import { wasUnhealthy } from "../../../shared/domain/task-reasons/reason.ts";
+import { followedBy } from "../../../shared/domain/task-reasons/words-table.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
+import { specRevisionId } from "../../../shared/util/ids.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { stackOf } from "../stacks/members.ts";
 import { cannotStart } from "./start-errors.ts";
@@ -76,6 +79,12 @@ function whenOf(upMs: number | undefined): string {
   return upMs < 1_500 ? "right after its start" : `after about ${formatRoundedDuration(upMs)}`;
 }
 
+function neverHealthyText({ tx, service }: ServiceScene, { specVersion }: Failure): string {
+  const { spec } = tx.get("specRevision", specRevisionId(service.id, specVersion)) ?? service;
+  const text = "Its health check never passes, so its task is stopped.";
+  return followedBy(text, " ", startLimitText(spec) ?? "");
+}
+
 function endOfRun(scene: ServiceScene, failure: Failure): Explanation {
   const { err, reason, exitCode, upMs, state } = failure;
   if (wasUnhealthy(reason)) {
@@ -83,7 +92,7 @@ function endOfRun(scene: ServiceScene, failure: Failure): Explanation {
       says: ["fails its health check"],
       cause:
         upMs === undefined
-          ? "Its health check never passes, so its task is stopped."
+          ? neverHealthyText(scene, failure)
           : `Its health check fails after about ${formatRoundedDuration(upMs)}, so its task is stopped.`,
       next: readLogs(scene, "Read the health check's output and the log."),
     };

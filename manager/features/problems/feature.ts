@@ -6,6 +6,7 @@ import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes
 import { OOM_KILLS_TOPIC } from "../../../shared/domain/tasks/oom-topic.ts";
 import type { Rows, Topic } from "../../../shared/domain/topic.ts";
 import {
+  adviceOf,
   PROBLEM_KINDS,
   type Problem,
   type ProblemList,
@@ -243,11 +244,16 @@ function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
   return { ...list, problems: list.problems.filter((one) => !isRemoved(one)), services };
 }
 
-function noticesFor({ Kind, Name }: WhyReport, views: ViewReader | undefined): Partial<WhyReport> {
+function findingsFor({ Kind, Name }: WhyReport, views: ViewReader | undefined): Partial<WhyReport> {
   const service = Kind === "service" ? Name : Name.slice(0, Name.lastIndexOf("."));
-  const all = views?.read(PROBLEMS_VIEW)?.list().notices ?? [];
-  const own = all.filter(({ services }) => services.some(({ name }) => name === service));
-  return own.length === 0 ? {} : { Notices: own.map(({ text }) => text) };
+  const { notices = [], problems = [] } = views?.read(PROBLEMS_VIEW)?.list() ?? {};
+  const own = notices.filter(({ services }) => services.some(({ name }) => name === service));
+  // The advice is about a problem's first service. The others may be those of another team.
+  const update = problems.find((one) => one.kind === "update" && one.services[0]?.name === service);
+  return {
+    ...(own.length > 0 && { Notices: own.map(({ text }) => text) }),
+    ...(update && { Next: adviceOf(update.next) }),
+  };
 }
 
 export const PROBLEMS: ManagerFeature = {
@@ -257,7 +263,7 @@ export const PROBLEMS: ManagerFeature = {
     "list-disks": listDisks,
     "list-evidence": listEvidence,
   },
-  explain: async (report, { views }) => noticesFor(report, views),
+  explain: async (report, { views }) => findingsFor(report, views),
   unqueuedActions: [COPY_PROBLEMS, "list-disks", "list-evidence"],
   routes: [
     {

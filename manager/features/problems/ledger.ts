@@ -142,17 +142,24 @@ function problemOf(
   // The start of a problem that comes again may lie in its last time.
   const prefix = `${hashOf(key)}-`;
   const lastEndMs = ended.findLast(({ id }) => id.startsWith(prefix))?.endedMs ?? 0;
-  const startedMs = earlier?.startedMs ?? Math.min(now, Math.max(told.startedMs, lastEndMs + 1));
+  const same = earlier && isOfLaterDeploy(finding, earlier) ? undefined : earlier;
+  const startedMs = same?.startedMs ?? Math.min(now, Math.max(told.startedMs, lastEndMs + 1));
   return {
     id: earlier?.id ?? prefix + startedMs.toString(36),
     ...told,
     startedMs,
-    evidence: evidenceOf(finding, earlier),
+    evidence: evidenceOf(finding, same),
     next: withAlternatives(told.next),
     consequences: fewOf(told.consequences),
     services: told.services.slice(0, MAX_SUBJECTS),
     nodes: told.nodes.slice(0, MAX_SUBJECTS),
   };
+}
+
+/** The problem goes on under its id, but must not give the start and the deploy of the version before. */
+function isOfLaterDeploy({ kind, evidence }: Finding, earlier: Problem): boolean {
+  const before = earlier.evidence.deploy?.stackVersion ?? 0;
+  return kind === "update" && (evidence.deploy?.stackVersion ?? 0) > before;
 }
 
 /** Keeps what a node or the store can't tell any more. */

@@ -7,6 +7,7 @@ import { PROBLEM_SOURCE } from "../../api/problem-source.ts";
 import { FEATURES } from "../../process/features.ts";
 import { deployStack } from "../stacks/deploy.ts";
 import { rollBackStack } from "../stacks/rollback.ts";
+import { PROBLEMS } from "./feature.ts";
 
 /** The stack has `web` on the node d, which rejects the images "bad…", and `api` on c. */
 async function shop(FailureAction = "pause") {
@@ -42,7 +43,7 @@ async function shop(FailureAction = "pause") {
   };
   await up("web:1");
   await restart();
-  const rollBack = (To) => act(rollBackStack(To ? { To } : {}), 25);
+  const rollBack = (To, seconds = 25) => act(rollBackStack(To ? { To } : {}), seconds);
   return { cluster, up, restart, rollBack, problem: () => cluster.problems()[0] };
 }
 
@@ -68,6 +69,44 @@ test("the rollback skips a second broken deploy, and those of other services", a
   expect(problem()).toMatchObject({ cause: blames("3 of the stack shop"), next: TO_FIRST });
   for (const api of ["api:2", "api:3", "api:4"]) await up("bad:2", api);
   expect(problem()).toMatchObject({ cause: blames("3 of the stack shop"), next: TO_FIRST });
+});
+
+test("a second broken deploy gives the problem its own start and deploy", async () => {
+  const { cluster, up, problem } = await shop();
+  await up("bad");
+  const deployedMs = cluster.clock.now();
+  await up("bad:2");
+  expect(problem().startedMs).toBeGreaterThanOrEqual(deployedMs);
+  expect(problem().evidence.deploy.stackVersion).toBe(3);
+});
+
+test("a version whose first task fails is good once its second task runs", async () => {
+  const { cluster, up, rollBack, problem } = await shop();
+  const state = () =>
+    cluster.store.view((tx) => tx.by("service", "name", "shop_web")[0].updateStatus.state);
+  const failsOnce = async (deploy) => {
+    cluster.crashEvery("d", 1_000);
+    await deploy();
+    cluster.crashEvery("d", undefined);
+    await cluster.run(30);
+  };
+  await failsOnce(() => up("web:2", "api:1", 4));
+  expect(state()).toBe("paused");
+  expect(problem()).toBeUndefined();
+  await up("web:3");
+  await failsOnce(async () => expect((await rollBack(undefined, 4)).To).toBe(2));
+  expect(state()).toBe("paused");
+  expect(problem()?.kind).not.toBe("update");
+  await cluster.run(30);
+  expect(problem()).toBeUndefined();
+});
+
+test("skep why has the next step of a paused update", async () => {
+  const { cluster, up } = await shop();
+  await up("bad");
+  const views = { read: () => cluster.manager("a") };
+  const { Next } = await PROBLEMS.explain({ Kind: "service", Name: "shop_web" }, { views });
+  expect(Next.alternatives).toMatchObject([TO_FIRST]);
 });
 
 test("the rollback skips a deploy that began to crash after its update", async () => {

@@ -27,6 +27,7 @@ import {
 import { isOnlyRestarted } from "../../orchestrator/history.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { changedFields } from "../../orchestrator/spec-changes.ts";
+import { hasRecovered } from "../../orchestrator/up-to-date.ts";
 import { nameKey } from "../../store/schema.ts";
 import { stackOf } from "../stacks/members.ts";
 import { causeOf } from "./failure-cause.ts";
@@ -56,6 +57,8 @@ export function updateTrouble(
   const isPaused = status.state === "paused" || status.state === "rollback_paused";
   const why = updateReasonIn(status.message);
   if (isPaused && isUpdateFailure(why)) {
+    if (hasRecovered(tx, service, now) && (other === undefined || hasFailedOnlyOnce(scene)))
+      return undefined;
     const isBack = status.state === "rollback_paused";
     const origin = originOf(scene, specVersion);
     return {
@@ -77,6 +80,12 @@ export function updateTrouble(
     says: ["has rolled back its update"],
     next: afterRollback(scene, origin),
   };
+}
+
+/** A crash loop counts the failures of the version before too, which say nothing against this one. */
+function hasFailedOnlyOnce({ tx, service }: ServiceScene): boolean {
+  const own = tx.by("task", "service", service.id).filter((task) => task.specVersion === service.specVersion);
+  return own.filter(({ status }) => status.state === "failed").length <= 1;
 }
 
 function originOf(scene: ServiceScene, version: number): StackOrigin | undefined {
@@ -139,7 +148,8 @@ function failedBecause(
     kind: "update",
     cause:
       found.cause === "" ? unexplained : `${sentence(`${named} does not work`)} ${found.cause}`,
-    sinceMs: current?.sinceMs ?? scene.service.meta.updatedMs,
+    // The tasks of an earlier version may have begun the trouble.
+    sinceMs: Math.max(current?.sinceMs ?? scene.service.meta.updatedMs, origin?.first.sinceMs ?? 0),
     specVersion,
   };
 }

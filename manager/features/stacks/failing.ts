@@ -3,14 +3,16 @@
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { PROBLEM_SOURCE } from "../../api/problem-source.ts";
 import { historyOf } from "../../orchestrator/history.ts";
+import { hasRecovered } from "../../orchestrator/up-to-date.ts";
 import type { StackWrite } from "./outcome.ts";
 import { type IsFailing, runsAsIn } from "./versions.ts";
 
-export function failingIn({ tx, views }: StackWrite): IsFailing {
+export function failingIn({ tx, views, now }: StackWrite): IsFailing {
   const problems = views.read(PROBLEM_SOURCE)?.list().problems ?? [];
   const afterDeploy = problems.filter(({ evidence }) => evidence.deploy?.stackVersion);
   const named = new Set(afterDeploy.flatMap(({ services }) => services.map(({ id }) => id)));
   return (service, running) => {
+    if (service.updateStatus?.state === "paused" && !hasRecovered(tx, service, now)) return true;
     const tasks = tx.by("task", "service", service.id);
     const states = tasks.flatMap(({ specVersion, status }) =>
       specVersion === service.specVersion ? status.state : [],

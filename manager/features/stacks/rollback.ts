@@ -52,10 +52,16 @@ import {
   type WantedService,
   writeServices,
 } from "./service-writes.ts";
+import { checkUndo } from "./undo.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
 
-const ARGUMENTS = object({ To: uint64, EndSteps: boolean, WithSpecs: boolean });
+const ARGUMENTS = object({
+  To: uint64,
+  EndSteps: boolean,
+  WithSpecs: boolean,
+  Undoes: object({ Version: uint64, Began: object({ Index: uint64, Count: uint64 }) }),
+});
 type Arguments = TypeOf<typeof ARGUMENTS>;
 
 export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
@@ -81,9 +87,11 @@ function check(write: StackWrite, given: Arguments): StackRollback {
   return { ...result, Difference: differenceOf(tx, before, running()) };
 }
 
-function apply(write: StackWrite, { To, EndSteps = false }: Arguments): StackRollback {
+function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): StackRollback {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
+  const began = Undoes && { Index: 0, Count: 0, ...Undoes.Began };
+  if (began) checkUndo(write, history, { Version: Undoes?.Version ?? 0, Began: began });
   const target = chooseTarget(stack, history, To);
   const { version } = target;
   const attempts = attemptsOf(write);
@@ -123,7 +131,14 @@ function apply(write: StackWrite, { To, EndSteps = false }: Arguments): StackRol
   acceptRollbacks(write.tx, wanted.filter(isUnchanged));
   awaitSteps(write, attempts, EndSteps);
   const objects = [...files, ...wanted.map((one) => ({ kind: "service", name: nameOf(one) }))];
-  noteCommand(write, { kind: "rollback", version: next, objects, prunes: true });
+  // An undo has its deploy's place in the order, so a colleague's fix that is still building wins.
+  noteCommand(write, {
+    kind: "rollback",
+    ...(began && { began }),
+    version: next,
+    objects,
+    prunes: true,
+  });
   return { ...outcome.result(next), To: version.version };
 }
 

@@ -19,6 +19,7 @@ import { asking, askLeader } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
 import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
+import { awaitChange } from "./change-driver.ts";
 import { differenceOf, withoutPrivateValues } from "./difference.ts";
 import { stackOf } from "./members.ts";
 import { historyOfStack } from "./versions.ts";
@@ -154,6 +155,14 @@ export const STACK_ROUTES: readonly Route[] = [
     page: "read-only",
     plan: true,
     about: "Lists the versions of a stack (`skep stack history`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/change",
+    access: "read",
+    handler: awaitChange,
+    about:
+      "Answers once a service or task of the stack is newer than the index `after`, or after `ms` milliseconds.",
   },
   {
     method: "GET",

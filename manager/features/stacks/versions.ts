@@ -46,7 +46,7 @@ type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs" | "commit" | "is
 /** @param running the last version */
 export type IsFailing = (service: Service, running: StackVersion | undefined) => boolean;
 
-/** @param isFailing knows of the failures that have paused no update */
+/** @param isFailing decides `endsUnfinished` for the services that wait for no other */
 export function historyOfStack(
   tx: ReadTx,
   stack: string,
@@ -95,9 +95,9 @@ function isUnfinished(
 ): boolean {
   const hasHolds = services.some(({ hold }) => hold !== undefined);
   return services.some((service) => {
-    const { spec, hold, updateStatus } = service;
+    const { spec, hold } = service;
     const isAwaitedJob = hasHolds && runsToAnEnd(spec);
-    const waits = hold !== undefined || updateStatus?.state === "paused" || isAwaitedJob;
+    const waits = hold !== undefined || isAwaitedJob;
     return (waits || isFailing(service)) && !runsAsIn(before, spec);
   });
 }

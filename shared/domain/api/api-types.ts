@@ -83,6 +83,7 @@ export interface ApiService extends Versioned {
 
 export interface ApiTask {
   readonly ID: string;
+  readonly Version?: { readonly Index: number };
   readonly CreatedAt?: string;
   readonly UpdatedAt?: string;
   readonly ServiceID: string;
@@ -102,7 +103,7 @@ export interface ApiTask {
       readonly Detail: string;
       readonly Unfit?: boolean;
     };
-    readonly ContainerStatus?: { readonly ContainerID?: string };
+    readonly ContainerStatus?: { readonly ContainerID?: string; readonly ExitCode?: number };
     readonly PortStatus?: { readonly Ports?: readonly ApiPort[] };
   };
   readonly DesiredState: string;

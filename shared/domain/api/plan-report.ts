@@ -123,6 +123,8 @@ export interface WhyReport {
   readonly Kind: "service" | "task";
   /** A service's update, if it has one. */
   readonly Update?: string;
+  /** What `skep status` advises for an update that has failed or is stuck. */
+  readonly Next?: Advice;
   /** Why the service has fewer tasks than it asks for, if the limit on tasks is the reason. */
   readonly Limit?: string;
   /** The notices of `skep status` that name the service. */

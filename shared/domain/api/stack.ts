@@ -165,6 +165,18 @@ export interface StackResult {
   readonly Refusals: readonly StackRemark[];
 }
 
+/** A rollback with this as `Undoes` takes back that deploy or nothing. An older leader ignores it. */
+export interface OwnDeploy {
+  readonly Version: number;
+  readonly Began: CommandStart;
+}
+
+export const UNDO_LEVEL = 6;
+
+/** From this level on, a manager answers `GET /skep/v1/stacks/NAME/change`. */
+export const CHANGE_LEVEL = 6;
+export const MAX_CHANGE_WAIT_MS = 10_000;
+
 /** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `To` and `WithSpecs`. */
 export interface StackRollback extends StackResult {
   /** The version that runs again. */

@@ -146,6 +146,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/services/:id/settings", answeredBy: "manager", access: "read", page: "read-only" },
   { method: "POST", path: "/skep/v1/services/:id/:action", answeredBy: "manager", access: "deploy", page: "operator", plan: true },
   { method: "GET", path: "/skep/v1/stacks", answeredBy: "manager", access: "read", page: "read-only", plan: true },
+  { method: "GET", path: "/skep/v1/stacks/:id/change", answeredBy: "manager", access: "read" },
   { method: "POST", path: "/skep/v1/stacks/:id/deploy", answeredBy: "stack-write", access: "deploy", plan: true },
   { method: "GET", path: "/skep/v1/stacks/:id/difference", answeredBy: "manager", access: "read", page: "read-only" },
   { method: "GET", path: "/skep/v1/stacks/:id/difference/whole", answeredBy: "manager", access: "deploy", page: "operator" },

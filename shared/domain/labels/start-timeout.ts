@@ -1,4 +1,6 @@
 /** The label that gives a slow task time to become healthy. The task's agent reads it. */
+import type { ServiceSpec } from "../spec.ts";
+import { labelOf } from "./label-values.ts";
 import { DURATION, type Label } from "./service-labels.ts";
 
 export const START_TIMEOUT_LABEL: Label<number> = {
@@ -8,3 +10,18 @@ export const START_TIMEOUT_LABEL: Label<number> = {
   otherWords: ["startperiod", "starttime", "healthtimeout"],
   about: "A new task has that long to [become healthy](../guides/updates.md#slow-starts).",
 };
+
+/** `skep up` gives a new service this long. */
+export const DEFAULT_START_TIMEOUT_MS: number = 10 * 60_000;
+
+/** For a task that was stopped before it was healthy: names the limit, and where it comes from. */
+export function startLimitText(spec: ServiceSpec): string | undefined {
+  const limitMs = labelOf(spec, START_TIMEOUT_LABEL);
+  if (!limitMs) return undefined;
+  const { name } = START_TIMEOUT_LABEL;
+  const origin =
+    limitMs === DEFAULT_START_TIMEOUT_MS
+      ? "the default of `skep up`"
+      : "set as a label or by a deploy's --timeout";
+  return `It had ${spec.Labels?.[name]} to become healthy (${name}, ${origin}).`;
+}

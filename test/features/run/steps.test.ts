@@ -154,7 +154,7 @@ describe("the steps of pre_start", () => {
 
   test("get their turn also if a deploy changes only their own labels", async () => {
     const { cluster, up, complete } = await shop();
-    await up({ startTimeoutMs: 5_000 });
+    await up({ startTimeoutMs: 900_000 });
     expect([cluster.nodesOf(STEP).length, imagesOf(cluster)]).toEqual([1, []]);
     await complete();
     expect(imagesOf(cluster)).toEqual(["db:1"]);

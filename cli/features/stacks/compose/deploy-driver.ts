@@ -57,7 +57,7 @@ export interface DeployOptions extends ImageOptions, GuardOptions {
   readonly renewAnonVolumes?: boolean;
   /** Refuses a file that would lose a field. */
   readonly strict?: boolean;
-  /** How long a task may take to become healthy. Without one, a service keeps its time. */
+  /** The command's `--timeout`. A long one becomes the time in which a task must be healthy. */
   readonly timeoutMs?: number | undefined;
   /** The requests go to a plan, so no image is built. */
   readonly isPlan: boolean;

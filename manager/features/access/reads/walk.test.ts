@@ -64,6 +64,7 @@ const REQUESTS = {
   "/skep/v1/services/:id/history": ({ web }) => [web],
   "/skep/v1/services/:id/settings": ({ stack }) => [`${stack}_db`],
   "/skep/v1/stacks": () => [""],
+  "/skep/v1/stacks/:id/change": ({ stack }) => [stack],
   "/skep/v1/stacks/:id/difference": ({ stack }) => [`${stack}?from=1&to=2`],
   "/skep/v1/stacks/:id/difference/whole": ({ stack }) => [`${stack}?from=1&to=2`],
   "/skep/v1/stacks/:id/history": ({ stack }) => [stack],

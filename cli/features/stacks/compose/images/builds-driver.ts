@@ -7,7 +7,6 @@ import {
   type BuildsReport,
   type SharedBuild,
 } from "../../../../../shared/domain/images/shared-build.ts";
-import { withImageProgress } from "../../../../api/image-progress.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../../../../api/stack-api.ts";
 import { withoutRoute } from "../../../../connection/api-client.ts";
 import { type CliContext, warn } from "../../../../context/context.ts";
@@ -89,7 +88,7 @@ export async function shareBuild(
     signal: context.signal,
     timeoutMs: NEW_IMAGE_TIMEOUT_MS,
   });
-  const shared = await withImageProgress(context, [name], asked).catch(withoutRoute);
+  const shared = await asked.catch(withoutRoute);
   if (shared?.Image === undefined) return undefined;
   for (const warning of shared.Warnings) warn(context, warning);
   return { image: shared.Image, platforms: shared.Platforms };

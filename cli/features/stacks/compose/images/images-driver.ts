@@ -4,6 +4,8 @@ import { taggedImage } from "../../../../../shared/domain/images/image-name.ts";
 import { IMAGE_ID_LABEL } from "../../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import { pinOfUpload, type Upload } from "../../../../../shared/features/access/uploads.ts";
+import { cached } from "../../../../../shared/util/cached.ts";
+import { withImageProgress } from "../../../../api/image-progress.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../../../../api/stack-api.ts";
 import { CliError, EXIT } from "../../../../base/exit.ts";
 import type { CliContext } from "../../../../context/context.ts";
@@ -124,16 +126,20 @@ export async function buildImages(
   ]);
   const uploads = await replaceUploads(context, resolved, cluster, images, uploaded);
   const pins = new Map<string, Pin>();
+  // Services with the same build share one request, and all share one line of progress.
+  const shared = new Map<string, Promise<Pin | undefined>>();
   const share = async ([key, image]: readonly [string, BuiltImage]): Promise<void> => {
     const stored = pinOf(storedIn(cluster, project, key));
     // A service that has a digest would keep it, and so its older image.
     const goesByName =
       options.resolveImage === "never" && !stored.image.startsWith(`${image.name}@`);
     if (uploads.has(key) || goesByName) return;
-    const pin = await shareBuild(context, image, stored);
+    const asked = [image.name, image.Id, stored.image].join();
+    const pin = await cached(shared, asked, () => shareBuild(context, image, stored));
     if (pin !== undefined) pins.set(key, pin);
   };
-  await Promise.all([...images].map(share));
+  const names = [...images.values()].map(({ name }) => name);
+  await withImageProgress(context, names, Promise.all([...images].map(share)));
   return { built, uploads, images, pins };
 }
 

@@ -1,0 +1,36 @@
+import { expect, test } from "vitest";
+import { isOwnFailure } from "./own-failure.ts";
+import { crashed, node, play, service, snapshotOf, task } from "./testing.ts";
+
+const ONCE = { TaskTemplate: { RestartPolicy: { Condition: "none" } } };
+const JOB = { ...ONCE, Mode: { ReplicatedJob: {} } };
+const TWO = { Mode: { Replicated: { Replicas: 2 } } };
+const OLD = task("old", "running", { isUpToDate: false });
+
+const ofWeb = (tasks, spec = {}, more = {}) => [service("web", tasks, spec, more)];
+
+test.each([
+  ["a crash", ofWeb([crashed("t")], ONCE), true],
+  ["a migration that fails", ofWeb([crashed("t")], JOB), true],
+  ["a task that is not healthy in time", ofWeb([OLD, task("t", "starting")]), true],
+  ["a migration that still runs", ofWeb([task("t", "running")], JOB), false],
+  ["a task without a node", ofWeb([OLD, task("t", "pending")]), false],
+  ["a slow pull", ofWeb([OLD, task("t", "preparing")]), false],
+  ["a long update", ofWeb([task("a", "running"), task("b", "starting", { Slot: 2 })], TWO), false],
+  ["a lost node", snapshotOf(ofWeb([task("t", "starting")]), [node(1, "down")]), false],
+])("tells whether %s is the version's failure", (_, state, expected) => {
+  expect(isOwnFailure(play(() => state, "update"))).toBe(expected);
+});
+
+test("a crash in a service that the deploy has not changed is not its failure", () => {
+  expect(isOwnFailure(play(() => ofWeb([crashed("t")], ONCE), "none"))).toBe(false);
+});
+
+test.each([
+  ["rollback", true],
+  ["command", false],
+])("a service that is replaced by a %s is a failure: %s", (replacedBy, expected) => {
+  const ending = play(() => ofWeb([crashed("t")], ONCE), "update");
+  const services = [{ id: "web", state: "failed", replacedBy }];
+  expect(isOwnFailure({ ...ending, progress: { outcome: "failed", services } })).toBe(expected);
+});

@@ -1,0 +1,70 @@
+import { expect, test } from "vitest";
+import { task } from "../../../test/lib/objects.ts";
+import { app, replicas, shopForTest } from "./testing.ts";
+
+async function deployed(...versions: readonly number[]) {
+  const shop = await shopForTest();
+  const begin = () => shop.ok("GET", "/skep/v1/command-start");
+  const up = async (v: number, more = [], began = undefined) => {
+    const Began = began ?? (await begin());
+    const Services = [app("web", { Env: [`V=${v}`] }), ...more];
+    const { Version } = await shop.deploy({ Services }, { Began });
+    return { Version, Began };
+  };
+  for (const v of versions) await up(v);
+  const undo = (Undoes) =>
+    shop.ok("POST", "/skep/v1/stacks/shop/rollback?guard=refuse", { Undoes });
+  return { ...shop, begin, up, undo };
+}
+
+test("takes back its own deploy, also after a scaling", async () => {
+  const { up, undo, update, envOf } = await deployed(1);
+  const own = await up(2);
+  await update("shop_web", (spec) => ({ ...spec, ...replicas(3) }));
+  expect((await undo(own)).To).toBe(1);
+  expect(envOf("shop_web")).toEqual(["V=1"]);
+  await expect(undo(own)).rejects.toThrow("has deployed or rolled back shop since");
+});
+
+test.each([2, 3])("leaves somebody else's later deploy of V=%d", async (v) => {
+  const { up, undo, envOf } = await deployed(1);
+  const own = await up(2);
+  await up(v);
+  await expect(undo(own)).rejects.toThrow("has deployed or rolled back shop since");
+  expect(envOf("shop_web")).toEqual([`V=${v}`]);
+});
+
+test("leaves somebody else's change of a service", async () => {
+  const { up, undo, update } = await deployed(1);
+  const own = await up(2);
+  await update("shop_web", (spec) => ({ ...spec, Labels: { ...spec.Labels, fixed: "yes" } }));
+  await expect(undo(own)).rejects.toThrow("another command has changed shop since");
+});
+
+test("does not overtake a fix that began after its deploy", async () => {
+  const { begin, up, undo, envOf } = await deployed(1);
+  const own = await up(2);
+  const fix = await begin();
+  await undo(own);
+  await up(3, [], fix);
+  expect(envOf("shop_web")).toEqual(["V=3"]);
+});
+
+test("refuses for a first deploy, and for one that has changed nothing", async () => {
+  const { up, undo } = await deployed();
+  await expect(undo(await up(1))).rejects.toThrow("shop has no earlier version");
+  await up(2);
+  await expect(undo(await up(2))).rejects.toThrow("has made no new version");
+});
+
+test("refuses while a migration runs", async () => {
+  const { up, undo, store, service } = await deployed(1);
+  const own = await up(2, [
+    app("migrate", {}, { Mode: { ReplicatedJob: {} } }),
+    app("api", {}, { Labels: { "skep.after": "migrate:completed" } }),
+  ]);
+  const [{ id: nodeId }] = store.view((tx) => [...tx.all("node")]);
+  const running = task("t", service("shop_migrate").id, { nodeId, state: "running" });
+  await store.update((tx) => tx.create("task", { ...running, serviceName: "shop_migrate" }));
+  await expect(undo(own)).rejects.toThrow("shop_migrate still runs");
+});
