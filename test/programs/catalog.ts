@@ -39,6 +39,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/stacks/sequences/scenario.ts",
       "plays deploys that could ship something else than was meant",
     ],
+    "deploy-over-ssh": [
+      "features/stacks/over-ssh-scenario.ts",
+      "deploys good, broken and slow versions from a laptop, with early checks and --rollback",
+    ],
     "deploy-races": [
       "features/stacks/races/scenario.ts",
       "lets three clients deploy, roll back and get killed at random, and checks what ran",
@@ -230,6 +234,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
     images: [
       "bench/images/bench.ts",
       "times a new image until it runs on three nodes, beside a registry",
+    ],
+    deploy: [
+      "bench/deploy/bench.ts",
+      "times a deploy from a laptop over a slow ssh, beside 0.5.0, Compose and Docker Swarm",
     ],
     up: [
       "bench/up/bench.ts",

@@ -135,7 +135,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   stacks: {
     onHosts: "project.up()",
-    scenarios: ["stacks", "deploy-sequences", "deploy-races"],
+    scenarios: ["stacks", "deploy-sequences", "deploy-races", "deploy-over-ssh"],
     paths: ["cli/project/", "cli/waiting/"],
     tests: sim("stacks"),
   },

@@ -42,6 +42,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     run: { args: [], minutes: 5 },
     stacks: { args: [], minutes: 8 },
     "deploy-sequences": { args: [], minutes: 20 },
+    "deploy-over-ssh": { args: [], minutes: 4 },
     "deploy-races": { args: seeded, minutes: 8 },
     "postgres-ha": { args: [], minutes: 15 },
     daily: { args: [], minutes: 10 },

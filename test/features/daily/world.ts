@@ -1,20 +1,16 @@
 /** A cluster of two hosts, a third host for Compose, and a laptop that reaches the cluster over ssh. */
-import { spawn } from "node:child_process";
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
 import { fileURLToPath } from "node:url";
-import { type CommandResult, formSwarm, runCommand } from "../../lib/cluster.ts";
+import { type CommandResult, formSwarm } from "../../lib/cluster.ts";
 import { installConda } from "../../lib/hosts/conda.ts";
-import { debianRoot } from "../../lib/hosts/debian.ts";
-import { TRIXIE } from "../../lib/hosts/engines.ts";
-import { outputOf, ROUTER_ADDRESS } from "../../lib/hosts/lan.ts";
+import { outputOf } from "../../lib/hosts/lan.ts";
 import { Laptop } from "../../lib/hosts/laptop.ts";
 import { loadProgramImage } from "../../lib/hosts/program-image.ts";
-import { System } from "../../lib/hosts/system.ts";
+import { serveSsh } from "../../lib/hosts/sshd.ts";
 import type { Terminal } from "../../lib/hosts/terminal.ts";
 import type { Host, Hosts } from "../../lib/hosts.ts";
-import { eventually } from "../../lib/wait.ts";
 import { loadPostgresImage } from "../volumes/entrusted/postgres-image.ts";
 
 export const WAIT_MS = 180_000;
@@ -130,34 +126,4 @@ export async function makeWorld(hosts: Hosts): Promise<World> {
     side.write("backup-password", "only-for-this-test");
   }
   return { skep, compose, project };
-}
-
-/** A host's own Debian has no sshd. This one has the host's address, and sees its sockets. */
-async function serveSsh(hosts: Hosts, host: Host, laptop: Laptop): Promise<void> {
-  const system = await System.boot({
-    name: "sshd",
-    base: await debianRoot(TRIXIE),
-    disk: join(hosts.folder, "sshd", "disk"),
-    shared: [hosts.folder],
-    network: host.station.enter,
-    resolver: `nameserver ${ROUTER_ADDRESS}\n`,
-  });
-  const [nsenter, ...enter] = system.enter;
-  const hostKey = join(hosts.folder, "sshd", "key");
-  const keygen = "mkdir -p -m 700 .ssh; for k; do ssh-keygen -q -t ed25519 -N '' -f $k; done";
-  await laptop.runOk("sh", "-ec", keygen, "sh", ".ssh/id_ed25519", hostKey);
-  laptop.write("/root/.ssh/known_hosts", `${host.address} ${readFileSync(`${hostKey}.pub`)}`);
-  const input = readFileSync(laptop.file("/root/.ssh/id_ed25519.pub"), "utf8");
-  const prepare = "mkdir -p -m 700 /run/sshd /root/.ssh; cat >/root/.ssh/authorized_keys";
-  outputOf(
-    "sshd",
-    [prepare],
-    await runCommand(nsenter, [...enter, "sh", "-ec", prepare], { input }),
-  );
-  const options = ["-D", "-f", "/dev/null", "-h", hostKey, "-o", "UsePAM=yes"];
-  spawn(nsenter, [...enter, "/usr/sbin/sshd", ...options], { stdio: "ignore" }).unref();
-  await eventually("the laptop logs in", 30_000, async () => {
-    await laptop.runOk("ssh", `root@${host.address}`, "true");
-    return true;
-  });
 }
