@@ -99,7 +99,8 @@ export function listedOf(
   { backupMs, atMs }: { readonly backupMs: Instant; readonly atMs: Instant },
 ): ListedBackup {
   const own = snapshots.filter(({ series }) => series === home.series);
-  const isOpen = home.isRestored === true || home.series === undefined;
+  // A run gives the home a series even if it never makes a snapshot.
+  const isOpen = home.isRestored === true || own.length === 0;
   // The cluster's backup may itself be that of restored managers.
   const knownMs = Math.min(backupMs, last?.endedMs ?? meta.createdMs);
   const newest =

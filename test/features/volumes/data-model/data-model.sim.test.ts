@@ -26,6 +26,7 @@ test.each([
   "swarm: migrate-move, move away, crash home 0 0, migrate-back",
   "swarm: migrate-move, backup-cluster, migrate-back, restore-cluster",
   "plain: backup-cluster, backup, destroy, restore-cluster",
+  "plain: backup-cluster home 9 8, backup c 11 8, restore-cluster b 6 8, destroy away 4 8, restore home 8 8, off home 7 8, backup away 10 8",
   "plain: backup, backup-cluster, backup, backup, restore-cluster, destroy",
   "plain: move a, backup-cluster, stack-rm, prune, restore-cluster",
   "two-volumes: clients, backup-cluster, move a, stack-rm, restore-cluster",
