@@ -19,7 +19,7 @@ interface KnownManagers {
   readonly version?: string;
   readonly nodes?: readonly Readonly<Partial<Record<"ID" | "Node" | "Address", string>>>[];
   readonly logins?: readonly string[];
-  /** True if an earlier list had the context's own manager, and this one lacks it. */
+  /** True if the context's own node is known, and this list lacks it. */
   readonly hasLeft?: boolean;
 }
 
@@ -75,7 +75,9 @@ export async function learnManagers(
   const version = isEarly ? "" : String(answer.headers[MANAGERS_HEADER]);
   const nodes = port.Managers.map(({ ID = "", Node, Address }) => ({ ID, Node, Address }));
   const before = readManagers(context);
-  const wasThere = before.hasLeft === true || hasOwnManager(context, before);
+  const setUp = [...knownLogins(process.env).keys()].map((ID) => ({ ID }));
+  const earlier = { nodes: [...(before.nodes ?? []), ...setUp] };
+  const wasThere = before.hasLeft === true || hasOwnManager(context, earlier);
   const hasLeft = wasThere && !hasOwnManager(context, { nodes });
   const known = { version, nodes, logins: loginHosts(port), ...(hasLeft && { hasLeft }) };
   if (!isSame(known, before)) await writeManagers(context, known);

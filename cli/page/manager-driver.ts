@@ -3,9 +3,8 @@ import type { Readable } from "node:stream";
 import { SELF_PATH } from "../../shared/features/access/api.ts";
 import { type PageClient, unreachable } from "../../shared/node/page-server/upstream.ts";
 import { CliError } from "../base/exit.ts";
-import { poll } from "../base/poll.ts";
+import { type Poller, poll } from "../base/poll.ts";
 import { type ApiClient, type ApiTarget, clientOf } from "../connection/api-client.ts";
-import type { CliContext } from "../context/context.ts";
 
 const PROBE_MS = 3_000;
 
@@ -35,10 +34,7 @@ export class PageManager implements PageClient {
    * Probes until Ctrl-C. A stream from a dead machine is only silent, and only a request that waits
    * makes the client look for another manager. The page opens its streams again when they end.
    */
-  async watch(
-    context: Pick<CliContext, "signal" | "now">,
-    everyMs: number = PROBE_MS,
-  ): Promise<void> {
+  async watch(context: Required<Poller>, everyMs: number = PROBE_MS): Promise<void> {
     const { signal } = context;
     const ask = async (): Promise<void> => {
       await this.#api.call(SELF_PATH, { signal }).catch((error: unknown) => {

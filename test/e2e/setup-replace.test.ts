@@ -113,7 +113,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))(
         "d ready manager 10.0.0.4",
       ]);
       expect([await fileOf("notes", d), await fileOf("cache", d)]).toEqual(["a\nd", "d"]);
-      expect((await sh("skep context")).text).toContain("ssh://root@d");
+      expect((await sh("skep context")).text).toMatch(/ssh:\/\/root@[bcd]/);
       expect((await sh("skep status")).text).not.toContain("goes on");
       expect(await sh(`${command} --yes`)).toEqual({
         code: 0,
@@ -122,6 +122,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))(
     });
 
     test("replaces the working manager that the laptop talks to, and loses nothing", async () => {
+      await skep("context", "update", "skep", "ssh://root@d");
       const { code, text } = await sh("skep node replace d root@e --yes");
       expect([code, text]).toEqual([0, expect.stringContaining("Replaced d with e.")]);
       expect((await nodesOf(servers.laptop)).at(-1)).toBe("e ready manager 10.0.0.5");

@@ -36,7 +36,9 @@ export function replacementText(plan: Replacement): string {
   const [old, isLost] = [nameOf(facts.node), isDown(facts.node)];
   const demotion = isManager(facts.node) ? [`Demote ${old}.`] : [];
   const data = isLost ? groupsOf(plan.steps).flatMap((one) => groupText(plan, one)) : moves(plan);
-  const next = plan.inheritance.spec.Role === "manager" ? machine.login : "another manager";
+  // A context may leave a lost manager as soon as that is demoted (../../../connection).
+  const isNext = !isLost && plan.inheritance.spec.Role === "manager";
+  const next = isNext ? machine.login : "another manager";
   const steps = [
     ...(isLost ? demotion : []),
     ...entryText(plan),
@@ -68,7 +70,7 @@ function entryText({ facts, machine, inheritance }: Replacement): readonly strin
     ...(pairs.length > 0 ? [`the label${pairs.length > 1 ? "s" : ""} ${pairs.join(", ")}`] : []),
     ...(Availability === "active" ? [] : [`the availability ${Availability}`]),
   ];
-  const entry = machine.entry === "join" ? `Join ${machine.name} as` : `Have ${machine.name} be`;
+  const entry = machine.entry === "join" ? `Join ${machine.name} as` : `Make ${machine.name}`;
   const standIn = `Let ${machine.name} meet the constraints that ${old} met, for ${pinned.join(", ")}`;
   return [
     `${entry} a ${Role}${traits.length > 0 ? `, with ${traits.join(" and ")}` : ""}.`,

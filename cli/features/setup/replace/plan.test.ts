@@ -176,7 +176,7 @@ test("the plan names each step and each loss", () => {
   2. Join d as a manager, with the label disk=ssd.
   3. Restore volume data (1.00 GiB) on d, from snapshot 5c1f09ab.
   4. Start with an empty volume db3, which the other replicas fill.
-  5. Point the context "skep" at root@d.
+  5. Point the context "skep" at another manager.
   6. Remove a from the cluster, and wait for its services.
 This loses:
   - What was written to the volume data of db after 2026-03-02 04:00:00 UTC.
