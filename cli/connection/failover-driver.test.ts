@@ -131,7 +131,7 @@ describe("over ssh", { timeout: 60_000 }, () => {
     expect(readManagers({ name: "prod", host }).nodes.map(({ ID }) => ID)).toEqual(all);
   });
 
-  test("keeps a context that the user has made for a machine that still answers", async () => {
+  test("keeps a context that the user has made for a machine", async () => {
     await writeContext("prod", ssh("a"), process.env);
     const meta = join(folder, "contexts/meta", readdirSync(join(folder, "contexts/meta"))[0]);
     writeFileSync(join(meta, "meta.json"), contextMeta("prod", ssh("a"), { Description: "" }));
@@ -141,6 +141,16 @@ describe("over ssh", { timeout: 60_000 }, () => {
     await clientAt(ssh("a")).call("/nodes");
     expect(notes).toEqual([expect.stringContaining("`skep context update prod ssh://root@b`")]);
     expect(readContext("prod", process.env).host).toBe(ssh("a"));
+  });
+
+  test("keeps a context that has got another address while the command ran", async () => {
+    await writeManagers(context, { nodes: managers("b"), version: "b", hasLeft: true });
+    await start("a", "refuse");
+    await start("b", "answer", ["b"]);
+    const api = clientAt(ssh("a"));
+    await writeContext("prod", ssh("other"), process.env);
+    await api.call("/nodes");
+    expect(readContext("prod", process.env).host).toBe(ssh("other"));
   });
 
   test("repeats no write that was sent, and then reads elsewhere", async () => {

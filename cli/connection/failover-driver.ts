@@ -9,14 +9,16 @@ import type { ApiRequest } from "../../shared/node/docker-client/docker-client.t
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { abridgedLine, shellWord } from "../../shared/util/plain-text.ts";
-import { CliError, EXIT, RefusalError, UnreachableError } from "../base/exit.ts";
+import { CliError, EXIT, UnreachableError } from "../base/exit.ts";
 import { reasonOf } from "../base/system-errors.ts";
 import { type ApiTarget, clientOf, errorOf, isLogin, targetFrom } from "./api-client.ts";
-import { isOfCluster } from "./docker-context.ts";
+import { hasContext, isOfCluster } from "./docker-context.ts";
 import { hostText } from "./endpoint.ts";
+import { knownDefault } from "./known-clusters.ts";
 import {
   type ContextAddress,
   candidatesOf,
+  hasMoved,
   learnManagers,
   readManagers,
   repoint,
@@ -75,8 +77,6 @@ export class Failover {
   #pinned: ApiTarget | undefined;
   #hasAnswered = false;
   #version: string | undefined;
-  /** True if the context's own machine has answered, but not as a manager. */
-  #hasRefused = false;
 
   constructor(target: ApiTarget, options: FailoverOptions) {
     this.target = target;
@@ -171,9 +171,6 @@ export class Failover {
     // The list may be older than the cluster that `from` manages, so it is not held against `from`.
     const own = failure ? Promise.reject(failure) : probe(from, signal).then(() => from);
     const late = once(withTimeout(signal, PATIENCE_MS), "abort").then(() => "no answer");
-    own.catch((error: unknown) => {
-      this.#hasRefused ||= from.name === usual && error instanceof RefusalError;
-    });
     const headStart = Promise.race([late, own.catch(briefly)]);
     const failures: string[] = [];
     const tries = this.#others().map(async (host) => {
@@ -202,14 +199,16 @@ export class Failover {
 
   /**
    * Points the context at the present manager if its own has left for good. A context that the
-   * user has made for a machine that still answers may mean that machine, as for `skep leave`.
+   * user has made may mean that one machine, as for `skep leave`, unless it is skep's default.
    */
   async #follow(): Promise<boolean> {
     const [before, host] = [this.#options, this.target.name];
     if (host === before.host || readManagers(before).hasLeft !== true) return false;
-    if (this.#hasRefused && !isOfCluster(before.name, process.env)) return false;
-    this.#options = { ...before, host };
+    const { env } = process;
+    if (!hasContext(before.name, env) || hasMoved(before)) return false;
+    if (!isOfCluster(before.name, env) && knownDefault(env) !== before.name) return false;
     await repoint(before, host);
+    this.#options = { ...before, host };
     const gone = `${hostText(before.host)} is no manager any more`;
     before.note(`${gone}, so the context "${before.name}" now leads to ${hostText(host)}`);
     return true;

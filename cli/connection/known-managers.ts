@@ -9,7 +9,8 @@ import { isRefusal, readText } from "../../shared/node/docker-client/answers.ts"
 import { boolean, conform, list, object, string } from "../../shared/util/document.ts";
 import { isSame } from "../../shared/util/is-same.ts";
 import { type ApiTarget, clientOf } from "./api-client.ts";
-import { writeContext } from "./docker-context.ts";
+import { contextHosts, writeContext } from "./docker-context.ts";
+import { atSkepd } from "./endpoint.ts";
 import { knownLogins, settingsFolder } from "./known-clusters.ts";
 
 export type ContextAddress = Readonly<Record<"name" | "host", string>>;
@@ -80,7 +81,7 @@ export async function learnManagers(
   const wasThere = before.hasLeft === true || hasOwnManager(context, earlier);
   const hasLeft = wasThere && !hasOwnManager(context, { nodes });
   const known = { version, nodes, logins: loginHosts(port), ...(hasLeft && { hasLeft }) };
-  if (!isSame(known, before)) await writeManagers(context, known);
+  if (!isSame(known, before) && !hasMoved(context)) await writeManagers(context, known);
   return known;
 }
 
@@ -98,8 +99,15 @@ function hasOwnManager({ host }: ContextAddress, { nodes = [] }: KnownManagers):
 /** Points the context at another manager of its cluster, and keeps its list. */
 export async function repoint(context: ContextAddress, host: string): Promise<void> {
   const { hasLeft: _, ...known } = readManagers(context);
-  await writeManagers({ name: context.name, host }, known);
+  // If the context can't be written, its list must stay that of its present address.
   await writeContext(context.name, host, process.env);
+  await writeManagers({ name: context.name, host }, known);
+}
+
+/** True if the context has got another address since a long command, such as `skep ui`, has read it. */
+export function hasMoved({ name, host }: ContextAddress): boolean {
+  const stored = contextHosts(process.env).get(name);
+  return stored !== undefined && atSkepd({ host: stored }).host !== host;
 }
 
 /** Returns the addresses that may lead to the context's cluster, and its managers' node ids. */

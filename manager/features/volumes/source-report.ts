@@ -11,10 +11,13 @@ import type { VolumeView } from "../../volumes/volume-view.ts";
 export function reportSource(
   view: VolumeView,
   home: VolumeHome | undefined,
-): Pick<VolumeReport, "Source" | "Beside"> {
+): Pick<VolumeReport, "Source" | "Beside" | "FailsOver"> {
   if (!binds(home) || isReachable(view.nodeOf(home.nodeId))) return {};
   const others = view.namesBeside([home.id]).filter((name) => name !== home.id);
-  return { Source: bestSource(view, home), Beside: others.map(shownName) };
+  const FailsOver = view
+    .servicesOf(home.id)
+    .flatMap(({ id, spec }) => (view.waits(spec) ? [] : (spec.Name ?? id)));
+  return { Source: bestSource(view, home), Beside: others.map(shownName), FailsOver };
 }
 
 function bestSource(view: VolumeView, home: VolumeHome): VolumeSource {

@@ -51,6 +51,8 @@ export interface VolumeReport {
   readonly Source?: VolumeSource;
   /** With `Source`: the other volumes and folders of the tasks that use this one. */
   readonly Beside?: readonly string[];
+  /** With `Source`: its services that start without it on any node that takes them. */
+  readonly FailsOver?: readonly string[];
 }
 
 /** Where the newest data of a volume are, now that its node is gone. */

@@ -121,8 +121,10 @@ export function isHoldingTasksOff({ step }: Reboot): boolean {
 
 /** Returns the spec that Ctrl-C would have left, for a node whose command is gone. */
 export function abandoned(spec: NodeSpec): NodeSpec {
-  const reboot = rebootOf(spec);
-  if (reboot === undefined) return spec;
+  const stored = rebootOf(spec);
+  if (stored === undefined) return spec;
+  // The node is no longer that run's, in case its computer has only slept.
+  const reboot = { ...stored, runMs: stored.runMs + 1 };
   const { step, runMs, availability } = reboot;
   if (step !== "finishing" && step !== "leaving")
     return atStep(spec, { ...reboot, step: "postponed", keeps: [] });

@@ -13,6 +13,14 @@ test("names no source while the node is up, and none when it is lost without a b
   expect(rowOf(cluster, "data")).toMatchObject({ Source: { Kind: "none" }, Beside: ["log"] });
 });
 
+test("names the services that would start without the volume", async () => {
+  const cache = mounting(["data"], { Labels: { "skep.volume": "anywhere" } });
+  const cluster = await MoveCluster.withServices({ cache, db: mounting(["db"]) });
+  for (const id of ["b", "c"]) await cluster.setAvailability(id, "pause");
+  await cluster.setState("a", "down");
+  expect(["data", "db"].map((name) => rowOf(cluster, name).FailsOver)).toEqual([["cache"], []]);
+});
+
 test("names the copy that a move has left, with its time", async () => {
   const cluster = await MoveCluster.withServices({ db: mounting(["data"]) });
   await cluster.move("data", "b");

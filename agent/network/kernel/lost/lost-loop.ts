@@ -47,7 +47,19 @@ export function watchLostTasks(options: LostLoopOptions): Pick<Reconciler, "wake
     return new Set(sockets);
   };
   const inContainers = (): readonly NetCommands[] =>
-    containers.programmed.map(({ pid }) => new NetCommands(enterProcess(pid)));
+    [...new Set(containers.programmed.map(({ pid }) => pid))].map(
+      (pid) => new NetCommands(enterProcess(pid)),
+    );
+  const abortClients = async (lost: NetworkMember[]): Promise<void> => {
+    // Every connection of a container to another node also passes the host.
+    const onHost = await abortIn(commands, lost);
+    for (const place of onHost.size === 0 ? [] : inContainers())
+      await abortIn(place, lost, onHost).catch(onFailure);
+  };
+  const abortServers = async (lost: NetworkMember[]): Promise<void> => {
+    for (const place of inContainers())
+      await abort(place, socketsWith(refused(lost))).catch(onFailure);
+  };
   const pass = async (): Promise<Instant | null> => {
     const nextAt = clock.now() + ROUND_MS;
     // An agent outside the engine's namespace has no route to the overlays.
@@ -61,13 +73,7 @@ export function watchLostTasks(options: LostLoopOptions): Pick<Reconciler, "wake
     if (added.length > 0 || tasks.lost.size !== before.size) await passes.next(signal);
     if (added.length > 0) {
       logger.info({ tasks: added.map(({ id }) => id) }, "ending the connections to lost tasks");
-      // Servers go first, so that a client that connects again finds the lost one's locks free.
-      for (const place of inContainers())
-        await abort(place, socketsWith(refused(added))).catch(onFailure);
-      // Every connection of a container to another node also passes the host.
-      const onHost = await abortIn(commands, added);
-      for (const place of onHost.size === 0 ? [] : inContainers())
-        await abortIn(place, added, onHost).catch(onFailure);
+      await Promise.all([abortClients(added), abortServers(added)]);
     }
     return tasks.suspects.size > 0 ? nextAt : null;
   };

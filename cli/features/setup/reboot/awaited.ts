@@ -3,7 +3,6 @@
 import type { ApiNode, ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import {
   atStep,
-  isHoldingTasksOff,
   queuedRebootOf,
   type Reboot,
   rebootOf,
@@ -140,16 +139,10 @@ export function toReturn(facts: Facts, node: ApiNode, reboot: Reboot): string | 
   );
 }
 
-/** False if the operator or the leader has ended the reboot, or another run has taken it over. */
-export function isStillOwn(spec: NodeSpec, last: Reboot): boolean {
-  const stored = queuedRebootOf(spec);
-  if (stored?.runMs !== last.runMs) return false;
-  return !isHoldingTasksOff(last) || isHoldingTasksOff(stored) || stored.step === "returning";
-}
-
 /** Returns the node's spec for the next step. Undefined ends the reboot. */
 export function specAt(spec: NodeSpec, last: Reboot, next: Reboot | undefined): NodeSpec {
-  if (!isStillOwn(spec, last)) return spec;
+  // The operator or the leader has ended the reboot, or another run has taken it over.
+  if (queuedRebootOf(spec)?.runMs !== last.runMs) return spec;
   if (next !== undefined && next.step !== "queued") return atStep(spec, next);
   const stored = rebootOf(spec);
   return withReboot({ ...spec, ...(stored && { Availability: stored.availability }) }, next);

@@ -111,6 +111,8 @@ export class NodeReboot implements Turn<Facts> {
       await this.#check();
       await outputOf(this.#machine, "cannot begin", MARK_BOOT);
       await this.#write({ step: "rebooting" });
+      // A write does nothing once the node has its tasks back.
+      await this.#look();
     }
     if (isAt("rebooting")) await this.#restart();
     return this.#return("is back");
@@ -135,6 +137,7 @@ export class NodeReboot implements Turn<Facts> {
     const [{ signal }, onLine] = [this.#context, this.#show];
     const tell = (): void => onLine("apt finishes first. Another Ctrl-C leaves the node drained");
     await this.#write({});
+    await this.#look();
     signal.throwIfAborted();
     signal.addEventListener("abort", tell);
     this.#hasBegunApt = true;
@@ -247,8 +250,8 @@ export class NodeReboot implements Turn<Facts> {
   async #look(): Promise<readonly [Facts, ApiNode]> {
     const facts = await this.#managers.facts();
     const node = facts.nodes.find(({ ID }) => ID === this.node.ID);
-    if (node && awaited.isStillOwn(node.Spec, this.#reboot)) return [facts, node];
-    const isLate = queuedRebootOf(node?.Spec)?.runMs === this.#reboot.runMs;
+    if (node && queuedRebootOf(node.Spec)?.runMs === this.#reboot.runMs) return [facts, node];
+    const isLate = queuedRebootOf(node?.Spec)?.runMs === this.#reboot.runMs + 1;
     this.#reboot = this.#run.queued;
     if (isLate) throw new CliError(EXIT.failed, "its step was overdue, so it took its tasks back");
     throw new CliError(EXIT.failed, "another command has taken, changed or removed it");

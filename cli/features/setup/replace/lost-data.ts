@@ -1,12 +1,23 @@
 /** Decides what becomes of each volume and folder of a node that is down, and what is lost with it. */
 
 import type { VolumeReport, VolumeSource } from "../../../../shared/domain/api/volume-report.ts";
+import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
+import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
 import type { SnapshotReport } from "../../../../shared/features/volume-backups/backup-report.ts";
+import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
 import { formatSecond } from "../../../../shared/util/clock.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
 import { nameOf } from "../nodes.ts";
-import { type ClusterFacts, homesOn, isFolder, servicesOn } from "../retire/facts.ts";
+import {
+  type ClusterFacts,
+  type Holdings,
+  homesOn,
+  isFolder,
+  servicesOn,
+  usersOf,
+} from "../retire/facts.ts";
 import { isDataPath, type LeftData, mountsOf } from "../retire/left-data.ts";
 
 /** What a volume's repository has answered. */
@@ -114,7 +125,9 @@ function lossOf(step: VolumeStep): readonly LeftData[] {
   const time = dataTimeOf(step);
   if (time === undefined) return [];
   const text = `What was written to the ${key}${owner} after ${formatSecond(time)}.`;
-  return [{ key, text, isOnlyCopy: false }];
+  // A copy that a move has left may be months old, and nobody keeps it current.
+  const isOnlyCopy = step.kind === "use" && volume.Backup?.Last === undefined;
+  return [{ key, text, isOnlyCopy }];
 }
 
 /** An old copy was left by a restore, or by a choice of the user, so its volume has a source. */
@@ -170,4 +183,56 @@ export function anchorOf(
       beside.includes(Name) && Source === undefined && others.some(({ ID }) => ID === NodeID),
   );
   return placed ?? group.find((step) => step.kind === "use")?.copy;
+}
+
+/** Says why these steps would fail or come too late, so that the command refuses before any change. */
+export function stepObstacles(
+  facts: ClusterFacts,
+  steps: readonly VolumeStep[],
+): readonly string[] {
+  const bringing = steps.filter(({ kind }) => kind === "use" || kind === "restore");
+  const hasty = new Set(bringing.flatMap(({ volume }) => volume.FailsOver ?? []));
+  return [
+    ...steps.flatMap((step) => (step.kind === "obstacle" ? step.why : [])),
+    ...[...hasty].map(
+      (name) =>
+        `${name} does not wait for its volumes, and would start empty on the new machine. Run ` +
+        `\`${sh`skep service update --detach --label-add skep.volume=home ${name}`}\` first.`,
+    ),
+    ...groupsOf(bringing).flatMap((group) => anchorObstacle(facts, group) ?? []),
+  ];
+}
+
+function anchorObstacle(facts: ClusterFacts, group: readonly VolumeStep[]): string | undefined {
+  const anchor = anchorOf(facts, group);
+  const node = facts.others.find(({ ID }) => ID === anchor?.NodeID);
+  if (node === undefined || group.some(({ volume }) => volume.Moving)) return undefined;
+  const names = group.map(({ volume }) => volume.Name);
+  const fits = usersOf(facts, names).every(({ Spec }) =>
+    nodeMeets(Spec.TaskTemplate?.Placement?.Constraints, nodeFrom(node)),
+  );
+  const isSpread = group.some((step) => step.kind === "use" && step.copy.NodeID !== node.ID);
+  if (fits && !isSpread && node.Spec.Availability === "active") return undefined;
+  const why = isSpread
+    ? "are on several nodes"
+    : `belong on ${nameOf(node)}, where their services can't run`;
+  return `The newest data of ${names.join(", ")} ${why}. Run the command that \`skep volume ls\` advises first.`;
+}
+
+/** What the cluster has kept on the node besides volumes. */
+export function storeLosses(
+  { node }: ClusterFacts,
+  { repositories, keptImages }: Pick<Holdings, "repositories" | "keptImages">,
+): readonly LeftData[] {
+  const texts = [
+    ...repositories.map(({ Volume, Secret }) => {
+      const owner = Volume === CLUSTER_REPOSITORY ? "the cluster" : Volume;
+      return `The backups of ${owner} in the folder that the secret ${Secret} names, unless that is another machine's disk.`;
+    }),
+    ...keptImages.map(
+      (image) =>
+        `The image ${image}, unless another manager has fetched it from ${nameOf(node)}. Build or load it again.`,
+    ),
+  ];
+  return texts.map((text) => ({ key: text, text, isOnlyCopy: false }));
 }

@@ -5,7 +5,7 @@ import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import type { ClusterFacts } from "../retire/facts.ts";
 import { refusalOf } from "../retire/plan.ts";
 import { DOWN, manager, service, task, worker } from "../upgrade/testing.ts";
-import { anchorOf, groupsOf, isAgreed, lossesOf, volumeSteps } from "./lost-data.ts";
+import { anchorOf, groupsOf, isAgreed, lossesOf, stepObstacles, volumeSteps } from "./lost-data.ts";
 import { inherit, oldNamesake, placeOf, withPlace } from "./place.ts";
 import { replacementText } from "./plan-text.ts";
 
@@ -64,8 +64,13 @@ describe("a lost node's volumes", () => {
   });
 
   test("only data without any source need --abandon-data", () => {
-    const volumes = [home("saved", BACKUP), home("copied", COPY), home("r", { Kind: "replicas" })];
+    const volumes = [
+      home("saved", BACKUP),
+      home("whole", { ...COPY, Time: undefined }),
+      home("r", { Kind: "replicas" }),
+    ];
     expect(refusal({ volumes })).toBe("");
+    expect(refusal({ volumes: [home("stale", COPY)] })).toContain("volume stale of db after 2026");
     expect(refusal({ volumes: [home("bare", { Kind: "none" })] })).toContain("volume bare of db");
     expect(refusal(mounting({ Type: "volume", Source: "own" }))).toContain("volume own on a");
     expect(refusal(mounting({ Type: "bind", Source: "/srv/x" }))).toContain("path /srv/x on a");
@@ -83,6 +88,22 @@ describe("a lost node's volumes", () => {
     const Copies = [{ ID: "c1", NodeID: "a", Role: "old", IsUnique: true }];
     const volumes = [home("data", undefined, { NodeID: "b", Copies })];
     expect(lossesOf(facts({ volumes }), [])).toMatchObject([{ isOnlyCopy: false }]);
+  });
+
+  test.each([
+    [{}, [], ""],
+    [{ FailsOver: ["db"] }, [], "db does not wait for its volumes"],
+    [{}, ["node.labels.disk==ssd"], "belong on c, where their services can't run"],
+    [{ Source: { ...COPY, NodeID: "b" } }, [], "are on several nodes"],
+  ])("a copy with %j and the constraints %j has the obstacle %j", (more, Constraints, text) => {
+    const volumes = [
+      home("x", COPY, { Beside: ["y"] }),
+      home("y", COPY, { Beside: ["x"], ...more }),
+    ];
+    const services = [service("db", { TaskTemplate: { Placement: { Constraints } } })];
+    expect(stepObstacles(facts({ volumes, services }), stepsOf(volumes))).toEqual(
+      text ? [expect.stringContaining(text)] : [],
+    );
   });
 
   test("a step may lose less than the plan said, but not more", () => {

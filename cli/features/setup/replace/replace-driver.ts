@@ -25,12 +25,12 @@ import {
   oldCopyObstacles,
 } from "../retire/obstacles.ts";
 import { planRetirement, refusalOf } from "../retire/plan.ts";
-import { readCluster, readHoldings } from "../retire/read-driver.ts";
+import { readCluster, readHoldings, readStores } from "../retire/read-driver.ts";
 import { AGAIN, handOver, readProblems, updatePatiently } from "../retire/retire-driver.ts";
 import { type Planned, planMachines, rememberLogin } from "../setup-driver.ts";
 import { awaitSteady } from "../steady-driver.ts";
 import { readCluster as readMembers } from "../survey/facts-driver.ts";
-import { lossesOf, volumeSteps } from "./lost-data.ts";
+import { lossesOf, stepObstacles, storeLosses, volumeSteps } from "./lost-data.ts";
 import { inherit, oldNamesake, type Place, placeOf, type Successor, withPlace } from "./place.ts";
 import { type DataPlan, leftText, type Replacement, replacementText } from "./plan-text.ts";
 import {
@@ -111,16 +111,17 @@ async function findOld(
   login: string | undefined,
 ): Promise<ApiNode | undefined> {
   const nodes = await context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal });
-  try {
-    return oldNamesake(nodes, name) ?? (await getNode(context, name));
-  } catch (error) {
-    const logins = knownLogins(process.env);
-    const member = nodes.find(({ ID }) => logins.get(ID) === login);
-    if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound || !member) throw error;
-    const state = `the cluster has no node ${name}, and ${login} is its node ${nameOf(member)}`;
-    context.write(`Nothing to change: ${escapedLine(state)}.\n`);
-    return undefined;
-  }
+  const logins = knownLogins(process.env);
+  const member = nodes.find((node) => logins.get(node.ID) === login && isReady(node));
+  const isGone = (error: unknown): undefined => {
+    if (error instanceof CliError && error.exitCode === EXIT.notFound && member) return undefined;
+    throw error;
+  };
+  const old = oldNamesake(nodes, name) ?? (await getNode(context, name).catch(isGone));
+  if (member === undefined || (old !== undefined && old.ID !== member.ID)) return old;
+  const state = `${login} is the node ${nameOf(member)}, and the cluster has no other node ${name}`;
+  context.write(`Nothing to change: ${escapedLine(state)}. \`skep status\` shows its services.\n`);
+  return undefined;
 }
 
 /** Leaves out what the new machine will solve, such as a service that fits on no other node. */
@@ -132,8 +133,9 @@ async function planData(
   if (isDown(node)) {
     const readings = await readBackups(context, facts);
     const steps = volumeSteps(facts, readings);
-    const obstacles = steps.flatMap((step) => (step.kind === "obstacle" ? step.why : []));
-    return { obstacles, left: lossesOf(facts, steps), steps, readings };
+    const stores = await readStores(context, node.ID);
+    const left = [...lossesOf(facts, steps), ...storeLosses(facts, stores)];
+    return { obstacles: stepObstacles(facts, steps), left, steps, readings };
   }
   const nothing = { left: [], steps: [], readings: new Map() };
   const early = isReady(node)

@@ -61,18 +61,27 @@ export async function readCluster(context: CliContext, nodeId: string): Promise<
 }
 
 export async function readHoldings(context: CliContext, facts: ClusterFacts): Promise<Holdings> {
-  const api = context.api();
   const { ID } = facts.node;
-  const repositories = await api.call<FolderRepository[]>("/skep/v1/volumes/backup/folders");
   // The engine comes first: a copy that is set aside in between is then known under both names.
   const listed = await askEngine<{ Volumes: ApiVolume[] | null }>(context, ID, "/volumes");
   return {
-    repositories: repositories.filter(({ NodeID }) => NodeID === ID),
     engineVolumes: listed === undefined ? mountedVolumes(facts) : (listed.Volumes ?? []),
     copies: await readCopies(context, facts),
     mounts: await readMounts(context, facts),
     builtImages: await readBuiltImages(context, facts),
-    keptImages: await api.call<string[]>(`/skep/v1/images/missing?node=${ID}`),
+    ...(await readStores(context, ID)),
+  };
+}
+
+/** The managers know these without the node. */
+export async function readStores(
+  { api }: CliContext,
+  nodeId: string,
+): Promise<Pick<Holdings, "repositories" | "keptImages">> {
+  const repositories = await api().call<FolderRepository[]>("/skep/v1/volumes/backup/folders");
+  return {
+    repositories: repositories.filter(({ NodeID }) => NodeID === nodeId),
+    keptImages: await api().call<string[]>(`/skep/v1/images/missing?node=${nodeId}`),
   };
 }
 
