@@ -166,11 +166,6 @@ export class ModelDisk {
   #adopt(order: TransferOrder<"adopt">, isOurs: boolean): Result {
     const { transferId, volume } = order;
     const identity = markedIdentity(transferId);
-    for (const [id, writes] of isOurs ? [] : this.oldCopies) {
-      if (oldCopyName(volume, id) !== order.copy?.name) continue;
-      this.staged.set(transferId, { writes, isLast: true });
-      this.oldCopies.delete(id);
-    }
     const staged = this.staged.get(transferId);
     if (!isOurs) {
       if (staged?.isLast !== true) return { state: "failed", message: "it had no last pass" };

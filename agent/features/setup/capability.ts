@@ -1,8 +1,8 @@
 /** Tells the leader when a node whose reboot is overdue can take its tasks back. */
 import { LATE_REBOOT_TOPIC } from "../../../shared/features/setup/late-reboot-topic.ts";
 import type { Capability } from "../../capability/capability.ts";
-import { watchQuiet } from "./quiet-loop.ts";
 import { runsPackageManager } from "./package-manager-driver.ts";
+import { watchQuiet } from "./quiet-loop.ts";
 
 export const lateReboot: Capability = {
   name: "late-reboot",

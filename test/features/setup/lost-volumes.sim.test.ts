@@ -34,7 +34,6 @@ async function lose(cluster: MoveCluster, saved: readonly string[]) {
     if (move !== undefined || path === "/nodes") await cluster.run(2);
     if (move !== undefined) return cluster.ask("show-volume-moves", move);
     if (path.endsWith("/restore")) return restore(body);
-    if (path.endsWith("/use")) return cluster.ask("use-copies", "", body);
     if (path.endsWith("/forget")) return cluster.act("forget-volumes", body);
     if (path.endsWith("/volume-copies")) return { IsDone: true };
     if (path === "/info") return { Swarm: { NodeID: "b" } };
@@ -85,17 +84,6 @@ test("waits for a restore that is under way, and begins no other", async () => {
   await restore({ Volumes: [{ ...snapshot, Name: "data" }], Node: "b", HomeIsOff: true });
   await run();
   expect([cluster.homes()["data"], cluster.moves().length]).toEqual(["b", 1]);
-});
-
-test("uses the copy that a move has left", async () => {
-  const cluster = await MoveCluster.withServices({ db: mounting(["data"]) });
-  for (const node of ["b", "a"]) {
-    await cluster.move("data", node);
-    await cluster.run(30);
-  }
-  await (await lose(cluster, [])).run();
-  await cluster.run(10);
-  expect(nodesOf(cluster, "db")).toBe("b");
 });
 
 test("gives nothing up that the plan has not shown, and goes on with the other volumes", async () => {

@@ -4,20 +4,16 @@ import type { VolumeReport, VolumeSource } from "../../../../shared/domain/api/v
 import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
-import type { SnapshotReport } from "../../../../shared/features/volume-backups/backup-report.ts";
+import type {
+  FolderRepository,
+  SnapshotReport,
+} from "../../../../shared/features/volume-backups/backup-report.ts";
 import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
 import { formatSecond } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
 import { nameOf } from "../nodes.ts";
-import {
-  type ClusterFacts,
-  type Holdings,
-  homesOn,
-  isFolder,
-  servicesOn,
-  usersOf,
-} from "../retire/facts.ts";
+import { type ClusterFacts, homesOn, isFolder, servicesOn, usersOf } from "../retire/facts.ts";
 import { isDataPath, type LeftData, mountsOf } from "../retire/left-data.ts";
 
 /** What a volume's repository has answered. */
@@ -219,20 +215,8 @@ function anchorObstacle(facts: ClusterFacts, group: readonly VolumeStep[]): stri
   return `The newest data of ${names.join(", ")} ${why}. Run the command that \`skep volume ls\` advises first.`;
 }
 
-/** What the cluster has kept on the node besides volumes. */
-export function storeLosses(
-  { node }: ClusterFacts,
-  { repositories, keptImages }: Pick<Holdings, "repositories" | "keptImages">,
-): readonly LeftData[] {
-  const texts = [
-    ...repositories.map(({ Volume, Secret }) => {
-      const owner = Volume === CLUSTER_REPOSITORY ? "the cluster" : Volume;
-      return `The backups of ${owner} in the folder that the secret ${Secret} names, unless that is another machine's disk.`;
-    }),
-    ...keptImages.map(
-      (image) =>
-        `The image ${image}, unless another manager has fetched it from ${nameOf(node)}. Build or load it again.`,
-    ),
-  ];
-  return texts.map((text) => ({ key: text, text, isOnlyCopy: false }));
+export function lostRepository({ Volume, Secret }: FolderRepository): LeftData {
+  const owner = Volume === CLUSTER_REPOSITORY ? "the cluster" : Volume;
+  const text = `The backups of ${owner} in the folder that the secret ${Secret} names, unless that is another machine's disk.`;
+  return { key: `repository ${Secret} ${Volume}`, text, isOnlyCopy: false };
 }

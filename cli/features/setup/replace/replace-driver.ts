@@ -25,12 +25,12 @@ import {
   oldCopyObstacles,
 } from "../retire/obstacles.ts";
 import { planRetirement, refusalOf } from "../retire/plan.ts";
-import { readCluster, readHoldings, readStores } from "../retire/read-driver.ts";
+import { readCluster, readHoldings, readRepositories } from "../retire/read-driver.ts";
 import { AGAIN, handOver, readProblems, updatePatiently } from "../retire/retire-driver.ts";
 import { type Planned, planMachines, rememberLogin } from "../setup-driver.ts";
 import { awaitSteady } from "../steady-driver.ts";
 import { readCluster as readMembers } from "../survey/facts-driver.ts";
-import { lossesOf, stepObstacles, storeLosses, volumeSteps } from "./lost-data.ts";
+import { lossesOf, lostRepository, stepObstacles, volumeSteps } from "./lost-data.ts";
 import { inherit, oldNamesake, type Place, placeOf, type Successor, withPlace } from "./place.ts";
 import { type DataPlan, leftText, type Replacement, replacementText } from "./plan-text.ts";
 import {
@@ -133,8 +133,8 @@ async function planData(
   if (isDown(node)) {
     const readings = await readBackups(context, facts);
     const steps = volumeSteps(facts, readings);
-    const stores = await readStores(context, node.ID);
-    const left = [...lossesOf(facts, steps), ...storeLosses(facts, stores)];
+    const repositories = await readRepositories(context, node.ID);
+    const left = [...lossesOf(facts, steps), ...repositories.map(lostRepository)];
     return { obstacles: stepObstacles(facts, steps), left, steps, readings };
   }
   const nothing = { left: [], steps: [], readings: new Map() };

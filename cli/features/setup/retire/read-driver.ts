@@ -69,20 +69,18 @@ export async function readHoldings(context: CliContext, facts: ClusterFacts): Pr
     copies: await readCopies(context, facts),
     mounts: await readMounts(context, facts),
     builtImages: await readBuiltImages(context, facts),
-    ...(await readStores(context, ID)),
+    repositories: await readRepositories(context, ID),
+    keptImages: await context.api().call<string[]>(`/skep/v1/images/missing?node=${ID}`),
   };
 }
 
 /** The managers know these without the node. */
-export async function readStores(
+export async function readRepositories(
   { api }: CliContext,
   nodeId: string,
-): Promise<Pick<Holdings, "repositories" | "keptImages">> {
-  const repositories = await api().call<FolderRepository[]>("/skep/v1/volumes/backup/folders");
-  return {
-    repositories: repositories.filter(({ NodeID }) => NodeID === nodeId),
-    keptImages: await api().call<string[]>(`/skep/v1/images/missing?node=${nodeId}`),
-  };
+): Promise<readonly FolderRepository[]> {
+  const all = await api().call<FolderRepository[]>("/skep/v1/volumes/backup/folders");
+  return all.filter(({ NodeID }) => NodeID === nodeId);
 }
 
 /** Undefined for what the engine lacks, and on a node whose tasks are processes. */
