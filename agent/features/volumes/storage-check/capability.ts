@@ -1,5 +1,4 @@
 /** Checks that tasks have the storage that they should have: before they start, and while they run. */
-import { stat } from "node:fs/promises";
 import { join } from "node:path";
 import type { TaskStatus } from "../../../../shared/domain/objects.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
@@ -14,7 +13,7 @@ import type { TaskHooks } from "../../../task/task-hooks.ts";
 import { HOST_DISK } from "../../../volumes/folder-driver.ts";
 import { watchAccess } from "./access-loop.ts";
 import { InheritedMounts } from "./inherited-driver.ts";
-import { isStillWritten, lookAtSource, readMountTable, usersOf } from "./look-driver.ts";
+import { isStillWritten, lookAtSource, readMountTable, rightsAt, usersOf } from "./look-driver.ts";
 import { SourceNotes } from "./notes-driver.ts";
 import { asMounted, sourceOf, type Volumes } from "./sources-driver.ts";
 import { MountWatch, type WatchPorts } from "./watch-loop.ts";
@@ -133,9 +132,8 @@ function watcherOf(
       };
       void new MountWatch(ports, mount, watch.signal).run();
       if (mount.ReadOnly) continue;
-      // The root of a local mount stays in the kernel's memory, so `stat` does not hang.
       const report = reporterFor(`${id} ${index} access`);
-      void watchAccess({ ...common, rightsAt: stat, usersOf, report }, mount, watch.signal);
+      void watchAccess({ ...common, rightsAt, usersOf, report }, mount, watch.signal);
     }
   };
   const run = async (): Promise<void> => {

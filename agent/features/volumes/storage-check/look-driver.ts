@@ -1,10 +1,10 @@
 /** Reads the kernel's tables of mounts, and looks at the source of a mount. */
-import { lstat, opendir, readFile } from "node:fs/promises";
+import { lstat, opendir, readFile, stat } from "node:fs/promises";
 import { followLinks, hostRoot } from "../../../../shared/node/host-root.ts";
 import { seePath } from "../../../../shared/node/look-at-path.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { type PathJob, pathJob } from "../../../paths/jobs-driver.ts";
-import { parseUser, type User } from "./access.ts";
+import { parseUser, type Rights, type User } from "./access.ts";
 import type { SeenSource } from "./decisions.ts";
 
 /** The reads that are under way. All mounts of a node ask for the host's table at the same time. */
@@ -16,6 +16,11 @@ export function readMountTable(pid?: number): Promise<string> {
     const file = `/proc/${pid ?? (hostRoot() === "" ? "self" : 1)}/mountinfo`;
     return readFile(file, "utf8").finally(() => reads.delete(pid));
   });
+}
+
+/** Needs no path job: the root of a local mount stays in the kernel's memory. */
+export function rightsAt(mountPoint: string): Promise<Rights> {
+  return stat(mountPoint);
 }
 
 /** Returns the users of a process and its descendants, without those that end meanwhile. */
