@@ -26,6 +26,7 @@ import { keepVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
 import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
 import { adoptVolumes } from "./found-volumes.ts";
+import { hiddenNames, warnOfHiddenNames } from "./hidden-names.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
 import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
 import { guardMovedTags } from "./moved-tags.ts";
@@ -88,9 +89,11 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
     .flatMap((service) => follower(write, service, files));
   const changed = [...wanted.filter((one) => !isUnchanged(one)), ...followers];
   noteOrigin(write, deploy, changed);
+  const hiddenBefore = hiddenNames(tx, stack);
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   refuseOvertaken(write, later, (name) => listed.has(nameKey(name)));
   guardMovedTags(write, wanted, deploy);
+  warnOfHiddenNames(write, hiddenBefore);
   adoptVolumes(tx, stack, deploy.found);
   const leaving = settleStackMounts(write, {
     changes: changesOf(write, changed, deploy),
