@@ -49,7 +49,7 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
     ],
     "postgres-ha": [
       "features/postgres-ha/scenario.ts",
-      "deploys the stack of a replicated PostgreSQL, and updates, cuts, empties, repairs and restores it under writes",
+      "deploys the stack of a replicated PostgreSQL, and updates, cuts, freezes, empties, repairs, imports and recovers it under writes",
     ],
     daily: [
       "features/daily/scenario.ts",

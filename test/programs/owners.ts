@@ -93,6 +93,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     onHosts: "copyProject(",
     scenarios: ["postgres-ha", "plugs"],
     paths: ["deploy/stacks/postgres-ha/"],
+    tests: conformance("postgres-ha/archive", "postgres-ha/scripts"),
   },
   problems: {
     onHosts: "[data-problem]",

@@ -1,5 +1,5 @@
 # PostgreSQL on three machines, of which any one may fail. See docs/guides/postgres-ha.md.
-# Applications on the network `default` connect to db:5432, as the user `app`, to the database `app`.
+# Applications on the network `default` connect to STACK_db:5432, as the user `app`, to the database `app`.
 
 x-image: &image
   image: ${COMPOSE_PROJECT_NAME}-postgres
@@ -17,12 +17,20 @@ services:
     <<: *member
     command: [member, db]
     hostname: "db{{.Task.Slot}}"
-    networks: [default, members]
+    # Only compose.archive.yaml can restore, and it empties this variable.
+    environment: { LACKS_ARCHIVE: "${RESTORE_FROM:+yes}" }
+    networks: [default, members, metrics]
     secrets: [admin_password, app_password, replication_password]
     configs:
       - { source: patroni, target: /etc/patroni.yml }
     volumes: ["db:/data"]
     shm_size: 256m
+    # Keepalives pause while an answer is unacknowledged. This gives up on such a client after 25 s.
+    # PostgreSQL's tcp_user_timeout would also cut off a client that only reads slowly.
+    sysctls: { net.ipv4.tcp_retries2: 6 }
+    # Lets a primary whose disk hangs end its clients' connections. The member is not root, so it gains
+    # only the system call pidfd_getfd, for its own processes.
+    cap_add: [SYS_PTRACE]
     pre_stop:
       - command: [member, hand-over]
     stop_grace_period: 2m
@@ -36,8 +44,13 @@ services:
         # Connections to a lost primary end before Patroni has elected the next one.
         skep.failover: 10s
         skep.volume.replicated: "on"
+        skep.backup: none
         # A new member copies the whole database before it is healthy.
         skep.start.timeout: 24h
+        prometheus.scrape: "true"
+        prometheus.port: "8010"
+        prometheus.job: postgres-ha
+        prometheus.network: ${COMPOSE_PROJECT_NAME}_metrics
 
   # Patroni elects the primary here. etcd has no password, so only the members may reach it.
   etcd:
@@ -57,6 +70,7 @@ services:
         skep.lb.check.standby: 2381/readyz
         skep.lb.serve: one
         skep.volume.replicated: "on"
+        skep.backup: none
         skep.start.timeout: 24h
 
   # Only this service's volume is backed up. It holds the last dump.
@@ -78,6 +92,8 @@ services:
 networks:
   default: { attachable: true }
   members: { internal: true }
+  # For Prometheus. etcd is not on this network.
+  metrics: { attachable: true }
 
 volumes:
   db: { name: "${COMPOSE_PROJECT_NAME}_db{{.Task.Slot}}" }

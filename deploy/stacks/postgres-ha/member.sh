@@ -8,6 +8,7 @@ JOINED=/dev/shm/joined # lasts as long as the container runs
 UNCOMPARED=/dev/shm/uncompared
 EMPTY_PORT=8009
 KEYS=/service/postgres
+CONTROL=/data/postgres/global/pg_control
 
 passes() { curl --silent --fail --max-time 5 --output /dev/null "$1"; }
 ask_etcd() { etcdctl --endpoints etcd1:2379,etcd2:2379,etcd3:2379 --command-timeout 3s "$@"; }
@@ -42,6 +43,15 @@ replace_in_etcd() {
     ask_etcd member add "$NAME" --peer-urls "$1"
 }
 
+check_owner() {
+  local owner
+  owner=$(stat --format %u:%g /data)
+  [ -w /data ] || [ "${owner%:*}" = "$UID" ] || {
+    echo "the volume belongs to $owner, but this image runs as $UID. Set POSTGRES_UID and POSTGRES_GID in the Dockerfile" >&2
+    false
+  }
+}
+
 run_etcd() {
   local state=new peer=http://$NAME:2380
   if [ ! -d /data/etcd/member/wal ] && finds_cluster ask_etcd get any-key; then
@@ -64,6 +74,7 @@ s = socket(AF_INET, SOCK_DGRAM); s.connect(("etcd", 2379)); print(s.getsockname(
 }
 
 # Patroni keeps a name's address for ten minutes, and each task has a new one. So it gets no names.
+# shellcheck disable=SC2034 # set -a exports the variables
 configure_patroni() {
   local address
   address=$(</dev/shm/address)
@@ -90,25 +101,66 @@ claim_address() {
   done
 }
 
+has_archive() { [ -n "${PGBACKREST_STANZA-}" ]; }
+
+# A copy gets that file last. After a power cut, it may be empty or hold only zeros.
+has_data() { [ -e $CONTROL ] && ! cmp --silent --bytes "$(stat --format %s $CONTROL)" $CONTROL /dev/zero; }
+
+# Patroni's way to make a standby. The copy gets its name only when all of it is on the disk.
+copy_from() {
+  rm -rf /data/copying
+  pg_basebackup --pgdata /data/copying --wal-method stream --checkpoint fast --dbname "$1"
+  mv --no-target-directory /data/copying /data/postgres
+}
+
+fill_empty_member() {
+  [ -z "${LACKS_ARCHIVE-}" ] || { echo "RESTORE_FROM needs COMPOSE_FILE=compose.yaml:compose.archive.yaml" >&2 && exit 1; }
+  # Patroni would wait for ever with a copy that broke off.
+  if [ -e /data/postgres ]; then rm -rf /data/unfinished && mv /data/postgres /data/unfinished; fi
+  # With an archive, db1 begins alone, because it may have to restore.
+  if finds_cluster has_key initialize || { has_archive && [ "$NAME" != db1 ]; }; then
+    # Otherwise this member would create a database if etcd is emptied before it has its copy.
+    echo "bootstrap: null" >/dev/shm/patroni/2.yml
+    return
+  fi
+  if has_archive; then archive restore-if-asked; fi
+  has_data || echo "creating a new database"
+}
+
 run_db() {
   until own_address >/dev/shm/address; do echo "waiting for the name etcd" && sleep 1; done
   configure_patroni
   secret app_password >/dev/null
   until claim_address &>/dev/null; do echo "waiting for etcd" && sleep 1; done
   mkdir -p /dev/shm/patroni && cp /etc/patroni.yml /dev/shm/patroni/1.yml
-  if [ ! -e /data/postgres/global/pg_control ]; then
-    # A copy gets that file last, and Patroni would wait for ever with one that broke off.
-    if [ -e /data/postgres ]; then rm -rf /data/unfinished && mv /data/postgres /data/unfinished; fi
-    if finds_cluster has_key initialize; then
-      # Otherwise this member would create a database if etcd is emptied before it has its copy.
-      echo "bootstrap: null" >/dev/shm/patroni/2.yml
-    else
-      echo "creating a new database"
-    fi
-  fi
+  # Patroni reads these files in the order of their names, so patroni.yml can overrule this one.
+  if has_archive; then cat >/dev/shm/patroni/0.yml; fi <<'YAML'
+postgresql:
+  parameters:
+    archive_mode: always
+    archive_command: "archive push %p # pgbackrest wants to find its name here"
+    archive_timeout: 45s
+YAML
+  has_data || fill_empty_member
   # This holds for an empty member too, which may copy the data of one that is behind.
   has_key sync || touch $UNCOMPARED
-  exec patroni /dev/shm/patroni
+  exec supervisor.py /dev/shm/patroni
+}
+
+# A slot that has passed max_slot_wal_keep_size never keeps WAL again, even for a new copy of its
+# member. Patroni creates a slot again once it is gone.
+drop_invalid_slots() {
+  psql --quiet --output /dev/null <<'SQL'
+SELECT pg_terminate_backend(active_pid, 1000), pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+WHERE slot_name ~ '^db[0-9]+$' AND invalidation_reason IS NOT NULL
+SQL
+}
+
+upkeep() {
+  if has_archive; then archive back-up-when-due & fi
+  while sleep 10; do
+    if [ -e $JOINED ] && pg_isready --quiet; then drop_invalid_slots || true; fi
+  done
 }
 
 # An emptied etcd has forgotten who has all commits, and Patroni would promote the first member that
@@ -147,8 +199,10 @@ SQL
 }
 
 case ${1-} in
-  db) run_db ;;
-  etcd) run_etcd ;;
+  db) check_owner; run_db ;;
+  etcd) check_owner; run_etcd ;;
+  copy) copy_from "$(printf '%s\n' "$@" | sed -n 's/^--connstring=//p')" ;;
+  upkeep) upkeep ;;
   health) check_health ;;
   may-promote) may_promote ;;
   set-up) set_up "$2" ;;
@@ -156,5 +210,5 @@ case ${1-} in
   hand-over) if passes "$(api)/primary"; then psql --command CHECKPOINT; fi ;;
   psql) PGPASSWORD=$(secret admin_password) exec psql --host db "${@:2}" ;;
   ctl) configure_patroni && exec patronictl --config-file /etc/patroni.yml "${@:2}" ;;
-  *) echo "usage: member db | etcd | health | may-promote | set-up URL | hand-over | psql | ctl COMMAND" >&2 && exit 2 ;;
+  *) echo "usage: member db | etcd | copy | upkeep | health | may-promote | set-up URL | hand-over | psql | ctl COMMAND" >&2 && exit 2 ;;
 esac

@@ -36,7 +36,8 @@ postgresql:
   use_unix_socket_repl: true
   # A former primary that can't be rewound copies the data from the present one.
   remove_data_directory_on_rewind_failure: true
-  basebackup: { checkpoint: fast }
+  create_replica_methods: [copy]
+  copy: { command: member copy }
   authentication:
     superuser: { username: postgres }
     replication: { username: replicator }
@@ -52,3 +53,8 @@ postgresql:
     wal_retrieve_retry_interval: 500ms
     # A stopping primary waits this long for a standby that is lost, and nobody writes meanwhile.
     wal_sender_timeout: 15s
+    # The session of a client that has died ends after 30 s, even while it runs a query.
+    tcp_keepalives_idle: 10
+    tcp_keepalives_interval: 5
+    tcp_keepalives_count: 4
+    client_connection_check_interval: 2s

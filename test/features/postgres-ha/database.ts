@@ -1,6 +1,7 @@
 /** A deployed copy of the stack, and a client on host-1 that records each confirmed write. */
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { SKEP } from "../../lib/cluster.ts";
 import type { Host } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
@@ -19,11 +20,13 @@ export class Database {
   readonly name: string;
   readonly folder: string;
 
-  constructor(stage: Stage, name: string) {
+  /** @param project another version of the stack's folder */
+  constructor(stage: Stage, name: string, project?: string) {
     this.stage = stage;
     this.name = name;
-    // Each copy has the same folder name, so only the stack's name tells them apart.
-    this.folder = copyProject(stage.hosts.folder, "postgres-ha");
+    // All copies have the same folder, so only the stack's name tells them apart.
+    this.folder = join(stage.hosts.folder, "pg");
+    if (!existsSync(this.folder)) copyProject(stage.hosts.folder, "pg", project);
   }
 
   /** Runs `skep` in the project's folder. The command must succeed. */
@@ -41,10 +44,13 @@ export class Database {
     return manager.runLong(COMMAND_MS, "env", "-C", this.folder, ...shell);
   }
 
-  /** Deploys the stack, and starts a container `NAME-app` on the applications' network. */
-  async up(): Promise<void> {
+  /**
+   * Deploys the stack, and starts a container `NAME-app` on the applications' network.
+   * @param variables assignments for the shell
+   */
+  async up(variables = ""): Promise<void> {
     const { name } = this;
-    await this.skep("up", name);
+    await this.type(`set -a; ${variables}\nskep up ${name}`);
     const run = ["run", "--detach", "--name", `${name}-app`, "--network", `${name}_default`];
     await this.stage.manager.dockerOk(...run, `${name}-postgres`, "sleep", "infinity");
   }
@@ -55,6 +61,10 @@ export class Database {
 
   sql(statement: string): Promise<string> {
     return this.inApp("psql", APP_URL, "-qAtc", statement);
+  }
+
+  async problems() {
+    return JSON.parse((await this.stage.skep("status", "--json")).stdout).problems;
   }
 
   members(): Promise<readonly Container[]> {
@@ -149,7 +159,8 @@ export class Database {
 
   /** The ends of the members' logs, and the client's last errors. */
   async describe(): Promise<string> {
-    const all = [...(await this.members()), ...(await this.stage.containers(`${this.name}_etcd`))];
+    const services = ["db", "etcd", "archive"].map((service) => `${this.name}_${service}`);
+    const all = (await Promise.all(services.map((one) => this.stage.containers(one)))).flat();
     const logs = all.map(async ({ host, id }) => {
       const log = await host.run("docker", "-H", host.engineAddress, "logs", "--tail", "25", id);
       return `--- ${host.name} ${id}\n${(log.stdout + log.stderr).replace(/^(.{200}).+/gm, "$1")}`;
@@ -165,4 +176,9 @@ export function inside({ host, id }: Container, ...command: readonly string[]): 
 
 export function asAdmin(member: Container, statement: string): Promise<string> {
   return inside(member, "psql", "-qAtc", statement);
+}
+
+export async function logOf({ host, id }: Container): Promise<string> {
+  const { stdout, stderr } = await host.run("docker", "-H", host.engineAddress, "logs", id);
+  return stdout + stderr;
 }

@@ -7,17 +7,17 @@ import { expect, onTestFinished, test } from "vitest";
 
 const SCRIPT = new URL("../../../deploy/stacks/postgres-ha/member.sh", import.meta.url);
 const KEYS = "service/postgres";
-const DATA = { "data/postgres/global/pg_control": "" };
+const DATA = { "data/postgres/global/pg_control": "control" };
 const PROGRAMS = {
   etcdctl: 'key=.$last; if [ "$5" = del ]; then rm "$key"; elif [ -e "$key" ]; then cat "$key"; fi',
   curl: '[ -e "empty/$last" ]',
   pg_isready: '[ -e "up/$last" ]',
   python3: "echo 10.0.1.5",
   // That file ends the script's background job.
-  patroni: 'cat "$1"/*.yml; touch dev/shm/joined',
+  "supervisor.py": 'cat "$1"/*.yml; touch dev/shm/joined',
 };
 
-function memberWith(files: Readonly<Record<string, string>>) {
+function memberWith(files: Readonly<Record<string, string>>, variables = {}) {
   const root = mkdtempSync(join(tmpdir(), "skep-member-"));
   onTestFinished(() => rmSync(root, { recursive: true }));
   const write = (path: string, text = ""): void => {
@@ -25,7 +25,8 @@ function memberWith(files: Readonly<Record<string, string>>) {
     writeFileSync(join(root, path), text, { mode: 0o755 });
   };
   const script = readFileSync(SCRIPT, "utf8");
-  write("member", script.replace(/\/(dev\/shm|data|etc|run)\//g, `${root}$&`));
+  write("member", script.replace(/\/(dev\/shm|data|etc|run)\b/g, `${root}$&`));
+  write("data/lost+found");
   write("dev/shm/address");
   write("etc/patroni.yml", "bootstrap: {}\n");
   for (const name of ["admin", "app", "replication"]) write(`run/secrets/${name}_password`, "x");
@@ -33,8 +34,8 @@ function memberWith(files: Readonly<Record<string, string>>) {
     write(`bin/${name}`, `#!/bin/bash\nfor last; do :; done\n${text}`);
   for (const [path, text] of Object.entries(files)) write(path, text);
   const env = { PATH: `${root}/bin:/usr/bin:/bin`, HOSTNAME: "db3", TMPDIR: root };
-  const run = (command: string) =>
-    spawnSync("bash", ["member", command], { cwd: root, env, encoding: "utf8", timeout: 60_000 });
+  const options = { cwd: root, env: { ...env, ...variables }, encoding: "utf8", timeout: 60_000 };
+  const run = (command: string) => spawnSync("bash", ["member", command], options);
   return { run, write, list: (path: string) => readdirSync(join(root, path)) };
 }
 
@@ -54,6 +55,42 @@ test("an empty member can create a database only if it has seen all three empty"
   expect(joins.run("db").stdout).toMatch(/bootstrap: null\n$/);
   const founds = memberWith({ "empty/db1:8009": "", "empty/db2:8009": "", "empty/db3:8009": "" });
   expect(founds.run("db").stdout).toMatch(/creating a new database\nbootstrap: {}\n$/);
+});
+
+test.each([
+  ["empty", ""],
+  ["only zeros", "\0".repeat(8192)],
+])("a member sets a copy aside whose pg_control is %s", (_what, control) => {
+  const files = { "data/postgres/global/pg_control": control, [`${KEYS}/initialize`]: "1" };
+  const member = memberWith(files);
+  expect(member.run("db").stdout).toMatch(/bootstrap: null\n$/);
+  expect(member.list("data")).toEqual(["lost+found", "unfinished"]);
+});
+
+test("a copy that breaks off leaves the member empty", () => {
+  const copies = (code: number) => {
+    const member = memberWith({ "bin/pg_basebackup": `#!/bin/bash\nmkdir "$2"; exit ${code}` });
+    member.run("copy");
+    return member.list("data").includes("postgres");
+  };
+  expect([copies(1), copies(0)]).toEqual([false, true]);
+});
+
+test("with an archive, only the first member restores or creates the database", () => {
+  const files = {
+    ...{ "empty/db1:8009": "", "empty/db2:8009": "", "empty/db3:8009": "" },
+    "bin/archive": "#!/bin/bash\nmkdir -p data/postgres/global; echo restored | tee $_/pg_control",
+  };
+  const said = (HOSTNAME: string) =>
+    memberWith(files, { HOSTNAME, PGBACKREST_STANZA: "pg" })
+      .run("db")
+      .stdout.match(/restored|creating|bootstrap: null/g);
+  expect([said("db1"), said("db2")]).toEqual([["restored"], ["bootstrap: null"]]);
+});
+
+test("a restore without the archive's Compose file creates no empty database", () => {
+  const { status, stderr } = memberWith({}, { LACKS_ARCHIVE: "yes" }).run("db");
+  expect([status, stderr]).toEqual([1, expect.stringMatching(/needs COMPOSE_FILE/)]);
 });
 
 test("after etcd's loss, a member is promoted only by an election among all", () => {

@@ -6,7 +6,7 @@ import { addressFlags } from "../../lib/cluster.ts";
 import type { Host } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
 import type { Container } from "../volumes/sequences/stage.ts";
-import { asAdmin, type Database, inside, SETTLE_MS, type Step } from "./database.ts";
+import { asAdmin, type Database, inside, logOf, SETTLE_MS, type Step } from "./database.ts";
 import { SECRETS } from "./stack.ts";
 
 const ELECTION_MS = 3 * SETTLE_MS;
@@ -23,13 +23,7 @@ async function membersByName(db: Database): Promise<Record<string, Container>> {
   );
 }
 
-async function logOf({ host, id }: Container): Promise<string> {
-  const { stdout, stderr } = await host.run("docker", "-H", host.engineAddress, "logs", id);
-  return stdout + stderr;
-}
-
-const reinit: Step = async (db) => {
-  const [standby] = (await db.roles()).standbys;
+async function reinit(db: Database, standby: Container): Promise<string> {
   const sinceMs = Date.now();
   await inside(standby, "touch", "/data/postgres/old");
   await db.type(`skep exec pg_db member ctl reinit postgres ${await nameOf(standby)} --force`);
@@ -38,6 +32,50 @@ const reinit: Step = async (db) => {
   );
   await db.whole();
   return `a standby copies its data again, and writes pause for ${await db.gapSince(sinceMs)} s`;
+}
+
+const lostSlot: Step = async (db) => {
+  const { primary, standbys } = await db.roles();
+  const name = await nameOf(standbys[0]);
+  const slot = (column: string) =>
+    asAdmin(primary, `SELECT ${column} FROM pg_replication_slots WHERE slot_name = '${name}'`);
+  const configure = async (change: string) => {
+    await asAdmin(primary, `ALTER SYSTEM ${change}`);
+    await asAdmin(primary, "SELECT pg_reload_conf()");
+  };
+  const pid = await asAdmin(standbys[0], "SELECT pid FROM pg_stat_wal_receiver");
+  await inside(standbys[0], "bash", "-c", `kill -STOP ${pid}`);
+  await configure("SET max_slot_wal_keep_size = 16");
+  await eventually("the slot has been invalidated", SETTLE_MS, async () => {
+    await asAdmin(
+      primary,
+      "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal();".repeat(5),
+    );
+    await asAdmin(primary, "CHECKPOINT");
+    return (await logOf(primary)).includes(`invalidating obsolete replication slot "${name}"`);
+  });
+  await configure("RESET max_slot_wal_keep_size");
+  await inside(standbys[0], "bash", "-c", `kill -CONT ${pid}`);
+  await reinit(db, standbys[0]);
+  await eventually("the slot keeps WAL again", SETTLE_MS, async () => {
+    assert.equal(await slot("active, wal_status"), "t|reserved");
+    return true;
+  });
+  return "a standby whose slot was invalidated gets a new copy and a new slot";
+};
+
+const tornCopy: Step = async (db) => {
+  const [standby] = (await db.roles()).standbys;
+  const { host, id } = standby;
+  const data = host.file(`${host.engineRoot}/volumes/pg_${await nameOf(standby)}/_data`);
+  await host.engine("pause", id);
+  writeFileSync(join(data, "postgres/global/pg_control"), "");
+  await host.engine("kill", id);
+  await eventually("the member has a new copy", ELECTION_MS, async () => {
+    const next = (await db.members()).find((one) => one.host === host && one.id !== id);
+    return /replica has been created/.test(await logOf(next));
+  });
+  return "a member with an empty pg_control copies the data again";
 };
 
 const passwords: Step = async (db) => {
@@ -181,7 +219,9 @@ async function twoLost(db: Database, last: "the primary" | "a standby"): Promise
 }
 
 export const RECIPES: Readonly<Record<string, Step>> = {
-  reinit,
+  reinit: async (db) => reinit(db, (await db.roles()).standbys[0]),
+  "lost-slot": lostSlot,
+  "torn-copy": tornCopy,
   passwords,
   "empty-etcd": emptyEtcd,
   failover,

@@ -16,10 +16,14 @@ import { cpSync, linkSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync }
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { runCommand } from "../../lib/cluster.ts";
+import { aptRepository, aptSources, serveRepositories } from "../../lib/hosts/apt-repository.ts";
 import { BUILD_TIMEOUT_MS, type DebianRelease, debianRoot } from "../../lib/hosts/debian.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
+import type { Hosts } from "../../lib/hosts.ts";
 
-const PROJECT = fileURLToPath(new URL("../../../deploy/stacks/postgres-ha", import.meta.url));
+export const PROJECT = fileURLToPath(
+  new URL("../../../deploy/stacks/postgres-ha", import.meta.url),
+);
 const DOCKERFILE = readFileSync(join(PROJECT, "Dockerfile"), "utf8");
 const [, FROM = ""] = /^FROM (\S+)/.exec(DOCKERFILE) ?? [];
 const [, PACKAGES = ""] = /--no-install-recommends \\\n +(.*) \\\n/.exec(DOCKERFILE) ?? [];
@@ -30,6 +34,13 @@ export const BASE_SYSTEM: DebianRelease = {
   works: "etcd --version",
 };
 
+/** Stands in for the Dockerfile's base image. Like that one, it has no user above 99 but nobody. */
+const SLIM: DebianRelease = {
+  suite: "trixie",
+  packages: ["passwd", "tzdata"],
+  works: "apt-get --version",
+};
+
 export const SECRETS = {
   admin_password: `admin's "own": $pass\\word`,
   app_password: "app-secret",
@@ -38,30 +49,51 @@ export const SECRETS = {
 };
 export const APP_URL = `postgresql://app:${SECRETS.app_password}@db/app`;
 
-/**
- * Arguments: the root, and the folder for its archive. It leaves out what the stack never runs,
- * such as LLVM. Its apt-get installs nothing, and fails for a package that the image lacks.
- */
-const PACK = `
+/** Arguments: the root, and the folder for its archive. The files in `.` replace the root's. */
+const pack = (addFiles: string, excluded: readonly string[]): string => `
 if [ -d "$2" ]; then touch "$2"; exit; fi
 rm -rf "$2.partial"
-mkdir -p "$2.partial/usr/local/bin"
-cd "$2.partial"
+mkdir -p "$2.partial/added/etc"
+cd "$2.partial/added"
+${addFiles}
+find . -type f >../added.txt
+tar -C "$1" -cf ../base.tar --exclude-from="$PWD/../added.txt" --exclude='./dev/*' --exclude='./var/cache/*' \\
+  ${excluded.map((pattern) => `--exclude='${pattern}'`).join(" ")} .
+tar -rf ../base.tar -T ../added.txt
+cd / && rm -r "$2.partial"/added*
+mv "$2.partial" "$2"
+`;
+
+/** What the stack never runs. The nodes get a smaller image without it. */
+const UNUSED = ["libLLVM*", "libz3*", "llvmjit*", "bitcode", "etcdutl"];
+
+/** Its apt-get fails for a package that the image lacks, and adds only the user of postgresql-common. */
+const PACK_INSTALLED = pack(
+  `mkdir -p usr/local/bin
 cat >usr/local/bin/apt-get <<'END'
 #!/bin/sh
 for word; do
   case $word in update | install | -*) ;; *) dpkg-query --show "$word" || exit ;; esac
 done
+id postgres || { groupadd --gid 103 postgres && useradd --system --uid 101 --gid 103 postgres; }
 END
 chmod 755 usr/local/bin/apt-get
-tar -C "$1" -cf base.tar --exclude='./dev/*' --exclude='./var/cache/*' --exclude='./var/lib/apt/*' \\
-  --exclude='./var/lib/postgresql/*' --exclude='./var/lib/dpkg/info/*' --exclude='libLLVM*' \\
-  --exclude='libz3*' --exclude='llvmjit*' --exclude=bitcode --exclude=man --exclude=i18n \\
-  --exclude=gconv --exclude=etcdutl --exclude='libapt-*' --exclude=sqv --exclude='*perl*' .
-tar -rf base.tar ./usr/local/bin/apt-get
-rm -r usr
-mv "$2.partial" "$2"
-`;
+for file in passwd shadow group gshadow; do grep -v ^postgres: "$1/etc/$file" >etc/$file; done`,
+  [
+    ...UNUSED,
+    ...["./var/lib/apt/*", "./var/lib/postgresql/*", "./var/lib/dpkg/info/*", "man", "i18n"],
+    ...["gconv", "libapt-*", "sqv", "*perl*"],
+  ],
+);
+
+const PACK_SLIM = pack(
+  `mkdir -p etc/apt etc/dpkg/dpkg.cfg.d usr/sbin
+echo '${aptSources("postgres-ha").trim()}' >etc/apt/sources.list
+printf 'path-exclude=*/%s*\\n' ${UNUSED.map((name) => `'${name}'`).join(" ")} >etc/dpkg/dpkg.cfg.d/unused
+printf '#!/bin/sh\\nexit 101\\n' >usr/sbin/policy-rc.d
+chmod 755 usr/sbin/policy-rc.d`,
+  ["./var/lib/apt/lists/*"],
+);
 
 /** A host or a machine. It sees `folder` under the same path. */
 interface WithEngine {
@@ -73,11 +105,23 @@ interface WithEngine {
  * Gives each engine the Dockerfile's base image, with its packages. Only the managers that deploy need it: the nodes get
  * the built image, `NAME-postgres`, from Skep. The first call on a machine takes minutes.
  */
-export async function loadBaseImage(hosts: readonly WithEngine[]): Promise<void> {
-  const root = await debianRoot(BASE_SYSTEM);
-  const cache = `${root}-image-${createHash("sha256").update(PACK).digest("hex").slice(0, 12)}`;
-  const pack = [`${cache}.lock`, "sh", "-euc", PACK, "sh", root, cache];
-  const packed = await runCommand("flock", pack, { timeoutMs: BUILD_TIMEOUT_MS });
+export function loadBaseImage(hosts: readonly WithEngine[]): Promise<void> {
+  return load(hosts, BASE_SYSTEM, PACK_INSTALLED);
+}
+
+/** Gives the first host a base image without the packages. Its real apt gets them from the router. */
+export async function loadSlimImage({ first, enterRouter, folder }: Hosts): Promise<void> {
+  const repository = await aptRepository(SLIM, BASE_SYSTEM.packages);
+  const repositories = new Map([["postgres-ha", repository]]);
+  await serveRepositories({ enter: enterRouter }, join(folder, "apt"), repositories);
+  await load([first], SLIM, PACK_SLIM);
+}
+
+async function load(hosts: readonly WithEngine[], system: DebianRelease, script: string) {
+  const root = await debianRoot(system);
+  const cache = `${root}-image-${createHash("sha256").update(script).digest("hex").slice(0, 12)}`;
+  const words = [`${cache}.lock`, "sh", "-euc", script, "sh", root, cache];
+  const packed = await runCommand("flock", words, { timeoutMs: BUILD_TIMEOUT_MS });
   outputOf("this machine", ["tar", root], packed);
   // One at a time, so that no call outlasts its timeout on a busy machine.
   for (const host of hosts) {
@@ -100,10 +144,10 @@ function linkOrCopy(from: string, to: string): void {
  * Copies the project to `parent/name`, writes its secrets, and returns that folder. The backups go
  * to `parent/backups`.
  */
-export function copyProject(parent: string, name: string): string {
+export function copyProject(parent: string, name: string, project = PROJECT): string {
   const folder = join(parent, name);
   const backups = join(parent, "backups");
-  cpSync(PROJECT, folder, { recursive: true });
+  cpSync(project, folder, { recursive: true });
   for (const path of [join(folder, "secrets"), backups]) mkdirSync(path, { recursive: true });
   for (const [secret, text] of Object.entries({ ...SECRETS, backup_url: backups })) {
     writeFileSync(join(folder, "secrets", secret), `${text}\n`);

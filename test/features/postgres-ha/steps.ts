@@ -1,20 +1,19 @@
 /** The promises of docs/guides/postgres-ha.md. Each step begins and ends with a whole database. */
 import assert from "node:assert/strict";
-import { rmSync } from "node:fs";
+import { cpSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import { eventually } from "../../lib/wait.ts";
 import { type Container, ok } from "../volumes/sequences/stage.ts";
+import { APPLICATIONS } from "./applications.ts";
+import { ARCHIVE } from "./archive.ts";
 import { asAdmin, Database, inside, SETTLE_MS, type Step } from "./database.ts";
+import { DISKS } from "./disks.ts";
 import { RECIPES } from "./recipes.ts";
-import { APP_URL } from "./stack.ts";
+import { APP_URL, PROJECT } from "./stack.ts";
 
 /** Longer than Patroni's ttl, and than several runs of the health check. */
 const TROUBLE_MS = 25_000;
-
-async function problemsOf({ stage }: Database) {
-  return JSON.parse((await stage.skep("status", "--json")).stdout).problems;
-}
 
 /** A check that has not failed can't end its task, however long the trouble lasts. */
 async function assertStayHealthy(members: readonly Container[]): Promise<void> {
@@ -23,6 +22,19 @@ async function assertStayHealthy(members: readonly Container[]): Promise<void> {
   for (const { host, id } of members)
     assert.equal(await host.engine("inspect", "--format", format, id), "true healthy 0");
 }
+
+/** The scenario has deployed the folder of 0.5.0 for this step. */
+const upgrade: Step = async (db) => {
+  const ids = async () => inside((await db.roles()).primary, "sh", "-c", "id -u; id -g");
+  const before = await ids();
+  const sinceMs = Date.now();
+  cpSync(PROJECT, db.folder, { recursive: true });
+  await db.type("skep up");
+  await db.whole();
+  assert.equal(await ids(), before);
+  assert.equal(await db.sql("SHOW tcp_keepalives_idle"), "10");
+  return `the stack of 0.5.0 takes today's folder, and writes pause for ${await db.gapSince(sinceMs)} s`;
+};
 
 const writes: Step = async (db) => {
   const insert = `psql ${APP_URL} -qAtc "INSERT INTO writes VALUES ($n) RETURNING inet_server_addr()"`;
@@ -50,7 +62,26 @@ const closed: Step = async (db) => {
   const post =
     'curl -s -o /dev/null -w "%{http_code}" -X POST "$(cat /dev/shm/address):8008/reload"';
   assert.equal(await inside((await db.roles()).primary, "sh", "-c", post), "401");
-  return "an application reaches only PostgreSQL, and needs a password";
+  return "an application reaches neither Patroni nor etcd, and needs a password";
+};
+
+const metrics: Step = async ({ stage: { manager } }) => {
+  const found = await manager.curl(`http://${manager.plan.metricsAddr}/skep/v1/prometheus/targets`);
+  const targets = JSON.parse(found)
+    .filter(({ labels }) => labels.service === "pg_db")
+    .flatMap((group) => group.targets);
+  const run = ["run", "--rm", "--network", "pg_metrics", "pg-postgres", "bash", "-c"];
+  const scrapes = targets.map((target) => `curl -sf ${target}/metrics;`).join(" ");
+  const roles = (await manager.dockerOk(...run, scrapes)).match(/(?<=^patroni_primary\S+ )\d/gm);
+  assert.deepEqual(roles.sort(), ["0", "0", "1"]);
+  const addresses = (await manager.dockerOk("network", "inspect", "--verbose", "pg_members")).match(
+    /(?<="(?:IPv4Address|EndpointIP)": ")[\d.]+/g,
+  );
+  assert(addresses.length >= 3);
+  const closed = `{etcd1,db1,${addresses}}/{2379,8008}`;
+  const tries = `for to in ${closed}; do timeout 2 bash -c ": </dev/tcp/$to" && echo $to & done; wait`;
+  assert.equal(await manager.dockerOk(...run, tries), "");
+  return "the discovery lists each member's metrics, on a network without etcd";
 };
 
 const update: Step = async (db) => {
@@ -92,7 +123,7 @@ const lag: Step = async (db) => {
   try {
     await assertStayHealthy([slow]);
     await eventually("the lag is a problem", TROUBLE_MS, async () =>
-      (await problemsOf(db)).some(({ cause }) =>
+      (await db.problems()).some(({ cause }) =>
         cause.includes(`on ${slow.host.name} neither serves`),
       ),
     );
@@ -126,7 +157,7 @@ const lostMember: Step = async (db) => {
   host.powerOff();
   const command = `skep volume forget ${names.sort().join(" ")}`;
   await eventually("the advice is to start empty", SETTLE_MS, async () => {
-    const { next } = (await problemsOf(db)).find(({ kind }) => kind === "lost-node");
+    const { next } = (await db.problems()).find(({ kind }) => kind === "lost-node");
     const words = (line: string) => line.split(" ").sort();
     assert.deepEqual(
       next.alternatives.map((one) => words(one.command)),
@@ -214,8 +245,10 @@ const secondCopy: Step = async (db) => {
 };
 
 export const STEPS: Readonly<Record<string, Step>> = {
+  upgrade,
   writes,
   closed,
+  metrics,
   update,
   "power-cut": powerCut,
   lag,
@@ -225,4 +258,17 @@ export const STEPS: Readonly<Record<string, Step>> = {
   "lost-member": lostMember,
   "cold-start": coldStart,
   ...RECIPES,
+  ...APPLICATIONS,
+  ...DISKS,
+  // The archive stays on, so these come last.
+  ...ARCHIVE,
 };
+
+/** These change the files of a host that is off, or count on its page cache. */
+export const WITHOUT_DISKS = [
+  "lost-member",
+  "cold-start",
+  "empty-etcd",
+  "two-lost",
+  "standbys-lost",
+];

@@ -71,7 +71,7 @@ export function aptSources(name: string): string {
  * @param repositories folders by the name for `aptSources`; undefined is an empty repository
  */
 export async function serveRepositories(
-  lan: Lan,
+  lan: Pick<Lan, "enter">,
   folder: string,
   repositories: ReadonlyMap<string, string | undefined>,
 ): Promise<void> {

@@ -19,6 +19,7 @@ export const CONDA = {
   // Debian's Compose does not know `pre_start`.
   "compose-5": { spec: "docker-compose=5", folder: "conda-compose-5", command: "docker-compose" },
   rclone: { spec: "rclone", folder: "conda-rclone", command: "rclone" },
+  shellcheck: { spec: "shellcheck", folder: "conda-shellcheck", command: "shellcheck" },
   traefik: { spec: "traefik=3", folder: "conda-traefik-3", command: "traefik" },
 } as const satisfies Record<string, CondaPackage>;
 

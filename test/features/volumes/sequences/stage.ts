@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type CommandResult, SKEP, SKEPD } from "../../../lib/cluster.ts";
+import type { DiskLayout } from "../../../lib/hosts/disk.ts";
 import type { EngineName } from "../../../lib/hosts/engines.ts";
 import { type Host, type Hosts, startHosts } from "../../../lib/hosts.ts";
 import { buildRelease, type Release, releaseProgram } from "../../../lib/release.ts";
@@ -23,6 +24,7 @@ export interface HostsWanted {
   readonly release?: Release;
   /** The engines form a Docker Swarm, which `host.engine` drives. Skep's cluster is beside it. */
   readonly swarm?: boolean;
+  readonly disks?: DiskLayout;
 }
 
 export interface Sequence {
@@ -53,7 +55,7 @@ export class Stage {
     const program = release === undefined ? SKEPD : await releaseProgram(release);
     const hosts = swarm
       ? await startSwarmHosts({ engines: [engine, engine, engine], managers, program })
-      : await startHosts({ count: 3, managers, engine, program });
+      : await startHosts({ count: 3, managers, engine, program, disks: wanted.disks });
     try {
       await (swarm ? formSkepBeside(hosts) : hosts.init());
       hosts.image();
