@@ -3,6 +3,7 @@
 import type { StackChange } from "../../shared/domain/api/stack.ts";
 import { DEFAULTS } from "../../shared/domain/spec.ts";
 import { isPull } from "../../shared/domain/task-reasons/reason.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { NS_PER_MS } from "../../shared/util/time-units.ts";
 import { apiReason } from "../api/api-verdict.ts";
@@ -56,7 +57,8 @@ function causeOf(
   if (isPull(reason)) return "pull";
   if (task.Status.State !== "starting") return undefined;
   const check = Spec.TaskTemplate?.ContainerSpec?.Healthcheck;
-  if (check?.StartPeriod) return undefined;
+  // An early check could reach the temporary server of a database that sets up its volume.
+  if (check?.StartPeriod || mountsOf(Spec).some(({ Type }) => Type === "volume")) return undefined;
   const isRare = ((check?.Interval ?? 0) / NS_PER_MS || DEFAULT_INTERVAL_MS) >= NOTABLE_MS;
   const hasCheck = check?.Test !== undefined && check.Test[0] !== "NONE";
   const isLate = reason ? reason.kind === "start-period" : isFirstStart && hasCheck && isRare;

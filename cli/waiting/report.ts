@@ -10,12 +10,14 @@ import { isWanted } from "./rollout.ts";
 import type { ServiceProgress } from "./service-progress.ts";
 import { hostnameOf, mustComplete, runs, type Snapshot, slotOf } from "./snapshot.ts";
 import type { StackProgress } from "./stack-progress.ts";
+import type { Watch } from "./watch.ts";
 
 export interface Ending {
   readonly stack: string;
   readonly result: StackResult;
   readonly snapshot: Snapshot;
   readonly progress: StackProgress;
+  readonly watch: Watch;
   readonly timeoutMs: number;
   /** The stack's newest version, if a service was replaced or removed. */
   readonly newest?: StackVersionReport | undefined;

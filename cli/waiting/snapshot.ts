@@ -56,6 +56,13 @@ export function hasCrashed({ Status }: ApiTask, spec: ServiceSpec): boolean {
   });
 }
 
+/** False for a task that starts but waits for its node's engine, a mount or a device. */
+export function awaitsHealth(task: ApiTask): boolean {
+  const kind = apiReason(task)?.kind ?? "not-healthy-yet";
+  const isOwnWait = ["not-healthy-yet", "start-period", "not-listening"].includes(kind);
+  return task.Status.State === "starting" && isOwnWait;
+}
+
 /** The managers can't tell whether a task still runs while its node is not ready. */
 export function isAlive({ NodeID = "", Status }: ApiTask, { nodes }: Snapshot): boolean {
   return nodes.get(NodeID)?.Status.State === "ready" && Status.State === "running";

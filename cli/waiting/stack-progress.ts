@@ -15,7 +15,8 @@ export interface StackProgress {
 export const POLL_MS = 400;
 export const QUICK_POLL_MS = 100;
 const QUICK_FOR_MS = 10_000;
-const CHANGE_MS = 1_000;
+/** With its round trip, this must stay below the second after which a manager counts as silent. */
+const CHANGE_MS = 600;
 
 /** @param watch has seen `snapshot` already */
 export function judgeStack(watch: Watch, snapshot: Snapshot, now: Instant): StackProgress {

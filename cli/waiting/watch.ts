@@ -10,6 +10,7 @@ import { type Delays, withDelays } from "./delays.ts";
 import type { MarkedTask } from "./rollout.ts";
 import { isWanted } from "./rollout.ts";
 import {
+  awaitsHealth,
   hasCrashed,
   hasEnded,
   mustComplete,
@@ -37,6 +38,8 @@ export interface Watch {
   readonly steadySince?: Instant;
   /** By task. */
   readonly runningSince: ReadonlyMap<string, Instant>;
+  /** By task, since when its container has waited to become healthy. */
+  readonly startingSince?: ReadonlyMap<string, Instant>;
   /** By task of a site, since when it has listened on its port at an address that no edge reaches. */
   readonly misboundSince?: ReadonlyMap<string, Instant>;
   /** By service, oldest first. The cluster itself keeps only a slot's last few tasks. */
@@ -79,6 +82,7 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
   const { first = snapshot, steadySince = now } = watch;
   const runningSince = new Map<string, Instant>();
   const misboundSince = new Map<string, Instant>();
+  const startingSince = new Map<string, Instant>();
   const crashes = new Map<string, readonly Crash[]>();
   const notRunning = new Map(watch.notRunning);
   for (const { ID, Action } of watch.services) {
@@ -91,6 +95,9 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
     const wanted = service.tasks.filter((task) => isWanted(task) && task.isUpToDate);
     for (const task of wanted.filter(otherAddressOf)) {
       misboundSince.set(task.ID, watch.misboundSince?.get(task.ID) ?? now);
+    }
+    for (const task of wanted.filter(awaitsHealth)) {
+      startingSince.set(task.ID, watch.startingSince?.get(task.ID) ?? now);
     }
     const newest = wanted.at(-1);
     if (wanted.some((task) => runs(task, snapshot))) notRunning.delete(ID);
@@ -105,7 +112,7 @@ export function applySnapshot(watch: Watch, snapshot: Snapshot, now: Instant): W
     crashes.set(ID, [...known, ...added]);
   }
   const delays = withDelays(watch.delays, watch.services, snapshot, now - (watch.seenAt ?? now));
-  const times = { steadySince, runningSince, misboundSince, seenAt: now };
+  const times = { steadySince, runningSince, misboundSince, startingSince, seenAt: now };
   return { ...watch, ...times, first, crashes, notRunning, delays };
 }
 

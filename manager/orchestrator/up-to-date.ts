@@ -3,6 +3,7 @@
  * a scaling still match.
  */
 import type { Service, Task } from "../../shared/domain/objects.ts";
+import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
@@ -31,5 +32,6 @@ export function hasRecovered(tx: ReadTx, service: Service, now: Instant): boolea
     task.status.state === "running" &&
     now - task.meta.updatedMs >= STEADY_MS &&
     isUpToDate(tx, service, task);
-  return wanted.length > 0 && wanted.every(isSteady);
+  const least = service.spec.Mode?.Replicated ? wantedReplicas(service) : 1;
+  return wanted.length >= Math.max(1, least) && wanted.every(isSteady);
 }

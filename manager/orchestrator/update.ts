@@ -31,6 +31,7 @@ import {
   type UpdateRules,
   updateRulesOf,
 } from "./policy.ts";
+import { planRecovery } from "./recovery.ts";
 import type { Slot } from "./service-view.ts";
 import { standInOf } from "./slot-sick.ts";
 import { isAtWork, REFUSAL_MS } from "./slot-successor.ts";
@@ -73,6 +74,7 @@ export function planUpdate(
     return isHeldBack(service) ? chooseCanary(plan, service, stale) : stale;
   };
   if (isWaiting) planWaitingCanary(plan, service, touched, staleKeys);
+  else if (isPaused(service)) planRecovery(plan, service);
   if (isWaiting || isPaused(service)) return;
   if (view.update === undefined && view.stale.size === 0 && !ONGOING.has(state)) {
     complete(plan, service);

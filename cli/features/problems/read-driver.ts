@@ -34,19 +34,16 @@ export function isUndecided({ problems, settling }: ProblemList): boolean {
 
 /** The list comes first, because only this route answers without a quorum. */
 export async function readStatus(context: CliContext): Promise<ClusterStatus> {
-  const [listed, leader] = [readProblems(context), readLeader(context)];
-  // If both fail, the list's error says more.
-  await Promise.allSettled([listed, leader]);
-  const list = await listed;
-  if (!isClear(list)) return { list, ...(await leader) };
+  const [list, limited] = await Promise.all([readProblems(context), isKnownLimited(context)]);
+  if (!isClear(list)) return { list, ...(await readLeader(context, limited)) };
   try {
-    return { ...(await readConfirmed(context)), ...(await leader) };
+    return await readConfirmed(context, limited);
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.unavailable) throw error;
     // The list names a lost quorum only once an election would have been over.
     const later = await readProblems(context);
     if (isClear(later)) throw error;
-    return { list: later, ...(await readLeader(context)) };
+    return { list: later, ...(await readLeader(context, limited)) };
   }
 }
 
@@ -58,19 +55,19 @@ function isClear(list: ProblemList): boolean {
  * A manager answers the summary's requests only once it has all that the leader has committed. The
  * list is read after them, so that its verdicts know of a write that the user has just made.
  */
-async function readConfirmed(context: CliContext): Promise<ClusterStatus> {
+async function readConfirmed(context: CliContext, isLimited: boolean): Promise<ClusterStatus> {
   const [nodes, services] = await Promise.all([
     ask<ApiNode[]>(context, "/nodes"),
     ask<ApiService[]>(context, "/services"),
   ]);
-  const list = await readProblems(context);
-  if (!isClear(list)) return { list };
+  const [list, leader] = await Promise.all([readProblems(context), readLeader(context, isLimited)]);
+  if (!isClear(list)) return { list, ...leader };
   const summary = { nodes, services };
-  if (list.services !== undefined) return { list, summary };
+  if (list.services !== undefined) return { list, summary, ...leader };
   // A manager of 0.3.0 sends no verdicts, and its empty list is no proof that the services are well.
   const verdicts = verdictsOf(services, await ask<ApiTask[]>(context, "/tasks"), nodes);
   const byName = verdicts.toSorted((a, b) => compareNames(a.name, b.name));
-  return { list: { ...list, services: byName }, summary };
+  return { list: { ...list, services: byName }, summary, ...leader };
 }
 
 async function readProblems(context: CliContext): Promise<ProblemList> {
@@ -98,8 +95,11 @@ export async function readEvidence(context: CliContext): Promise<EvidenceList | 
   }
 }
 
-async function readLeader(context: CliContext): Promise<Pick<ClusterStatus, "leader">> {
-  if (await isKnownLimited(context)) return {};
+async function readLeader(
+  context: CliContext,
+  isLimited: boolean,
+): Promise<Pick<ClusterStatus, "leader">> {
+  if (isLimited) return {};
   const { Members } = await ask<RaftStatus>(context, "/skep/v1/raft/status");
   const leader = Members.find(({ Role }) => Role === "leader");
   return leader === undefined ? {} : { leader: leader.Hostname || leader.NodeID };

@@ -183,6 +183,8 @@ describe("restarts and order", () => {
     ["without a time gets the default with a short --timeout", undefined, 25_000, {}, "10m"],
     ["that goes back by itself takes a short --timeout", "10m", 25_000, goesBack, "25s"],
     ["that goes back by itself loses it with the next deploy", "25s", undefined, goesBack, "10m"],
+    ["keeps the short time that the same command has left", "25s", 25_000, {}, "25s"],
+    ["that goes back by itself keeps a long time", "30m", 25_000, goesBack, "30m"],
     ["that is a job keeps its time", "25s", undefined, { deploy: { mode: "global-job" } }, "25s"],
   ])("to start, a service %s", (_, stored, startTimeoutMs, service, expected) => {
     const Labels = stored && { "skep.start.timeout": stored };

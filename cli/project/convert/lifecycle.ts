@@ -188,14 +188,17 @@ function startTimeoutOf({ project, name, service, startTimeoutMs, stored }: Serv
   const kept = text === undefined ? {} : { [label]: text };
   // Another label would run a step again, and stop its service for that.
   if (stored !== undefined && ownerOfStep(stored)) return kept;
+  const keptMs = stored && labelOf(stored, START_TIMEOUT_LABEL);
+  // The same command must find an unchanged project unchanged, also that of an earlier release.
+  if (stored !== undefined && keptMs === startTimeoutMs) return kept;
   const goesBack = service.deploy?.update_config?.failure_action === "rollback";
-  const isStored = goesBack || (startTimeoutMs ?? 0) >= DEFAULT_START_TIMEOUT_MS;
+  const takesShort = goesBack && (keptMs ?? 0) <= DEFAULT_START_TIMEOUT_MS;
+  const isStored = takesShort || (startTimeoutMs ?? 0) >= DEFAULT_START_TIMEOUT_MS;
   const givenMs = isStored ? startTimeoutMs : undefined;
   if (stored !== undefined && givenMs === undefined) {
-    const keptMs = labelOf(stored, START_TIMEOUT_LABEL) ?? startTimeoutMs;
     // Another label would run a job again, too.
     const isJob = service.deploy?.mode?.endsWith("-job") || isAwaited(project, name);
-    if (isJob || keptMs === undefined || keptMs >= DEFAULT_START_TIMEOUT_MS) return kept;
+    if (isJob || (keptMs ?? 0) >= DEFAULT_START_TIMEOUT_MS) return kept;
   }
   const seconds = Math.ceil((givenMs ?? DEFAULT_START_TIMEOUT_MS) / 1_000);
   return { [label]: seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s` };

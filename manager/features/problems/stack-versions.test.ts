@@ -30,7 +30,7 @@ async function shop(FailureAction = "pause") {
     return answer;
   };
   const member = (name, node, image) => {
-    const Labels = { "com.docker.stack.namespace": "shop" };
+    const Labels = { "com.docker.stack.namespace": "shop", "skep.start.timeout": "10m" };
     return on(node, { Name: `shop_${name}`, Labels, UpdateConfig: { FailureAction } }, image);
   };
   const up = (web, api = "api:1", seconds = 20) => {
@@ -97,8 +97,8 @@ test("a version whose first task fails is good once its second task runs", async
   await failsOnce(async () => expect((await rollBack(undefined, 4)).To).toBe(2));
   expect(state()).toBe("paused");
   expect(problem()?.kind).not.toBe("update");
-  await cluster.run(30);
-  expect(problem()).toBeUndefined();
+  await cluster.run(45);
+  expect([state(), problem()]).toEqual(["completed", undefined]);
 });
 
 test("skep why has the next step of a paused update", async () => {

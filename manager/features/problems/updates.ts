@@ -84,7 +84,9 @@ export function updateTrouble(
 
 /** A crash loop counts the failures of the version before too, which say nothing against this one. */
 function hasFailedOnlyOnce({ tx, service }: ServiceScene): boolean {
-  const own = tx.by("task", "service", service.id).filter((task) => task.specVersion === service.specVersion);
+  const own = tx
+    .by("task", "service", service.id)
+    .filter((task) => task.specVersion === service.specVersion);
   return own.filter(({ status }) => status.state === "failed").length <= 1;
 }
 

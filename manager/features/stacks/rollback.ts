@@ -3,6 +3,10 @@
 import type { StackRollback } from "../../../shared/domain/api/stack.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import {
+  DEFAULT_START_TIMEOUT_MS,
+  START_TIMEOUT_LABEL,
+} from "../../../shared/domain/labels/start-timeout.ts";
 import type {
   Service,
   StackFile,
@@ -18,6 +22,7 @@ import {
   withNetworks,
   withReplicasOf,
 } from "../../../shared/domain/specs/spec-parts.ts";
+import { awaitedBy } from "../../../shared/domain/verdict/facts.ts";
 import { AUTH_LABEL } from "../../../shared/features/sites/rule-labels.ts";
 import {
   boolean,
@@ -31,6 +36,7 @@ import type { ClusterAct, ClusterAction } from "../../api/action.ts";
 import type { FileId } from "../../control/file-versions.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
+import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
 import { sitesWithUsersIn, usersSecretOf } from "../sites/rules/in-force.ts";
@@ -204,8 +210,21 @@ function wantedService(write: StackWrite, target: Target, then: StackService): W
     refuse("", `${why}. Wait, or remove it first: skep service rm ${nameOf(stored)}`);
   }
   const scaled = target.scaled.has(nameOf(stored)) ? withReplicasOf(stored.spec, spec) : spec;
-  const withData = withPresentVolumes(scaled, stored.spec);
+  const awaited = target.version.services.flatMap((one) => awaitedBy(one.spec));
+  // A job or a migration runs again unless it gets exactly its earlier spec.
+  const isCommand = modeOf(spec).endsWith("job") || awaited.includes(nameKey(spec.Name));
+  const timed = isCommand ? scaled : withTimeToStart(scaled, stored.spec);
+  const withData = withPresentVolumes(timed, stored.spec);
   return { spec: withForceUpdateOf(stored.spec, withData), stored, login: loginOf(stored, then) };
+}
+
+/** A deploy's short `--timeout` counts for that deploy alone, and must not stop a rollback's task. */
+function withTimeToStart(then: ServiceSpec, present: ServiceSpec): ServiceSpec {
+  const { name } = START_TIMEOUT_LABEL;
+  const [thenMs, presentMs = 0] = [then, present].map((one) => labelOf(one, START_TIMEOUT_LABEL));
+  const isShort = thenMs !== undefined && thenMs < Math.min(presentMs, DEFAULT_START_TIMEOUT_MS);
+  if (!isShort) return then;
+  return { ...then, Labels: { ...then.Labels, [name]: present.Labels?.[name] ?? "" } };
 }
 
 /**

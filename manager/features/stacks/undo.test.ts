@@ -68,3 +68,17 @@ test("refuses while a migration runs", async () => {
   await store.update((tx) => tx.create("task", { ...running, serviceName: "shop_migrate" }));
   await expect(undo(own)).rejects.toThrow("shop_migrate still runs");
 });
+
+test("no rollback brings back a short time to start", async () => {
+  const { deploy, rollBack, service } = await shopForTest();
+  for (const time of ["25s", "10m"]) {
+    const Labels = { "skep.start.timeout": time };
+    await deploy({ Services: [app("web", { Env: [`V=${time}`] }, { Labels })] });
+  }
+  await rollBack();
+  const { Labels, TaskTemplate } = service("shop_web").spec;
+  expect([Labels["skep.start.timeout"], TaskTemplate.ContainerSpec.Env]).toEqual([
+    "10m",
+    ["V=25s"],
+  ]);
+});

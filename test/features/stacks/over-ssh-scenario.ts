@@ -57,14 +57,14 @@ function stepsFor(hosts: Hosts, desk: Desk) {
     },
     "--rollback takes back a version that is not healthy in time": async () => {
       write("hangs", { command: ["sh", "-c", "trap exit TERM; sleep 1d & wait"] });
-      assert.match(await skep("up --rollback --timeout 15s", 5), /up again, with version 3/);
+      assert.match(await skep("up --rollback --timeout 30s", 5), /up again, with version 4/);
       assert.equal(await shown(), "two");
     },
     "skep why has the next step of a paused update": async () => {
       write("crashes", { command: ["false"] });
       await skep("up", 5);
       await eventually("skep why has advice", 30_000, async () =>
-        /^Next: [\s\S]*skep stack rollback shop --to 5/m.test(await skep("why shop_web")),
+        /^Next: [\s\S]*skep stack rollback shop --to 6/m.test(await skep("why shop_web")),
       );
     },
     "a deploy names a program that ignores SIGTERM, and an engine that checks late": async () => {
