@@ -4,6 +4,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { CONTEXT_DESCRIPTION, isContextOfCluster } from "../../shared/domain/old-texts/context.ts";
 import { writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 
@@ -27,8 +28,6 @@ interface ContextMeta {
     readonly docker?: { readonly Host?: string; readonly SkipTLSVerify?: boolean };
   };
 }
-
-const DESCRIPTION = "Skep cluster";
 
 export const SKEPD_SOCKET = "/run/skep/skep.sock";
 /** The name of the context that docker keeps no file of: this machine. */
@@ -86,14 +85,14 @@ export function hasContext(name: string, env: NodeJS.ProcessEnv): boolean {
 /** True if skep has written the context. It then means a cluster, and not one machine. */
 export function isOfCluster(name: string, env: NodeJS.ProcessEnv): boolean {
   const meta = readJson(join(folderOf("meta", name, env), "meta.json")) as ContextMeta;
-  return meta.Metadata?.Description === DESCRIPTION;
+  return isContextOfCluster(meta.Metadata?.Description);
 }
 
 /** Returns the text of a context's meta.json. */
 export function contextMeta(name: string, host: string, metadata: object = {}): string {
   return JSON.stringify({
     Name: name,
-    Metadata: { Description: DESCRIPTION, ...metadata },
+    Metadata: { Description: CONTEXT_DESCRIPTION, ...metadata },
     Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
   });
 }
