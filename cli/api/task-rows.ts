@@ -3,6 +3,8 @@
 import type { Command } from "commander";
 import type { ApiNode, ApiPort, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../shared/domain/api/volume-report.ts";
+import { SERVE_LABEL } from "../../shared/domain/labels/check-labels.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { servicePortTexts } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
@@ -133,8 +135,14 @@ export function imageText(image = ""): string {
   return image.replace(/@sha256:.*/, "");
 }
 
-function servingText({ DesiredState, Status: { SkepCheck: check } }: ApiTask): string {
-  if (check === undefined || DesiredState !== "running") return "";
+function servingText(task: ApiTask, { nodes, services }: TaskRowContext): string {
+  const check = task.Status.SkepCheck;
+  if (check === undefined || task.DesiredState !== "running") return "";
+  // The check's result is the last one that the node has reported.
+  if (nodes.find(({ ID }) => ID === task.NodeID)?.Status.State === "down")
+    return ", unknown (node down)";
+  const serve = labelOf(services.find(({ ID }) => ID === task.ServiceID)?.Spec ?? {}, SERVE_LABEL);
+  if (serve === "one" && !check.Passes && !check.Unfit) return ", standby";
   const unfit = check.Unfit ? ", can't take over" : "";
   return check.Passes ? ", serving" : `, not serving (${check.Detail})${unfit}`;
 }
@@ -148,7 +156,7 @@ function taskRow(task: ApiTask, name: string, node: string, context: TaskRowCont
     Image: imageText(task.Spec?.ContainerSpec?.Image),
     Node: node,
     DesiredState: capital(task.DesiredState),
-    CurrentState: `${capital(task.Status.State)} ${age}`.trimEnd() + servingText(task),
+    CurrentState: `${capital(task.Status.State)} ${age}`.trimEnd() + servingText(task, context),
     Error: error === "" ? "" : `"${context.trunc ? shortened(error, ERROR_WIDTH) : error}"`,
     Ports: portsText(task.Status.PortStatus?.Ports),
   };

@@ -65,10 +65,10 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
     );
     const client = ["--name", "client", "--network", "back", ON_MANAGER];
     await manager.dockerOk(...CREATE, ...client, BUSYBOX_IMAGE, "sleep", "1000");
-    await becomes(() => states("db"), /^(not serving \(.*?\)(; )?){3}$/);
+    await becomes(() => states("db"), /^standby; standby; standby$/);
     await inTask("db.2", "touch /w/primary");
     await becomes(answers, /^db2$/);
-    expect(await states("db")).toMatch(/^not serving .*; serving; not serving /);
+    expect(await states("db")).toBe("standby; serving; standby");
     expect((await inTask("client.1", "nslookup tasks.db")).match(/^Address: 10\./gm)).toHaveLength(
       3,
     );

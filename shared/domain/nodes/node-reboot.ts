@@ -102,6 +102,12 @@ export function withReboot(spec: NodeSpec, reboot: Reboot | undefined): NodeSpec
   };
 }
 
+/** Gives the reboot up. The node gets an availability with which it takes its tasks back. */
+export function withoutReboot(spec: NodeSpec): NodeSpec {
+  const reboot = rebootOf(spec);
+  return withReboot(reboot ? atStep(spec, { ...reboot, step: "returning" }) : spec, undefined);
+}
+
 /** Returns the spec with this label, and with the availability of its step. */
 export function atStep(spec: NodeSpec, reboot: Reboot): NodeSpec {
   return withReboot({ ...spec, Availability: availabilityIn(reboot) }, reboot);
