@@ -144,7 +144,11 @@ const rows: readonly (readonly [string, Partial<TaskView>, TaskStep])[] = [
   [
     "running, found dead after a power cut",
     { state: "running", observed: container("exited", { exitCode: 255, engineEndedSince: true }) },
-    become("failed", "interrupted", "task: non-zero exit (255)"),
+    become(
+      "failed",
+      "interrupted",
+      "task: non-zero exit (255): its machine or its engine went down",
+    ),
   ],
   [
     "running, exited 1",

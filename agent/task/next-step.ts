@@ -3,6 +3,7 @@
  * STARTING, and fail it from then on. An exited container never starts again.
  */
 
+import { UNSEEN_EXIT_CODE } from "../../shared/domain/task-reasons/container.ts";
 import { readEngineError } from "../../shared/domain/task-reasons/engine-error.ts";
 import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import { otherError, type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
@@ -206,6 +207,8 @@ function exitError(view: TaskView, observed: Observed): TaskError | undefined {
   if (exit.code === 0)
     return observed.engineEndedSince === true ? taskError({ kind: "engine-ended" }) : undefined;
   if (observed.error !== "") return taskError({ ...exit, detail: observed.error });
+  if (observed.engineEndedSince === true && exit.code === UNSEEN_EXIT_CODE)
+    return taskError({ ...exit, detail: "its machine or its engine went down" });
   return taskError(observed.oomKilled ? { ...exit, cause: "out-of-memory" } : exit);
 }
 

@@ -154,7 +154,7 @@ function siteCosts(
     return [{ kind: "sites", name, left: ready.length, text }];
   });
   const rest = others.length > 0 ? `but still on ${namesOf(others)}` : "and there is no other edge";
-  const text = `they would not answer at ${node.status.addr}, ${rest}`;
+  const text = `they would not answer on ${hostnameOf(node)}, ${rest}`;
   return [{ kind: "sites", name: node.status.addr, left: others.length, text }, ...held];
 }
 

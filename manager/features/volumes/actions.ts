@@ -67,7 +67,7 @@ export const forgetVolumes: ClusterAction = (document) => {
 export const acceptNewData: ServiceAction = serviceAction(object({}), (tx, service) => {
   const records = acceptData(tx, service);
   if (records.length === 0) return [`${service.spec.Name} has no earlier data elsewhere`];
-  return records.map((one) => `nothing was deleted: ${whereText(tx, one)} stays`);
+  return records.map((one) => `${whereText(tx, one)} stays until you delete it`);
 });
 
 export const setVolumePolicy: ClusterAction = (document) => {
@@ -124,9 +124,9 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
   }
   writeHome(tx, view.homes.get(name), forgotten(home));
   settleDisputes(tx, name);
-  if (home.fault !== undefined) return stay;
+  if (home.fault !== undefined || view.nodeOf(home.nodeId) === undefined) return stay;
   return [
-    `nothing was deleted: a task that is placed on ${home.hostname} finds ${shownName(name)} there`,
+    `the old data of ${shownName(name)} stay on ${home.hostname}, and a task that starts there uses them`,
     ...stay,
   ];
 }

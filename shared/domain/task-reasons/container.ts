@@ -43,6 +43,9 @@ export type ContainerReason =
   /** Its node stops the task, or has stopped it. */
   | { readonly kind: "node-shutdown" };
 
+/** Docker gives this code to a container that it finds dead at its start, as after a power cut. */
+export const UNSEEN_EXIT_CODE = 255;
+
 const CAUSES = { unhealthy: "dockerexec: unhealthy container", "out-of-memory": "out of memory" };
 
 /** Returns "" if the exit code is all that is known. */

@@ -1,7 +1,7 @@
 /** Says in a few words what a task waits for, or how it ended. */
 
 import { causeOf } from "../task-reasons/cause.ts";
-import { exitCauseText } from "../task-reasons/container.ts";
+import { exitCauseText, UNSEEN_EXIT_CODE } from "../task-reasons/container.ts";
 import { wasUnhealthy } from "../task-reasons/reason.ts";
 import { followedBy } from "../task-reasons/words-table.ts";
 import { isTerminal } from "../task-state.ts";
@@ -40,6 +40,8 @@ export function describeEnd(task: Omit<Told, "desired">): string {
   if (state === "complete") return "exited with code 0";
   if (isUnhealthy(task)) return "failed its health check";
   if (reason?.kind === "no-container") return "lost its container before its exit code was seen";
+  if (reason?.kind === "exit" && reason.code === UNSEEN_EXIT_CODE && reason.detail)
+    return `ended: ${reason.detail}`;
   if (reason?.kind === "exit")
     return followedBy(`exited with code ${reason.code}`, ": ", exitCauseText(reason));
   if (message === "") return state === "failed" ? "failed" : "was stopped";
