@@ -3,6 +3,7 @@
 import {
   adviceOf,
   type Evidence,
+  headingOf,
   type NextStep,
   type Problem,
   type Severity,
@@ -43,11 +44,12 @@ export function painted({ hasColours }: Style, colour: Colour, text: string): st
 
 /** @param nowMs the manager's time, which this machine's clock may not share */
 export function problemLines(problem: Problem, nowMs: Instant, style: Style): readonly string[] {
-  const { severity, title, startedMs, cause, evidence, next } = problem;
+  const { severity, impact, startedMs, cause, evidence, next } = problem;
   const word = painted(style, SEVERITY_COLOURS[severity], `${severity.toUpperCase()}:`);
   const details = [...evidenceLines(evidence, nowMs, style), ...consequenceLines(problem, style)];
   return [
-    `${word} ${painted(style, "bold", plainLine(title))}`,
+    `${word} ${painted(style, "bold", plainLine(headingOf(problem)))}`,
+    ...labelled("Outlook", style.isBrief === true ? [] : wrapped(impact?.outlook ?? "", style)),
     ...labelled("Since", [`${formatAge(nowMs - startedMs)} ago, ${timeText(startedMs)}`]),
     ...labelled("Cause", wrapped(cause, style)),
     ...(style.isBrief === true ? [] : details),

@@ -1,6 +1,6 @@
 /** How a feature reads the list of problems. */
 
-import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
+import type { Problem, ProblemList } from "../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../shared/domain/verdict/verdict.ts";
 import type { Subscription } from "../store/types.ts";
 import type { DutyView } from "../topics/duty-views.ts";
@@ -8,6 +8,8 @@ import type { DutyView } from "../topics/duty-views.ts";
 /** Every manager has one, also a follower and a manager without a quorum. */
 export interface ProblemSource {
   list(): ProblemList;
+  /** The last problems that have ended, each as it was at its end. */
+  ended(): readonly Problem[];
   /** Of all services, from this manager's store as it is now. */
   verdicts(): readonly Verdict[];
   /**

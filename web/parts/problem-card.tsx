@@ -5,6 +5,7 @@ import {
   adviceOf,
   type Consequence,
   type Evidence,
+  headingOf,
   type Problem,
   type RecentDeploy,
   versionText,
@@ -64,8 +65,8 @@ function ProblemCard({
   size,
   isBare,
 }: ProblemProps & { readonly isBare: boolean }): JSX.Element {
-  const { kind, severity, cause, evidence, next } = problem;
-  const title = shortDigests(problem.title);
+  const { kind, severity, impact, cause, evidence, next } = problem;
+  const title = shortDigests(headingOf(problem));
   const path = pathOf(problem);
   return (
     <article class="card problem-card" data-problem={kind} data-tone={severity}>
@@ -76,7 +77,7 @@ function ProblemCard({
           <Since problem={problem} />
         </header>
         <p class="problem-cause">
-          <Sentences text={shortDigests(cause)} />
+          <Sentences text={shortDigests(impact ? `${impact.outlook} ${cause}` : cause)} />
         </p>
         {!isBare && evidence.deploy !== undefined && <Deploy deploy={evidence.deploy} />}
         <Choice advice={adviceOf(next)} label="Next step:" />

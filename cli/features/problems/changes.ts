@@ -1,6 +1,6 @@
 /** Says what has changed between two looks at a cluster, for `skep status --watch`. */
 
-import type { Problem } from "../../../shared/domain/verdict/problem.ts";
+import { headingOf, type Problem } from "../../../shared/domain/verdict/problem.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { problemLines, type Style } from "../../waiting/problem-text.ts";
@@ -35,7 +35,7 @@ export function noticesBetween(before: Look, after: Look): readonly string[] {
 }
 
 /**
- * Returns a paragraph for each problem that ended, began or changed its title or severity, then
+ * Returns a paragraph for each problem that ended, began or changed its heading or severity, then
  * the verdict with the services that have got into another state.
  * A cause or a reason that only counts further is no news.
  */
@@ -52,8 +52,10 @@ export function changesBetween(
     const when = isTimed ? `after ${formatAge(after.atMs - startedMs)}` : "meanwhile";
     return [`ENDED ${when}: ${plainLine(title)}`];
   };
-  const isNews = ({ id, severity, title }: Problem): boolean =>
-    known.get(id)?.severity !== severity || known.get(id)?.title !== title;
+  const isNews = (problem: Problem): boolean => {
+    const old = known.get(problem.id);
+    return old?.severity !== problem.severity || headingOf(old) !== headingOf(problem);
+  };
   const paragraphs = [
     ...before.problems.filter(({ id }) => !lasting.has(id)).map(endOf),
     ...after.problems.filter(isNews).map((problem) => problemLines(problem, after.atMs, style)),

@@ -46,15 +46,14 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
   const open = serviceLines(unexplained(list), style);
   const resting = style.isBrief === true ? [] : restingLines(list, style);
   const notice = style.isBrief === true || isUndecided(list) ? [] : noticeLines(list, style);
+  const below = [...writerLines(list, style), ...facts, ...resting, ...notice];
   return [
     verdictLine(status, style),
     ...doubt,
     ...open,
-    ...writerLines(list, style),
-    ...facts,
-    ...resting,
-    ...notice,
     ...problems,
+    ...(problems.length > 0 && below.length > 0 ? [""] : []),
+    ...below,
     ...(style.isBrief === true ? [] : otherNoticeLines(list, style)),
   ];
 }

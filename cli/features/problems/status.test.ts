@@ -141,6 +141,18 @@ test("a problem has its start, cause, evidence, consequences and next step", () 
   ]);
 });
 
+test("what users notice comes first, and the notices stand below the problems", () => {
+  const impact = { summary: "shop.example.com is down", outlook: "You need to act." };
+  const status = statusOf([{ ...crash, impact }]);
+  const list = { ...status.list, needReboot: [{ id: "a", name: "a" }] };
+  const lines = statusLines({ ...status, list }, PIPE);
+  expect(lines.slice(2, 4)).toEqual([
+    "CRITICAL: shop.example.com is down. shop_web keeps crashing",
+    "  Outlook:  You need to act.",
+  ]);
+  expect(lines.at(-1)).toMatch(/^ {2}Reboot: {3}needed by a/);
+});
+
 test.each([
   [[disk], "! 1 warning in cluster prod."],
   [[crash, disk, disk], "✘ 1 critical problem and 2 warnings in cluster prod."],

@@ -25,6 +25,7 @@ async function start() {
   const world = { problems: [], isSettled: true, sent: [], answer: async (_name) => DELIVERED };
   const source = {
     list: () => ({ cluster: "prod", problems: world.problems }),
+    ended: () => [],
     verdicts: () => world.verdicts ?? [],
     isSettled: () => world.isSettled,
   };

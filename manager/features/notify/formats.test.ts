@@ -166,3 +166,12 @@ test("an end says which services are not well yet", () => {
     "It lasted 3 minutes.\ndb is starting (0 of 1 replica): it waits.",
   );
 });
+
+test("a message begins with what users notice, and whether the reader must act", () => {
+  const impact = { summary: "db serves again", outlook: "Bring the machine back." };
+  const lost = problem("b", { title: "The node b is down", severity: "warning", impact });
+  const message = { id: "m", createdMs: 0, news: news({ improved: [lost] }) };
+  const payload = payloadOf({ format: "ntfy" }, message, 0);
+  expect(titleOf(payload)).toBe("[prod] Better (warning): db serves again. The node b is down");
+  expect(payload.body.split("\n").slice(0, 2)).toEqual([impact.outlook, lost.cause]);
+});

@@ -46,6 +46,7 @@ export function startNotifying(
           cluster,
           manager,
           problems: problemsFor(receiver, outbox, problems),
+          ended: source.ended(),
           verdicts: () => source.verdicts(),
           ...deploysFor(receiver, outbox.deploysIndex),
         });

@@ -221,3 +221,26 @@ test("nothing waits for the clock of an earlier leader that was a day ahead", ()
   world.now -= 86_400_000;
   expect(world.run(120, [db])).toEqual(["started db, ended web"]);
 });
+
+describe("an outage within a lasting problem", () => {
+  const lost = (...outages) =>
+    problem("b", { kind: "lost-node", impact: { summary: "db", outlook: "", outages } });
+
+  test("is told once when it ends, and once when another begins", () => {
+    const world = courier();
+    const down = { service: "db", startedMs: world.now };
+    expect(world.run(20, [lost(down)])).toEqual(["started b"]);
+    const back = { ...down, endedMs: world.now };
+    expect(world.run(100, [lost(back)])).toEqual(["improved b"]);
+    const web = { service: "web", startedMs: world.now };
+    expect(world.run(100, [lost(back, web)])).toEqual(["worsened b"]);
+    expect(world.run(20)).toEqual(["ended b"]);
+  });
+
+  test("needs no message of its own if it ends before the first one", () => {
+    const world = courier();
+    const down = { service: "db", startedMs: world.now };
+    world.run(2, [lost(down)]);
+    expect(world.run(100, [lost({ ...down, endedMs: world.now })])).toEqual(["started b"]);
+  });
+});

@@ -9,7 +9,16 @@ import { isUnexplained, type Verdict } from "../../../shared/domain/verdict/verd
 import type { EndedProblem, News } from "../../../shared/features/notify/message.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { type Due, dueOf, GROUP_MS, headOf, reachOf, track } from "./tracking.ts";
+import {
+  type Due,
+  dueOf,
+  GROUP_MS,
+  headOf,
+  lastTurnOf,
+  reachOf,
+  track,
+  turnsOf,
+} from "./tracking.ts";
 
 /** A receiver gets this many messages at once, and from then on one in each interval. */
 export const BURST = 20;
@@ -43,6 +52,7 @@ export interface Situation {
   readonly problems: readonly Problem[];
   /** How many problems last, if these are not all. */
   readonly open?: number;
+  readonly ended?: readonly Problem[];
   readonly verdicts?: () => readonly Verdict[];
   /** The deploys after the outbox's index and up to `index`, oldest first. */
   readonly deploys?: { readonly index: number; readonly list: readonly Deploy[] };
@@ -92,7 +102,11 @@ export function compose(outbox: Outbox, situation: Situation, id: string, now: I
   const isLimited = now < spentUntilMs - (BURST - 1) * INTERVAL_MS;
   if (pending !== undefined || now < retryMs || isLimited) return outbox;
   const lasting = new Map(situation.problems.map((problem) => [problem.id, problem]));
-  const ready = dueOf(outbox.problems).filter(
+  const turns = turnsOf(outbox.problems, lasting);
+  const others = dueOf(outbox.problems).filter(
+    (due) => !turns.some(({ tracked }) => tracked === due.tracked),
+  );
+  const ready = [...others, ...turns].filter(
     // What is nearly due comes along. The end of a flapping problem waits for its calm.
     ({ atMs }) => atMs <= now + GROUP_MS,
   );
@@ -107,11 +121,14 @@ export function compose(outbox: Outbox, situation: Situation, id: string, now: I
   };
   const verdicts = listed("ended").length > 0 ? (situation.verdicts?.() ?? []) : [];
   const unwell = verdicts.filter(isUnexplained);
+  const improved = listed("improved").flatMap(startOf);
+  const endOf = (tracked: TrackedProblem): EndedProblem => endIn(situation, tracked);
   const news: News = {
     cluster: situation.cluster,
     manager: situation.manager,
     started: listed("started").flatMap(startOf),
     worsened: listed("worsened").flatMap(startOf),
+    ...(improved.length > 0 && { improved }),
     ended: listed("ended").map(endOf),
     passed: listed("passed").map(endOf),
     deploys: outbox.deploys,
@@ -130,9 +147,27 @@ function urgencyOf({ tracked }: Due): number {
   return tracked.goneMs !== undefined ? 0 : tracked.severity === "critical" ? 2 : 1;
 }
 
-function endOf(tracked: TrackedProblem): EndedProblem {
+function endIn({ ended, problems }: Situation, tracked: TrackedProblem): EndedProblem {
   const { id, kind, severity, title, cause, startedMs, goneMs = startedMs, times } = tracked;
-  return { id, kind, severity, title, cause, startedMs, endedMs: goneMs, times };
+  const { summary, outages = [] } =
+    ended?.findLast((one) => one.id === tracked.listedId)?.impact ?? {};
+  const down = outages.flatMap(({ service, endedMs }) => (endedMs === undefined ? service : []));
+  // A service that another problem keeps down must not be called resolved.
+  const staysDown = problems.some((other) =>
+    other.impact?.outages?.some((one) => one.endedMs === undefined && down.includes(one.service)),
+  );
+  const impact = summary && down.length > 0 && !staysDown && { summary };
+  return {
+    id,
+    kind,
+    severity,
+    title,
+    cause,
+    ...(impact && { impact }),
+    startedMs,
+    endedMs: goneMs,
+    times,
+  };
 }
 
 /** Notes how an attempt at the message with this id has ended. */
@@ -164,11 +199,13 @@ export function noteAttempt(outbox: Outbox, attempt: Attempt, now: Instant): Out
 
 function afterTelling(tracked: TrackedProblem, news: News): TrackedProblem {
   const isThis = ({ id }: { readonly id: string }): boolean => id === tracked.id;
-  const start = news.started.find(isThis) ?? news.worsened.find(isThis);
+  const start =
+    news.started.find(isThis) ?? news.worsened.find(isThis) ?? news.improved?.find(isThis);
   if (start !== undefined) {
     const told = tracked.told === "critical" ? tracked.told : start.severity;
     const toldReach = Math.max(tracked.toldReach, reachOf(start));
-    return { ...tracked, ...headOf(start), told, toldReach };
+    const seenMs = Math.max(tracked.seenMs, lastTurnOf(start)?.atMs ?? 0);
+    return { ...tracked, ...headOf(start), told, toldReach, seenMs };
   }
   const end = news.ended.find(isThis) ?? news.passed.find(isThis);
   if (end === undefined) return tracked;

@@ -35,8 +35,8 @@ export function news(given: Partial<News> = {}): News {
 
 /** Like "started web, ended db". */
 export function briefly(told: News): string {
-  return (["started", "worsened", "ended", "passed"] as const)
-    .flatMap((list) => told[list].map(({ id }) => `${list} ${id}`))
+  return (["started", "worsened", "improved", "ended", "passed"] as const)
+    .flatMap((list) => (told[list] ?? []).map(({ id }) => `${list} ${id}`))
     .join(", ");
 }
 

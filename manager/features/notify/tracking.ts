@@ -122,7 +122,7 @@ function isKnownToReceiver({ id, told }: TrackedProblem, { pending }: Outbox): b
 
 export interface Due {
   readonly tracked: TrackedProblem;
-  readonly list: "started" | "worsened" | "ended" | "passed";
+  readonly list: "started" | "worsened" | "improved" | "ended" | "passed";
   readonly atMs: Instant;
 }
 
@@ -142,6 +142,34 @@ export function dueOf(problems: readonly TrackedProblem[]): readonly Due[] {
       list: told === undefined ? "passed" : "ended",
       atMs: goneMs + calmMs(spells),
     };
+  });
+}
+
+/** When a service last went down or came back, in the problem of a lost node. Other kinds may flap. */
+export function lastTurnOf({
+  kind,
+  impact,
+}: Problem): { atMs: Instant; isBack: boolean } | undefined {
+  const outages = kind === "lost-node" ? (impact?.outages ?? []) : [];
+  return outages
+    .map(({ startedMs, endedMs }) => ({
+      atMs: endedMs ?? startedMs,
+      isBack: endedMs !== undefined,
+    }))
+    .sort((a, b) => b.atMs - a.atMs)[0];
+}
+
+/** Lists the known problems of which a service went down or came back after `seenMs`. */
+export function turnsOf(
+  problems: readonly TrackedProblem[],
+  lasting: ReadonlyMap<string, Problem>,
+): readonly Due[] {
+  return problems.flatMap((tracked) => {
+    const problem = lasting.get(tracked.listedId);
+    const turn = problem && lastTurnOf(problem);
+    if (turn === undefined || tracked.told === undefined || turn.atMs <= tracked.seenMs) return [];
+    const list = turn.isBack ? "improved" : "worsened";
+    return { tracked, list, atMs: turn.atMs + GROUP_MS } satisfies Due;
   });
 }
 

@@ -3,6 +3,7 @@
 import { introOf, numbered } from "../../../shared/domain/advice.ts";
 import {
   adviceOf,
+  headingOf,
   type Problem,
   type Severity,
   versionText,
@@ -42,7 +43,7 @@ export interface Wording {
   readonly paragraphs: readonly Paragraph[];
 }
 
-const MAX_HEADING = 160;
+const MAX_HEADING = 240;
 const MAX_LINE = 400;
 /** For all lines of a task together. */
 const MAX_OUTPUT = 1_600;
@@ -55,6 +56,9 @@ export function wordingOf({ news, createdMs, isTest }: Message): Wording {
     : [
         ...news.worsened.map((one) => started(one, `Worse (${one.severity})`, news, createdMs)),
         ...news.started.map((one) => started(one, LABELS[one.severity], news, createdMs)),
+        ...(news.improved ?? []).map((one) =>
+          started(one, `Better (${one.severity})`, news, createdMs),
+        ),
         ...news.ended.map((one) => ended(one, "Resolved", [])),
         ...news.passed.map((one) => ended(one, "Came and went", [one.cause])),
         ...news.deploys.map(deployed),
@@ -68,7 +72,7 @@ export function wordingOf({ news, createdMs, isTest }: Message): Wording {
 }
 
 function started(problem: Problem, label: string, { manager }: News, now: Instant): Paragraph {
-  const { severity, title, cause, consequences, startedMs, evidence, next } = problem;
+  const { severity, impact, cause, consequences, startedMs, evidence, next } = problem;
   const { deploy, healthOutput, logLines = [] } = evidence;
   const by = deploy?.by === undefined ? "" : ` by ${deploy.by}`;
   const changed = deploy?.changed.length ? ` (${deploy.changed.join("; ")})` : "";
@@ -78,8 +82,9 @@ function started(problem: Problem, label: string, { manager }: News, now: Instan
   const intro = introOf(advice);
   return {
     tone: severity,
-    heading: `${label}: ${title}`,
+    heading: `${label}: ${headingOf(problem)}`,
     lines: [
+      impact?.outlook ?? "",
       // Only this problem is one manager's own view.
       isLostQuorum(problem) ? `From ${manager}: ${cause}` : cause,
       ...bullets(consequences.map(({ text }) => text)),
@@ -95,10 +100,14 @@ function started(problem: Problem, label: string, { manager }: News, now: Instan
 }
 
 function ended(problem: EndedProblem, label: string, lines: readonly string[]): Paragraph {
-  const { title, startedMs, endedMs, times } = problem;
+  const { startedMs, endedMs, times } = problem;
   const age = formatAge(endedMs - startedMs);
   const lasted = times > 1 ? `It occurred ${times} times in ${age}.` : `It lasted ${age}.`;
-  return { tone: "resolved", heading: `${label}: ${title}`, lines: [...lines, lasted] };
+  return {
+    tone: "resolved",
+    heading: `${label}: ${headingOf(problem)}`,
+    lines: [...lines, lasted],
+  };
 }
 
 function deployed({ stack, service, version, cause, by, changed }: DeployNews): Paragraph {

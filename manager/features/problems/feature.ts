@@ -7,6 +7,7 @@ import { OOM_KILLS_TOPIC } from "../../../shared/domain/tasks/oom-topic.ts";
 import type { Rows, Topic } from "../../../shared/domain/topic.ts";
 import {
   adviceOf,
+  headingOf,
   PROBLEM_KINDS,
   type Problem,
   type ProblemList,
@@ -59,7 +60,7 @@ import { IPV4_ONLY } from "./ipv4-only.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
 import { forLevel5 } from "./older-managers.ts";
 import { OOM_KILLS } from "./oom-kills.ts";
-import { NEEDS_REBOOT } from "./reboots.ts";
+import { NEEDS_REBOOT, rebootingFamily } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
 import type { Symptoms } from "./sickness.ts";
 import { followSickness } from "./sickness-loop.ts";
@@ -212,6 +213,15 @@ function problemsFamily(problems: readonly Problem[]): MetricFamily {
   return gauge("skep_problems", "Problems in the list that `skep status` shows.", samples);
 }
 
+function problemInfoFamily(problems: readonly Problem[]): MetricFamily {
+  const samples = problems.map((problem) => {
+    const { id, kind, severity, isExpected = false, impact } = problem;
+    const words = { summary: headingOf(problem), outlook: impact?.outlook ?? "" };
+    return { labels: { id, kind, severity, expected: String(isExpected), ...words }, value: 1 };
+  });
+  return gauge("skep_problem_info", "Always 1; the labels describe one current problem.", samples);
+}
+
 function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] {
   const labelsOf = ({ id, name }: Verdict): Record<string, string> => ({
     service_id: id,
@@ -293,11 +303,17 @@ export const PROBLEMS: ManagerFeature = {
     ...EVIDENCE_ROUTES,
   ],
   metrics: () => ({
-    families(tx, _isLeader, _now, views) {
+    families(tx, _isLeader, now, views) {
       const keeper = views.read(PROBLEMS_VIEW);
-      const problems = problemsFamily(keeper?.list().problems ?? []);
+      const problems = keeper?.list().problems ?? [];
       const evidence = evidenceFamilies(evidenceOf(tx, views, tx.all("node")));
-      return [problems, ...evidence, ...verdictFamilies(keeper?.verdicts() ?? [])];
+      return [
+        problemsFamily(problems),
+        problemInfoFamily(problems),
+        rebootingFamily(tx, now),
+        ...evidence,
+        ...verdictFamilies(keeper?.verdicts() ?? []),
+      ];
     },
   }),
 };

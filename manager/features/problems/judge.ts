@@ -2,6 +2,7 @@
 
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
 import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -40,6 +41,7 @@ import { type Finding, serviceSubject } from "./finding.ts";
 import { floatingAddressFindings } from "./floating-addresses.ts";
 import { frozenTaskFindings } from "./frozen-tasks.ts";
 import { diskFindings } from "./full-disks.ts";
+import { withImpacts } from "./impact.ts";
 import { ipv4OnlyNotices } from "./ipv4-only.ts";
 import { fewNotices, type Ledger, record } from "./ledger.ts";
 import { leftDataFindings } from "./left-data.ts";
@@ -181,7 +183,8 @@ export class Judge {
       ...observed.findings,
     ];
     const told = withCausesJoined(withReboots(scene, findings, verdicts, this.#ledger.open));
-    const { open, ended } = record(this.#ledger, withMargins(told, members), now, this.#isSettled);
+    const worded = this.#withImpacts(scene, withMargins(told, members), verdicts);
+    const { open, ended } = record(this.#ledger, worded, now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
     this.#witnesses = [
       ...troubled.filter(({ service }) => shown.has(service.id)),
@@ -205,6 +208,17 @@ export class Judge {
       : this.#ledger;
     this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled), needReboot, notices };
     return this.#ledger;
+  }
+
+  #withImpacts(
+    scene: EvidenceScene,
+    findings: readonly Finding[],
+    checked: readonly CheckedService[],
+  ): readonly Finding[] {
+    const out = new Map(checked.filter(({ isOut }) => isOut).map((one) => [one.service.id, one]));
+    const standingOf = (service: Service): Standing => this.#verdicts.standingOf(scene.tx, service);
+    const [earlier, downNodes] = [this.#ledger.open, this.#tally.down];
+    return withImpacts({ ...scene, out, earlier, downNodes, standingOf }, findings);
   }
 
   #sceneOf(tx: ReadTx, { now, outputs, views }: Observations, patience: Patience): EvidenceScene {

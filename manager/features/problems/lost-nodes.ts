@@ -2,6 +2,7 @@
 
 import type { Advice } from "../../../shared/domain/advice.ts";
 import { levelOf } from "../../../shared/domain/feature-level.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { absenceOf } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeHome } from "../../../shared/domain/objects.ts";
@@ -20,6 +21,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
 import { copiesOf } from "../../volumes/copies.ts";
+import { REPLICATED_LABEL } from "../../volumes/labels.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
@@ -127,8 +129,11 @@ function findingOf(
   const role = nodes.every(({ manager }) => manager !== undefined) ? "manager" : "node";
   const worstFirst = harmed.toSorted((a, b) => Number(b.isOut) - Number(a.isOut));
   const ofServices = worstFirst.flatMap((verdict) => consequenceOf(verdict, ids));
-  const stranded = worstFirst.filter((verdict) => volumesOf(verdict, ids).length > 0);
+  const withData = worstFirst.filter((verdict) => volumesOf(verdict, ids).length > 0);
+  // No copy or backup is offered while a standby, which has newer data, is about to take over.
+  const stranded = withData.filter((one) => !hasNewerStandby(one));
   const copied = worstFirst
+    .filter((one) => !hasNewerStandby(one))
     .map(({ homes }) => homes)
     .find((homes) =>
       homes.some(
@@ -142,7 +147,9 @@ function findingOf(
   );
   // One command serves all replicas that only need an empty volume.
   const all = stranded.flatMap(({ homes }) => homes.filter(({ nodeId }) => ids.has(nodeId)));
-  const refilled = all.every(({ id }) => records.isReplicated(id)) ? all : undefined;
+  const mayRefill =
+    stranded.length === withData.length && all.every(({ id }) => records.isReplicated(id));
+  const refilled = mayRefill ? all : undefined;
   const offered = copied ?? refilled;
   const advice = offered && recoveryAdvice(records, [...new Set(offered)]);
   const start = startAdvice(tx, first);
@@ -161,7 +168,7 @@ function findingOf(
     ...(missed.length > 0 && { lostManagers: missed.map(({ nodeId }) => nodeId) }),
     next: isAwaited
       ? GO_ON_RECOVERING
-      : { ...nextStepOf(first, start, stranded.length > 0, advice), ...choice },
+      : { ...nextStepOf(first, start, restoreAdvice(records, withData, ids), advice), ...choice },
     ...(!isAwaited && expiryOf(nodes, now, advice)),
     services: worstFirst.map(({ service }) => serviceSubject(service)),
     nodes: nodes.map(nodeSubject),
@@ -247,20 +254,43 @@ function startAdvice(tx: ReadTx, node: Node): string {
   return `${name} was a manager of the old cluster. ${how}`;
 }
 
+function hasNewerStandby({ service, awaitsTakeover }: CheckedService): boolean {
+  return awaitsTakeover && labelOf(service.spec, REPLICATED_LABEL) === "on";
+}
+
+/** A backup of a replicated volume is older than what the other replicas have. */
+function restoreAdvice(
+  records: VolumeRecords,
+  services: readonly CheckedService[],
+  ids: ReadonlySet<NodeId>,
+): string | undefined {
+  const lostOf = (some: readonly CheckedService[]): readonly string[] =>
+    some.flatMap(({ homes }) => homes.flatMap(({ id, nodeId }) => (ids.has(nodeId) ? id : [])));
+  const names = [...new Set(lostOf(services))];
+  if (names.length === 0) return undefined;
+  const ofPrimaries = lostOf(services.filter(hasNewerStandby));
+  const replicated = names.filter(
+    (name) => ofPrimaries.includes(name) || records.isReplicated(name),
+  );
+  const others = names.filter((name) => !replicated.includes(name));
+  if (replicated.length === 0)
+    return "If it is gone for good, restore its volumes from their backups.";
+  const never = `Restore no backup of ${namesOf(replicated)}: the other replicas have the data.`;
+  if (others.length === 0) return never;
+  return `If it is gone for good, restore ${namesOf(others.map(titleOf))} from a backup. ${never}`;
+}
+
 /** No command here removes a node, because somebody may paste it while the machine still runs. */
 function nextStepOf(
   node: Node,
   start: string,
-  hasData: boolean,
+  restore: string | undefined,
   advice: VolumeAdvice | undefined,
 ): NextStep {
   const name = hostnameOf(node);
   if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };
   if (advice !== undefined) return { text: `${start} ${advice.text}`, command: sh`skep volume ls` };
-  if (hasData) {
-    const text = `${start} If it is gone for good, restore its volumes from their backups.`;
-    return { text, command: sh`skep volume ls` };
-  }
+  if (restore !== undefined) return { text: `${start} ${restore}`, command: sh`skep volume ls` };
   if (node.manager !== undefined) {
     const text = `${start} If it is gone for good, demote and remove it, and add another manager.`;
     return { text, command: sh`skep raft status` };

@@ -29,6 +29,7 @@ import { changesCoverage, coverageOf } from "../cluster-backups/coverage.ts";
 import { ElectionWatch } from "./elections.ts";
 import { CommitWatch, type WriteProgress } from "./evidence/commit-watch.ts";
 import { STALLED_MS } from "./evidence/commits.ts";
+import { PLANNED } from "./impact.ts";
 import { Judge } from "./judge.ts";
 import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
 import { type OutputPorts, TaskOutputs } from "./output-driver.ts";
@@ -139,6 +140,10 @@ export class ProblemsLoop implements ProblemKeeper {
       ...(notices.length > 0 && { notices }),
       ...(this.#isInDoubt() && { settling: true }),
     };
+  }
+
+  ended(): readonly Problem[] {
+    return this.#ledger.ended;
   }
 
   verdicts(): readonly Verdict[] {
@@ -271,7 +276,9 @@ export class ProblemsLoop implements ProblemKeeper {
     const { id, startedMs = now - withoutMs } = this.#quorumLost ?? {};
     const problem = store.view((tx) => quorumLost(tx, consensus.status(), startedMs));
     const isExpected = store.view((tx) => areRebooting(tx, problem.nodes, now));
-    this.#quorumLost = { ...problem, id: id ?? problem.id, ...(isExpected && { isExpected }) };
+    const outlook = isExpected ? PLANNED : "Skep can repair nothing meanwhile. You need to act.";
+    const lost = { ...problem, id: id ?? problem.id, impact: { outlook } };
+    this.#quorumLost = { ...lost, ...(isExpected && { isExpected }) };
   }
 
   async #copyLeader(): Promise<boolean> {

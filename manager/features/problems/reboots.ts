@@ -2,7 +2,6 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import {
-  atStep,
   queuedRebootOf,
   type Reboot,
   rebootCommand,
@@ -14,6 +13,7 @@ import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
@@ -56,6 +56,19 @@ export function areRebooting(tx: ReadTx, nodes: readonly { id: string }[], now: 
     return reboot !== undefined && reboot.step !== "postponed" && now < reboot.untilMs;
   };
   return nodes.length > 0 && nodes.every(isAway);
+}
+
+/** Lets Prometheus' rules pass over the gaps of a planned reboot. */
+export function rebootingFamily(tx: ReadTx, now: Instant): MetricFamily {
+  const samples = Array.from(tx.all("node"), (node) => ({
+    labels: { node_id: node.id, hostname: hostnameOf(node) },
+    value: Number(areRebooting(tx, [node], now)),
+  }));
+  return gauge(
+    "skep_node_rebooting",
+    "1 while `skep node reboot` has the node, and is in time.",
+    samples,
+  );
 }
 
 /** @param open these problems stay, because a reboot has cured none of them */
@@ -105,7 +118,6 @@ function findingOf(
   now: Instant,
 ): Finding {
   const { step, untilMs, waits } = reboot;
-  const { Availability = "active" } = atStep({}, { ...reboot, step: "returning" });
   const [name, key, isExpected] = [hostnameOf(node), `reboot ${node.id}`, now < untilMs];
   const short = checked.filter(({ service, shortage }) => shortage && waits.includes(service.id));
   const again = {
@@ -114,7 +126,7 @@ function findingOf(
   };
   const end = {
     text: "Or end the reboot, and let the node take its tasks back.",
-    command: sh`skep node update --availability ${Availability} --label-rm skep.reboot ${node.id}`,
+    command: sh`skep node reboot --cancel`,
   };
   const time = isExpected ? "That sends no notification before" : "That should have ended by";
   return {

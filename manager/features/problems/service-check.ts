@@ -30,6 +30,8 @@ export interface CheckedService {
   readonly shortage: string | undefined;
   /** True if the service should run, and no task does so for long. */
   readonly isOut: boolean;
+  /** True if no task serves since a member has gone, and another one could take over. */
+  readonly awaitsTakeover: boolean;
 }
 
 /** Returns undefined if nothing can go wrong with the service before its next change. */
@@ -67,7 +69,14 @@ export function checkService(scene: ServiceScene): CheckedService | undefined {
   const hasHomes = lostTo.size > 0 && homedVolumesOf(service).length > 0;
   const held = hasHomes ? [...backlog.stranded, ...backlog.waiting] : [];
   const homes = held.flatMap((task) => awaitedHomes(scene, task));
-  return { service, trouble, lostTo, homes, ...shortageOf(scene) };
+  const awaitsTakeover = hasOnlyStandbys(scene);
+  return { service, trouble, lostTo, homes, awaitsTakeover, ...shortageOf(scene) };
+}
+
+/** If no member is missing, there may never have been a primary. */
+function hasOnlyStandbys({ facts, replicas: { ready, gaps } }: ServiceScene): boolean {
+  if (facts.serve !== "one" || ready > 0 || gaps.every(isHeldByCheck)) return false;
+  return gaps.some((gap) => isHeldByCheck(gap) && !gap.task.check?.isUnfit);
 }
 
 /** True while the service's first start or its update waits for other services. */

@@ -226,8 +226,8 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
   const told = cause ?? withoutLastResorts(task.status.err ?? "");
   const base = waitsForVolume(scene, task, isPredicate(reason) ? `its task ${told}` : told);
   const faulty = homes.flatMap(({ id, fault }) => (fault === undefined ? [] : id));
-  const isLostForGood =
-    isGone || homes.some((home) => scene.volumes.nodeOf(home.nodeId) === undefined);
+  const orphans = homes.flatMap(({ id, nodeId }) => (scene.volumes.nodeOf(nodeId) ? [] : id));
+  const isLostForGood = isGone || orphans.length > 0;
   return {
     ...base,
     ...(isGone && { cause: `The ${reasonText(told)}` }),
@@ -237,7 +237,7 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
     }),
     ...(isLostForGood && !advice?.isPending && { needsAction: true }),
     ...(!namesOthers(scene, homes) && {
-      next: { ...nextForVolume(scene, advice, isGone ? faulty : undefined), ...choice },
+      next: { ...nextForVolume(scene, advice, isGone ? faulty : undefined, orphans), ...choice },
     }),
   };
 }
@@ -250,11 +250,15 @@ function namesOthers({ service, volumes }: ServiceScene, homes: readonly VolumeH
   );
 }
 
-/** @param gone the volumes and folders that the task's node lacks */
+/**
+ * @param gone the volumes and folders that the task's node lacks
+ * @param orphans those whose node was removed
+ */
 function nextForVolume(
   { name, volumes }: ServiceScene,
   advice: VolumeAdvice | undefined,
   gone: readonly string[] | undefined,
+  orphans: readonly string[],
 ): NextStep {
   const { safeCommand, refillCommand, first, isPending, text = "" } = advice ?? {};
   if (safeCommand !== undefined)
@@ -262,20 +266,23 @@ function nextForVolume(
   if (refillCommand !== undefined) return { text, command: refillCommand };
   const command = sh`skep why ${name}`;
   if (isPending) return { text, command };
-  if (gone === undefined) {
+  if (gone === undefined && orphans.length === 0) {
     return {
       text: "Let the volume's node take the task again, or move or restore the volume.",
       command,
     };
   }
   if (first === undefined) {
+    const lost = gone ?? orphans;
     const sentences = [
-      "Bring it back: Skep can offer no copy or backup of it now.",
-      ...(gone.some(meansFolder)
+      gone === undefined
+        ? "Skep can offer no copy or backup of it now. If the removed machine still has it, join that machine again."
+        : "Bring it back: Skep can offer no copy or backup of it now.",
+      ...(gone?.some(meansFolder)
         ? ["If you have moved its project, run `skep up --yes` in the new folder."]
         : []),
-      ...(gone.length > 0
-        ? [`To start afresh, which gives up its data: \`${emptyStartOf(volumes, gone)}\`.`]
+      ...(lost.length > 0
+        ? [`To start afresh, which gives up its data: \`${emptyStartOf(volumes, lost)}\`.`]
         : []),
     ];
     return { text: sentences.join(" "), command };

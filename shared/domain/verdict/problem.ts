@@ -63,6 +63,8 @@ export interface Problem {
   readonly title: string;
   /** Why, in whole sentences: "Its process exits with code 3 after about 40 s." */
   readonly cause: string;
+  /** Absent from a manager before 0.6.0, and in a team's view of a problem that is not its own. */
+  readonly impact?: Impact;
   readonly startedMs: Instant;
   /** Absent while the problem lasts. */
   readonly endedMs?: Instant;
@@ -80,6 +82,36 @@ export interface Problem {
   readonly lostManagers?: readonly string[];
   /** Set if the title, the cause and the evidence are about one team's stack alone. */
   readonly owner?: string;
+}
+
+/** What a problem means for the users of the applications, and for its reader. */
+export interface Impact {
+  /** Like "shop.example.com is down", without a last full stop. Absent if the title says it all. */
+  readonly summary?: string;
+  /** Whether Skep deals with it, and whether the reader must act, in whole sentences. */
+  readonly outlook: string;
+  /** The services that this problem has taken down, also those that are back. Absent if empty. */
+  readonly outages?: readonly Outage[];
+}
+
+export interface Outage {
+  /** The service's id. */
+  readonly service: string;
+  /** The service's site, or else its name. */
+  readonly name: string;
+  readonly startedMs: Instant;
+  /** Absent while the service is down. */
+  readonly endedMs?: Instant;
+  /** Where a service of which one task serves has come back. */
+  readonly node?: string;
+}
+
+/** Begins with what users notice: "shop.example.com is down. The node b is down". */
+export function headingOf({
+  title,
+  impact,
+}: Pick<Problem, "title"> & { readonly impact?: Pick<Impact, "summary"> }): string {
+  return impact?.summary === undefined ? title : `${impact.summary}. ${title}`;
 }
 
 /** A service or a node that a problem is about. */

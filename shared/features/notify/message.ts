@@ -1,6 +1,6 @@
 /** What a receiver of notifications gets. Users' programs read it, so its fields must stay. */
 
-import type { Problem } from "../../domain/verdict/problem.ts";
+import type { Impact, Problem } from "../../domain/verdict/problem.ts";
 import type { Verdict } from "../../domain/verdict/verdict.ts";
 import type { Instant } from "../../util/clock.ts";
 
@@ -23,6 +23,8 @@ export interface News {
   readonly started: readonly Problem[];
   /** These known problems have become critical, or have spread to more services or nodes. */
   readonly worsened: readonly Problem[];
+  /** These known problems last, but a service that they took down is back. Absent if empty. */
+  readonly improved?: readonly Problem[];
   readonly ended: readonly EndedProblem[];
   /** These problems began and ended while no message could go out. */
   readonly passed: readonly EndedProblem[];
@@ -37,6 +39,8 @@ export interface News {
 
 export interface EndedProblem
   extends Pick<Problem, "id" | "kind" | "severity" | "title" | "cause" | "startedMs"> {
+  /** Set if a service was down until the problem's end. */
+  readonly impact?: Pick<Impact, "summary">;
   readonly endedMs: Instant;
   /** More than 1 if the problem went and came back between its start and this end. */
   readonly times: number;

@@ -22,6 +22,7 @@ const FORWARD = `
 
 export interface Message {
   readonly started: readonly Problem[];
+  readonly improved?: readonly Problem[];
   readonly ended: readonly Problem[];
 }
 

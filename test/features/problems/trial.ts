@@ -50,7 +50,9 @@ export async function runTrial(
   const ids = problems.map(({ id }) => id).sort();
   const all = JSON.stringify(messages.slice(earlier));
   expect([told("started").sort(), told("ended").sort()], all).toEqual([ids, ids]);
-  expect(messages.length - earlier, all).toBeLessThanOrEqual(2 * ids.length);
+  // A service that is back before the problem's end adds a message of its own.
+  const others = messages.slice(earlier).filter(({ improved }) => improved === undefined);
+  expect(others.length, all).toBeLessThanOrEqual(2 * ids.length);
 }
 
 async function cure(world: TroubleWorld, name: string, troubles: readonly Trouble[]) {

@@ -1,13 +1,18 @@
 /** Tells the leader how full the disks of the engine and of skepd are, and whether they take writes. */
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
 import { TASKS_WITHOUT_VOLUMES_TOPIC } from "../../../../shared/features/problems/disk-faults.ts";
-import { DISKS_TOPIC, type DiskUse } from "../../../../shared/features/problems/disks-topic.ts";
+import {
+  DISKS_TOPIC,
+  type DiskReport,
+  type DiskUse,
+} from "../../../../shared/features/problems/disks-topic.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { awaitFreeThread } from "../../../../shared/node/thread-pool.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import type { Capability, CapabilityNode } from "../../../capability/capability.ts";
 import { openProbe } from "../../../capability/probe.ts";
 import { reportDisks } from "./disks-loop.ts";
+import { diskFamilies } from "./metrics.ts";
 import { type DiskProbeOptions, probeDisks } from "./probe-loop.ts";
 import { hasProbeFile, writeSynced } from "./write-driver.ts";
 
@@ -40,10 +45,16 @@ export const disks: Capability = {
         probe.report(new Map([["engine", unknown], ...results]));
       },
     };
+    const measured = new Map<DiskUse, DiskReport | undefined>();
+    const report = (use: DiskUse, disk: DiskReport | undefined): void => {
+      measured.set(use, disk);
+      topic.report(use, disk && { ...disk, use });
+    };
     return {
+      metrics: () => diskFamilies(measured),
       run: async () => {
         await Promise.all([
-          reportDisks(node, (use, disk) => topic.report(use, disk && { ...disk, use }), noteFolder),
+          reportDisks(node, report, noteFolder),
           probeDisks(options, node.signal),
         ]);
       },

@@ -19,7 +19,7 @@ import { CommitWatch } from "../../problems/evidence/commit-watch.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "../../problems/source.ts";
 import { requireEntry } from "../needs/entry.ts";
 import { type Rights, sees } from "../rights.ts";
-import { problemListFor, verdictsFor } from "./own-problems.ts";
+import { problemListFor, problemsFor, verdictsFor } from "./own-problems.ts";
 import { removedServicesOf } from "./removed-services.ts";
 import { frozenFor, shownTo, visibleTo } from "./visible.ts";
 
@@ -181,6 +181,7 @@ function limitedViews(views: ViewReader, store: Store, rights: () => Rights): Vi
     list: () => problemListFor(rights(), keeper.list()),
     verdicts: () =>
       store.view((tx) => verdictsFor(rights(), tx, keeper.verdicts(), keeper.list().problems)),
+    ended: () => problemsFor(rights(), keeper.ended()),
     isSettled: () => keeper.isSettled(),
     isStalled: () => keeper.isStalled(),
     onChange: (listener) => keeper.onChange(listener),

@@ -234,7 +234,7 @@ describe("the problems of a reboot", () => {
     await update(cluster, (spec) => withReboot({ ...spec, Availability: "pause" }, queued), "d");
     const [{ title, next }] = cluster.problems();
     expect(title).toBe("The node host-d waits for its reboot");
-    expect(next.alternatives[1].command).toContain("--availability pause --label-rm skep.reboot");
+    expect(next.alternatives[1].command).toBe("skep node reboot --cancel");
     expect(notified(cluster)).toEqual([]);
     await cluster.run(100);
     expect(cluster.problems()).toEqual([]);
