@@ -1,3 +1,6 @@
+# For a new deployment, use monitoring/compose.yaml: it sends alerts, survives the loss of a machine,
+# and opens no port. This file is for the docker CLI and a trusted network.
+#
 # Prometheus and Grafana on a manager, with the configuration, rules and dashboard of this folder's
 # neighbours:
 #
@@ -5,7 +8,7 @@
 #
 # Prometheus answers at http://MANAGER:9090, Grafana at http://MANAGER:3000. Both are on the host's
 # network, where they reach skepd's metrics on 127.0.0.1:9323; the other nodes are scraped at the
-# addresses that they advertise (skepd --metrics-addr 0.0.0.0:9323).
+# addresses that they advertise (skep settings set metrics-port on).
 #
 # Configs are immutable: after a change to a file, remove the stack and deploy it again.
 version: "3.8"

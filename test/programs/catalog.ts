@@ -19,6 +19,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/setup/reboots/scenario.ts",
       "upgrades and reboots three machines under a site and two databases, and prints each gap",
     ],
+    monitoring: [
+      "features/monitoring/scenario.ts",
+      "deploys Prometheus and Alertmanager, breaks things, and prints the alarms",
+    ],
     "api-sockets": [
       "features/api-sockets/scenario.ts",
       "uses the tasks' Docker sockets on every runtime, while daemons and leaders come and go",

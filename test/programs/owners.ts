@@ -87,6 +87,12 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     paths: ["shared/domain/specs/migration-stage.ts", "shared/domain/volumes/kept-mounts.ts"],
     tests: e2e("migrate"),
   },
+  monitoring: {
+    onHosts: '"metrics-port"',
+    scenarios: ["monitoring"],
+    tests: [...e2e("monitoring"), ...conformance("prometheus/deploy")],
+    paths: ["deploy/prometheus/", "deploy/grafana/", "deploy/stacks/monitoring"],
+  },
   notify: { onHosts: '"notify", "add"', scenarios: ["problems"] },
   plan: { onHosts: '"plan"', tests: [...e2e("plan", "volumes"), ...sim("loss")] },
   "postgres-ha": {

@@ -1,23 +1,57 @@
+# docs/guides/runbook.md says what to do about each alert.
 groups:
   - name: skep-cluster
     rules:
+      # The nodes whose gaps are planned: those that `skep node reboot` has, or had in the last two
+      # minutes. While the only manager reboots, its last word counts for ten minutes.
+      - record: skep:node_rebooting
+        expr: >-
+          max by (node, node_id) (label_replace(
+            max_over_time(skep_node_rebooting[2m]) == 1
+            or last_over_time(skep_node_rebooting[10m]) == 1 unless on () skep_node_rebooting,
+            "node", "$1", "hostname", "(.*)"))
+
       # Counts are equal on every manager; max is right while one of them lags or restarts.
       - record: skep:service_replicas_missing
         expr: >-
           max by (service) (skep_service_replicas_desired)
           - max by (service) (skep_service_replicas_running)
 
-      # The managers have waited already before they list a problem.
+      # The leader's list counts where Prometheus reaches it: a manager that returns has an old one.
+      # Managers before 0.6.0 only count their problems, and lack skep_node_rebooting.
+      - record: skep:problems
+        expr: >-
+          max by (id, kind, severity, summary, outlook) (
+            skep_problem_info{expected="false"} and on (instance) swarm_manager_leader == 1
+            or (skep_problem_info{expected="false"}
+              unless on () (swarm_manager_leader == 1 and on (instance) skep_node_rebooting))
+            or (skep_problems{kind!="reboot"} > 0 unless on () skep_node_rebooting))
+
+      - record: skep:problem_words
+        expr: skep:problems or on (id) last_over_time(skep:problems[25s])
+
+      # The managers have waited already before they list a problem. The words are no labels of the
+      # alert, because they change while it lasts. It outlasts the alerts that it inhibits.
       - alert: SkepProblem
-        expr: max by (kind, severity) (skep_problems) > 0
+        expr: max by (id, kind, severity) (max_over_time(skep:problems[25s]))
         annotations:
-          summary: "The cluster has {{ $value }} problem(s) of the kind {{ $labels.kind }}."
-          description: "`skep status` shows the cause and the next step."
+          summary: >-
+            {{ with printf "skep:problem_words{id=%q,summary!=''}" $labels.id | query -}}
+            {{ first . | label "summary" }}.
+            {{- else }}The cluster has {{ $value }} problem(s) of the kind {{ $labels.kind }}.{{ end }}
+          description: >-
+            {{ with printf "skep:problem_words{id=%q,outlook!=''}" $labels.id | query -}}
+            {{ first . | label "outlook" }} {{ end }}`skep status` shows the cause and the next step.
 
       # Followers report the leader too, so this holds where Prometheus reaches only one manager.
+      # The wait covers a Prometheus that has just started. With one or two managers, a planned
+      # reboot costs the leader.
       - alert: SkepNoLeader
-        expr: max(skep_raft_has_leader) < 1 or absent(skep_raft_has_leader)
-        for: 10s
+        expr: >-
+          (max(skep_raft_has_leader) < 1 or absent(skep_raft_has_leader))
+          unless on () (skep:node_rebooting
+            unless on () count(count by (node_id) (skep_raft_member_reachable)) > 2)
+        for: 45s
         labels: { severity: critical }
         annotations:
           summary: The cluster has no leader.
@@ -26,12 +60,14 @@ groups:
             accepted until more than half of the managers are reachable.
 
       - alert: SkepManagerUnreachable
-        expr: min by (node_id, addr) (skep_raft_member_reachable) < 1
-        for: 30s
+        expr: >-
+          min by (node_id, addr) (skep_raft_member_reachable) < 1
+          unless on (node_id) skep:node_rebooting
+        for: 1m
         labels: { severity: warning }
         annotations:
           summary: "Manager {{ $labels.addr }} is unreachable."
-          description: A manager was not heard from for 30 seconds. The quorum is smaller by one.
+          description: A manager was not heard from for a minute. The quorum is smaller by one.
 
       - alert: SkepStatesDiffer
         expr: max(skep_raft_state_differences) > 0
@@ -43,7 +79,8 @@ groups:
             lists the objects, and `skep raft repair` gives all managers one state.
 
       - alert: SkepNodeDown
-        expr: max(swarm_manager_nodes{state="down"}) > 0
+        expr: >-
+          max(swarm_manager_nodes{state="down"}) - (clamp_max(count(skep:node_rebooting), 1) or vector(0)) > 0
         for: 1m
         labels: { severity: warning }
         annotations:
@@ -51,22 +88,28 @@ groups:
           description: Their tasks have been replaced elsewhere where there is room.
 
       - alert: SkepServiceShort
-        expr: skep:service_replicas_missing > 0
+        expr: skep:service_replicas_missing > 0 unless on () skep:node_rebooting
         for: 5m
         labels: { severity: warning }
         annotations:
           summary: "Service {{ $labels.service }} is short of {{ $value }} replica(s)."
           description: Too few tasks have run for five minutes; see `docker service ps`.
 
+      # The window remembers restarts after a fix, so the alert also ends when the service recovers.
       - alert: SkepServiceCrashLoop
-        expr: max by (service) (increase(skep_service_restarts_total[10m])) > 5
+        expr: >-
+          max by (service) (increase(skep_service_restarts_total[10m])) > 5
+          unless on (service) skep_service_state{state!~"down|degraded"}
+          unless on () skep:node_rebooting
+        for: 30s
         labels: { severity: warning }
         annotations:
           summary: "Service {{ $labels.service }} keeps restarting."
-          description: "{{ $value }} restarts within ten minutes."
+          description: '{{ $value | printf "%.0f" }} restarts within ten minutes.'
 
       - alert: SkepUpdateStopped
         expr: max by (service, state) (skep_service_update_state{state=~"paused|rollback_paused"}) == 1
+        for: 30s
         labels: { severity: warning }
         annotations:
           summary: "The update of {{ $labels.service }} is {{ $labels.state }}."
@@ -133,6 +176,7 @@ groups:
         expr: >-
           histogram_quantile(0.95,
             sum by (le) (rate(swarm_dispatcher_scheduling_delay_seconds_bucket[10m]))) > 9
+          unless on () max_over_time(skep:node_rebooting[10m])
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -142,7 +186,7 @@ groups:
   - name: skep-managers
     rules:
       - alert: SkepManagerDown
-        expr: skep_manager_up == 0
+        expr: skep_manager_up == 0 unless on (node) skep:node_rebooting
         for: 30s
         labels: { severity: warning }
         annotations:
@@ -167,11 +211,14 @@ groups:
           description: This manager accepts nothing until there is room on its disk.
 
       - alert: SkepElections
-        expr: sum(increase(skep_raft_elections_total[15m])) > 3
+        expr: >-
+          sum(increase(skep_raft_elections_total[15m])) > 3
+          and sum(increase(skep_raft_elections_total[3m])) > 0
+          unless on () max_over_time(skep:node_rebooting[15m])
         labels: { severity: warning }
         annotations:
           summary: The leader changes often.
-          description: "{{ $value }} elections within 15 minutes."
+          description: '{{ $value | printf "%.0f" }} elections within 15 minutes.'
 
       - alert: SkepEventLoopBlocked
         expr: skep_event_loop_lag_max_seconds > 1
@@ -195,18 +242,31 @@ groups:
       - record: skep:http_certificate_expiry_seconds
         expr: max by (host) (skep_http_certificate_expiry_timestamp_seconds)
 
+      # Five minutes stand in for a site without a request in the last one. `>= 0` drops 0 / 0.
+      - record: skep:http_error_ratio
+        expr: >-
+          sum by (service) (rate(skep_http_requests_total{code="5xx"}[1m]))
+          / sum by (service) (rate(skep_http_requests_total[1m])) >= 0
+          or sum by (service) (rate(skep_http_requests_total{code="5xx"}[5m]))
+          / sum by (service) (rate(skep_http_requests_total[5m])) >= 0
+
+      # A window remembers errors after their end, so the alert also ends as soon as all requests
+      # between two scrapes have succeeded. A site may fail while its database waits for a reboot.
       - alert: SkepSiteErrors
         expr: >-
-          sum by (service) (rate(skep_http_requests_total{code="5xx"}[5m]))
-          / sum by (service) (rate(skep_http_requests_total[5m])) > 0.05
-        for: 5m
+          skep:http_error_ratio > 0.05
+          and sum by (service) (increase(skep_http_requests_total{code="5xx"}[5m])) >= 3
+          unless (sum by (service) (irate(skep_http_requests_total{code="5xx"}[5m])) == 0
+            and sum by (service) (irate(skep_http_requests_total[5m])) > 0)
+          unless on () skep:node_rebooting
+        for: 45s
         labels: { severity: critical }
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.service }} fail."
           description: "`skep http ls` says whether the service has ready tasks."
 
       - alert: SkepEdgeDown
-        expr: skep_edge_up == 0
+        expr: skep_edge_up == 0 unless on (node) skep:node_rebooting
         for: 1m
         labels: { severity: critical }
         annotations:
@@ -236,15 +296,23 @@ groups:
   - name: skep-tasks
     rules:
       - alert: SkepTargetDown
-        expr: up{job="skep"} == 0
+        expr: max without (node_state) (up{job="skep"}) == 0 unless on (node) skep:node_rebooting
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "Node {{ $labels.node }} does not answer."
           description: Its metrics could not be scraped for a minute.
 
+      - alert: SkepNodeNotScraped
+        expr: max(sum by (instance) (swarm_manager_nodes)) - count(count by (instance) (up{job="skep"})) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "Prometheus has no address for the metrics of {{ $value }} node(s)."
+          description: "Run `skep settings set metrics-port on`, which names the nodes that are left out."
+
       - alert: SkepRuntimeDown
-        expr: skep_runtime_up == 0
+        expr: skep_runtime_up == 0 unless on (node) skep:node_rebooting
         for: 1m
         labels: { severity: critical }
         annotations:

@@ -12,7 +12,7 @@ tests:
       - eval_time: 2m
         alertname: SkepNoLeader
         exp_alerts: []
-      - eval_time: 3m
+      - eval_time: 3m15s
         alertname: SkepNoLeader
         exp_alerts:
           - exp_labels: { severity: critical }
@@ -32,7 +32,7 @@ tests:
       - eval_time: 4m
         alertname: SkepNoLeader
         exp_alerts: []
-      - eval_time: 6m
+      - eval_time: 6m15s
         alertname: SkepNoLeader
         exp_alerts:
           - exp_labels: { severity: critical }

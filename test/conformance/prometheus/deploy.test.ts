@@ -1,9 +1,12 @@
 /** The Prometheus and Grafana files in deploy/ match Skep's metrics. */
 
 import { execFileSync } from "node:child_process";
-import { readdirSync, readFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
+import { parse } from "yaml";
+import { diskFamilies } from "../../../agent/features/problems/disks/metrics.ts";
 import { edgeFamilies, Traffic } from "../../../agent/features/sites/traffic.ts";
 import { AgentMetrics } from "../../../agent/stats/agent-metrics.ts";
 import { UsageLoop } from "../../../agent/stats/stats-loop.ts";
@@ -15,6 +18,8 @@ import {
 } from "../../../manager/features/autoscale/scaled-service.ts";
 import { ATTEMPT_COUNTS, AttemptCounts } from "../../../manager/features/notify/metrics.ts";
 import { emptyOutbox } from "../../../manager/features/notify/outbox.ts";
+import { problem } from "../../../manager/features/notify/testing.ts";
+import { PROBLEMS_VIEW } from "../../../manager/features/problems/source.ts";
 import { recordOf, withIssued } from "../../../manager/features/sites/certificates/records.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
@@ -32,6 +37,7 @@ import { mergeExpositions, renderFamilies } from "../../../shared/util/metrics.t
 import { HandClock } from "../../lib/hand-clock.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { node, service, task } from "../../lib/objects.ts";
+import { tempFolder } from "../../lib/temp-folder.ts";
 
 const deploy = (path: string): string =>
   fileURLToPath(new URL(`../../../deploy/${path}`, import.meta.url));
@@ -121,6 +127,11 @@ async function managerText(): Promise<string> {
     addSite(tx);
     addBackup(tx);
     tx.create("receiver", { id: "r1", name: "ops", outbox: emptyOutbox(0) });
+    const problems = {
+      list: () => ({ problems: [problem("web")] }),
+      verdicts: () => [{ id: "web", name: "web", state: "down", isOk: false }],
+    };
+    views.publish(PROBLEMS_VIEW, problems, never);
     views.publish(ATTEMPT_COUNTS, new AttemptCounts(), never);
     views.publish(SCALED_SERVICES, new Map([["app" as ServiceId, addScaled(tx)]]), never);
   });
@@ -182,6 +193,8 @@ async function agentText(): Promise<string> {
     runtime: "fake",
   });
   metrics.attach(loop);
+  const disks = new Map([["engine", { usedBytes: 1, freeBytes: 1 }]]);
+  metrics.attach({ families: () => diskFamilies(disks) });
   return metrics.text();
 }
 
@@ -197,6 +210,35 @@ test("skep serves every metric that the dashboard and the rules use", async () =
   const names = new Set(used.map(([name]) => name));
   expect(names.size).toBeGreaterThan(20);
   expect([...names].filter((name) => !served.has(name)).sort()).toEqual([]);
+});
+
+test("each alert has a test in which it fires, and a section in the runbook", () => {
+  const yamlIn = (folder: string) =>
+    readdirSync(deploy(folder)).map((name) =>
+      parse(readFileSync(deploy(`${folder}/${name}`), "utf8")),
+    );
+  const alerts = yamlIn("prometheus/rules")
+    .flatMap(({ groups }) => groups)
+    .flatMap(({ rules }) => rules.flatMap(({ alert }) => alert ?? []));
+  const fired = yamlIn("prometheus/tests")
+    .flatMap(({ tests }) => tests)
+    .flatMap(({ alert_rule_test = [] }) => alert_rule_test)
+    .flatMap(({ alertname, exp_alerts }) => (exp_alerts?.length > 0 ? alertname : []));
+  const runbook = readFileSync(deploy("../docs/guides/runbook.md"), "utf8");
+  const explained = [...runbook.matchAll(/^### (.*)/gm)].flatMap(([, names]) => names.split(", "));
+  expect(alerts.length).toBeGreaterThan(30);
+  expect(alerts.filter((name) => !fired.includes(name))).toEqual([]);
+  expect(alerts.filter((name) => !explained.includes(name))).toEqual([]);
+});
+
+test.skipIf(unavailable("promtool"))("promtool accepts the dashboard's queries", () => {
+  const { panels } = JSON.parse(readFileSync(deploy("grafana/dashboards/skep.json"), "utf8"));
+  const rules = panels
+    .flatMap(({ targets = [] }) => targets)
+    .map(({ expr }, at) => ({ record: `q${at}`, expr: expr.replaceAll("$__rate_interval", "1m") }));
+  const file = join(tempFolder(), "queries.yml");
+  writeFileSync(file, JSON.stringify({ groups: [{ name: "dashboard", rules }] }));
+  expect(execFileSync("promtool", ["check", "rules", file]).toString()).toContain("SUCCESS");
 });
 
 test.skipIf(unavailable("promtool"))("promtool accepts the metrics, each series once", async () => {

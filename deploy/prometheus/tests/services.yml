@@ -1,0 +1,52 @@
+# promtool test rules tests/services.yml
+rule_files: [../rules/skep.yml]
+evaluation_interval: 30s
+tests:
+  - name: a deploy crashes and is paused
+    interval: 1m
+    input_series:
+      - series: skep_service_restarts_total{service="web"}
+        values: 0x4 2+2x5
+      - series: skep_service_state{service="web",state="well"}
+        values: 1x4 stale _x3 1x2
+      - series: skep_service_update_state{service="web",state="paused"}
+        values: _x5 1x5
+    alert_rule_test:
+      - { eval_time: 5m, alertname: SkepServiceCrashLoop, exp_alerts: [] }
+      - { eval_time: 9m, alertname: SkepServiceCrashLoop, exp_alerts: [] }
+      - eval_time: 7m30s
+        alertname: SkepServiceCrashLoop
+        exp_alerts:
+          - exp_labels: { severity: warning, service: web }
+            exp_annotations:
+              summary: Service web keeps restarting.
+              description: 6 restarts within ten minutes.
+      - { eval_time: 5m, alertname: SkepUpdateStopped, exp_alerts: [] }
+      - eval_time: 6m
+        alertname: SkepUpdateStopped
+        exp_alerts:
+          - exp_labels: { severity: warning, service: web, state: paused }
+            exp_annotations:
+              summary: The update of web is paused.
+              description: "It waits for a person: skep update promote, resume or abort."
+
+  - name: a task nears its memory limit, and another has none
+    interval: 1m
+    input_series:
+      - series: container_memory_working_set_bytes{task="web.1",node="a"}
+        values: 50x4 98x10
+      - series: container_spec_memory_limit_bytes{task="web.1",node="a"}
+        values: 100x15
+      - series: container_memory_working_set_bytes{task="db.1",node="a"}
+        values: 500x15
+      - series: container_spec_memory_limit_bytes{task="db.1",node="a"}
+        values: 0x15
+    alert_rule_test:
+      - { eval_time: 9m, alertname: SkepMemoryNearLimit, exp_alerts: [] }
+      - eval_time: 11m
+        alertname: SkepMemoryNearLimit
+        exp_alerts:
+          - exp_labels: { severity: warning, task: web.1, node: a }
+            exp_annotations:
+              summary: Task web.1 on a is near its memory limit.
+              description: It uses 98% of its limit.

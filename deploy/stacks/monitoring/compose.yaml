@@ -1,0 +1,116 @@
+# Prometheus and Alertmanager on every manager, and Grafana. See docs/guides/monitoring.md.
+#
+#   skep settings set metrics-port on
+#   ALERT_RECEIVER=https://example.com/hook skep up
+#
+# Nothing here listens on a public address. `skep forward monitoring_grafana 3000` opens Grafana.
+
+x-manager: &manager
+  placement: { constraints: [node.role == manager] }
+
+services:
+  # Each one scrapes all nodes, keeps its own history, and sends its alerts to every Alertmanager.
+  prometheus:
+    image: prom/prometheus:v2.53.0
+    command:
+      - --config.file=/etc/prometheus/prometheus.yml
+      - --storage.tsdb.path=/prometheus
+      - --storage.tsdb.retention.time=15d
+      - --storage.tsdb.retention.size=10GB
+      - --web.listen-address=127.0.0.1:9090
+      # After a reboot, the samples from before it would count as current for five minutes.
+      - --query.lookback-delta=45s
+    # The nodes give their metrics only to each other.
+    network_mode: host
+    configs:
+      - { source: prometheus, target: /etc/prometheus/prometheus.yml }
+      - { source: rules, target: /etc/prometheus/rules/skep.yml }
+      - { source: postgres_rules, target: /etc/prometheus/rules/postgres-ha.yml }
+    volumes: ["prometheus:/prometheus"]
+    healthcheck:
+      test: [CMD, wget, -qO-, "http://127.0.0.1:9090/-/healthy"]
+      interval: 10s
+    restart: always
+    deploy:
+      <<: *manager
+      mode: global
+      labels: { skep.backup: none }
+
+  # They tell each other what they have sent. That has no password, so they have a network of their own.
+  alertmanager:
+    image: prom/alertmanager:v0.28.1
+    entrypoint: [sh, /etc/alertmanager/start.sh]
+    networks: [alerts]
+    configs:
+      - { source: alertmanager, target: /etc/alertmanager/base.yml }
+      - { source: alertmanager_start, target: /etc/alertmanager/start.sh }
+    secrets: [receiver]
+    volumes: ["alertmanager:/alertmanager", { type: tmpfs, target: /tmp }]
+    healthcheck:
+      test: [CMD, wget, -qO-, "http://127.0.0.1:9093/-/healthy"]
+      interval: 10s
+    restart: always
+    deploy:
+      <<: *manager
+      mode: global
+      labels: { prometheus.scrape: "true", prometheus.port: "9093", skep.backup: none }
+
+  grafana:
+    image: grafana/grafana:11.1.0
+    environment: { GF_SERVER_HTTP_ADDR: 127.0.0.1 }
+    network_mode: host
+    configs:
+      - { source: datasource, target: /etc/grafana/provisioning/datasources/prometheus.yml }
+      - { source: dashboards, target: /etc/grafana/provisioning/dashboards/skep.yml }
+      - { source: dashboard, target: /etc/grafana/dashboards/skep.json }
+    volumes: ["grafana:/var/lib/grafana"]
+    restart: always
+    deploy: *manager
+
+networks:
+  alerts:
+
+volumes:
+  prometheus:
+  alertmanager:
+  grafana:
+
+secrets:
+  receiver: { environment: ALERT_RECEIVER }
+
+configs:
+  # This one is no file, because it has the stack's name.
+  prometheus:
+    content: |
+      global: { scrape_interval: 10s, evaluation_interval: 10s }
+      rule_files: [rules/*.yml]
+      scrape_configs:
+        - job_name: skep
+          http_sd_configs: &skep
+            - { url: "http://127.0.0.1:9323/skep/v1/prometheus/targets", refresh_interval: 10s }
+          relabel_configs:
+            - { source_labels: [task], regex: "", action: keep }
+            - { source_labels: [__meta_skep_node_role], target_label: role }
+        # Anybody who deploys can add a target here. It must not fill the managers, or speak for Skep.
+        - job_name: tasks
+          http_sd_configs: *skep
+          sample_limit: 10000
+          body_size_limit: 10MB
+          relabel_configs:
+            - { source_labels: [task], regex: "", action: drop }
+            - { source_labels: [job], regex: skep, action: drop }
+          metric_relabel_configs:
+            - { source_labels: [__name__], regex: "(skep[_:]|swarm_).*", action: drop }
+      alerting:
+        alertmanagers:
+          - http_sd_configs: *skep
+            timeout: 5s
+            relabel_configs:
+              - { source_labels: [service], regex: "${COMPOSE_PROJECT_NAME}_alertmanager", action: keep }
+  rules: { file: ../../prometheus/rules/skep.yml }
+  postgres_rules: { file: ../../prometheus/rules/postgres-ha.yml }
+  alertmanager: { file: ./alertmanager.yml }
+  alertmanager_start: { file: ./start-alertmanager.sh }
+  datasource: { file: ../../grafana/provisioning/datasources/prometheus.yml }
+  dashboards: { file: ../../grafana/provisioning/dashboards/skep.yml }
+  dashboard: { file: ../../grafana/dashboards/skep.json }

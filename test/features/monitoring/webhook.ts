@@ -1,0 +1,84 @@
+/** A server on the router, which gets Alertmanager's messages, Skep's own, and the heartbeat. */
+import { spawn } from "node:child_process";
+import { createInterface } from "node:readline";
+import { wordingOf } from "../../../manager/features/notify/wording.ts";
+import { ROUTER_ADDRESS } from "../../lib/hosts/lan.ts";
+import type { Machines } from "../../lib/hosts/machines.ts";
+import type { Run } from "../../programs/program.ts";
+
+const PORT = 8099;
+const SERVER = `http.createServer(async (request, response) => {
+  const body = Buffer.concat(await request.toArray()).toString();
+  console.log(JSON.stringify({ path: request.url, body }));
+  response.end();
+}).listen(${PORT})`;
+
+export const SENDERS = ["alertmanager", "skep"] as const;
+export type Sender = (typeof SENDERS)[number];
+
+/** These alerts truly report a computer that runs a whole cluster. They are printed, and not judged. */
+export const OF_LOAD = ["SkepDiskSlow", "SkepEventLoopBlocked", "SkepSchedulingSlow"];
+
+/** What a message says of one alert or problem. */
+export interface Alarm {
+  readonly sender: Sender;
+  readonly atMs: number;
+  readonly id: string;
+  readonly isResolved: boolean;
+  readonly text: string;
+}
+
+export class Webhook {
+  readonly alarms: Alarm[] = [];
+  readonly heartbeatsMs: number[] = [];
+  readonly #run: Run;
+
+  constructor(run: Run, { enterRouter }: Machines) {
+    this.#run = run;
+    const [command, ...args] = [...enterRouter, process.execPath, "-e", SERVER];
+    const child = spawn(command, args, { stdio: ["ignore", "pipe", "inherit"] });
+    run.atEnd(() => child.kill());
+    createInterface(child.stdout).on("line", (line) => {
+      const { path, body } = JSON.parse(line);
+      if (path === "/heartbeat") this.heartbeatsMs.push(Date.now());
+      else if (path === "/skep") this.#fromSkep(JSON.parse(body));
+      else this.#fromAlertmanager(JSON.parse(body));
+    });
+  }
+
+  urlFor(sender: Sender | "heartbeat"): string {
+    return `http://${ROUTER_ADDRESS}:${PORT}/${sender}`;
+  }
+
+  /** The alarms whose last message was not their end. */
+  get open(): readonly Alarm[] {
+    const last = new Map(this.alarms.map((alarm) => [`${alarm.sender} ${alarm.id}`, alarm]));
+    return [...last.values()].filter(({ isResolved }) => !isResolved);
+  }
+
+  #fromAlertmanager({ alerts }): void {
+    for (const { status, fingerprint: id, labels, annotations } of alerts) {
+      const text = `${labels.alertname} (${labels.severity}): ${annotations.summary} ${annotations.description}`;
+      const isResolved = status === "resolved";
+      this.#run.note(`  Alertmanager> [${status}] ${text}`);
+      if (OF_LOAD.includes(labels.alertname)) continue;
+      this.alarms.push({ sender: "alertmanager", atMs: Date.now(), id, isResolved, text });
+    }
+  }
+
+  /** Prints the message as a chat would get it. */
+  #fromSkep({ data: news, timestamp }): void {
+    const { paragraphs } = wordingOf({ id: "", createdMs: Date.parse(timestamp), news });
+    for (const list of ["started", "worsened", "improved", "ended", "passed"]) {
+      for (const { id, title, impact } of news[list] ?? []) {
+        const text = [impact?.summary, title, impact?.outlook].filter(Boolean).join(". ");
+        const isResolved = list === "ended" || list === "passed";
+        this.alarms.push({ sender: "skep", atMs: Date.now(), id, isResolved, text });
+      }
+    }
+    for (const { heading, lines, choice } of paragraphs) {
+      const all = [heading, ...lines, ...choice.flatMap(({ text, command }) => [text, command])];
+      this.#run.note(`  Skep> ${all.join("\n               ")}`);
+    }
+  }
+}
