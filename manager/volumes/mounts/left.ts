@@ -129,11 +129,11 @@ function isSuperseded({ returning }: History, record: MountRecord): boolean {
   if (returning.some((earlier) => isPartOf(earlier, record))) return false;
   return returning.some((earlier) => {
     const isElsewhere = !overlap(earlier.target, record.target);
-    if (isElsewhere && isSamePlace(earlier, record)) return true;
+    const isNewer = record.state === "kept" || record.meta.createdMs > earlier.meta.createdMs;
+    if (isElsewhere && isSamePlace(earlier, record)) return isNewer;
     const isInItsPlace = !isElsewhere || earlier.needsImage;
     const wasBesideIt =
       earlier.target !== record.target && unpinned(earlier).otherNames?.includes(record.name);
-    const isNewer = record.state === "kept" || record.meta.createdMs > earlier.meta.createdMs;
     return isInItsPlace && !wasBesideIt && isNewer;
   });
 }

@@ -91,6 +91,7 @@ test.each([
   ["up-image: stop, run away 0 1.5, rename-service", ["left-data"]],
   // An edit that only looks like the way back.
   ["up-volume: image c 6, target away 0", ["left-data"]],
+  ["up-laptop: target b 9, rename-source away 11, source home 5", ["left-data"]],
   [
     "up-volume: target home 2, image away 8, target home 9, rename-source, accept-data, target away 2, target c 2",
     ["left-data"],
