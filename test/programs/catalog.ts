@@ -135,6 +135,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/postgres-ha/plugs/scenario.ts",
       "takes each of three machines away under a site with a replicated database, and prints each gap",
     ],
+    survival: [
+      "features/restore-on-loss/survival/scenario.ts",
+      "loses and replaces each machine under Gitea and MariaDB, and prints the gaps and the losses",
+    ],
     comeback: [
       "features/comeback/scenario.ts",
       "brings a cluster back from expired certificates, wrong clocks, old managers and old disks",

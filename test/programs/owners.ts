@@ -164,7 +164,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   "volume-backups": {
     onHosts: "skep.backup",
-    scenarios: ["volume-backups", "data-model"],
+    scenarios: ["volume-backups", "data-model", "survival"],
     tests: conformance("volumes/restic"),
   },
   "volume-copies": { onHosts: '"volume", "ls"', scenarios: ["sequences", "data-model"] },

@@ -60,6 +60,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "machine-sequences": { args: [], minutes: 20 },
     hoster: { args: [], minutes: 12 },
     plugs: { args: [], minutes: 30 },
+    survival: { args: [], minutes: 20 },
     comeback: { args: [], minutes: 8 },
     recover: { args: [], minutes: 5 },
     migration: { args: [], minutes: 6 },
