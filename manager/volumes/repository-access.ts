@@ -20,6 +20,7 @@ import {
 import { refuse } from "../../shared/util/document.ts";
 import { ownerOfVolume, stackOfOwner } from "../store/owners.ts";
 import type { ReadTx } from "../store/types.ts";
+import { VolumeView } from "./volume-view.ts";
 
 export function secretsOfLabels(tx: ReadTx, spec: ServiceSpec): BackupSecrets {
   return backupSecretsOf(spec, (name) => tx.by("secret", "name", name).length > 0);
@@ -47,7 +48,9 @@ export function secretsOfVolume(tx: ReadTx, name: string): BackupSecrets {
     const sections = known
       .sort((a, b) => b.endedMs - a.endedMs)
       .flatMap(({ place }) => /\.(.+)/.exec(place)?.[1] ?? []);
-    return sections[0];
+    // The state of a recovery may be older than the volume's first backup.
+    const user = VolumeView.of(tx).mountersOf(name)[0]?.service;
+    return sections[0] ?? (user && user.owner === undefined ? sectionOf(user.spec) : undefined);
   });
 }
 

@@ -138,6 +138,11 @@ export class Series {
       await this.restic.run(["forget", ...prune, ...choice], call, signal);
     }
   }
+
+  /** `forget --prune` would free nothing unless it removes a snapshot itself. */
+  freeData(signal: AbortSignal): Promise<void> {
+    return this.restic.run(["prune", "--cleanup-cache"], { patienceMs: PRUNE_PATIENCE_MS }, signal);
+  }
 }
 
 /** A place that has lost the other volumes' repositories is most often a disk that is not mounted. */

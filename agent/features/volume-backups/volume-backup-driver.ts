@@ -186,10 +186,12 @@ export class VolumeBackup {
   }
 
   /** Removes the series' snapshots that the rule does not keep, and all unfinished ones. */
-  prune({ keep, isScheduled }: BackupOrder, signal: AbortSignal): Promise<void> {
+  async prune({ keep, isScheduled }: BackupOrder, signal: AbortSignal): Promise<void> {
     const { unfinished } = listingOf(this.#series.snapshots);
-    const freesData = !isScheduled || isFirstOfDay(this.#history, this.#host.clock.now());
-    return this.#series.prune(this.#appliesRule ? keep : undefined, unfinished, signal, freesData);
+    const rule = this.#appliesRule ? keep : undefined;
+    await this.#series.prune(rule, unfinished, signal, !isScheduled);
+    if (isScheduled && isFirstOfDay(this.#history, this.#host.clock.now()))
+      await this.#series.freeData(signal);
   }
 
   /** Call this before the first pass. Returns the last snapshot, if the volume still has its data. */

@@ -209,9 +209,10 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     const keepsData = async () => {
       shell(volume, "head -c 1000000 /dev/urandom > file");
       await backUpData({}, undefined, { isScheduled: true });
-      return Number.parseInt(execFileSync("du", ["-sb", repository]).toString(), 10) > 1_900_000;
+      const packs = execFileSync("find", [repository, "-type", "f", "-size", "+900k"]).toString();
+      return packs.trim().split("\n").length > 1;
     };
-    await keepsData();
+    expect(await keepsData()).toBe(false);
     // The day of the first backup may end at any moment.
     expect((await keepsData()) || (await keepsData())).toBe(true);
     aheadMs = 86_400_000;
