@@ -51,8 +51,8 @@ export const program = declare({
       };
       for (const name of steps) {
         await STEPS[name](stage).catch(async (error) => {
-          run.fault(`${name}: ${error.stack}`);
-          console.log(await world.words());
+          run.fault(`${name}: ${error.message}`);
+          run.note(`${error.stack}\n${await world.words()}`);
         });
       }
     } catch (error) {

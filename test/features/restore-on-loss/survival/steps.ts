@@ -79,7 +79,7 @@ async function lose(
   if (homes.includes(machine)) {
     const { stdout } = await world.up[0].run("skep", "status");
     run.note(stdout);
-    if (!/no fencing/i.test(stdout)) run.fault(`${what}: the status does not tell of the restore`);
+    if (!/no\s+fencing/.test(stdout)) run.fault(`${what}: the status does not tell of the restore`);
   }
   return gapMs;
 }
@@ -162,9 +162,8 @@ async function cut(stage: Stage): Promise<void> {
   }
   await eventually("the old task has ended, and its data are an old copy", WAIT_MS, async () => {
     const running = await machine.engine("ps", "-q", "--filter", `name=${service}`);
-    const { OldCopies = [] } = await world.volume("forge_uploads");
-    const { Name } = OldCopies.find(({ Node }) => Node === machine.name);
-    const folder = await machine.engine("volume", "inspect", "-f", "{{.Mountpoint}}", Name);
+    const [copy] = /^forge_uploads\.old\.\S+/m.exec(await machine.engine("volume", "ls", "-q"));
+    const folder = await machine.engine("volume", "inspect", "-f", "{{.Mountpoint}}", copy);
     return running === "" && (await machine.runOk("cat", `${folder}/after-the-cut`)) === "late";
   });
   assert.notEqual(await homeOf(stage, writers[0]), machine);
