@@ -28,12 +28,13 @@ const MAX_MESSAGE_LENGTH = 2_000;
 /** Returns a function that resolves when all tasks run again and all programs have ended. */
 export function followBackups(host: CapabilityNode, pauser: Pauser): () => Promise<void> {
   const saved = new Map<string, SavedVolume>();
+  const unpruned = new Set<string>();
   const carryOut = (
     order: BackupOrder | ListOrder,
     { onProgress, onActive, onWait }: StallWatch,
     signal: AbortSignal,
   ): Promise<BackupReport> => {
-    const watched = { ...host, saved, onActive, onWait };
+    const watched = { ...host, saved, unpruned, onActive, onWait };
     return order.action === "list"
       ? list(watched, order, signal)
       : backUp({ host: watched, pauser, order, onProgress }, signal);

@@ -26,6 +26,7 @@ import {
   type Snapshot,
   type VolumeToBackUp,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { hashOf } from "../../../shared/features/volume-backups/repository.ts";
 import {
   type MeasuredSnapshot,
   openDrop,
@@ -115,9 +116,13 @@ export function judgeSnapshot(
   return { drop, appliesRule: true, warning };
 }
 
-/** Goes by days in UTC. A limit of 24 hours would make a daily backup prune only every other day. */
-export function isFirstOfDay(history: readonly Snapshot[], now: Instant): boolean {
-  const dayOf = (ms: Instant): number => Math.floor(ms / DAY_MS);
+/**
+ * A limit of 24 hours would make a daily backup prune only every other day. Each volume's day begins
+ * at another time, so that they don't all prune at once.
+ */
+export function isFirstOfDay(name: string, history: readonly Snapshot[], now: Instant): boolean {
+  const shiftMs = Number.parseInt(hashOf(name), 16) % DAY_MS;
+  const dayOf = (ms: Instant): number => Math.floor((ms + shiftMs) / DAY_MS);
   return !history.some(({ takenMs }) => dayOf(takenMs) === dayOf(now));
 }
 

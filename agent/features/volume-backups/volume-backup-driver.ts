@@ -39,6 +39,8 @@ export interface BackupHost extends ResticHost {
   readonly runtime: Pick<Runtime, "volumes" | "folderIdentity">;
   /** By the volume's name. After a restart of skepd it is empty, so no first run is skipped. */
   readonly saved: Map<string, SavedVolume>;
+  /** The volumes whose daily pruning is due, until it has succeeded. */
+  readonly unpruned: Set<string>;
 }
 
 /** A snapshot, and the volume's fingerprint from before its backup began. */
@@ -159,6 +161,7 @@ export class VolumeBackup {
     const judge = (id: string, takenMs: number): Verdict =>
       judgeSnapshot(this.#volume, this.#history, { id, takenMs, ...sizes });
     const isSound = judge(made, Infinity).drop === undefined;
+    if (isFirstOfDay(name, this.#history, this.#host.clock.now())) this.#host.unpruned.add(name);
     const found = await this.#series.finish(made, finishedTags({ ...sizes, isSound, how }), signal);
     const { drop, appliesRule, warning } = judge(found.id, found.takenMs);
     this.#appliesRule = appliesRule;
@@ -188,10 +191,11 @@ export class VolumeBackup {
   /** Removes the series' snapshots that the rule does not keep, and all unfinished ones. */
   async prune({ keep, isScheduled }: BackupOrder, signal: AbortSignal): Promise<void> {
     const { unfinished } = listingOf(this.#series.snapshots);
+    const [{ unpruned }, { name }] = [this.#host, this.#volume];
     const rule = this.#appliesRule ? keep : undefined;
     await this.#series.prune(rule, unfinished, signal, !isScheduled);
-    if (isScheduled && isFirstOfDay(this.#history, this.#host.clock.now()))
-      await this.#series.freeData(signal);
+    if (isScheduled && unpruned.has(name)) await this.#series.freeData(signal);
+    unpruned.delete(name);
   }
 
   /** Call this before the first pass. Returns the last snapshot, if the volume still has its data. */

@@ -88,6 +88,7 @@ services:
         skep.backup.password: backup_password
         # Each backup writes a new dump, so backups go on when this volume's node is lost.
         skep.volume: anywhere
+        skep.backup.dump-only: "on"
 
 networks:
   default: { attachable: true }

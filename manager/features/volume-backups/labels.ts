@@ -5,6 +5,7 @@ import {
   HOOK_LABEL_NAMES,
   type Label,
   lacks,
+  SWITCH,
 } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
@@ -17,7 +18,7 @@ import {
   type KeepRule,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { parseSwitch } from "../../../shared/util/typed-text.ts";
-import { RESTORE_LABEL, VOLUME_LABEL } from "../../volumes/labels.ts";
+import { RESTORE_LABEL } from "../../volumes/labels.ts";
 import { parseCron } from "../cron/cron-times.ts";
 import { TIMEZONE_LABEL } from "../cron/labels.ts";
 import { respellCron, zoneIn } from "../cron/respell-cron.ts";
@@ -89,6 +90,14 @@ const COMMAND_LABEL: Label<readonly string[]> = {
   about: "[This command](../guides/volume-backups.md#a-pause-or-a-command) runs in the task first.",
 };
 
+const DUMP_ONLY_LABEL: Label<"on" | "off"> = {
+  ...ofBackups,
+  name: `${BACKUP_LABEL_NAME}.dump-only`,
+  level: 6,
+  ...SWITCH,
+  about: "Says that the volumes hold [only a dump of other services' data](backups.md#series).",
+};
+
 const PAUSE_LABEL: Label<number> = {
   ...ofBackups,
   name: `${BACKUP_LABEL_NAME}.pause`,
@@ -114,6 +123,7 @@ export const BACKUP_LABELS: readonly Label[] = [
   ...Object.values(SECRET_LABELS),
   KEEP_LABEL,
   COMMAND_LABEL,
+  DUMP_ONLY_LABEL,
   PAUSE_LABEL,
 ];
 
@@ -184,7 +194,8 @@ export function reliesOnDump(service: { readonly spec: ServiceSpec } | undefined
   return command !== undefined && pauseMs === 0;
 }
 
-/** True if the service's volumes only hold the dump that each backup writes again, on whichever node. */
+/** Only a label can say so, because a command may also save data that live in the volume, as Redis does. */
 export function holdsOnlyDump(service: { readonly spec: ServiceSpec }): boolean {
-  return reliesOnDump(service) && labelOf(service.spec, VOLUME_LABEL) === "anywhere";
+  const { spec } = service;
+  return labelOf(spec, DUMP_ONLY_LABEL) === "on" && labelOf(spec, COMMAND_LABEL) !== undefined;
 }

@@ -10,6 +10,7 @@ export const LABELS = {
   backupCa: { name: "skep.backup.ca" },
   backupCommand: { name: "skep.backup.command" },
   backupCredentials: { name: "skep.backup.credentials" },
+  backupDumpOnly: { name: "skep.backup.dump-only" },
   backupKeep: { name: "skep.backup.keep", otherWords: ["backupretention"] },
   backupKnownHosts: { name: "skep.backup.known-hosts" },
   backupPassword: { name: "skep.backup.password" },

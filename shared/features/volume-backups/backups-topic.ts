@@ -69,7 +69,7 @@ export interface BackupOrder {
   readonly action: "back-up";
   readonly volumes: readonly VolumeToBackUp[];
   readonly keep: KeepRule;
-  /** Such a run frees unused data only if it is the day's first. */
+  /** Such a run frees unused data only once a day. */
   readonly isScheduled?: boolean;
   /** A scheduled run then reports the last snapshots again, if no volume has changed since. */
   readonly skipsUnchanged?: boolean;

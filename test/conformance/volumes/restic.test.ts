@@ -49,6 +49,7 @@ const host = () => ({
   config: { dataRoot: root },
   clock: { ...systemClock, now: () => Date.now() + aheadMs },
   saved,
+  unpruned: new Set(),
   runtime: { volumes: new ProcessVolumes(root, async () => false) },
 });
 const access = () => parseAccess({ repository, password: PASSWORD, credentials }, "data");

@@ -278,10 +278,14 @@ describe("a volume that is no longer backed up", () => {
 });
 
 test.each([
-  ["only holds a dump keeps its backups", { "skep.backup.command": "dump /v0/dump" }, true],
+  ["only holds a dump keeps its backups", { "skep.backup.dump-only": "on" }, true],
   ["has other data begins another series", {}, false],
 ])("a volume that %s when its task starts anywhere else", async (_, labels, continues) => {
-  const first = await deploy({ "skep.volume": "anywhere", ...labels });
+  const first = await deploy({
+    "skep.volume": "anywhere",
+    "skep.backup.command": "save",
+    ...labels,
+  });
   await backUp();
   const { series } = cluster.store.view((tx) => tx.get("volumeHome", "data"));
   await cluster.setAvailability(first, "drain");

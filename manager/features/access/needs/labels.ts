@@ -124,6 +124,7 @@ const LABEL_RULES: Readonly<Record<keyof typeof LABELS, LabelRule>> = {
   backupCa: backupSecret("ca"),
   backupCommand: FREE,
   backupCredentials: backupSecret("credentials"),
+  backupDumpOnly: FREE,
   backupKeep: FREE,
   backupKnownHosts: backupSecret("knownHosts"),
   backupPassword: backupSecret("password"),
