@@ -3,7 +3,7 @@
  *
  * Every change of a file or a folder sets its `ctime`, which no program can set back. Two things
  * escape that: a second change within the clock's tick, and a write through a memory mapping whose
- * page is dirty already. So a folder with a very recent change, or a mapped file, has no fingerprint.
+ * page is dirty already. So a recent change or a mapped file leaves a folder without a fingerprint.
  */
 import { createHash } from "node:crypto";
 import { basename } from "node:path";

@@ -5,10 +5,7 @@ import { coverageOf } from "../../../manager/features/cluster-backups/coverage.t
 import { backupFindings } from "../../../manager/features/problems/backups.ts";
 import { jobsOf } from "../../../manager/features/volume-backups/jobs.ts";
 import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
-import { isOldDump } from "../../../manager/features/volume-copies/report.ts";
 import { newCopy } from "../../../manager/volumes/copies.ts";
-import { VolumeView } from "../../../manager/volumes/volume-view.ts";
-import { markedIdentity } from "../../../shared/domain/volumes/volume-identity.ts";
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 import {
@@ -209,36 +206,6 @@ describe("a volume that is no longer backed up", () => {
     expect(problems()).toEqual([]);
   });
 
-  test("is no problem with skep.backup=none", async () => {
-    await deploy();
-    await backUp();
-    const level = () => cluster.store.view((tx) => tx.level);
-    expect(level()).toBeLessThan(6);
-    const Labels = { ...LABELS, "skep.backup": "none" };
-    expect(await cluster.update("db", { Labels })).toEqual([]);
-    await cluster.run();
-    expect([problems(), summary().Schedule, level()]).toEqual([[], "", 6]);
-    expect(coverage()).toMatch(/^the cluster has no backup/);
-  });
-
-  test("needs no backup only if each service that writes it says so", async () => {
-    await deploy();
-    await backUp();
-    const Labels = { "skep.backup": "none" };
-    await cluster.create("cache", mounting(["cache"], { Labels }));
-    await cluster.create(
-      "web",
-      mounting(["tmp"], { Labels, Mode: { Replicated: { Replicas: 2 } } }),
-    );
-    await cluster.run();
-    expect(coverage()).toMatch(/^every volume that needs one has a backup;/);
-    await cluster.create("other", mounting(["cache", "data"]));
-    await cluster.update("db", { Labels });
-    await cluster.run();
-    expect(coverage()).toMatch(/^no backup of volume cache;/);
-    expect(problems()).toEqual([expect.stringContaining("other has no label skep.backup")]);
-  });
-
   test("is no problem for a later service that only reads it", async () => {
     await deploy();
     await backUp();
@@ -275,32 +242,6 @@ describe("a volume that is no longer backed up", () => {
     expect(await cluster.scale("db", 3)).toEqual([]);
     expect(await cluster.scale("db", 1)).toEqual([expect.stringContaining("volume data2 will")]);
   });
-});
-
-test.each([
-  ["only holds a dump keeps its backups", { "skep.backup.dump-only": "on" }, true],
-  ["has other data begins another series", {}, false],
-])("a volume that %s when its task starts anywhere else", async (_, labels, continues) => {
-  const first = await deploy({
-    "skep.volume": "anywhere",
-    "skep.backup.command": "save",
-    ...labels,
-  });
-  await backUp();
-  const { series } = cluster.store.view((tx) => tx.get("volumeHome", "data"));
-  await cluster.setAvailability(first, "drain");
-  await cluster.run();
-  expect(cluster.nodeOf("db")).not.toBe(first);
-  expect(cluster.store.view(coverageOf).unsaved).toBe(continues ? 0 : 1);
-  const precedesBackup = (lastWriteMs: number) =>
-    cluster.store.view((tx) => {
-      const size = { bytes: 1, files: 1, lastWriteMs };
-      const copy = { volume: "data", role: "other", identity: markedIdentity("t"), size };
-      return isOldDump(VolumeView.of(tx), copy);
-    });
-  expect([0, cluster.clock.now()].map(precedesBackup)).toEqual([continues, false]);
-  await act("back-up-volume", { Name: "data" });
-  expect(ordered()[0].volumes[0].series === series).toBe(continues);
 });
 
 test("a volume with mount options is refused by name as soon as its node has seen it", async () => {

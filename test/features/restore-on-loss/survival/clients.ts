@@ -11,7 +11,7 @@ import { WAIT_MS, type World } from "./world.ts";
 const SITE = "forge.test";
 const PAUSE_MS = 1_000;
 
-export interface Application {
+interface Application {
   readonly service: string;
   readonly volumes: readonly string[];
   write(id: number): Promise<unknown>;
@@ -89,7 +89,7 @@ export async function mariadb(world: World): Promise<Application> {
   };
 }
 
-export interface Write {
+interface Write {
   readonly id: number;
   readonly sentMs: number;
   readonly confirmedMs: number;

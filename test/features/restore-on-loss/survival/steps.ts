@@ -10,7 +10,7 @@ import { LOSSES } from "../../postgres-ha/plugs/losses.ts";
 import { inTask, type Writer } from "./clients.ts";
 import { PASSWORD, STORAGE_KEY, WAIT_MS, type World } from "./world.ts";
 
-export interface Stage {
+interface Stage {
   readonly world: World;
   readonly run: Run;
   /** Gitea's comes first. */
