@@ -91,7 +91,8 @@ export function isOfNodes({ kind }: Pick<Problem, "kind">): boolean {
 /** Returns the path of the view that tells more about the problem. */
 export function pathOf({ kind, services, nodes }: Problem): string | undefined {
   if (kind === "certificate" || kind === "edge") return "/routes";
-  if (["failed-backup", "waiting-volume", "left-data"].includes(kind)) return "/volumes";
+  if (["failed-backup", "restore-on-loss", "waiting-volume", "left-data"].includes(kind))
+    return "/volumes";
   // Two nodes may have one name.
   const [view, subjects] = isOfNodes({ kind })
     ? ["nodes", nodes.map(({ id }) => id)]

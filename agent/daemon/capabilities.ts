@@ -23,6 +23,7 @@ import { mountCheck } from "../features/problems/mount-check/capability.ts";
 import { networkCheck } from "../features/problems/network-check/capability.ts";
 import { portCheck } from "../features/problems/port-check/capability.ts";
 import { rebootCheck } from "../features/problems/reboot-check/capability.ts";
+import { lossProbes } from "../features/restore-on-loss/capability.ts";
 import { lateReboot } from "../features/setup/capability.ts";
 import { edge } from "../features/sites/capability.ts";
 import { floatingAddresses } from "../features/sites/floating/capability.ts";
@@ -67,6 +68,7 @@ export function listCapabilities(
     containerAttachments,
     volumeTransfers({ snapshot: snapshotFiller }),
     volumeBackups,
+    lossProbes,
     clusterBackups(images, managerSocket),
     backupDrills(managerSocket),
     edge,

@@ -1,11 +1,5 @@
 /** The labels that say how a service's tasks stay with their local volumes. See policy.ts. */
-import {
-  DURATION,
-  type Label,
-  lacks,
-  oneOf,
-  SWITCH,
-} from "../../shared/domain/labels/service-labels.ts";
+import { DURATION, type Label, oneOf, SWITCH } from "../../shared/domain/labels/service-labels.ts";
 
 export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow"> = {
   name: "skep.volume",
@@ -31,7 +25,6 @@ export const RESTORE_LABEL: Label<number> = {
   otherWords: ["backupautorestore", "autorestore", "restore"],
   ...DURATION,
   examples: ["15m"],
-  misplaced: (spec) => lacks(spec, "skep.backup"),
   about:
     "When their node is lost, the volumes are [restored automatically](../guides/restore-on-loss.md), " +
     "from a backup that was at most that old.",

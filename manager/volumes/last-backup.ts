@@ -52,6 +52,14 @@ export function noteRestore(tx: WriteTx, name: string, snapshot: MoveSnapshot): 
   tx.update("volumeBackup", { ...record, last, ...(drop && takenMs > drop.beforeMs && { drop }) });
 }
 
+/** Call it before `noteRestore`. Skep restores no backup unasked whose data a person has replaced. */
+export function noteOtherData(tx: WriteTx, name: string, snapshot: MoveSnapshot | undefined): void {
+  const stored = tx.get("volumeBackup", name);
+  if (stored?.last?.stillRun === undefined || stored.last.snapshot === snapshot?.id) return;
+  const { stillRun: _, ...last } = stored.last;
+  tx.update("volumeBackup", { ...stored, last });
+}
+
 /**
  * A volume that was forgotten or replaced has the data of its last backup again. An earlier
  * snapshot resumes no series, because the next backups would then push the later ones out.

@@ -12,10 +12,13 @@
  * A folder waits for its home whatever the cluster says. Swarm never makes a missing folder, so no
  * service of an upgraded cluster relies on a start with an empty one.
  *
- * A service with lasting mounts (../features/image-volumes) has the policy `home` whatever the cluster says.
+ * A service with lasting mounts (../features/image-volumes) or with `skep.backup.restore` has the
+ * policy `home` whatever the cluster says.
  */
 
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import { runOf } from "../../shared/domain/labels/run-label.ts";
+import { ownerOfStep } from "../../shared/domain/labels/step-label.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { hasOneTask } from "../../shared/domain/specs/replica-range.ts";
@@ -29,7 +32,7 @@ import {
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { ReadTx } from "../store/types.ts";
-import { VOLUME_LABEL } from "./labels.ts";
+import { RESTORE_LABEL, VOLUME_LABEL } from "./labels.ts";
 
 type Described = Pick<Service, "id" | "spec">;
 
@@ -59,13 +62,26 @@ export function homedVolumesOf({ id, spec }: Described): readonly LocalVolume[] 
   return localVolumesOf(spec, id, 1).filter((volume) => needsHome(spec, volume));
 }
 
+export function restoresOnLoss(spec: ServiceSpec): boolean {
+  return labelOf(spec, RESTORE_LABEL) !== undefined;
+}
+
+/** True for a one-off run or a step of `pre_start`, which mounts the volumes of its service. */
+export function isBorrower(spec: ServiceSpec): boolean {
+  return runOf(spec) !== undefined || ownerOfStep(spec) !== undefined;
+}
+
+function impliesHome(spec: ServiceSpec): boolean {
+  return hasLastingMounts(spec) || restoresOnLoss(spec);
+}
+
 /** @param byDefault `Cluster.waitsForVolumes` */
 export function waitsForHome(spec: ServiceSpec, byDefault: boolean): boolean {
   const label = labelOf(spec, VOLUME_LABEL);
   return (
     label === "home" ||
     label === "follow" ||
-    ((byDefault || hasLastingMounts(spec)) && label !== "anywhere")
+    ((byDefault || impliesHome(spec)) && label !== "anywhere")
   );
 }
 
@@ -79,7 +95,7 @@ export function forbidsSecondWriter(spec: ServiceSpec, byDefault: boolean): bool
   return (
     label === "home" ||
     label === "follow" ||
-    ((byDefault || hasLastingMounts(spec)) && label !== "shared")
+    ((byDefault || impliesHome(spec)) && label !== "shared")
   );
 }
 

@@ -2430,6 +2430,8 @@ export namespace skep {
 
             untilMs: number;
 
+            reachedMs: number;
+
             static encode(message: skep.v1.MoveLoss.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.MoveLoss & skep.v1.MoveLoss.$Shape;
@@ -2442,6 +2444,8 @@ export namespace skep {
                 fromMs?: (number|null);
 
                 untilMs?: (number|null);
+
+                reachedMs?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -2832,6 +2836,8 @@ export namespace skep {
 
             missingOn: string;
 
+            homeDownMs: number;
+
             static encode(message: skep.v1.VolumeBackup.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.VolumeBackup & skep.v1.VolumeBackup.$Shape;
@@ -2866,6 +2872,8 @@ export namespace skep {
                 listed?: (skep.v1.ListedBackup.$Properties|null);
 
                 missingOn?: (string|null);
+
+                homeDownMs?: (number|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -7419,6 +7419,8 @@ export const skep = $root.skep = (() => {
 
             MoveLoss.prototype.untilMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
+            MoveLoss.prototype.reachedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
             MoveLoss.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -7430,6 +7432,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 1, wireType 0 =*/8).int64(message.fromMs);
                 if (message.untilMs != null && $Object.hasOwnProperty.call(message, "untilMs") && (typeof message.untilMs === "object" ? message.untilMs.low || message.untilMs.high : message.untilMs !== 0))
                     writer.uint32(/* id 2, wireType 0 =*/16).int64(message.untilMs);
+                if (message.reachedMs != null && $Object.hasOwnProperty.call(message, "reachedMs") && (typeof message.reachedMs === "object" ? message.reachedMs.low || message.reachedMs.high : message.reachedMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).int64(message.reachedMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -7479,6 +7483,15 @@ export const skep = $root.skep = (() => {
                                 message.untilMs = value;
                             else
                                 delete message.untilMs;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.reachedMs = value;
+                            else
+                                delete message.reachedMs;
                             continue;
                         }
                     }
@@ -8597,6 +8610,8 @@ export const skep = $root.skep = (() => {
 
             VolumeBackup.prototype.missingOn = "";
 
+            VolumeBackup.prototype.homeDownMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
             VolumeBackup.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -8630,6 +8645,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.ListedBackup.encode(message.listed, writer.uint32(/* id 89, wireType 2 =*/714).fork(), _depth + 1).ldelim();
                 if (message.missingOn != null && $Object.hasOwnProperty.call(message, "missingOn") && message.missingOn !== "")
                     writer.uint32(/* id 100, wireType 2 =*/802).string(message.missingOn);
+                if (message.homeDownMs != null && $Object.hasOwnProperty.call(message, "homeDownMs") && (typeof message.homeDownMs === "object" ? message.homeDownMs.low || message.homeDownMs.high : message.homeDownMs !== 0))
+                    writer.uint32(/* id 101, wireType 0 =*/808).int64(message.homeDownMs);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -8757,6 +8774,15 @@ export const skep = $root.skep = (() => {
                                 message.missingOn = value;
                             else
                                 delete message.missingOn;
+                            continue;
+                        }
+                    case 101: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.homeDownMs = value;
+                            else
+                                delete message.homeDownMs;
                             continue;
                         }
                     }

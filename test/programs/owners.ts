@@ -112,7 +112,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["volume-moves"],
     tests: e2e("order-and-balance"),
   },
-  "restore-on-loss": { onHosts: "skep.backup", scenarios: ["data-model"] },
+  "restore-on-loss": {
+    onHosts: "skep.backup.restore",
+    scenarios: ["data-model"],
+    tests: e2e("restore-on-loss"),
+  },
   run: {
     onHosts: "skep run",
     scenarios: ["run"],

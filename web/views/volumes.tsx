@@ -33,7 +33,7 @@ export function VolumesView(): JSX.Element {
       <PageHeader title="Volumes" summary={rows.length > 0 && summary}>
         {rows.length > 0 && <Search label="Find volumes" placeholder="Volume, node or service" />}
       </PageHeader>
-      <ProblemsNow kinds={["waiting-volume", "left-data", "failed-backup"]} />
+      <ProblemsNow kinds={["waiting-volume", "left-data", "failed-backup", "restore-on-loss"]} />
       {value === undefined ? (
         <Unanswered what="The volumes" problem={problem} />
       ) : rows.length === 0 ? (

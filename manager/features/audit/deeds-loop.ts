@@ -44,7 +44,8 @@ function touchesOf(tx: ReadTx, { table, before, after }: Change): readonly Touch
   if (table === "volumeMove" && before === undefined && !after.isDryRun) {
     const action = after.cause === "restore" ? "restore-volumes" : "move-volume";
     const names = after.volumes.map(({ name }) => name);
-    return ofVolumes(tx, action, names, ["command", "restore", "use"].includes(after.cause));
+    const isAsked = ["command", "restore", "use"].includes(after.cause) && after.loss === undefined;
+    return ofVolumes(tx, action, names, isAsked);
   }
   if (table === "volumeBackup" && after?.run && after.run.id !== before?.run?.id) {
     const { isManual, startedMs } = after.run;

@@ -16,15 +16,20 @@ import type { ReadTx } from "../../store/types.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { countOf } from "../problems/quorum.ts";
 import { namesOf } from "../problems/wording.ts";
+import { forecastRestores } from "./restores.ts";
 import * as stakes from "./stakes.ts";
 
 export function tiesIn(tx: ReadTx, now: number): readonly stakes.Tie[] {
-  const running = tiedTasks(tx, now).map(({ id, nodeId, serviceId }) => ({
-    nodeId,
-    serviceId,
-    taskId: id,
-  }));
-  return [...running, ...stakes.idleTies(tx, VolumeView.of(tx))];
+  const view = VolumeView.of(tx);
+  const restores = forecastRestores(tx, view, now);
+  const running = tiedTasks(tx, now)
+    .filter((task) => !stakes.takeoverOf(view, task, restores))
+    .map(({ id, nodeId, serviceId }) => ({
+      nodeId,
+      serviceId,
+      taskId: id,
+    }));
+  return [...running, ...stakes.idleTies(tx, view, restores)];
 }
 
 /** Returns the tasks without whose node their service would run nowhere, or without its data. */

@@ -23,6 +23,7 @@ import { VolumeView } from "../../volumes/volume-view.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { countOf } from "../problems/quorum.ts";
 import { counted, namesOf } from "../problems/wording.ts";
+import { forecastRestores } from "./restores.ts";
 import * as stakes from "./stakes.ts";
 import { isWaiting } from "./waiting.ts";
 
@@ -47,15 +48,24 @@ export function expectLoss(
   const stop = up < needed ? ": nothing would be deployed, restarted or moved" : "";
   const text = `${up} of ${all} would be left, and the quorum needs ${needed}${stop}`;
   const images = imageCosts(node, asked);
+  const restores = forecastRestores(
+    whole,
+    whole === tx ? view : VolumeView.of(whole),
+    now,
+    tx,
+    node.id,
+  );
   const certain = [
     ...siteCosts(tx, node, asked, up >= needed),
     ...images,
-    ...volumeCosts(tx, view, node, now),
+    ...volumeCosts(tx, view, node, now, restores),
   ];
-  const guests = [...tx.all("service")].flatMap((one) => guestOf(tx, view, one, node) ?? []);
+  const guests = [...tx.all("service")].flatMap(
+    (one) => guestOf(tx, view, one, node, restores) ?? [],
+  );
   const losesData =
     guests.some((one) => one.losesData) ||
-    stakes.idleTies(tx, view).some(({ nodeId }) => nodeId === node.id);
+    stakes.idleTies(tx, view, restores).some(({ nodeId }) => nodeId === node.id);
   const report: Loss["report"] = (later, jobs) => {
     const [after] = stakes.sightOf(later, asked.caller, now);
     const services = guests.map((guest) => guest.cost(after, up >= needed));
@@ -64,7 +74,12 @@ export function expectLoss(
     const fewer = services.some(({ kind }) => kind === "degraded") ? ", with fewer replicas" : "";
     const name = hostnameOf(node);
     const registry = images.length > 0 ? " only while the registry answers" : "";
-    const verdict = isIndispensable ? `can't lose ${name}` : `can lose ${name}${registry}${fewer}`;
+    const writes = [...restores.values()].some(({ takeover }) => takeover)
+      ? ", but not its latest writes"
+      : "";
+    const verdict = isIndispensable
+      ? `can't lose ${name}`
+      : `can lose ${name}${registry}${fewer}${writes}`;
     const past = `the node ${name} is down already, and \`skep status\` says what that costs`;
     const headline = node.status.state === "down" ? past : `${who} ${verdict}`;
     return { nodeId: node.id, headline, isIndispensable, costs };
@@ -74,7 +89,13 @@ export function expectLoss(
 }
 
 /** Undefined unless the service would miss a task of the node. */
-function guestOf(before: ReadTx, view: VolumeView, service: Service, node: Node) {
+function guestOf(
+  before: ReadTx,
+  view: VolumeView,
+  service: Service,
+  node: Node,
+  restores: stakes.Restores,
+) {
   const tasks = stakes.runningTasks(before, service);
   const lost = tasks.filter(({ nodeId }) => nodeId === node.id);
   const isAlone = lost.length === tasks.length;
@@ -89,12 +110,18 @@ function guestOf(before: ReadTx, view: VolumeView, service: Service, node: Node)
   const waitMs = failoverMsOf(service.spec, stakes.silenced(node, 0));
   const known = new Set(tasks.map(({ id }) => id));
   const isLastPassing = isAlone && stakes.hasFailing(before, service);
+  const takeovers = lost.map((task) => stakes.takeoverOf(view, task, restores));
+  const isRestored = takeovers.every(Boolean);
   const gap = elects ? "; it would pause until another task serves" : "";
   const cost = (tx: ReadTx, hasQuorum: boolean): Cost => {
     // Without a leader, no other task's result takes effect.
     if (isLastPassing || (elects && !hasQuorum)) {
       const why = isLastPassing ? "the others fail their check" : "there is no quorum";
       return { kind: "down", name, left: 0, text: `${name} would serve nobody: ${why}` };
+    }
+    if (isRestored && hasQuorum) {
+      const text = `${name} ${takeovers[0]} and the restore of its backup${gap}`;
+      return { kind: "replaced", name, left: had, text };
     }
     const others = stakes.runningTasks(tx, service).filter(({ nodeId }) => nodeId !== node.id);
     const left = new Set(others.map(slotName)).size;
@@ -109,7 +136,8 @@ function guestOf(before: ReadTx, view: VolumeView, service: Service, node: Node)
     const text = `${name} would run ${left} of ${counted(had, "replica")}: ${why}${gap}`;
     return { kind: left === 0 ? "down" : "degraded", name, left, text };
   };
-  const losesData = isAlone && lost.some((task) => stakes.missesData(view, service, task));
+  const losesData =
+    isAlone && !isRestored && lost.some((task) => stakes.missesData(view, service, task));
   return { waitMs, losesData, cost };
 }
 
@@ -158,7 +186,13 @@ function siteCosts(
   return [{ kind: "sites", name: node.status.addr, left: others.length, text }, ...held];
 }
 
-function volumeCosts(tx: ReadTx, view: VolumeView, node: Node, now: number): readonly Cost[] {
+function volumeCosts(
+  tx: ReadTx,
+  view: VolumeView,
+  node: Node,
+  now: number,
+  restores: stakes.Restores,
+): readonly Cost[] {
   return [...view.names()].sort().flatMap((name) => {
     const home = currentHome(view, name);
     if (!stakes.isOnlyAtHome(home) || home.nodeId !== node.id) return [];
@@ -169,7 +203,8 @@ function volumeCosts(tx: ReadTx, view: VolumeView, node: Node, now: number): rea
       return `${spec.Name} would ${waits ? "wait for" : "go on without"} it`;
     });
     const spare = view.isReplicated(name) ? "its data in other replicas too" : (age ?? "no backup");
-    const text = [`${titleOf(name)} has ${spare}`, ...users].join("; ");
+    const { takeover, text: fate = [] } = restores.get(name) ?? {};
+    const text = [`${titleOf(name)} has ${spare}`, fate, takeover ? [] : users].flat().join("; ");
     return { kind: "volumes", name, text, ...(last && { backupMs: last.takenMs }) };
   });
 }

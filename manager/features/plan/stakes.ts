@@ -18,6 +18,7 @@ import { VOLUME_LABEL } from "../../volumes/labels.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { visibleTo } from "../access/reads/visible.ts";
 import { rightsOf } from "../access/rights.ts";
+import type { Forecast } from "./restores.ts";
 
 /** What a caller may see, and the words for that. */
 export type Sight = readonly [tx: ReadTx, who: string];
@@ -70,6 +71,14 @@ export function missesData(view: VolumeView, { spec }: Service, task: Task): boo
   return labelOf(spec, VOLUME_LABEL) !== "anywhere" && dataOf(view, task).length > 0;
 }
 
+export type Restores = ReadonlyMap<string, Forecast>;
+
+/** Says where and when the task would run again, if Skep would restore all of its data. */
+export function takeoverOf(view: VolumeView, task: Task, restores: Restores): string | undefined {
+  const takeovers = dataOf(view, task).map(({ name }) => restores.get(name)?.takeover);
+  return takeovers.every(Boolean) ? takeovers[0] : undefined;
+}
+
 /** Says that a service needs a node, for a task that runs there or for its data. */
 export interface Tie {
   readonly nodeId: NodeId;
@@ -78,7 +87,7 @@ export interface Tie {
 }
 
 /** A service that is stopped, drained or crashing still needs the nodes that alone have its data. */
-export function idleTies(tx: ReadTx, view: VolumeView): readonly Tie[] {
+export function idleTies(tx: ReadTx, view: VolumeView, restores: Restores): readonly Tie[] {
   const isIdle = (service: Service): boolean =>
     !isJob(modeOf(service.spec)) &&
     labelOf(service.spec, VOLUME_LABEL) !== "anywhere" &&
@@ -88,6 +97,7 @@ export function idleTies(tx: ReadTx, view: VolumeView): readonly Tie[] {
   return [...view.names()].flatMap((name) => {
     const home = currentHome(view, name);
     if (!isOnlyAtHome(home) || !isReachable(tx.get("node", home.nodeId))) return [];
+    if (restores.get(name)?.takeover !== undefined) return [];
     const users = view.servicesOf(name).filter(({ id }) => idle.has(id));
     return users.map(({ id }) => ({ nodeId: home.nodeId, serviceId: id }));
   });

@@ -55,6 +55,7 @@ import { Patience } from "./patience.ts";
 import { unreachableFindings, withMargins } from "./quorum.ts";
 import { nodesNeedingReboot, withReboots } from "./reboots.ts";
 import { receiverFindings } from "./receivers.ts";
+import { restoreNotices, withRestores } from "./restores.ts";
 import { secondClusterFindings } from "./second-cluster.ts";
 import { type CheckedService, checkService } from "./service-check.ts";
 import {
@@ -182,7 +183,9 @@ export class Judge {
       ...this.#surveyed(tx, seen),
       ...observed.findings,
     ];
-    const told = withCausesJoined(withReboots(scene, findings, verdicts, this.#ledger.open));
+    const told = withCausesJoined(
+      withReboots(scene, withRestores(scene, findings), verdicts, this.#ledger.open),
+    );
     const worded = this.#withImpacts(scene, withMargins(told, members), verdicts);
     const { open, ended } = record(this.#ledger, worded, now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
@@ -199,6 +202,7 @@ export class Judge {
           needReboot: nodesNeedingReboot(scene),
           notices: fewNotices([
             ...observed.notices,
+            ...restoreNotices(scene),
             ...oomKillNotices(scene),
             ...changedStorageNotices(scene),
             ...lostAccessNotices(scene),

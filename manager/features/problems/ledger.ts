@@ -79,6 +79,7 @@ const ORDER: readonly ProblemKind[] = [
   "certificate",
   "failed-job",
   "failed-backup",
+  "restore-on-loss",
   "notifications",
   "waiting-logins",
   "access-port",

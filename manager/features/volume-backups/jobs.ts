@@ -20,13 +20,14 @@ import { dumpsOf } from "../../../shared/features/volume-backups/dumps.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { binds, hasRun, isAt, isOnEveryNode, isReachable } from "../../volumes/home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
 import { mayTouch, volumeOwnerOn } from "../../volumes/owner.ts";
-import { needsHome } from "../../volumes/policy.ts";
+import { needsHome, restoresOnLoss } from "../../volumes/policy.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
@@ -78,7 +79,9 @@ export function jobsOf(
     })
     .sort(
       ({ service: a }, { service: b }) =>
-        a.meta.createdMs - b.meta.createdMs || (a.id < b.id ? -1 : 1),
+        Number(leadsRun(b)) - Number(leadsRun(a)) ||
+        a.meta.createdMs - b.meta.createdMs ||
+        (a.id < b.id ? -1 : 1),
     );
   const taken = new Set<string>();
   return wanting.flatMap(({ service, settings }) => {
@@ -91,7 +94,7 @@ export function jobsOf(
     if (!tasks.has(1)) slots.push({ slot: 1, task: undefined });
     slots.sort((a, b) => Number(!a.task) - Number(!b.task) || a.slot - b.slot);
     return slots.flatMap(({ slot, task }) => {
-      const names = volumesToBackUp(service, slot).filter(
+      const names = volumesOfRun(tx, service, slot, wanting).filter(
         (name) => !taken.has(name) && mayTouch(tx, [service], [name]),
       );
       const homes = names.flatMap((name) => {
@@ -109,6 +112,55 @@ export function jobsOf(
       return [...byNode.values()].map((some) => ({ service, settings, slot, task, homes: some }));
     });
   });
+}
+
+/**
+ * An automatic restore takes all volumes of a task from one run. So the services that ask for it
+ * and share volumes have one run for all of theirs, if their backups have the same settings.
+ */
+function volumesOfRun(
+  tx: ReadTx,
+  service: Service,
+  slot: number,
+  wanting: readonly { readonly service: Service }[],
+): readonly string[] {
+  if (!restoresOnLoss(service.spec)) return volumesToBackUp(service, slot);
+  const termsOf = (one: Service): unknown => {
+    const { command: _, ...settings } = settingsOf(one.spec) ?? {};
+    return [settings, secretsOfService(tx, one)];
+  };
+  const mounts = ({ id, spec }: Service, name: string): boolean =>
+    localVolumesOf(spec, id, slot).some((volume) => volume.name === name);
+  const together = new Set([service]);
+  // The loop also visits what it adds to the set.
+  for (const { id, spec } of together) {
+    for (const { service: other } of wanting) {
+      if (together.has(other) || !restoresOnLoss(other.spec) || leadsRun(other)) continue;
+      const shares = localVolumesOf(spec, id, slot).some(({ name }) => mounts(other, name));
+      if (shares && isSame(termsOf(other), termsOf(service))) together.add(other);
+    }
+  }
+  // The tasks also need a volume that they only read, and that no other run saves.
+  const isUnsaved = ({ name, folder }: LocalVolume): boolean =>
+    folder === undefined &&
+    !wanting.some((other) => volumesToBackUp(other.service, slot).includes(name));
+  const names = [...together].flatMap((one) => [
+    ...volumesToBackUp(one, slot),
+    ...localVolumesOf(one.spec, one.id, slot).flatMap((volume) =>
+      !volume.writes && isUnsaved(volume) ? volume.name : [],
+    ),
+  ]);
+  return [...new Set(names)];
+}
+
+/** A run has the command of one service only. */
+function leadsRun({ spec }: Service): boolean {
+  return restoresOnLoss(spec) && settingsOf(spec)?.command !== undefined;
+}
+
+/** True if the job's runs count for `skep.backup.restore`, because no task writes during their last pass. */
+export function isStill({ service, settings }: BackupJob): boolean {
+  return restoresOnLoss(service.spec) && settings.pauseMs > 0;
 }
 
 export function findJob(tx: ReadTx, name: string): BackupJob | undefined {
@@ -225,11 +277,15 @@ function targetsOf({ service, slot }: BackupJob, name: string): Parameters<typeo
 
 /** Returns the names of the homes that restores have replaced, and that have not come back. */
 function homesLostSince(tx: ReadTx, name: string, sinceMs: Instant): readonly string[] {
-  return tx
-    .by("volumeMove", "volume", name)
-    .filter(({ isSourceLost, isDryRun }) => isSourceLost && !isDryRun)
-    .filter(
-      ({ meta, sourceId }) => meta.createdMs > sinceMs && !isReachable(tx.get("node", sourceId)),
-    )
-    .map(({ sourceHostname }) => sourceHostname);
+  return (
+    tx
+      .by("volumeMove", "volume", name)
+      .filter(({ isSourceLost, isDryRun }) => isSourceLost && !isDryRun)
+      // After an automatic restore the node may only be cut off, and still work in the repository.
+      .filter(({ loss, sourceId }) => loss === undefined || tx.get("node", sourceId) === undefined)
+      .filter(
+        ({ meta, sourceId }) => meta.createdMs > sinceMs && !isReachable(tx.get("node", sourceId)),
+      )
+      .map(({ sourceHostname }) => sourceHostname)
+  );
 }

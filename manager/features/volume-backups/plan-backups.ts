@@ -19,8 +19,16 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
 import { dueMs, isFromFuture, scheduleOf } from "./due.ts";
-import { type BackupJob, homeObstacle, jobsOf, nodeOf, obstacleOf, orderOf } from "./jobs.ts";
-import { holdsOnlyDump } from "./labels.ts";
+import {
+  type BackupJob,
+  homeObstacle,
+  isStill,
+  jobsOf,
+  nodeOf,
+  obstacleOf,
+  orderOf,
+} from "./jobs.ts";
+import { holdsOnlyDump, MANUAL } from "./labels.ts";
 import { askedFor, isAccepted, isNotLocal, isOrphaned, lapseOf } from "./lapse.ts";
 import { type Ending, endingOf, endRun, type Scheduled, setSchedule, startRun } from "./runs.ts";
 
@@ -81,10 +89,10 @@ export function planBackups(
     const continued = continuedSeries(tx, job);
     writes.push(...continued);
     if (stale.length + continued.length > 0 || own.some(({ run }) => run !== undefined)) continue;
-    const due = Math.min(...own.map(dueMs));
+    const due = isUnguarded(job, own) ? now : Math.min(...own.map(dueMs));
     const nodeId = nodeOf(tx, job)?.id;
     if (due > now) wakeAt = Math.min(wakeAt, due);
-    else if (nodeId !== undefined && obstacleOf(tx, job) === undefined && !isStarting(job)) {
+    else if (nodeId !== undefined && obstacleOf(tx, job) === undefined && !isStarting(tx, job)) {
       writes.push({ kind: "start", job, nodeId });
     }
   }
@@ -100,6 +108,15 @@ function continuedSeries(tx: ReadTx, { service, homes }: BackupJob): readonly Ba
     const hasMoved = home.series === undefined && !!home.former?.nodeId;
     return hasMoved && series && !isBoundSeries(series) ? { kind: "series", home, series } : [];
   });
+}
+
+/** `skep.backup.restore` needs one backup of all volumes, so the first does not wait for the schedule. */
+function isUnguarded(job: BackupJob, records: readonly VolumeBackup[]): boolean {
+  if (!isStill(job) || job.settings.expression === MANUAL) return false;
+  // A database that is still being created is of no use in a backup.
+  if (job.task !== undefined && job.task.status.state !== "running") return false;
+  if (records.some(({ outcome }) => outcome?.error !== undefined)) return false;
+  return records.some(({ last }) => last?.stillRun === undefined);
 }
 
 function planWithoutJob(
@@ -138,7 +155,10 @@ function hasSchedule(
 }
 
 /** A backup that was missed is due as soon as the node is back, but its command needs the task. */
-function isStarting({ service, settings, task }: BackupJob): boolean {
+function isStarting(tx: ReadTx, { service, settings, task, homes }: BackupJob): boolean {
+  // After an automatic restore, a backup that reads everything would prolong the outage.
+  const moves = homes.flatMap(({ id }) => tx.by("volumeMove", "volume", id));
+  if (moves.some(({ loss, step }) => loss !== undefined && step === "starting")) return true;
   if (settings.command === undefined || isStopped(service)) return false;
   return task === undefined ? service.waitsFor !== undefined : task.status.state !== "running";
 }

@@ -10,7 +10,7 @@ import { theCluster } from "../../store/the-cluster.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
 import { retryAt, scheduleOf } from "./due.ts";
-import type { BackupJob } from "./jobs.ts";
+import { type BackupJob, isStill } from "./jobs.ts";
 import { noteRepository, placeOf } from "./place.ts";
 
 export type Ending =
@@ -95,7 +95,7 @@ function beginsSeries(tx: WriteTx, { id, series, isBound }: VolumeHome): boolean
 export function startRun(tx: WriteTx, job: BackupJob, begun: BackupRun): void {
   const { id: serviceId } = job.service;
   const place = placeOf(tx, secretsOfService(tx, job.service));
-  const run = { ...begun, place };
+  const run = { ...begun, place, ...(isStill(job) && { isStill: true }) };
   for (const home of job.homes) {
     const { id } = home;
     if (beginsSeries(tx, home)) tx.update("volumeHome", { ...home, series: run.id });
@@ -156,6 +156,15 @@ export function resultOf(
   const plausibleMs = Math.min(Math.max(takenMs, run.startedMs), endedMs);
   return {
     outcome: { ...ended, failures: 0, ...(warning && { warning }) },
-    last: { snapshot, series, takenMs: plausibleMs, endedMs, bytes, pausedMs, ...place },
+    last: {
+      snapshot,
+      series,
+      takenMs: plausibleMs,
+      endedMs,
+      bytes,
+      pausedMs,
+      ...place,
+      ...(run.isStill && { stillRun: run.id }),
+    },
   };
 }

@@ -24,6 +24,7 @@ import type { MoveFacts } from "./facts.ts";
 import { tasksOf } from "./group.ts";
 import { become, givenUp, STALL_MS, type Verdict, write } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
+import { unaskedObstacle } from "./unasked.ts";
 import { waitText } from "./wait-text.ts";
 
 /** While the tasks run, a node may be down for so long, which is enough for a restart of skepd. */
@@ -43,7 +44,8 @@ export function advance(facts: MoveFacts): Verdict {
   if (!isUnderWay(move) && move.step !== "probing") return STEPS[move.step](facts);
   const trouble = nodeTrouble(facts);
   if (trouble !== undefined) return trouble;
-  const failure = facts.failure ?? volumeObstacle(facts.view, move);
+  const failure =
+    unaskedObstacle(facts.view, move) ?? facts.failure ?? volumeObstacle(facts.view, move);
   return failure === undefined ? STEPS[move.step](facts) : write(givenUp(move, failure, now));
 }
 

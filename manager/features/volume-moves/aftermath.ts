@@ -112,6 +112,8 @@ function keeping(facts: MoveFacts): Verdict {
   if (!move.hasRecordedCopies && move.volumes.some(({ oldCopy }) => oldCopy !== ""))
     return wait(facts.waitsFor);
   const isEmpty = copiesLeftBy(view, move).length === 0;
+  // The notice of an automatic restore lasts while there is an old copy, and at least a week.
+  if (move.loss !== undefined) return isEmpty ? removeAfter(KEEP_MS)(facts) : wait();
   const since = isEmpty ? move.stepSinceMs : move.startedMs;
   if (since === undefined) return wait();
   const until = since + (isEmpty ? LINGER_MS : KEEP_MS);
@@ -119,18 +121,18 @@ function keeping(facts: MoveFacts): Verdict {
 }
 
 function undoing({ tx, move, view, now, isDone, failure, waitsFor }: MoveFacts): Verdict {
-  const failed = write(become(move, "failed", now));
+  const ended = write(become(move, "failed", now));
   const records = recordsCopiesOn(tx, move.targetId);
   if (!isDone) {
     // The node's list of copies tells what it could not put away.
     if (!records || failure === undefined) return wait(waitsFor);
     const until = move.stepSinceMs + STALL_MS;
-    return now < until ? { kind: "wait", reason: waitsFor, until } : failed;
+    return now < until ? { kind: "wait", reason: waitsFor, until } : ended;
   }
   if (records && !move.hasRecordedCopies) return write({ ...move, hasRecordedCopies: true });
   const isGoing = copiesLeftBy(view, move).some((copy) => !isUnique(view, copy));
   const until = move.stepSinceMs + MINUTE_MS;
-  return isGoing && now < until ? { kind: "wait", until } : failed;
+  return isGoing && now < until ? { kind: "wait", until } : ended;
 }
 
 function removeAfter(lifeMs: number): (facts: MoveFacts) => Verdict {
@@ -140,6 +142,17 @@ function removeAfter(lifeMs: number): (facts: MoveFacts) => Verdict {
   };
 }
 
+/** The record of a cancelled restore keeps the leader from beginning another for the same loss. */
+function failed(facts: MoveFacts): Verdict {
+  const { move, view } = facts;
+  const source = view.nodeOf(move.sourceId);
+  const isSameLoss =
+    source === undefined
+      ? namesOf(move).some((name) => view.homeOf(name)?.nodeId === move.sourceId)
+      : source.downSinceMs === move.loss?.untilMs;
+  return move.loss && move.isCancelled && isSameLoss ? wait() : removeAfter(FAILURE_MS)(facts);
+}
+
 type LateStep = Exclude<MoveStep, "probing" | "copying" | "stopping" | "finishing" | "adopting">;
 
 export const AFTERMATH: Readonly<Record<LateStep, (facts: MoveFacts) => Verdict>> = {
@@ -147,6 +160,6 @@ export const AFTERMATH: Readonly<Record<LateStep, (facts: MoveFacts) => Verdict>
   keeping,
   discarding: ({ isDone, waitsFor }) => (isDone ? { kind: "remove" } : wait(waitsFor)),
   undoing,
-  failed: removeAfter(FAILURE_MS),
+  failed,
   probed: removeAfter(LINGER_MS),
 };

@@ -3,6 +3,7 @@
  *
  * INVARIANT: the entry that begins the stop tells every task with one of the volumes to end, and
  * the scheduler commits no placement of such a task until the move lets go (../../volumes/moving.ts).
+ * A restore that nobody has asked for ends the lost node's tasks only when it changes the homes.
  */
 
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
@@ -19,7 +20,7 @@ import { isSameSlot } from "../../volumes/claim.ts";
 import { hasOtherData, passHolding, settleDisputes } from "../../volumes/copies.ts";
 import { isLive } from "../../volumes/current-home.ts";
 import { homeAt, writeHome } from "../../volumes/home.ts";
-import { noteRestore } from "../../volumes/last-backup.ts";
+import { noteOtherData, noteRestore } from "../../volumes/last-backup.ts";
 import { endSpread } from "../../volumes/mounts/records.ts";
 import { bindOwner } from "../../volumes/owner.ts";
 import { recordsOf } from "../../volumes/records.ts";
@@ -29,6 +30,7 @@ import type { MoveFacts } from "./facts.ts";
 import { isActive, sharersOf, tasksOf } from "./group.ts";
 import { recordCopies } from "./left-copies.ts";
 import { namesOf } from "./transfers.ts";
+import { beginSeries } from "./unasked.ts";
 
 /** @param facts must be those of this transaction */
 export function writeMove(tx: WriteTx, facts: MoveFacts, after: VolumeMove, rng: Rng): void {
@@ -40,7 +42,9 @@ export function writeMove(tx: WriteTx, facts: MoveFacts, after: VolumeMove, rng:
   tx.update("volumeMove", after);
   recordCopies(tx, facts, after, rng);
   if (after.step === move.step) return;
-  if (after.step === "stopping") stopTasks(tx, tasksOf(view, namesOf(move)), { now, rng });
+  // A lost node that returns before the switch keeps its tasks, unless a person has asked for the restore.
+  const stopsAt = move.loss === undefined ? "stopping" : "starting";
+  if (after.step === stopsAt) stopTasks(tx, tasksOf(view, namesOf(move)), { now, rng });
   if (after.step === "finishing") dropNeedlessTasks(tx, view, move);
   if (after.step === "starting") changeHomes(tx, facts);
 }
@@ -126,10 +130,13 @@ function changeHomes(tx: WriteTx, { move, view, now, done }: MoveFacts): void {
         tx.remove("volumeCopy", id);
     }
     settleDisputes(tx, name);
+    if (!losesNothing) noteOtherData(tx, name, snapshot);
     if (snapshot !== undefined) noteRestore(tx, name, snapshot);
+    if (move.loss !== undefined) beginSeries(tx, name, move.id);
   }
   // Only a lost node still has such tasks. If it comes back, its agent stops their containers.
-  for (const task of tasksOf(view, namesOf(move)).filter(isOnNode)) {
+  for (const seen of tasksOf(view, namesOf(move)).filter(isOnNode)) {
+    const task = tx.get("task", seen.id) ?? seen;
     const message = `its volume has a new home on ${move.targetHostname}`;
     const status = { ...task.status, state: "orphaned", timestampMs: now, message } as const;
     tx.update("task", { ...task, status });

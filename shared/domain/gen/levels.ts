@@ -83,6 +83,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field VolumeMove.loss","level":6,"path":["loss"]},
     {"name":"the field MoveLoss.fromMs","level":6,"path":["loss","fromMs"]},
     {"name":"the field MoveLoss.untilMs","level":6,"path":["loss","untilMs"]},
+    {"name":"the field MoveLoss.reachedMs","level":6,"path":["loss","reachedMs"]},
   ],
   volumeBackup: [
     {"name":"the field BackupRun.place","level":4,"path":["run","place"]},
@@ -109,6 +110,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field ListedBackup.takenMs","level":4,"path":["listed","takenMs"]},
     {"name":"the field ListedBackup.precedesDrop","level":4,"path":["listed","precedesDrop"]},
     {"name":"the field VolumeBackup.missingOn","level":6,"path":["missingOn"]},
+    {"name":"the field VolumeBackup.homeDownMs","level":6,"path":["homeDownMs"]},
   ],
   receiver: [
     {"name":"the field Receiver.isHeartbeat","level":6,"path":["isHeartbeat"]},

@@ -872,6 +872,8 @@ export interface VolumeBackup {
   readonly listed?: ListedBackup;
   /** this node does not see the last snapshot in the repository's folder */
   readonly missingOn?: string;
+  /** the home's Node.down_since_ms, which outlives the node's removal here */
+  readonly homeDownMs?: Instant;
 }
 
 export function encodeVolumeBackup(value: VolumeBackup): skep.v1.VolumeBackup.$Properties {
@@ -890,6 +892,7 @@ export function encodeVolumeBackup(value: VolumeBackup): skep.v1.VolumeBackup.$P
   if (value.acceptedSnapshot !== undefined) wire.acceptedSnapshot = value.acceptedSnapshot;
   if (value.listed !== undefined) wire.listed = encodeListedBackup(value.listed);
   if (value.missingOn !== undefined) wire.missingOn = value.missingOn;
+  if (value.homeDownMs !== undefined) wire.homeDownMs = value.homeDownMs;
   return wire;
 }
 
@@ -909,6 +912,7 @@ export function decodeVolumeBackup(wire: skep.v1.VolumeBackup.$Properties): Volu
   if (wire.acceptedSnapshot) value.acceptedSnapshot = wire.acceptedSnapshot;
   if (wire.listed) value.listed = decodeListedBackup(wire.listed);
   if (wire.missingOn) value.missingOn = wire.missingOn;
+  if (wire.homeDownMs) value.homeDownMs = wire.homeDownMs;
   return value;
 }
 
@@ -2880,6 +2884,8 @@ export interface MoveLoss {
   readonly fromMs: Instant;
   /** the old home's last heartbeat was no later */
   readonly untilMs: Instant;
+  /** other nodes reached its machine until then, so it may have written on */
+  readonly reachedMs?: Instant;
 }
 
 export function encodeMoveLoss(value: MoveLoss): skep.v1.MoveLoss.$Properties {
@@ -2887,6 +2893,7 @@ export function encodeMoveLoss(value: MoveLoss): skep.v1.MoveLoss.$Properties {
     fromMs: value.fromMs,
     untilMs: value.untilMs,
   };
+  if (value.reachedMs !== undefined) wire.reachedMs = value.reachedMs;
   return wire;
 }
 
@@ -2895,6 +2902,7 @@ export function decodeMoveLoss(wire: skep.v1.MoveLoss.$Properties): MoveLoss {
     fromMs: wire.fromMs ?? 0,
     untilMs: wire.untilMs ?? 0,
   };
+  if (wire.reachedMs) value.reachedMs = wire.reachedMs;
   return value;
 }
 

@@ -44,6 +44,7 @@ export const PROBLEM_KINDS = [
   "failing-loop",
   "no-evidence",
   "frozen-tasks",
+  "restore-on-loss",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 

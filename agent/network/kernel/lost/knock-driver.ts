@@ -6,8 +6,13 @@ import { ANSWERING_PORT } from "./plan-lost.ts";
 type KnockAnswer = "answered" | "silent" | "unsent";
 
 /** @param localAddress if this is empty, the kernel chooses */
-export function knock(host: string, localAddress: string, timeoutMs: number): Promise<KnockAnswer> {
-  const socket = connect({ host, localAddress, port: ANSWERING_PORT, timeout: timeoutMs });
+export function knock(
+  host: string,
+  localAddress: string,
+  timeoutMs: number,
+  port: number = ANSWERING_PORT,
+): Promise<KnockAnswer> {
+  const socket = connect({ host, localAddress, port, timeout: timeoutMs });
   return new Promise<KnockAnswer>((resolve) => {
     socket.once("connect", () => resolve("answered"));
     // After a pause of this process, timers run before an answer that has long arrived.

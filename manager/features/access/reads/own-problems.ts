@@ -44,6 +44,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   update: "effect",
   "failed-job": "effect",
   "failed-backup": "effect",
+  "restore-on-loss": "effect",
   certificate: "effect",
   "waiting-volume": "effect",
   "left-data": "effect",

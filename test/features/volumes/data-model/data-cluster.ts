@@ -22,6 +22,7 @@ import { storeForTest } from "../../../../manager/store/testing.ts";
 import { DutyViews } from "../../../../manager/topics/duty-views.ts";
 import { skep } from "../../../../proto/messages.ts";
 import type { Node } from "../../../../shared/domain/objects.ts";
+import type { Probe } from "../../../../shared/features/restore-on-loss/probes-topic.ts";
 import type { LogIndex, NodeId } from "../../../../shared/util/ids.ts";
 import { seededRng } from "../../../../shared/util/rng.ts";
 import { settle } from "../../../lib/hand-clock.ts";
@@ -50,6 +51,8 @@ export class DataCluster extends VolumeCluster {
   readonly hosts: readonly Host[];
   /** While this is false, running containers write nothing. */
   hasClients = true;
+  /** While this is false, each host has a folder of its own at the repository's path. */
+  sharesFolders = true;
   /** Runs before each step of the clock. */
   readonly watchers: (() => void)[] = [];
   route!: ReturnType<typeof createRouter>;
@@ -66,7 +69,8 @@ export class DataCluster extends VolumeCluster {
     super();
     this.clock.freeze(Date.parse("2030-01-01T12:00:00Z") - this.clock.now());
     const { clock, ledger, programs } = this;
-    const ports = { clock, ledger, programs, rng: seededRng(5), connect: this.#connect.bind(this) };
+    const [connect, finds] = [this.#connect.bind(this), this.#finds.bind(this)];
+    const ports = { clock, ledger, programs, rng: seededRng(5), connect, finds };
     this.hosts = ["a", "b", "c"].map((letter) => new Host(letter, ports));
     this.#newStore(this.manager.newNodeId(), 0);
   }
@@ -187,7 +191,24 @@ export class DataCluster extends VolumeCluster {
     };
   }
 
+  #finds(from: Host, probe: Probe): boolean {
+    if (probe.kind === "file") return this.sharesFolders;
+    const host = this.hosts.find(({ nodeId }) => nodeId === probe.nodeId);
+    if (host === undefined || from.isCutOff) return false;
+    return host.staysReachable || (host.isOn && !host.isCutOff);
+  }
+
+  /** Tells the ledger which copies the manager hears of, and so must not give up. */
+  #noteHeard(): void {
+    for (const { nodeId, machine, isOn, isCutOff } of this.hosts) {
+      const state = this.store.view((tx) => tx.get("node", nodeId)?.status.state);
+      if (!isOn || isCutOff || state !== "ready") continue;
+      for (const copy of machine.copies) this.ledger.noteHeard(copy);
+    }
+  }
+
   protected override onStep(): void {
+    if (this.ledger.restoreOnLoss !== undefined) this.#noteHeard();
     for (const watch of this.watchers) watch();
     this.writeOnce();
   }
@@ -205,12 +226,17 @@ export class DataCluster extends VolumeCluster {
     for (const { machine, name, nodeId } of this.hosts) {
       for (const volume of machine.written) {
         if (this.#isForgottenWhileStopping(nodeId, volume)) continue;
+        const folder = machine.folderOf(volume);
+        if (folder === undefined) throw new Error(`${volume} is gone from under its container`);
+        // There is no fencing, so the task on a host that was given up writes on until it is told.
+        if (this.ledger.mayWriteUnfenced(folder)) {
+          if (this.hasClients) this.ledger.write(volume, folder);
+          continue;
+        }
         const other = writers.get(volume);
         const detail = `${volume} is written on ${other} and on ${name}`;
         if (other) this.ledger.violate("starts", "a volume has two writers", detail);
         writers.set(volume, name);
-        const folder = machine.folderOf(volume);
-        if (folder === undefined) throw new Error(`${volume} is gone from under its container`);
         if (this.hasClients || folder.writes.size === 0) this.ledger.write(volume, folder);
       }
     }

@@ -42,6 +42,9 @@ test.each([
   "plain: scale a 5 1.5, election, prune c 5 2.5, kill-skepd, clients away 0 3, backup-cluster, move a, election, clients, discard home 0 4, restore-cluster, restore-cluster, election, docker-run away",
   "anywhere: use b 9 5, backup-cluster b 1 8, docker-run away 10 1, move away 9 8, rejoin home 7 3.5, docker-run away 5 4, rejoin b 9 8, restore-cluster c 4 8, drain home 4 2, docker-run away 6 8, docker-rm home 8 8, rejoin home 3 8",
   "anywhere: backup-cluster, backup, clients, restore b 1, restore-cluster, clients, crash",
+  "restore-on-loss: cut-off, election, election, election, reconnect",
+  "restore-on-loss: destroy home 0 25, off home 0 25, on",
+  "restore-on-loss: move away, stack-rm, move away, cut-off b, deploy",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
   const failure = await play(sequence, { onActed: (step) => acted.push(step) });

@@ -36,6 +36,8 @@ const THEMES: Themes = [
 const THEME_SHARE = 0.45;
 const MIGRATION = ["migrate-move", "migrate-move", "migrate-back", "migrate-back"] as const;
 
+const LOSSES = ["off", "cut-off", "on", "on", "reconnect", "election"] as const;
+
 const PROJECT_THEMES: Themes = [
   ["rename-service", "rename-service"],
   ["rename-source", "source"],
@@ -62,6 +64,7 @@ export function drawVolumeSequence(seed: number): Sequence {
     "advice",
     ...themes.flat(),
     ...(setup === "swarm" ? MIGRATION : []),
+    ...(setup === "restore-on-loss" ? LOSSES : []),
   ];
   return { setup, steps: drawSteps(seed, actions, LENGTH) };
 }

@@ -1,5 +1,6 @@
 /** A machine with the real agent: its session, its tasks and its volume side. */
 import { setMaxListeners } from "node:events";
+import { followProbes } from "../../../../agent/features/restore-on-loss/probes-loop.ts";
 import {
   startVolumeSide,
   type VolumeSide,
@@ -12,6 +13,7 @@ import { combineTaskHooks } from "../../../../agent/task/task-hooks.ts";
 import { TaskWorker } from "../../../../agent/task/worker-loop.ts";
 import { followNeeds } from "../../../../agent/task-needs/needs-loop.ts";
 import { VolumeStore } from "../../../../agent/volumes/volume-store-driver.ts";
+import type { Probe } from "../../../../shared/features/restore-on-loss/probes-topic.ts";
 import { BACKUPS } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
@@ -31,6 +33,8 @@ export interface HostPorts {
   readonly ledger: Ledger;
   readonly programs: Programs;
   readonly connect: (nodeId: NodeId, life: AbortSignal) => ManagerConnection;
+  /** Answers a node's probe of a machine or of a repository's folder. */
+  readonly finds: (from: Host, probe: Probe) => boolean;
 }
 
 interface Skepd {
@@ -48,6 +52,8 @@ export class Host {
   hasCertificate = true;
   /** True while no message passes between the host and the manager. Its containers run on. */
   isCutOff = false;
+  /** True if the other hosts reach the machine although it is cut off, or its skepd is dead. */
+  staysReachable = false;
   /** When the last such gap ended. The manager hears the host only at its next attempt. */
   reconnectedMs = Number.NEGATIVE_INFINITY;
   readonly #ports: HostPorts;
@@ -118,6 +124,7 @@ export class Host {
     const side = startVolumeSide({ ...ports, worker, ...programs.portsOf(machine, clock) });
     const store = new VolumeStore(volumes, DATA_ROOT, disk);
     carryOutOrders(topics, BACKUPS, programs.backups(machine, store, clock), signal);
+    followProbes({ topics, clock, finds: async (probe) => this.#ports.finds(this, probe) }, signal);
     followNeeds({ topics, runtime, clock }, signal);
     this.#skepd = { life, worker, side };
     await worker.start(signal);
@@ -143,6 +150,7 @@ export class Host {
     await this.killSkepd();
     this.machine.powerOff();
     this.isCutOff = false;
+    this.staysReachable = false;
     this.#boots++;
   }
 

@@ -32,6 +32,12 @@ export class Copy {
   hasServed = false;
   /** A command has asked to delete this copy while it held these writes. */
   doomed: Writes = new Set();
+  /** True once a restore that nobody has asked for has replaced the copy. */
+  isGivenUp = false;
+  /** When the manager last heard the copy's host. Only known with `restoreOnLoss`. */
+  heardMs = 0;
+  /** The last time that the manager did not hear the host for a while. */
+  silence = { fromMs: 0, untilMs: 0 };
 }
 
 /** The managers need this long to notice that a node is gone. */
@@ -55,7 +61,13 @@ export class Ledger {
   readonly copies = new Set<Copy>();
   /** The volumes whose service asks to start anywhere. */
   readonly failingOver = new Set<string>();
+  /** The service's `skep.backup.restore` and `skep.failover`, if it has that label. */
+  restoreOnLoss: { readonly maxAgeMs: number; waitMs: number } | undefined;
+  /** Counts the volumes that were restored unasked. */
+  unaskedRestores = 0;
   readonly #clock: Clock;
+  /** The copies whose host the manager has heard. Those on lost disks stay. */
+  readonly #heard = new Set<Copy>();
   /** What the next task of each volume must find: the writes of the copy that served last. */
   readonly #heads = new Map<string, Writes>();
   /** The other contents that a volume's task may start with. Each allows one start. */
@@ -126,14 +138,53 @@ export class Ledger {
     for (const wish of granted) if (!isPending(wish)) this.#wishes.delete(wish);
     const isAsked = granted.length > 0 || this.failingOver.has(volume);
     const detail = `${who} finds ${describe(copy.writes)} in ${volume}, which had ${describe(this.headOf(volume))}`;
+    const replaced = this.#replacedInBounds(volume, copy);
     if (copy.isTorn) this.violate("starts", "a task starts on a torn copy", detail);
-    else if (!isAsked && !this.isUpToDate(copy, volume)) {
+    else if (!isAsked && replaced.length > 0) {
+      for (const lost of replaced) lost.isGivenUp = true;
+      this.unaskedRestores++;
+    } else if (!isAsked && !this.isUpToDate(copy, volume)) {
       const data = copy.writes.size === 0 ? "empty" : "older";
       this.violate("starts", `a task starts on ${data} data`, detail);
     }
+    copy.isGivenUp = false;
     this.#heads.set(volume, copy.writes);
     copy.hasServed = true;
     copy.doomed = new Set();
+  }
+
+  /**
+   * Returns the copies with the newest data whose host was unheard for the wait, and of which the
+   * new copy lacks no older write than the label allows.
+   */
+  #replacedInBounds(volume: string, copy: Copy): readonly Copy[] {
+    if (this.restoreOnLoss === undefined || copy.hasServed) return [];
+    const { maxAgeMs, waitMs } = this.restoreOnLoss;
+    const now = this.#clock.now();
+    return [...this.#heard].filter((lost) => {
+      if (lost === copy || !this.isUpToDate(lost, volume)) return false;
+      // The host may return between the switch and the start of the task.
+      const isJustBack = now - lost.silence.untilMs < NOTICE_MS;
+      const fromMs = isJustBack ? lost.silence.fromMs : lost.heardMs;
+      const isOld = ({ atMs }: Write): boolean => atMs < fromMs - maxAgeMs;
+      const lacksOld = [...lost.writes].some((write) => isOld(write) && !copy.writes.has(write));
+      return now - fromMs >= waitMs && !lacksOld;
+    });
+  }
+
+  noteHeard(copy: Copy): void {
+    const now = this.#clock.now();
+    if (this.#heard.has(copy) && now - copy.heardMs > NOTICE_MS)
+      copy.silence = { fromMs: copy.heardMs, untilMs: now };
+    copy.heardMs = now;
+    this.#heard.add(copy);
+  }
+
+  /** A host that was given up may write its copy until the manager has heard it for a moment. */
+  mayWriteUnfenced(copy: Copy): boolean {
+    const now = this.#clock.now();
+    const isUnheard = now - copy.heardMs > NOTICE_MS || now - copy.silence.untilMs < NOTICE_MS;
+    return copy.isGivenUp && isUnheard;
   }
 
   /** A fault, a prune or the retention rule takes the copy. */

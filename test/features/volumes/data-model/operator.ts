@@ -21,6 +21,14 @@ export const SETUPS = {
   "two-volumes": { volumes: ["data", "logs"], labels: {} },
   follow: { volumes: ["data"], labels: { "skep.volume": "follow", "skep.backup": "@daily" } },
   anywhere: { volumes: ["data"], labels: { "skep.volume": "anywhere" } },
+  "restore-on-loss": {
+    volumes: ["data", "logs"],
+    labels: {
+      "skep.backup": "*/10 * * * * *",
+      "skep.backup.restore": "30s",
+      "skep.failover": "10s",
+    },
+  },
   swarm: { volumes: ["data"], labels: {} },
 } as const;
 export type Setup = keyof typeof SETUPS;
@@ -83,6 +91,8 @@ export class Operator {
       await api.call("/secrets/create", { method: "POST", body: { Name, Data: btoa(text) } });
     }
     if (setup === "anywhere") cluster.ledger.failingOver.add("data");
+    if (setup === "restore-on-loss")
+      cluster.ledger.restoreOnLoss = { maxAgeMs: 30_000, waitMs: 10_000 };
     const [a, b, c] = cluster.hosts;
     for (const { nodeId } of [a, c]) await cluster.setAvailability(nodeId, "pause");
     if (setup === "swarm") {
@@ -162,6 +172,9 @@ export class Operator {
       this.note(`the operator switches ${host.name} off`);
       await host.powerOff();
     }
+    // The removal of a node ends the wait for it.
+    const { restoreOnLoss } = this.cluster.ledger;
+    if (restoreOnLoss !== undefined && line.includes("node rm")) restoreOnLoss.waitMs = 0;
     const asks = words[0] === "volume" ? await this.#asksOf(words.slice(1)) : [];
     // A command that waits for its outcome has its effect before it returns.
     const takeBack = asks.map((ask) => ask());
