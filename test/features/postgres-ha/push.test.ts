@@ -1,0 +1,70 @@
+/** `archive push` and `archive fetch`, with stand-ins for the programs that they call. */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { expect, test } from "vitest";
+import { tempFolder } from "../../lib/temp-folder.ts";
+
+const SCRIPT = new URL("../../../deploy/stacks/postgres-ha/archive.sh", import.meta.url);
+
+/** The queue's limit is two segments. */
+function memberWith({ waiting = 1, freeMb = 1000, exitCode = 0, files = {} }) {
+  const root = tempFolder();
+  const queue = Array.from({ length: waiting }, (_, at) => [
+    `data/postgres/pg_wal/archive_status/${at}.ready`,
+    "",
+  ]);
+  const all = {
+    archive: readFileSync(SCRIPT, "utf8").replace(/\/(dev\/shm|data)\//g, `${root}$&`),
+    "dev/shm/address": "",
+    "data/postgres/postmaster.pid": "ready",
+    "bin/df": `#!/bin/sh\necho ${freeMb}`,
+    "bin/pgbackrest": `#!/bin/sh\ntouch uploaded; exit ${exitCode}`,
+    ...Object.fromEntries(queue),
+    ...files,
+  };
+  for (const [path, text] of Object.entries(all)) {
+    mkdirSync(dirname(join(root, path)), { recursive: true });
+    writeFileSync(join(root, path), text, { mode: 0o755 });
+  }
+  const PATH = `${root}/bin:/usr/bin:/bin`;
+  const options = { cwd: root, env: { PATH, PGBACKREST_STANZA: "pg", ARCHIVE_QUEUE_MB: "32" } };
+  const run = (...words: readonly string[]) =>
+    spawnSync("bash", ["archive", ...words], { ...options, stdio: "ignore" }).status;
+  return { run, hasUploaded: () => existsSync(join(root, "uploaded")) };
+}
+
+test.each([
+  ["uploads a long queue to a repository that works", { waiting: 9 }, [0, 0], true],
+  ["keeps a short queue for a repository that fails", { waiting: 2, exitCode: 49 }, [1, 1], true],
+  ["drops from a long queue after a failure", { waiting: 3, exitCode: 49 }, [1, 0], true],
+  [
+    "drops from a queue that is larger than the free space",
+    { waiting: 2, freeMb: 20 },
+    [0, 0],
+    false,
+  ],
+])("a primary %s", (_what, state, codes, hasUploaded) => {
+  const member = memberWith(state);
+  expect([member.run("push", "pg_wal/1"), member.run("push", "pg_wal/1")]).toEqual(codes);
+  expect(member.hasUploaded()).toBe(hasUploaded);
+});
+
+test.each([
+  ["releases a file that the primary has archived", "t", 0],
+  ["keeps any other file", "f", 1],
+])("a standby %s", (_what, answer, code) => {
+  const files = {
+    "data/postgres/standby.signal": "",
+    "data/postgres/postmaster.pid": "stopping",
+    "bin/member": `#!/bin/sh\necho ${answer}`,
+  };
+  const member = memberWith({ files });
+  expect([member.run("push", "pg_wal/1"), member.hasUploaded()]).toEqual([code, false]);
+});
+
+test("a recovery does not take a failing repository for the archive's end", () => {
+  const fetch = (exitCode: number) =>
+    memberWith({ exitCode, files: { "bin/sleep": "#!/bin/sh" } }).run("fetch", "pg", "1", "to");
+  expect([0, 1, 49].map(fetch)).toEqual([0, 1, 255]);
+});
