@@ -7,12 +7,13 @@ import { type Label, oneOf, withSynonyms } from "./service-labels.ts";
 /** "full" is skepd's own API, which a service without the label gets. */
 export type ApiAccess = "full" | "engine" | "read";
 
-export const API_LABEL: Label<"read" | "engine"> = {
+// The page needs only the paths of this file. The mark lets its bundler drop the label.
+export const API_LABEL: Label<"read" | "engine"> = /* @__PURE__ */ (() => ({
   name: "skep.api",
   level: 3,
   ...withSynonyms(oneOf("read", "engine"), { readonly: "read", ro: "read" }),
   about: "The tasks get this API at [`/var/run/docker.sock`](../guides/docker-socket.md).",
-};
+}))();
 
 /** Programs look for the Docker API there. */
 export const DOCKER_SOCKET = "/var/run/docker.sock";
