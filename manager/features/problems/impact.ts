@@ -21,6 +21,7 @@ import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import { type Finding, type Scene, serviceSubject } from "./finding.ts";
 import type { Entry } from "./ledger.ts";
+import { willRestore } from "./restores.ts";
 import type { CheckedService } from "./service-check.ts";
 import type { Standing } from "./verdicts.ts";
 import { namesOf } from "./wording.ts";
@@ -35,7 +36,7 @@ export interface ImpactScene extends Scene {
 }
 
 /** What becomes of a service that is down. */
-type Prospect = "takeover" | "no-takeover" | "data" | "place" | "start";
+type Prospect = "takeover" | "no-takeover" | "restore" | "data" | "place" | "start";
 
 export const PLANNED = "This is planned, so you need not act.";
 
@@ -57,6 +58,8 @@ const PROSPECTS: Readonly<Record<Prospect, (names: string) => string>> = {
   takeover: (names) => `A standby of ${names} should take over within a minute.`,
   "no-takeover": (names) => `No standby of ${names} has taken over.`,
   start: (names) => `Skep is starting ${names} again.`,
+  restore: (names) =>
+    `Skep restores the data of ${names} from a backup, unless their node returns.`,
   data: (names) => `Skep waits for the node that has the data of ${names}.`,
   place: (names) => `No other node can take ${names}.`,
 };
@@ -273,7 +276,7 @@ function prospectOf(
   const isBlocked =
     replicas.gaps.length > 0 && replicas.gaps.every(({ kind }) => kind === "blocked");
   if (!isBlocked) return "start";
-  if (homes.length > 0) return "data";
+  if (homes.length > 0) return willRestore(scene, service) ? "restore" : "data";
   // A task waits some seconds for its node before another one replaces it.
   const isReplaced =
     facts.mode === "replicated" && replicas.gaps.some(({ task }) => task.node !== "");

@@ -56,6 +56,15 @@ export function withRestores(scene: Scene, findings: readonly Finding[]): readon
   ];
 }
 
+/** True if the service's lost volumes come back without anybody's help. */
+export function willRestore({ views }: Scene, { id }: Service): boolean {
+  return (views.read(ASSESSMENTS)?.() ?? []).some(
+    ({ verdict, group }) =>
+      ["waiting", "restore", "moving"].includes(verdict) &&
+      group.services.some((one) => one.id === id),
+  );
+}
+
 function withOutlooks(finding: Finding, lost: readonly Assessment[]): Finding {
   const outlooks = lost.flatMap((one) => {
     const text = outlookOf(one);

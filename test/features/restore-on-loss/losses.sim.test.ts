@@ -57,6 +57,7 @@ describe("a home that is lost", () => {
     await b.loseDisk();
     await cluster.run(11);
     expect(status()).toMatch(/Unless host-b returns by .*, Skep restores volumes data and logs/);
+    expect(status()).toContain("unless their node returns. You need to act only if that fails.");
     expect(restores()).toEqual([]);
     await cluster.run(15);
     expect([runners(), restores().length, cluster.ledger.unaskedRestores]).toEqual([["c"], 1, 2]);
