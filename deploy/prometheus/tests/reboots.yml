@@ -40,7 +40,11 @@ tests:
       - series: skep_http_requests_total{service="web",code="2xx"}
         values: 0+50x3 150x7 200+50x20
     promql_expr_test:
-      - { expr: 'count(max_over_time(ALERTS{alertstate="firing"}[30m]))', eval_time: 30m, exp_samples: [] }
+      - {
+          expr: 'count(max_over_time(ALERTS{alertstate="firing"}[30m]))',
+          eval_time: 30m,
+          exp_samples: [],
+        }
 
   - name: the only manager reboots, and is not scraped meanwhile
     interval: 1m
@@ -52,7 +56,11 @@ tests:
       - series: up{job="skep",instance="a",node="a"}
         values: 1x3 0x5 1x22
     promql_expr_test:
-      - { expr: 'count(max_over_time(ALERTS{alertstate="firing"}[30m]))', eval_time: 30m, exp_samples: [] }
+      - {
+          expr: 'count(max_over_time(ALERTS{alertstate="firing"}[30m]))',
+          eval_time: 30m,
+          exp_samples: [],
+        }
 
   - name: another node is lost meanwhile, which costs the leader
     interval: 1m

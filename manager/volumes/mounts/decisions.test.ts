@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
 import { mayInherit } from "./earlier.ts";
 import { decideLeaving, staysLeft } from "./fates.ts";
-import { contentFrom } from "./looks.ts";
-import { decideSecondLook } from "./second-look.ts";
 import { decideParts, decideStranding } from "./leaving.ts";
+import { contentFrom } from "./looks.ts";
 import { decideFinding } from "./records.ts";
+import { decideSecondLook } from "./second-look.ts";
 import { decideMaySplit, decideSplit } from "./splits.ts";
 import { decideWriter } from "./writers.ts";
 

@@ -4003,7 +4003,7 @@ export interface TrackedProblem {
   readonly startedMs: Instant;
   /** the ids of the first few */
   readonly services: readonly string[];
-  /** when it entered the list, or became worse */
+  /** when it entered the list or became worse, or its last told outage began or ended */
   readonly seenMs: Instant;
   /** when it left the list */
   readonly goneMs?: Instant;
