@@ -97,6 +97,14 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
       return true;
     });
 
+  const pathsWork = () =>
+    eventually("all paths were seen to work", WAIT_MS, async () => {
+      const { evidence } = await near.api("/skep/v1/evidence");
+      const seen = evidence.filter(({ kind }) => kind === "path" || kind === "network");
+      expect(seen).toMatchObject(Array(4).fill({ state: "ok" }));
+      return true;
+    });
+
   async function expectPortsToEcho(): Promise<void> {
     for (const address of [near.address, near.address6])
       expect.soft(await lostEchoes(hosts.client.enter, address, ECHO), address).toEqual([]);
@@ -116,6 +124,8 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
     await restartAll(SKEPD);
     await eventually("the download ends", WAIT_MS, download);
     expect(await Promise.all(hosts.nodes.map(inside))).toEqual(before);
+    // The download needs only one node's new rules, and a datagram is sent only once.
+    await pathsWork();
     await expectPortsToEcho();
   });
 
@@ -128,12 +138,7 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
   });
 
   test("the status and the doctor are green, with a notice of the port without IPv6", async () => {
-    await eventually("all paths were seen to work", WAIT_MS, async () => {
-      const { evidence } = await near.api("/skep/v1/evidence");
-      const seen = evidence.filter(({ kind }) => kind === "path" || kind === "network");
-      expect(seen).toMatchObject(Array(4).fill({ state: "ok" }));
-      return true;
-    });
+    await pathsWork();
     await expect(hosts.client.curl(`http://[${near.address6}]:8080/`)).rejects.toThrow(/exit 7/);
     await statusBecomes([], [{ kind: "ipv4-only", services: [{ name: "web" }] }]);
     await near.skepOk("network", "doctor");
