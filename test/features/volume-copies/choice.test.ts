@@ -27,7 +27,7 @@ test.each(["status", "volume ls", "why shop_db", "ps"])(
     const [, ...choices] = text.split("Go on only if host-c is off for good. Choose one:\n");
     expect(choices).toHaveLength(1);
     expect(text).not.toContain("`skep volume");
-    const [advice] = choices[0].split("\nFailover:");
+    const [advice] = choices[0].split(/\n *Failover:/);
     const lines = advice.trim().split(/\n */);
     expect(lines).toEqual([
       expect.stringMatching(/^1\. Restore the backup of data from .* newest .* loses what was/),
