@@ -18,7 +18,7 @@ export const REPLICATED_LABEL: Label<"on" | "off"> = {
     "Says that a replica with an empty volume [gets the data from the others](../guides/volumes.md#replicas-that-copy-their-data).",
 };
 
-/** The value is the greatest age of a backup that the leader restores unasked, in milliseconds. */
+/** The value is the greatest age of a backup that the leader restores automatically, in milliseconds. */
 export const RESTORE_LABEL: Label<number> = {
   name: "skep.backup.restore",
   level: 6,

@@ -52,7 +52,7 @@ export function noteRestore(tx: WriteTx, name: string, snapshot: MoveSnapshot): 
   tx.update("volumeBackup", { ...record, last, ...(drop && takenMs > drop.beforeMs && { drop }) });
 }
 
-/** Call it before `noteRestore`. Skep restores no backup unasked whose data a person has replaced. */
+/** Call it before `noteRestore`. Skep never automatically restores data that a person has replaced. */
 export function noteOtherData(tx: WriteTx, name: string, snapshot: MoveSnapshot | undefined): void {
   const stored = tx.get("volumeBackup", name);
   if (stored?.last?.stillRun === undefined || stored.last.snapshot === snapshot?.id) return;

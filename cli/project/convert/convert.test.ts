@@ -179,7 +179,7 @@ describe("restarts and order", () => {
     ["takes a long --timeout", "30m", 900_000, {}, "15m"],
     ["does not take a short --timeout", "10m", 25_000, {}, "10m"],
     ["loses a short time that an earlier deploy has left", "25s", undefined, {}, "10m"],
-    ["without a time gets none unasked", undefined, undefined, {}, undefined],
+    ["without a time gets none by default", undefined, undefined, {}, undefined],
     ["without a time gets the default with a short --timeout", undefined, 25_000, {}, "10m"],
     ["that goes back by itself takes a short --timeout", "10m", 25_000, goesBack, "25s"],
     ["that goes back by itself loses it with the next deploy", "25s", undefined, goesBack, "10m"],

@@ -1,6 +1,6 @@
 /**
- * Decides whether the leader restores a group of volumes unasked. While their home is up, the same
- * table says whether it could. The first row that applies decides.
+ * Decides whether the leader restores a group of volumes automatically. While their home is up,
+ * the same table says whether it could. The first row that applies decides.
  *
  * |   | the facts                                                   | verdict            |
  * |---|-------------------------------------------------------------|--------------------|

@@ -19,12 +19,12 @@ import { hasOutdatedCopy, holdsTasks } from "../../volumes/moving.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { AFTERMATH } from "./aftermath.ts";
+import { automaticRestoreObstacle } from "./automatic-restore.ts";
 import { roomObstacle, volumeObstacle } from "./begin.ts";
 import type { MoveFacts } from "./facts.ts";
 import { tasksOf } from "./group.ts";
 import { become, givenUp, STALL_MS, type Verdict, write } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
-import { unaskedObstacle } from "./unasked.ts";
 import { waitText } from "./wait-text.ts";
 
 /** While the tasks run, a node may be down for so long, which is enough for a restart of skepd. */
@@ -45,7 +45,7 @@ export function advance(facts: MoveFacts): Verdict {
   const trouble = nodeTrouble(facts);
   if (trouble !== undefined) return trouble;
   const failure =
-    unaskedObstacle(facts.view, move) ?? facts.failure ?? volumeObstacle(facts.view, move);
+    automaticRestoreObstacle(facts.view, move) ?? facts.failure ?? volumeObstacle(facts.view, move);
   return failure === undefined ? STEPS[move.step](facts) : write(givenUp(move, failure, now));
 }
 

@@ -26,11 +26,11 @@ import { bindOwner } from "../../volumes/owner.ts";
 import { recordsOf } from "../../volumes/records.ts";
 import { isTheVolume } from "../../volumes/recovery.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
+import { beginSeries } from "./automatic-restore.ts";
 import type { MoveFacts } from "./facts.ts";
 import { isActive, sharersOf, tasksOf } from "./group.ts";
 import { recordCopies } from "./left-copies.ts";
 import { namesOf } from "./transfers.ts";
-import { beginSeries } from "./unasked.ts";
 
 /** @param facts must be those of this transaction */
 export function writeMove(tx: WriteTx, facts: MoveFacts, after: VolumeMove, rng: Rng): void {

@@ -791,7 +791,7 @@ export interface VolumeMove {
   readonly isCancelled: boolean;
   /** what it left on the nodes has VolumeCopy records */
   readonly hasRecordedCopies?: boolean;
-  /** set if the leader restores unasked, for skep.backup.restore */
+  /** set if the leader restores automatically, for skep.backup.restore */
   readonly loss?: MoveLoss;
 }
 

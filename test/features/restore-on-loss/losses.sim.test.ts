@@ -60,7 +60,7 @@ describe("a home that is lost", () => {
     expect(status()).toContain("unless their node returns. You need to act only if that fails.");
     expect(restores()).toEqual([]);
     await cluster.run(15);
-    expect([runners(), restores().length, cluster.ledger.unaskedRestores]).toEqual([["c"], 1, 2]);
+    expect([runners(), restores().length, cluster.ledger.automaticRestores]).toEqual([["c"], 1, 2]);
     expect(problems()).toContainEqual(
       expect.stringMatching(/has restored .* up to 1 minute of writes/),
     );
@@ -126,7 +126,7 @@ describe("a home that is lost", () => {
     await cluster.run(3);
     await c.loseDisk();
     await cluster.run(50);
-    expect([runners(), cluster.ledger.unaskedRestores]).toEqual([["a"], 4]);
+    expect([runners(), cluster.ledger.automaticRestores]).toEqual([["a"], 4]);
   });
 
   test("keeps its snapshots, whatever the new home's backups remove", async () => {

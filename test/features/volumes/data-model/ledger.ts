@@ -63,8 +63,8 @@ export class Ledger {
   readonly failingOver = new Set<string>();
   /** The service's `skep.backup.restore` and `skep.failover`, if it has that label. */
   restoreOnLoss: { readonly maxAgeMs: number; waitMs: number } | undefined;
-  /** Counts the volumes that were restored unasked. */
-  unaskedRestores = 0;
+  /** Counts the volumes that were restored automatically. */
+  automaticRestores = 0;
   readonly #clock: Clock;
   /** The copies whose host the manager has heard. Those on lost disks stay. */
   readonly #heard = new Set<Copy>();
@@ -142,7 +142,7 @@ export class Ledger {
     if (copy.isTorn) this.violate("starts", "a task starts on a torn copy", detail);
     else if (!isAsked && replaced.length > 0) {
       for (const lost of replaced) lost.isGivenUp = true;
-      this.unaskedRestores++;
+      this.automaticRestores++;
     } else if (!isAsked && !this.isUpToDate(copy, volume)) {
       const data = copy.writes.size === 0 ? "empty" : "older";
       this.violate("starts", `a task starts on ${data} data`, detail);

@@ -1,4 +1,4 @@
-/** The rules for a restore that the leader has begun unasked (../restore-on-loss). */
+/** The rules for a restore that the leader has begun automatically (../restore-on-loss). */
 
 import type { VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { neverFailsOver } from "../../orchestrator/failover.ts";
@@ -20,7 +20,7 @@ export function isBack(records: VolumeRecords, home: VolumeHome): boolean {
 }
 
 /** Says why the restore has lost its reason. It holds until the homes change. */
-export function unaskedObstacle(view: VolumeView, move: VolumeMove): string | undefined {
+export function automaticRestoreObstacle(view: VolumeView, move: VolumeMove): string | undefined {
   if (move.loss === undefined) return undefined;
   const names = namesOf(move);
   // A node that was back for a moment may have taken writes that the label's bound covers.
