@@ -85,6 +85,7 @@ export const ACCIDENTS: Kinds = {
   // A migration hangs while it holds a lock. The waiting queries use up the database's connections.
   "locked-table": {
     hits: "database",
+    isOfApplication: true,
     async cause({ victim }) {
       const container = await databaseContainer(victim);
       const psql = [container, "psql", "-h", "/tmp", "-Atc"];

@@ -58,8 +58,9 @@ export class Recorder {
     while (this.#end === undefined) {
       const startMs = Date.now();
       const { code: exitCode, stdout } = await host.skep("status", "--json");
-      const problems = stdout === "" ? [] : JSON.parse(stdout).problems;
-      this.#readings.push({ host: host.name, startMs, endMs: Date.now(), exitCode, problems });
+      const { problems = [], notices = [] } = JSON.parse(stdout || "{}");
+      const endMs = Date.now();
+      this.#readings.push({ host: host.name, startMs, endMs, exitCode, problems, notices });
       await pause(STATUS_PAUSE_MS);
     }
   }

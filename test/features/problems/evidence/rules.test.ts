@@ -47,6 +47,16 @@ function traceOf(
   return { hosts: HOSTS, outcomes, readings, nowMs: seconds * 1_000 };
 }
 
+test.each([
+  ["a site's notice names a fault of the application", true, "site-errors", "passed"],
+  ["another notice does not", true, "unwritable-mount", "violated"],
+  ["no notice names a fault of the cluster", undefined, "site-errors", "violated"],
+])("%s", (_, isNoticeEnough, kind, expected) => {
+  const notices = [{ kind, nodes: [], services: [{ name: "web" }] }];
+  const trace = traceOf(60, always, () => ({ ...GREEN, notices }));
+  expect(judgeFault(trace, 0, { ...BLAME, isNoticeEnough }).kind).toBe(expected);
+});
+
 describe("during a fault", () => {
   test.each([
     ["green is allowed for 59 s of failures", traceOf(59, always), OPEN],

@@ -1,5 +1,5 @@
 /** Judges what `skep status` has said by what the observer has seen. README.md has the rules. */
-import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
+import type { Notice, Problem } from "../../../../shared/domain/verdict/problem.ts";
 
 export const SITE_CHECKS = ["page", "write", "download", "read"] as const;
 export const CHECKS = [...SITE_CHECKS, "api"] as const;
@@ -23,6 +23,7 @@ export interface Reading {
   readonly endMs: number;
   readonly exitCode: number;
   readonly problems: readonly Problem[];
+  readonly notices: readonly Notice[];
 }
 
 /** All that was seen since a draw began, in the order in which it ended. */
@@ -38,6 +39,8 @@ export interface Blame {
   readonly names: readonly string[];
   /** The managers that must show that problem. The others may fail in any way. */
   readonly witnesses: readonly string[];
+  /** The fault lies within the application, so a notice may name it instead of a problem. */
+  readonly isNoticeEnough?: boolean;
 }
 
 export type Ruling =
@@ -60,7 +63,9 @@ const violated = (reason: string): Ruling => ({ kind: "violated", reason });
 
 export function judgeFault(trace: Trace, causedMs: number, blame: Blame): Ruling {
   const isRight = (reading: Reading): boolean =>
-    !isGreen(reading) && (!blame.witnesses.includes(reading.host) || names(reading, blame));
+    isGreen(reading)
+      ? blame.isNoticeEnough === true && names(errorNotices(reading), blame)
+      : !blame.witnesses.includes(reading.host) || names(reading.problems, blame);
   const wrong = readingsInLongOutage(trace).find((reading) => !isRight(reading));
   if (wrong !== undefined) return missedOutage(wrong);
 
@@ -148,8 +153,12 @@ function describeReading({ host, exitCode, problems }: Reading): string {
   return `the status on ${host} exits with ${exitCode} (${titles})`;
 }
 
-function names({ problems }: Reading, blame: Blame): boolean {
-  const subjects = problems.flatMap(({ nodes, services }) => [...nodes, ...services]);
+function errorNotices({ notices }: Reading): readonly Notice[] {
+  return notices.filter(({ kind }) => kind.startsWith("site-"));
+}
+
+function names(findings: readonly (Problem | Notice)[], blame: Blame): boolean {
+  const subjects = findings.flatMap(({ nodes, services }) => [...nodes, ...services]);
   return subjects.some(({ name }) => blame.names.includes(name));
 }
 

@@ -167,7 +167,11 @@ function victimsOf({ hits }: Kind, { hosts, victim, peer }: Target): readonly Ho
 function blameFor(kind: Kind, target: Target): Blame {
   const victims = victimsOf(kind, target).map(({ name }) => name);
   const spared = target.hosts.nodes.map(({ name }) => name).filter((one) => !victims.includes(one));
-  return { names: [...victims, WEB, DATABASE], witnesses: spared.length > 0 ? spared : victims };
+  return {
+    names: [...victims, WEB, DATABASE],
+    witnesses: spared.length > 0 ? spared : victims,
+    isNoticeEnough: kind.isOfApplication,
+  };
 }
 
 function describeVictims(kind: Kind, target: Target): string {
