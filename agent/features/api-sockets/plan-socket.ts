@@ -5,12 +5,11 @@ import {
   exposesSocket,
   hostPathOf,
   isBind,
-  isInFolder,
-  plainPath,
   SKEPD_SOCKET,
   USUAL_SOCKETS,
 } from "../../../shared/domain/labels/api-access.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import { isInFolder, plainPath } from "../../../shared/util/plain-path.ts";
 import { TaskRejected } from "../../runtime/runtime.ts";
 
 /** A file of the host, after all links. */

@@ -1,6 +1,7 @@
 /** Names the data that a task keeps in a `VOLUME` of its image, which no manager knows of. */
-import { plainPath } from "../../../shared/domain/labels/api-access.ts";
+
 import type { TaskId } from "../../../shared/util/ids.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
 import { reach } from "../../paths/look-driver.ts";
 import { findWhileWritten } from "./changed-files-driver.ts";

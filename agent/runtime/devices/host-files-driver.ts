@@ -4,11 +4,11 @@ import type { Dirent } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { isDevicePath } from "../../../shared/domain/devices/device-names.ts";
 import { MAX_REPORTED } from "../../../shared/domain/devices/node-devices.ts";
-import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { NodeDevices } from "../../../shared/domain/objects.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 import { type CdiDevice, parseCdiSpec } from "./cdi-spec.ts";
 
 export type ListedPaths = Pick<NodeDevices, "paths" | "unlistedFolders">;

@@ -1,7 +1,6 @@
 /** Finds, makes and removes the engine's named volumes. */
 
 import { setTimeout as pause } from "node:timers/promises";
-import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { predecessorIdOf } from "../../../shared/domain/tasks/successor.ts";
 import { parseCopyName } from "../../../shared/domain/volumes/copy-names.ts";
@@ -19,6 +18,7 @@ import {
 } from "../../../shared/domain/volumes/volume-identity.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 import { speaks } from "../../engine/address.ts";
 import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
 import { isEmptyFolder } from "../../engine/storage-driver.ts";

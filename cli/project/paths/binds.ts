@@ -1,10 +1,11 @@
 /** Lists the bind mounts of a stack, and says what may become of one. */
 
-import { isBind, plainPath } from "../../../shared/domain/labels/api-access.ts";
+import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { isAtOrIn, type PathNote } from "../../../shared/domain/volumes/folders.ts";
 import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 import type { Remark } from "../remark.ts";
 import type { Facts, PackedFolder, Project, ProjectFile } from "./facts.ts";
 

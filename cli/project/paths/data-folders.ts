@@ -1,6 +1,6 @@
 /** Decides which folders of the project are named volumes, because no node has the project. */
 import { dirname, join, relative } from "node:path/posix";
-import { isBind, isInFolder } from "../../../shared/domain/labels/api-access.ts";
+import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
@@ -9,6 +9,7 @@ import {
   spelledPath,
   whySplit,
 } from "../../../shared/domain/volumes/folder-volumes.ts";
+import { isInFolder } from "../../../shared/util/plain-path.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import {
   type Bind,

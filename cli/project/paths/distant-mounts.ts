@@ -1,9 +1,9 @@
 /** Decides on a path of the project that would otherwise be lost, because the nodes don't have it. */
 
 import { join, relative } from "node:path/posix";
-import { isInFolder } from "../../../shared/domain/labels/api-access.ts";
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isAtOrIn, overlap } from "../../../shared/domain/volumes/folders.ts";
+import { isInFolder } from "../../../shared/util/plain-path.ts";
 import {
   type Bind,
   type BindPlacing,

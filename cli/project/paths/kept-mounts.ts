@@ -1,12 +1,13 @@
 /** Decides which bind mounts stay as the cluster has stored them, so that no service loses its folder. */
 
 import { relative } from "node:path/posix";
-import { isBind, plainPath } from "../../../shared/domain/labels/api-access.ts";
+import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { isAtOrIn, PATHS_LABEL, type PathNote } from "../../../shared/domain/volumes/folders.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 import {
   type Bind,
   type BindPlacing,

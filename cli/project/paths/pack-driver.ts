@@ -4,12 +4,12 @@ import { lstat, readdir, readFile, readlink } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { packTar, type TarEntry } from "modern-tar";
-import { isInFolder } from "../../../shared/domain/labels/api-access.ts";
 import type { ConfigSpec } from "../../../shared/domain/spec.ts";
 import {
   MAX_FOLDER_BYTES,
   MAX_FOLDER_ENTRIES,
 } from "../../../shared/domain/volumes/packed-folders.ts";
+import { isInFolder } from "../../../shared/util/plain-path.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
 import { bindsOf, writtenPaths } from "./binds.ts";

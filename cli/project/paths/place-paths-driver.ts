@@ -10,7 +10,7 @@ import type {
   ApiTask,
 } from "../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
-import { isBind, isInFolder, plainPath } from "../../../shared/domain/labels/api-access.ts";
+import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../shared/domain/specs/api-node.ts";
@@ -18,6 +18,7 @@ import { PLACEHOLDERS } from "../../../shared/domain/volumes/folders.ts";
 import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { isInFolder, plainPath } from "../../../shared/util/plain-path.ts";
 import { requirePeers } from "../../api/node-versions.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
 import { type Bind, bindsOf, mountsOf } from "./binds.ts";

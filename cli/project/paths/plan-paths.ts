@@ -2,10 +2,10 @@
 
 import type { StackSpec } from "../../../shared/domain/api/stack.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { PATHS_LABEL, type PathNote } from "../../../shared/domain/volumes/folders.ts";
 import { FOLDERS_LABEL } from "../../../shared/domain/volumes/packed-folders.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 import type { Remark } from "../remark.ts";
 import { type Bind, type BindPlacing, bindsOf, lost, mountsOf, type Placing } from "./binds.ts";
 import {

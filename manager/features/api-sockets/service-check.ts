@@ -4,11 +4,11 @@ import {
   apiAccessOf,
   exposesSocket,
   hostPathOf,
-  isInFolder,
   USUAL_SOCKETS,
 } from "../../../shared/domain/labels/api-access.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { refuse } from "../../../shared/util/document.ts";
+import { isInFolder } from "../../../shared/util/plain-path.ts";
 
 const CONTAINER = "TaskTemplate.ContainerSpec";
 

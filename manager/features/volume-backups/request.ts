@@ -1,6 +1,5 @@
 /** Reads what the requests about backups have in common: a volume, its secrets and a node. */
 
-import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import type { BackupSecrets, Node } from "../../../shared/domain/objects.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import {
@@ -8,6 +7,7 @@ import {
   SECRET_ROLES,
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { object, refuse, type Shape, show, string } from "../../../shared/util/document.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { mayTouch } from "../../volumes/owner.ts";

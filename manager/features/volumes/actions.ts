@@ -1,6 +1,5 @@
 /** The writes of `skep volume forget` and `policy`, of `accept-data`, and of `skep volume use` for folders. */
 
-import { plainPath } from "../../../shared/domain/labels/api-access.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
@@ -17,6 +16,7 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 import { type ClusterAction, type ServiceAction, serviceAction } from "../../api/action.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";

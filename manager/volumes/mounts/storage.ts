@@ -1,6 +1,6 @@
 /** Says which storage a service's task finds at a path: a volume, a folder, or a part of one. */
 
-import { isBind, plainPath } from "../../../shared/domain/labels/api-access.ts";
+import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -19,6 +19,7 @@ import {
   localVolumesOf,
 } from "../../../shared/domain/volumes/local-volumes.ts";
 import { cached } from "../../../shared/util/cached.ts";
+import { plainPath } from "../../../shared/util/plain-path.ts";
 
 export type Described = Pick<Service, "id" | "spec">;
 

@@ -7,13 +7,12 @@ import { type Label, oneOf, withSynonyms } from "./service-labels.ts";
 /** "full" is skepd's own API, which a service without the label gets. */
 export type ApiAccess = "full" | "engine" | "read";
 
-// The page needs only the paths of this file. The mark lets its bundler drop the label.
-export const API_LABEL: Label<"read" | "engine"> = /* @__PURE__ */ (() => ({
+export const API_LABEL: Label<"read" | "engine"> = {
   name: "skep.api",
   level: 3,
   ...withSynonyms(oneOf("read", "engine"), { readonly: "read", ro: "read" }),
   about: "The tasks get this API at [`/var/run/docker.sock`](../guides/docker-socket.md).",
-}))();
+};
 
 /** Programs look for the Docker API there. */
 export const DOCKER_SOCKET = "/var/run/docker.sock";
@@ -25,21 +24,6 @@ export function apiAccessOf(spec: ServiceSpec): ApiAccess {
   // Managers refuse the label in this place, but those of 0.2.0 store it.
   if (spec.TaskTemplate?.ContainerSpec?.Labels?.[API_LABEL.name] === "read") return "read";
   return labelOf(spec, API_LABEL) ?? "full";
-}
-
-/** Removes dots and surplus slashes as the engine does, and spells /var/run as /run. */
-export function plainPath(path: string): string {
-  const names: string[] = [];
-  for (const name of path.split("/")) {
-    if (name === "..") names.pop();
-    else if (name !== "" && name !== ".") names.push(name);
-  }
-  return `/${names.join("/")}`.replace(/^\/var\/run(?=\/|$)/, "/run");
-}
-
-/** True if `path` lies below `folder`. */
-export function isInFolder(path: string, folder: string): boolean {
-  return plainPath(path).startsWith(plainPath(folder).replace(/\/?$/, "/"));
 }
 
 export function isBind({ Type = "bind", Source = "" }: Mount): boolean {

@@ -5,7 +5,7 @@
  * Each service has a home of its own for a path, because two services that constraints keep apart
  * mean two folders by `/srv/data`. The scheduler brings the others together.
  */
-import { isInFolder, plainPath } from "../labels/api-access.ts";
+import { isInFolder, plainPath } from "../../util/plain-path.ts";
 import type { Label } from "../labels/service-labels.ts";
 
 /** What the deploy found at the source of a bind mount. */

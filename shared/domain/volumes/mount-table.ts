@@ -1,5 +1,5 @@
 /** Finds a path's file system in the text of `/proc/self/mountinfo`. */
-import { plainPath } from "../labels/api-access.ts";
+import { plainPath } from "../../util/plain-path.ts";
 import { isAtOrIn } from "./folders.ts";
 
 /** FUSE as such says nothing: mergerfs and NTFS disks are local. */

@@ -3,7 +3,7 @@
  * while a container has it. So a task whose mount names another share or folder gets a
  * *substitute*: a second volume with the mount's options. The first volume stays as it is.
  */
-import { plainPath } from "../labels/api-access.ts";
+import { plainPath } from "../../util/plain-path.ts";
 import type { Mount } from "../spec.ts";
 
 type Options = Readonly<Record<string, string>>;

@@ -1,5 +1,5 @@
 /** Tells the paths that belong to a machine from those that may hold the data of a service. */
-import { isInFolder, plainPath } from "../labels/api-access.ts";
+import { isInFolder, plainPath } from "../../util/plain-path.ts";
 import { isAtOrIn } from "./folders.ts";
 
 const SYSTEM_TREES: readonly string[] = [

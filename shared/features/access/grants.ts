@@ -2,8 +2,9 @@
  * A grant lets a login with the role `deploy` use something that reaches beyond its stacks. It is
  * stored as `KIND=VALUE`, with the login or with a stack, and each kind is an option of `skep access`.
  */
-import { plainPath } from "../../domain/labels/api-access.ts";
+
 import { refuse, show } from "../../util/document.ts";
+import { plainPath } from "../../util/plain-path.ts";
 import { parseHostName, respellHostName } from "../sites/host-name.ts";
 
 interface GrantKind {

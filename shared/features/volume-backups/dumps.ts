@@ -5,7 +5,7 @@
  * A dump is a path below the volume's top. With `*` at its end, it means the newest file or folder
  * whose path begins so.
  */
-import { isInFolder, plainPath } from "../../domain/labels/api-access.ts";
+import { isInFolder, plainPath } from "../../util/plain-path.ts";
 
 const MAX_DUMPS = 8;
 export const MAX_DUMP_LENGTH = 200;

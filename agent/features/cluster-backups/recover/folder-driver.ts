@@ -7,7 +7,6 @@
 import { createHash } from "node:crypto";
 import { mkdir, readdir, rename, rm } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
-import { isInFolder } from "../../../../shared/domain/labels/api-access.ts";
 import { shownName } from "../../../../shared/domain/volumes/folders.ts";
 import {
   type Snapshot,
@@ -15,6 +14,7 @@ import {
 } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import type { RepositoryAccess } from "../../../../shared/features/volume-backups/repository.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
+import { isInFolder } from "../../../../shared/util/plain-path.ts";
 import { shellWord } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { type PathJob, pathJob } from "../../../paths/jobs-driver.ts";

@@ -1,5 +1,5 @@
 /** Answers the leader's questions about storages, and takes notes for them as tasks start and end. */
-import { isBind, plainPath } from "../../../../shared/domain/labels/api-access.ts";
+import { isBind } from "../../../../shared/domain/labels/api-access.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import type { Rows } from "../../../../shared/domain/topic.ts";
@@ -23,6 +23,7 @@ import type { Clock, Instant } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
+import { plainPath } from "../../../../shared/util/plain-path.ts";
 import type { RunnableTask } from "../../../runtime/runtime.ts";
 import type { NodeTopic, NodeTopics } from "../../../session/node-topic.ts";
 import type { TaskHooks } from "../../../task/task-hooks.ts";

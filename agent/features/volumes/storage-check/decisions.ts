@@ -1,5 +1,5 @@
 /** Decides whether a path is still the storage that it was: for a running task, and for a new one. */
-import { isInFolder } from "../../../../shared/domain/labels/api-access.ts";
+
 import { isAtOrIn } from "../../../../shared/domain/volumes/folders.ts";
 import {
   hasServer,
@@ -10,6 +10,7 @@ import {
 } from "../../../../shared/domain/volumes/mount-table.ts";
 import type { PathReport } from "../../../../shared/domain/volumes/path-report.ts";
 import type { StorageChange } from "../../../../shared/features/problems/changed-storage-topic.ts";
+import { isInFolder } from "../../../../shared/util/plain-path.ts";
 
 /** A reboot empties these file systems, as it does `/tmp`. */
 const SCRATCH_TYPES: readonly string[] = ["tmpfs", "ramfs"];

@@ -1,7 +1,7 @@
 /** Says which of the engine's volumes, and which path of the host, a mount leads to. */
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { isBind, plainPath } from "../../../../shared/domain/labels/api-access.ts";
+import { isBind } from "../../../../shared/domain/labels/api-access.ts";
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import { boundFolderOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import {
@@ -10,6 +10,7 @@ import {
 } from "../../../../shared/domain/volumes/substitutes.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
+import { plainPath } from "../../../../shared/util/plain-path.ts";
 import type { RuntimeVolumes } from "../../../runtime/runtime-volumes.ts";
 
 export type Volumes = Pick<RuntimeVolumes, "find" | "lastUsedName" | "ignoresMountOptions">;

@@ -1,7 +1,7 @@
 /** The conditions that a group waits for, on its way to either cluster. */
 
 import type { ApiTask } from "../../../../shared/domain/api/api-types.ts";
-import { isBind, plainPath, USUAL_SOCKETS } from "../../../../shared/domain/labels/api-access.ts";
+import { isBind, USUAL_SOCKETS } from "../../../../shared/domain/labels/api-access.ts";
 import { DEFAULTS } from "../../../../shared/domain/spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import {
@@ -12,6 +12,7 @@ import {
 } from "../../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { plainPath } from "../../../../shared/util/plain-path.ts";
 import { serviceFacts, versionedFacts } from "../../../api/api-verdict.ts";
 import { isLive } from "../swarm/snapshot.ts";
 import {

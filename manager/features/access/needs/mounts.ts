@@ -1,10 +1,5 @@
 /** What a container's mounts, secrets and configs need. */
-import {
-  apiAccessOf,
-  isInFolder,
-  plainPath,
-  USUAL_SOCKETS,
-} from "../../../../shared/domain/labels/api-access.ts";
+import { apiAccessOf, USUAL_SOCKETS } from "../../../../shared/domain/labels/api-access.ts";
 import type {
   ConfigReference,
   FileTarget,
@@ -17,6 +12,7 @@ import { LASTING_LABEL } from "../../../../shared/domain/volumes/image-volumes.t
 import { KEPT_LABEL } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { READ_ONLY } from "../../../../shared/features/access/grants.ts";
 import type { ConfigId, SecretId } from "../../../../shared/util/ids.ts";
+import { isInFolder, plainPath } from "../../../../shared/util/plain-path.ts";
 import { patternOf } from "../../../store/volume-patterns.ts";
 import { otherLabels } from "./labels.ts";
 import { ifForeign } from "./names.ts";

@@ -1,5 +1,5 @@
 /** Finds all data that a cluster keeps on its nodes, and makes a recovered cluster await them. Pure. */
-import { plainPath } from "../../../../shared/domain/labels/api-access.ts";
+
 import type {
   AwaitedVolume,
   Service,
@@ -19,6 +19,7 @@ import type { UnsavedMount } from "../../../../shared/features/cluster-backups/r
 import { cached } from "../../../../shared/util/cached.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
+import { plainPath } from "../../../../shared/util/plain-path.ts";
 import type { State } from "../../../store/state.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
