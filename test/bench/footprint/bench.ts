@@ -1,6 +1,6 @@
 /**
- * Measures the CPU time and memory of a manager and a worker at rest, under Skep, Docker Swarm and
- * Nomad in turns. Each system starts once, settles, and is then measured for some rounds.
+ * Measures the CPU time and memory of a manager and a worker at rest, under Skep, its last release,
+ * Docker Swarm and Nomad in turns. Each starts once, settles, and is then measured for some rounds.
  */
 
 import { readFileSync } from "node:fs";
@@ -10,12 +10,13 @@ import { WEB_IMAGE } from "../../lib/engine.ts";
 import { type ProcessUse, processesOf } from "../../lib/hosts/processes.ts";
 import { type Hosts, startHosts } from "../../lib/hosts.ts";
 import { choice, flag, some, type Values, whole } from "../../lib/options.ts";
+import { releaseProgram } from "../../lib/release.ts";
 import { eventually } from "../../lib/wait.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
 import { deployOnNomad } from "./nomad.ts";
 
-const SYSTEMS = ["skep", "swarm", "nomad"] as const;
+const SYSTEMS = ["skep", "0.5.0", "swarm", "nomad"] as const;
 type System = (typeof SYSTEMS)[number];
 
 const OPTIONS = {
@@ -127,9 +128,10 @@ async function activityOf(hosts: Hosts): Promise<{ containers: string; logLines:
 async function measure(system: System, settings: Settings): Promise<Rounds> {
   const { managers, rounds } = settings;
   // Without a `swarm init`, the hosts of Docker Swarm are plain engines.
-  const orchestrator = system === "skep" ? "skep" : "swarm";
+  const orchestrator = system === "swarm" || system === "nomad" ? "swarm" : "skep";
+  const program = system === "0.5.0" ? await releaseProgram(system) : undefined;
   const count = ROLES[managers].length;
-  const hosts = await startHosts({ count, managers, orchestrator, flags: SKEPD_DEFAULTS });
+  const hosts = await startHosts({ count, managers, orchestrator, program, flags: SKEPD_DEFAULTS });
   try {
     await deploy(system, hosts, settings.tasks);
     const leader = managers === 1 ? hosts.first : await hosts.leader();
