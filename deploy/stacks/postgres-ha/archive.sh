@@ -4,12 +4,16 @@ set -euo pipefail
 
 DATA=/data/postgres
 SEGMENT_MB=16
-UPLOAD_FAILED=/dev/shm/upload-failed
+FAILURES=/dev/shm/upload-failures # the times of those since the last upload
+HISTORIES=/data/unarchived-histories
 export PGBACKREST_PG1_PATH=$DATA
 
 ask_service() { curl --silent --fail --max-time 300 "archive1:8010/$1"; }
 is_standby() { [ -e $DATA/standby.signal ]; }
 is_stopping() { grep --quiet ^stopping $DATA/postmaster.pid; }
+
+# One failure says little, and must not cost the long queue of an import.
+repository_fails() { [ -s $FAILURES ] && (($(tail -n 1 $FAILURES) - $(head -n 1 $FAILURES) >= 60)); }
 
 # True if the WAL that waits has taken half of the disk's free space, or has reached the limit for a
 # repository that fails.
@@ -17,7 +21,7 @@ has_no_room() {
   local waiting_mb free_mb
   waiting_mb=$(($(find $DATA/pg_wal/archive_status -name '*.ready' | wc -l) * SEGMENT_MB))
   free_mb=$(df --block-size=1M --output=avail $DATA/pg_wal | tail -n 1)
-  ((waiting_mb > free_mb)) || { [ -e $UPLOAD_FAILED ] && ((waiting_mb > ARCHIVE_QUEUE_MB)); }
+  ((waiting_mb > free_mb)) || { repository_fails && ((waiting_mb > ARCHIVE_QUEUE_MB)); }
 }
 
 # The primary archives in the order of the names, but takes the files of timelines first.
@@ -38,8 +42,16 @@ upload() {
   ) &
   wait $uploader || code=1
   kill $! 2>/dev/null || true
-  if ((code == 0)); then rm -f $UPLOAD_FAILED; else touch $UPLOAD_FAILED; fi
+  if ((code == 0)); then rm -f $FAILURES; else echo "$EPOCHSECONDS" >>$FAILURES; fi
   return $code
+}
+
+upload_histories() {
+  local mark
+  for mark in "$HISTORIES"/*.history; do
+    if [ -e "$1/${mark##*/}" ]; then upload "$1/${mark##*/}"; fi
+    rm -f "$mark"
+  done
 }
 
 # PostgreSQL's archive_command. A standby keeps each file until the primary has archived it, so that
@@ -48,6 +60,15 @@ push() {
   local name=${1##*/}
   # Patroni also calls this before it rewinds a former primary, whose successor has the same files.
   [ -e $DATA/postmaster.pid ] || return 1
+  # PostgreSQL offers a timeline's history before any other file, and never deletes it. It goes up
+  # with the next file, so it is not dropped, and does not keep the queue from being limited.
+  if [[ $name = *.history ]]; then
+    mkdir -p $HISTORIES
+    touch "$HISTORIES/$name"
+    return
+  fi
+  # A former primary's failures say nothing about the repository now.
+  if is_standby; then rm -f $FAILURES; fi
   if has_no_room; then
     echo "too much WAL waits for the archive: dropping $name, which leaves a gap" >&2
     return
@@ -57,6 +78,7 @@ push() {
     if is_stopping || ((SECONDS > 20)); then return 1; fi
     sleep 1
   done
+  upload_histories "${1%/*}"
   upload "$1"
 }
 
@@ -90,7 +112,7 @@ fetch() {
 # A restore that is interrupted leaves the member empty, and begins again.
 restore() {
   local source=$1 target=$2 folder=/data/restoring goal=()
-  [ "$target" = latest ] || goal=(--type=time --target="$target" --target-action=promote)
+  [[ $target = latest* ]] || goal=(--type=time --target="$target" --target-action=promote)
   echo "restoring the archive of $source to $target"
   rm -rf $folder
   pgbackrest --stanza="$source" --pg1-path=$folder restore "${goal[@]}" \

@@ -51,8 +51,10 @@ def parse_restore(source, target):
 
 def restore_line(source, seconds):
     """`archive.sh` reads this line, and keeps it in the restored database."""
-    target = "latest" if seconds is None else datetime.datetime.fromtimestamp(seconds, datetime.UTC).isoformat(" ")
-    return f"{source} {target}"
+    if seconds is None:
+        # The volumes of a removed stack have an earlier `latest`, which must not count as this one.
+        return f"{source} latest (for the service {os.environ['SERVICE_ID']})"
+    return f"{source} {datetime.datetime.fromtimestamp(seconds, datetime.UTC).isoformat(' ')}"
 
 
 def check_restore(source, seconds):
@@ -64,7 +66,7 @@ def check_restore(source, seconds):
         refuse(f"RESTORE_FROM is {source!r}, but the repository has no archive of that stack.")
     backups = [one for one in archive.backups if seconds is None or one.ended_at < int(seconds)]
     reach = archive.reach(backups[-1]) if backups else None
-    if reach is not None and (reach.missing is None if seconds is None else seconds <= reach.until):
+    if reach is not None and (reach.missing is None if seconds is None else seconds <= archive.until(reach)):
         return True
     if reach is not None and reach.missing is None and 0 <= time.time() - seconds < GRACE_SECONDS:
         return False
@@ -157,15 +159,15 @@ class Check:
                 return f"The first backup fails. {SEE_LOGS}"
             return None if self.fault is None else "The archive has no backup yet."
         self.backup_at = archive.backups[-1].began_at
-        last, until, missing = archive.reach(archive.backups[-1])
-        self.note_archived(last)
+        segments, missing = archive.reach(archive.backups[-1])
+        self.note_archived(segments[-1] if segments else None)
         # The wait lets `skep status` and notifications report the gap first.
         if self.has_lasted("gap", missing is not None) and not is_backing_up:
             self.due = self.due or "diff"
         if missing is not None:
             return f"The archive has a gap, because {missing} is missing. A new backup starts within minutes."
         if self.lag() > MAX_LAG_SECONDS:
-            return f"The archive is stale: it ends at {show_time(until)}. {SEE_LOGS}"
+            return f"The archive is stale: a commit has not arrived after {MAX_LAG_SECONDS} s. {SEE_LOGS}"
         if time.time() - self.backup_at > 2 * DAY_SECONDS:
             return f"The last backup is from {show_time(self.backup_at)}. {SEE_LOGS}"
         return "" if self.has_seen_commit else self.fault

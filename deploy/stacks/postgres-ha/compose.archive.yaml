@@ -35,6 +35,7 @@ services:
       <<: *environment
       RESTORE_FROM: ${RESTORE_FROM:-}
       RESTORE_TO: ${RESTORE_TO:-}
+      SERVICE_ID: "{{.Service.ID}}"
     networks: [members, metrics]
     healthcheck: { test: [CMD, curl, --silent, --fail, "127.0.0.1:8010/started"], interval: 5s }
     deploy:

@@ -1,34 +1,36 @@
 #!/usr/bin/python3
 """Reads an archive in pgBackRest's repository. As a command, it prints the times that one can restore."""
 import collections
+import ctypes
 import datetime
 import json
+import math
+import pathlib
 import re
 import subprocess
 import sys
+import tempfile
 
 SEGMENT_BYTES = 16 << 20
 SEGMENTS_PER_FOLDER = 256
-# A recovery needs a commit after its target, and the last one may be this much older than its file.
-LAST_COMMIT_SECONDS = 15
 
 Backup = collections.namedtuple("Backup", "is_full began_at ended_at first_segment")
-# How far the WAL after a backup is whole. `missing` names the next file, if later ones exist.
-Reach = collections.namedtuple("Reach", "last_segment until missing")
+# The WAL after a backup, as far as it is whole. `missing` names the next file, if later ones exist.
+Reach = collections.namedtuple("Reach", "segments missing")
 
 
 class Failure(Exception):
     pass
 
 
-def run(*command):
+def run(*command, is_text=True):
     try:
-        done = subprocess.run(command, capture_output=True, errors="replace", timeout=60)
+        done = subprocess.run(command, capture_output=True, timeout=60)
     except subprocess.TimeoutExpired:
         raise Failure(f"{command[0]} got no answer for 60 s") from None
     if done.returncode != 0:
-        raise Failure(summary(done.stderr or done.stdout))
-    return done.stdout
+        raise Failure(summary((done.stderr or done.stdout).decode(errors="replace")))
+    return done.stdout.decode(errors="replace") if is_text else done.stdout
 
 
 def summary(error):
@@ -49,12 +51,36 @@ def number_of(segment):
     return int(segment[8:16], 16) * SEGMENTS_PER_FOLDER + int(segment[16:], 16)
 
 
+def unpack(file, packed):
+    """pgBackRest unpacks a segment only for a database. The library comes with it."""
+    if not file.endswith(".zst"):
+        raise Failure(f"{file} has another compress-type; expected zst")
+    segment = ctypes.create_string_buffer(SEGMENT_BYTES)
+    room, size = ctypes.c_size_t(SEGMENT_BYTES), ctypes.c_size_t(len(packed))
+    if ctypes.CDLL("libzstd.so.1").ZSTD_decompress(segment, room, packed, size) != SEGMENT_BYTES:
+        raise Failure(f"{file} is damaged")
+    return segment.raw
+
+
+def last_commit_in(name, segment):
+    """Returns its time in seconds, or None."""
+    with tempfile.TemporaryDirectory() as folder:
+        pathlib.Path(folder, name).write_bytes(segment)
+        # pg_waldump fails at a record that continues in the next segment, after it has printed the others.
+        dump = subprocess.run(
+            ["env", "TZ=UTC", "pg_waldump", "--rmgr=Transaction", name], cwd=folder, capture_output=True, errors="replace",
+        )
+    times = re.findall(r"desc: COMMIT (\S+ \S+) UTC", dump.stdout)
+    return datetime.datetime.fromisoformat(f"{max(times)}+00:00").timestamp() if times else None
+
+
 class Archive:
     """One stack's backups and WAL. It reads each part of the repository once."""
 
     def __init__(self, name, full_folders=()):
         self.name = name
         self.folders = dict(full_folders)
+        self.commits = {}
         [info] = json.loads(self.pgbackrest("info", "--output=json"), strict=False)
         [status] = (repository["status"] for repository in info["repo"])
         if status["code"] == 99:
@@ -67,17 +93,15 @@ class Archive:
             for one in info["backup"]
         ]
 
-    def pgbackrest(self, *arguments):
+    def pgbackrest(self, *arguments, is_text=True):
         options = ("--io-timeout=5", "--log-level-console=off", "--log-level-stderr=error")
-        return run("pgbackrest", f"--stanza={self.name}", *options, *arguments)
+        return run("pgbackrest", f"--stanza={self.name}", *options, *arguments, is_text=is_text)
 
     def list(self, folder=""):
-        """Maps the names in a folder to their times. A segment's name loses its checksum."""
+        """Maps the names in a folder to their files, which add a checksum to a segment's name."""
         if folder not in self.folders:
             files = json.loads(self.pgbackrest("repo-ls", "--output=json", f"{self.path}/{folder}".rstrip("/")))
-            self.folders[folder] = {
-                re.sub(r"-[0-9a-f]{40}(\.(gz|zst|lz4|bz2))?$", "", name): file.get("time") for name, file in files.items()
-            }
+            self.folders[folder] = {re.sub(r"-[0-9a-f]{40}(\.(gz|zst|lz4|bz2))?$", "", file): file for file in files}
         return self.folders[folder]
 
     def full_folders(self):
@@ -111,19 +135,31 @@ class Archive:
             timeline = next((parent for parent, end in forks if number < end), last)
             return "%08X%08X%08X" % (timeline, *divmod(number, SEGMENTS_PER_FOLDER))
 
-        number, found, until = number_of(backup.first_segment), None, 0
+        number, found = number_of(backup.first_segment), []
         while (name := segment(number))[:16] in self.list() and name in self.list(name[:16]):
-            number, found, until = number + 1, name, self.list(name[:16])[name] - LAST_COMMIT_SECONDS
+            found.append(name)
+            number += 1
         if newest is not None and timeline_of(newest) > last:
-            return Reach(found, until, f"{last + 1:08X}.history")
+            return Reach(found, f"{last + 1:08X}.history")
         # A former primary may have archived segments after its fork, which no recovery needs.
         has_later = newest is not None and newest == segment(number_of(newest)) and number_of(newest) > number
-        return Reach(found, until, name if has_later or found is None else None)
+        return Reach(found, name if has_later or not found else None)
+
+    def until(self, reach):
+        """The last second that can be restored. A recovery needs a commit after its target."""
+        # A file's time says nothing about its commits, because uploads can be hours behind.
+        for name in reversed(reach.segments):
+            if name not in self.commits:
+                file = f"{self.path}/{name[:16]}/{self.list(name[:16])[name]}"
+                self.commits[name] = last_commit_in(name, unpack(file, self.pgbackrest("repo-get", file, is_text=False)))
+            if self.commits[name] is not None:
+                return math.ceil(self.commits[name]) - 1
+        return 0
 
     def describe(self):
         periods = []
         for backup in self.backups:
-            begin, end = backup.ended_at + 1, self.reach(backup).until
+            begin, end = backup.ended_at + 1, self.until(self.reach(backup))
             if periods and begin <= periods[-1][1]:
                 periods[-1][1] = max(periods[-1][1], end)
             elif begin <= end:

@@ -1,4 +1,4 @@
-/** The archive's Python programs, with a stand-in for pgbackrest that lists given files. */
+/** The archive's Python programs, with stand-ins for pgbackrest and pg_waldump. */
 import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -9,6 +9,8 @@ import { tempFolder } from "../../lib/temp-folder.ts";
 
 const STACK = fileURLToPath(new URL("../../../deploy/stacks/postgres-ha", import.meta.url));
 const PGBACKREST = '#!/bin/sh\nfor last; do :; done\ncat "$HOME/$(echo "$last" | tr / _)"';
+/** 16 MiB of zeros in zstd's format: a header, and 128 blocks that repeat one byte. */
+const PACKED = Buffer.from(`28b52ffd0038${"02001000".repeat(127)}03001000`, "hex");
 const WAL = "archive_pg_17-1";
 const hex = (value: number): string => value.toString(16).toUpperCase().padStart(8, "0");
 
@@ -18,10 +20,10 @@ function segment(short: string): string {
   return hex(timeline) + hex(number >> 8) + hex(number % 256);
 }
 
-/** One backup begins in the first segment, and ends at the time 100. Each segment takes 100 s. */
-function python(code: string, segments: string, history = {}): string {
+/** One backup begins in the first segment, and ends at the time 100. All uploads are late. */
+function python(code: string, segments: string, history = {}, commits = {}): string {
   const HOME = tempFolder();
-  const write = (name: string, text: string) =>
+  const write = (name: string, text: string | Buffer) =>
     writeFileSync(join(HOME, name), text, { mode: 0o755 });
   const names = segments.split(" ").map(segment);
   const backup = {
@@ -33,17 +35,21 @@ function python(code: string, segments: string, history = {}): string {
   write("pgbackrest", PGBACKREST);
   write("--output=json", JSON.stringify([{ ...info, archive: [{ id: "17-1" }] }]));
   const folders = {};
-  for (const [at, name] of names.entries()) {
-    const file = { [`${name}-${"a".repeat(40)}.zst`]: { time: 115 + 100 * at } };
-    folders[name.slice(0, 16)] = { ...folders[name.slice(0, 16)], ...file };
+  for (const name of names) {
+    const [folder, file] = [name.slice(0, 16), `${name}-${"a".repeat(40)}.zst`];
+    folders[folder] = { ...folders[folder], [file]: { time: 9_000 } };
+    write(`${WAL}_${folder}_${file}`, PACKED);
   }
+  write("pg_waldump", '#!/bin/sh\ncat "$HOME/$2"');
+  for (const [short, time] of Object.entries(commits))
+    write(segment(short), `rmgr: Transaction, desc: COMMIT 1970-01-01 ${time} UTC\n`);
   for (const [name, files] of Object.entries(folders))
     write(`${WAL}_${name}`, JSON.stringify(files));
   for (const [name, text] of Object.entries(history)) write(`${WAL}_${name}`, text);
   const top = Object.keys({ ...folders, ...history }).map((name) => [name, {}]);
   write(WAL, JSON.stringify(Object.fromEntries(top)));
   const PATH = `${HOME}:${process.env["PATH"]}`;
-  const env = { HOME, PATH, PGBACKREST_STANZA: "pg2" };
+  const env = { HOME, PATH, PGBACKREST_STANZA: "pg2", SERVICE_ID: "abc" };
   const program = `from archive_check import *\narchive = Archive("pg")\n${code}`;
   const options = { cwd: STACK, env, encoding: "utf8" };
   const { stdout, stderr } = spawnSync(findCommand("python3"), ["-Bc", program], options);
@@ -69,20 +75,24 @@ describe.skipIf(skipBecause(findCommand("python3") ? undefined : "python3 is not
       ],
       ["up to a missing history", "1:4 2:5", {}, "1:4", "00000002.history"],
     ])("reaches %s", (_what, segments, history, last, missing) => {
-      const code = "last, _, missing = archive.reach(archive.backups[0]); print(last, missing)";
+      const code = "found, missing = archive.reach(archive.backups[0]); print(found[-1], missing)";
       expect(python(code, segments, history)).toBe(`${segment(last)} ${missing}`);
     });
 
-    test("lists the times up to its gap", () => {
-      expect(python("print(archive.describe())", "1:4 1:5 1:7")).toMatch(
-        /\n {2}from 1970-01-01 00:01:41\+00 to 1970-01-01 00:03:20\+00$/,
+    test.each([
+      ["before its gap", { "1:5": "00:03:20.500000", "1:7": "00:09:00.500000" }, "00:03:20"],
+      ["in an earlier segment", { "1:4": "00:02:00.500000" }, "00:02:00"],
+      ["at a whole second", { "1:5": "00:03:20.000000" }, "00:03:19"],
+    ])("lists the times before its last commit, %s", (_what, commits, end) => {
+      expect(python("print(archive.describe())", "1:4 1:5 1:7", {}, commits)).toContain(
+        `\n  from 1970-01-01 00:01:41+00 to 1970-01-01 ${end}+00`,
       );
     });
 
     test.each([
       ["pg", "2026-03-02 10:15:04+01", /^pg 2026-03-02 09:15:04\+00:00$/],
       ["pg", "2026-03-02 10:15:04 UTC", /^pg 2026-03-02 10:15:04\+00:00$/],
-      ["pg", "latest", /^pg latest$/],
+      ["pg", "latest", /^pg latest \(for the service abc\)$/],
       ["pg", "2026-03-02 10:15:04", /expected latest, or a time with its offset/],
       ["", "latest", /RESTORE_FROM is ''/],
       ["pg2", "latest", /A restore goes into a new one/],

@@ -19,7 +19,7 @@ function memberWith({ waiting = 1, freeMb = 1000, exitCode = 0, files = {} }) {
     "dev/shm/address": "",
     "data/postgres/postmaster.pid": "ready",
     "bin/df": `#!/bin/sh\necho ${freeMb}`,
-    "bin/pgbackrest": `#!/bin/sh\ntouch uploaded; exit ${exitCode}`,
+    "bin/pgbackrest": `#!/bin/sh\necho "$2" >>uploaded; exit ${exitCode}`,
     ...Object.fromEntries(queue),
     ...files,
   };
@@ -31,13 +31,24 @@ function memberWith({ waiting = 1, freeMb = 1000, exitCode = 0, files = {} }) {
   const options = { cwd: root, env: { PATH, PGBACKREST_STANZA: "pg", ARCHIVE_QUEUE_MB: "32" } };
   const run = (...words: readonly string[]) =>
     spawnSync("bash", ["archive", ...words], { ...options, stdio: "ignore" }).status;
-  return { run, hasUploaded: () => existsSync(join(root, "uploaded")) };
+  const hasUploaded = () => existsSync(join(root, "uploaded"));
+  const uploads = () => readFileSync(join(root, "uploaded"), "utf8").trim().split("\n");
+  const write = (path: string, text: string) => writeFileSync(join(root, path), text);
+  return { run, hasUploaded, uploads, write };
 }
+
+const FAILED_LONG_AGO = { "dev/shm/upload-failures": "1\n" };
 
 test.each([
   ["uploads a long queue to a repository that works", { waiting: 9 }, [0, 0], true],
   ["keeps a short queue for a repository that fails", { waiting: 2, exitCode: 49 }, [1, 1], true],
-  ["drops from a long queue after a failure", { waiting: 3, exitCode: 49 }, [1, 0], true],
+  ["keeps a long queue after one failure", { waiting: 3, exitCode: 49 }, [1, 1], true],
+  [
+    "drops from a long queue after a minute of failures",
+    { waiting: 3, exitCode: 49, files: FAILED_LONG_AGO },
+    [1, 0],
+    true,
+  ],
   [
     "drops from a queue that is larger than the free space",
     { waiting: 2, freeMb: 20 },
@@ -50,6 +61,21 @@ test.each([
   expect(member.hasUploaded()).toBe(hasUploaded);
 });
 
+test("a full queue keeps a timeline's history, which goes up once, before the next file", () => {
+  const member = memberWith({ waiting: 2, freeMb: 20, files: { "pg_wal/2.history": "" } });
+  expect([member.run("push", "pg_wal/2.history"), member.run("push", "pg_wal/1")]).toEqual([0, 0]);
+  member.write("bin/df", "#!/bin/sh\necho 1000");
+  expect([member.run("push", "pg_wal/2"), member.run("push", "pg_wal/3")]).toEqual([0, 0]);
+  expect(member.uploads()).toEqual(["pg_wal/2.history", "pg_wal/2", "pg_wal/3"]);
+});
+
+test("no file goes up before its timeline's history", () => {
+  const member = memberWith({ exitCode: 49, files: { "pg_wal/2.history": "" } });
+  const codes = ["2.history", "1", "1"].map((name) => member.run("push", `pg_wal/${name}`));
+  expect(codes).toEqual([0, 1, 1]);
+  expect(member.uploads()).toEqual(["pg_wal/2.history", "pg_wal/2.history"]);
+});
+
 test.each([
   ["releases a file that the primary has archived", "t", 0],
   ["keeps any other file", "f", 1],
@@ -58,8 +84,10 @@ test.each([
     "data/postgres/standby.signal": "",
     "data/postgres/postmaster.pid": "stopping",
     "bin/member": `#!/bin/sh\necho ${answer}`,
+    // It was the primary during an outage.
+    "dev/shm/upload-failures": "1\n100\n",
   };
-  const member = memberWith({ files });
+  const member = memberWith({ waiting: 3, files });
   expect([member.run("push", "pg_wal/1"), member.hasUploaded()]).toEqual([code, false]);
 });
 
