@@ -69,3 +69,51 @@ tests:
             exp_annotations:
               summary: The archive that pg_archive checks is stale or has a gap.
               description: "Recent commits can't be restored. `skep status` says why."
+  # The first stall ends with a switch. The second one stays.
+  - interval: 15s
+    input_series:
+      - series: postgres_disk_stalled{job="postgres-ha",service="pg_db",task="pg_db.2"}
+        values: 0 1 1 0x8 1x10
+    alert_rule_test:
+      - eval_time: 90s
+        alertname: PostgresDiskStalled
+        exp_alerts: []
+      - eval_time: 5m
+        alertname: PostgresDiskStalled
+        exp_alerts:
+          - exp_labels: { severity: critical, service: pg_db, task: pg_db.2 }
+            exp_annotations:
+              summary: The disk of pg_db.2 takes no writes.
+              description: "It hangs, fails or is full. `skep logs pg_db` says which."
+  # No task is healthy, so none is scraped. off_db was stopped, and shop_db is another program.
+  - interval: 1m
+    input_series:
+      - { series: 'up{job="postgres-ha",service="pg_db"}', values: 1 stale }
+      - { series: 'up{job="postgres-ha",service="pg_archive"}', values: 1 stale }
+      - { series: 'up{job="postgres-ha",service="off_db"}', values: 1 stale }
+      - { series: 'skep_service_replicas_desired{service="pg_db"}', values: 3x20 }
+      - { series: 'skep_service_replicas_running{service="pg_db"}', values: 3 0x19 }
+      - { series: 'skep_service_replicas_desired{service="pg_archive"}', values: 1x20 }
+      - { series: 'skep_service_replicas_running{service="pg_archive"}', values: 1 0x19 }
+      - { series: 'skep_service_replicas_desired{service="off_db"}', values: 3 0x19 }
+      - { series: 'skep_service_replicas_running{service="off_db"}', values: 3 0x19 }
+      - { series: 'skep_service_replicas_desired{service="shop_db"}', values: 1x20 }
+      - { series: 'skep_service_replicas_running{service="shop_db"}', values: 0x20 }
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: PostgresArchiveStale
+        exp_alerts: []
+      - eval_time: 20m
+        alertname: PostgresNoPrimary
+        exp_alerts:
+          - exp_labels: { severity: critical, service: pg_db }
+            exp_annotations:
+              summary: pg_db has no primary.
+              description: "It takes no writes. `skep exec pg_db member ctl list` shows the members."
+      - eval_time: 20m
+        alertname: PostgresArchiveStale
+        exp_alerts:
+          - exp_labels: { severity: critical, service: pg_archive }
+            exp_annotations:
+              summary: The archive that pg_archive checks is stale or has a gap.
+              description: "Recent commits can't be restored. `skep status` says why."

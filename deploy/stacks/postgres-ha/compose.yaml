@@ -52,7 +52,7 @@ services:
         prometheus.job: postgres-ha
         prometheus.network: ${COMPOSE_PROJECT_NAME}_metrics
 
-  # Patroni elects the primary here. etcd has no password, so only the members may reach it.
+  # Patroni elects the primary here. etcd has no password, so no other container may be on its network.
   etcd:
     <<: *member
     command: [member, etcd]

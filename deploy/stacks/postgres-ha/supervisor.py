@@ -32,6 +32,7 @@ class Disk:
     def __init__(self):
         self.written_at = time.monotonic()
         self.error = None
+        self.is_stalled = False
 
     def probe(self):
         while True:
@@ -69,6 +70,16 @@ def standby_page(disk):
     return 200 if disk.works() and is_standby and reaches_etcd else 503, ""
 
 
+def metrics_page(disk):
+    """Patroni may be silent just because of the disk."""
+    status, patroni = ask(ADDRESS, 8008, "/metrics")
+    return 200, (
+        f"{patroni if status == 200 else ''}"
+        f"# HELP postgres_disk_stalled 1 if the member's disk has taken no write for {STALL_SECONDS} s.\n"
+        f"# TYPE postgres_disk_stalled gauge\npostgres_disk_stalled {int(disk.is_stalled)}\n"
+    )
+
+
 def others_can_take_over():
     """A new primary confirms commits only with a standby, so it takes both of the others."""
     return all(ask(name, PORT, "/standby")[0] == 200 for name in ("db1", "db2", "db3") if name != NAME)
@@ -80,7 +91,8 @@ def stalls(disk):
     while True:
         time.sleep(1)
         # On a busy disk, the probe may wait for long while commits continue.
-        position = None if disk.works() or disk.error else patroni_state().get("xlog", {}).get("location")
+        wal = {} if disk.works() or disk.error else patroni_state().get("xlog", {})
+        position = wal.get("location") or wal.get("received_location")
         has_flushed = None not in (position, flushed) and position != flushed
         # The time in which the whole container was paused does not count.
         passed = min(time.monotonic() - then, 4)
@@ -95,12 +107,11 @@ def leads():
 
 
 def watch(disk):
-    was_stalled = False
     for seconds in stalls(disk):
         is_stalled = seconds >= STALL_SECONDS
-        if is_stalled and not was_stalled:
+        if is_stalled and not disk.is_stalled:
             say(f"the disk of {NAME} has taken no write for {STALL_SECONDS} s: {disk.error or 'it hangs'}")
-        was_stalled = is_stalled
+        disk.is_stalled = is_stalled
         # A standby stays, because an election needs its vote.
         if is_stalled and leads() and others_can_take_over() and not disk.works():
             try:
@@ -164,7 +175,7 @@ def main():
     # PostgreSQL leaves Patroni's tree of processes. With this, it stays in the supervisor's.
     libc.prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
     disk = Disk()
-    serve({"/metrics": lambda: ask(ADDRESS, 8008, "/metrics"), "/standby": lambda: standby_page(disk)})
+    serve({"/metrics": lambda: metrics_page(disk), "/standby": lambda: standby_page(disk)})
     start("member", "upkeep")
     patroni = start("patroni", *sys.argv[1:])
     for number in (signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
