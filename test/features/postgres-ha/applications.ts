@@ -80,7 +80,7 @@ const deadClient: Step = async (db) => {
   // Skep sees nothing of this, so only the server can end the sessions.
   const pid = await manager.engine("inspect", "--format", "{{.State.Pid}}", "dying");
   const silence =
-    "add table inet dead; add chain inet dead out { type filter hook output priority 0; policy drop; }";
+    "add table inet dead; add chain inet dead silence { type filter hook output priority 0; policy drop; }";
   await manager.runOk("nsenter", "-t", pid, "-n", "nft", silence);
   const sinceMs = Date.now();
   await manager.dockerOk("restart", "--timeout", "0", "pg-app");

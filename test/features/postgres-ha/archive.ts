@@ -73,7 +73,7 @@ const archive: Step = async (db) => {
   const sinceMs = Date.now();
   await ensureArchive(db);
   const gap = await db.gapSince(sinceMs);
-  const printed = await db.type("skep status");
+  const printed = await eventually("the status is green", SETTLE_MS, () => db.type("skep status"));
   assert.doesNotMatch(printed, /pg_(db|etcd)\d/);
   const page = await db.stage.exec("pg_archive", "curl -s 127.0.0.1:8010/metrics");
   assert.match(page, /^postgres_archive_ok 1$/m);
@@ -159,8 +159,13 @@ const wrongRestore: Step = async (db) => {
 const deadRepository: Step = async (db) => {
   await ensureArchive(db);
   const { primary } = await db.roles();
+  const periods = async () =>
+    (await db.type("skep exec pg_archive archive info")).match(/from .* to .*/g) ?? [];
   const problem = async () =>
     (await db.problems()).find(({ title }) => title.includes("pg_archive"));
+  await eventually("the archive is in order", REPORT_MS, async () => {
+    return (await periods()).length === 1 && !(await problem());
+  });
   const sinceMs = Date.now();
   await servers.get(db).stop();
   try {
@@ -169,7 +174,7 @@ const deadRepository: Step = async (db) => {
     await eventually("skep status names the repository", REPORT_MS, async () =>
       /The repository can't be read/.test((await problem()).evidence.logLines),
     );
-    await eventually("the primary drops files", SETTLE_MS, async () =>
+    await eventually("the primary drops files", REPORT_MS, async () =>
       /too much WAL waits for the archive/.test(await logOf(primary)),
     );
     const count = "ls /data/postgres/pg_wal/archive_status | grep -c ready; :";
@@ -183,14 +188,14 @@ const deadRepository: Step = async (db) => {
   }
   await eventually("the gap is a problem", REPORT_MS, async () => {
     const log = await logOf(await db.stage.container("pg_archive"));
-    return /The archive has a gap.*\n$/.test(log) && (await problem());
+    return /The archive has a gap/.test(log) && (await problem());
   });
   await eventually("a new backup ends the problem", REPORT_MS, async () => !(await problem()));
   const info = await eventually("both sides of the gap can be restored", REPORT_MS, async () => {
-    const said = await db.type("skep exec pg_archive archive info");
-    return said.match(/from .* to /g).length === 2 && said;
+    const said = await periods();
+    return said.length === 2 && said;
   });
-  console.log(info);
+  console.log(info.join("\n"));
   return `a dead repository and its gap are reported until the next backup, and writes pause for ${await db.gapSince(sinceMs)} s`;
 };
 

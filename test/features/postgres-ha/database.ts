@@ -9,7 +9,8 @@ import type { Container, Stage } from "../volumes/sequences/stage.ts";
 import { APP_URL, copyProject } from "./stack.ts";
 
 export const SETTLE_MS = 60_000;
-const COMMAND_MS = 600_000;
+/** A deploy may install the packages, and send their image to the nodes. */
+const COMMAND_MS = 1_200_000;
 const WRITER = readFileSync(new URL("./writer.py", import.meta.url), "utf8");
 
 /** Returns what it has shown. */

@@ -81,6 +81,9 @@ const metrics: Step = async ({ stage: { manager } }) => {
   const closed = `{etcd1,db1,${addresses}}/{2379,8008}`;
   const tries = `for to in ${closed}; do timeout 2 bash -c ": </dev/tcp/$to" && echo $to & done; wait`;
   assert.equal(await manager.dockerOk(...run, tries), "");
+  // The shipped Prometheus asks from the host's network.
+  for (const target of targets)
+    assert.match(await manager.curl(`http://${target}/metrics`), /^postgres_disk_stalled 0$/m);
   return "the discovery lists each member's metrics, on a network without etcd";
 };
 
