@@ -39,6 +39,28 @@ test.each([
   expect(cluster.problems()).toEqual([]);
 });
 
+test("stays red while a locked-out task exits and its replacements fail", async () => {
+  const cluster = await ProblemCluster.withManagers();
+  const life = new AbortController();
+  onTestFinished(() => life.abort());
+  const rows = new Map();
+  cluster.views.publish(CHANGED_STORAGE, new Map([["a", rows]]), life.signal);
+  await cluster.create("db", on("a"));
+  await cluster.run(90);
+  const task = cluster.tasks("db")[0].id;
+  const report = { ...LOCKED, task, source: "/srv/pg", writes: true, change: "no-access" };
+  rows.set("row", CHANGED_STORAGE_TOPIC.parseReport(report, ""));
+  await cluster.run(4);
+  cluster.crashEvery("a", 500);
+  for (let second = 0; second < 30; second++) {
+    await cluster.run(1);
+    expect(cluster.problems(), `after ${second} s`).not.toEqual([]);
+  }
+  cluster.crashEvery("a", undefined);
+  await cluster.run(45);
+  expect(cluster.problems()).toEqual([]);
+});
+
 const NFS = { type: "nfs", o: "addr=nas", device: ":/x" };
 
 test.each([

@@ -1,6 +1,7 @@
 import { sh } from "../../../shared/util/command-line.ts";
 import { isJob, modeOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
+import { wasLockedOut } from "./lost-access.ts";
 import type { Streak } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 
@@ -34,7 +35,9 @@ export function slowRecoveryTrouble(scene: ServiceScene): Trouble | undefined {
     const isWaiting = next.nodeId === "" && next.status.err !== undefined;
     if (isWaiting || tally.down.has(next.nodeId)) continue;
     const cause = causeOf(scene, last);
-    if (!scene.hasLasted(cause.kind, service.id, REPLACEMENT_MS, slot)) return undefined;
+    // The report of a lock-out ends with its task, but the harm goes on.
+    const graceMs = wasLockedOut(scene, service) ? 0 : REPLACEMENT_MS;
+    if (!scene.hasLasted(cause.kind, service.id, graceMs, slot)) return undefined;
     const hasCrashed = cause.needsSameOutput === true;
     return { ...cause, sinceMs, ...(hasCrashed && { says: ["has crashed", "have crashed"] }) };
   }

@@ -1,4 +1,5 @@
 /** Finds the running tasks that a change of a mount's owner or mode has locked out. */
+import type { Service } from "../../../shared/domain/objects.ts";
 import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { byService, type Reported, reportsIn, subjectsOf } from "./changed-storage.ts";
@@ -9,7 +10,7 @@ type Locked = Extract<Reported, { owner: number }>;
 export function lostAccessFindings(scene: Scene): readonly Finding[] {
   return byService(lockedIn(scene, "no-access"), (first, all) => {
     const { service, node, source } = first;
-    const key = `lost-access ${service.id}`;
+    const key = keyOf(service);
     return {
       key,
       aliases: [key],
@@ -29,7 +30,16 @@ export function lostAccessFindings(scene: Scene): readonly Finding[] {
   });
 }
 
-/** A task that can still read may never have needed to write. */
+/** True while the service's problem is open. */
+export function wasLockedOut({ hasLasted }: Scene, service: Service): boolean {
+  return hasLasted("waiting-volume", keyOf(service), Number.POSITIVE_INFINITY);
+}
+
+function keyOf({ id }: Service): string {
+  return `lost-access ${id}`;
+}
+
+/** The task may never have needed to write there. */
 export function lostAccessNotices(scene: Scene): readonly Notice[] {
   return byService(lockedIn(scene, "no-write"), (first, all) => ({
     kind: "unwritable-mount",

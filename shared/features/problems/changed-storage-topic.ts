@@ -19,6 +19,7 @@ export interface StorageChange {
 
 /** The task's user has lost a right to its storage. `owner` and `mode` are the earlier ones. */
 export interface LostAccess {
+  /** `no-access`: it can't open storage that it uses. `no-write`: any other loss, which may be harmless. */
   readonly change: "no-access" | "no-write";
   readonly owner: number;
   readonly mode: number;

@@ -1,33 +1,68 @@
-import { statSync } from "node:fs";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, openSync, realpathSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
 import { silentLogger } from "../../../../shared/util/logger.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
-import { decideAccess } from "./access.ts";
+import { tempFolder } from "../../../../test/lib/temp-folder.ts";
+import { decideAccess, parseUser } from "./access.ts";
 import { watchAccess } from "./access-loop.ts";
-import { usersOf } from "./look-driver.ts";
+import { holdersOf } from "./look-driver.ts";
 
 const OWN = { uid: 999, gid: 999, mode: 0o40700 };
-const USERS = [
-  { uid: 0, groups: [0] },
-  { uid: 999, groups: [999, 33] },
-];
+const OPEN = { ...OWN, mode: 0o41777 };
+const HOLDER = { uid: 999, groups: [999, 33], usesMount: true };
 
 test.each([
-  ["another owner of a private folder", OWN, { uid: 1000 }, "no-access"],
-  ["a mode without rights", OWN, { mode: 0 }, "no-access"],
-  ["another owner of a readable folder", OWN, { uid: 0, gid: 0, mode: 0o755 }, "no-write"],
-  ["another owner, while its group may write", OWN, { uid: 0, gid: 33, mode: 0o770 }, undefined],
-  ["a wider mode", OWN, { mode: 0o777 }, undefined],
-  ["an entrypoint's chown", { uid: 0, gid: 0, mode: 0o1777 }, OWN, undefined],
-  ["an owner that is none of its users", { ...OWN, uid: 5 }, { uid: 6 }, undefined],
-])("judges %s", (_, before, change, expected) => {
-  expect(decideAccess(before, { ...before, ...change }, USERS)?.change).toBe(expected);
+  ["another owner of a private folder", OWN, { uid: 1000 }, {}, "no-access"],
+  ["the same, if the task holds nothing there", OWN, { uid: 1 }, { usesMount: false }, "no-write"],
+  ["a file's mode on a folder", OWN, { mode: 0o40644 }, {}, "no-access"],
+  ["another owner of a private file", { ...OWN, mode: 0o100600 }, { uid: 1 }, {}, "no-access"],
+  ["another owner of a readable folder", OWN, { uid: 0, gid: 0, mode: 0o40755 }, {}, "no-write"],
+  [
+    "another owner, while its group may write",
+    OWN,
+    { uid: 0, gid: 33, mode: 0o40770 },
+    {},
+    undefined,
+  ],
+  ["another owner of an open folder", OPEN, { uid: 1 }, { folder: OWN }, undefined],
+  [
+    "the same, and of the data below",
+    OPEN,
+    { uid: 1 },
+    { folder: { ...OWN, uid: 1 } },
+    "no-access",
+  ],
+  ["a wider mode", OWN, { mode: 0o40777 }, {}, undefined],
+  ["an entrypoint's chown", { ...OPEN, uid: 0 }, OWN, {}, undefined],
+  ["an owner that is none of its users", { ...OWN, uid: 5 }, { uid: 6 }, {}, undefined],
+])("judges %s", (_, before, change, holder, expected) => {
+  const lost = decideAccess(before, { ...before, ...change }, [{ ...HOLDER, ...holder }]);
+  expect(lost?.change).toBe(expected);
 });
 
-test("reads whom a process acts as", async () => {
-  const { uid, gid } = statSync("/proc/self");
-  const [user] = await usersOf(process.pid);
-  expect([user.uid, user.groups[0]]).toEqual([uid, gid]);
+test.each([
+  [999, "0000000000000000", { uid: 999, groups: [7, 33] }],
+  [0, "0000000000000000", undefined],
+  [100000, "00000000a80425fb", undefined],
+])("reads the user %i with the capabilities %s", (uid, capabilities, expected) => {
+  const status = `Uid:\t1\t1\t1\t${uid}\nGid:\t1\t1\t1\t7\nGroups:\t33 \nCapEff:\t${capabilities}\n`;
+  expect(parseUser(status)).toEqual(expected);
+});
+
+test("sees where a process works, and which files it has open", async () => {
+  const [cwd, logs, unused] = [1, 2, 3].map(() => realpathSync(tempFolder()));
+  const log = openSync(`${logs}/log`, "w");
+  const uid = process.getuid() || 999;
+  const child = spawn("sleep", ["60"], { cwd, uid, stdio: ["ignore", log, "ignore"] });
+  onTestFinished(() => void child.kill());
+  await once(child, "spawn");
+  closeSync(log);
+  const inFolder = { uid, usesMount: true, folder: { uid: process.getuid() } };
+  expect(await holdersOf(child.pid, cwd)).toMatchObject([inFolder]);
+  expect(await holdersOf(child.pid, logs)).toMatchObject([{ usesMount: true }]);
+  expect(await holdersOf(child.pid, unused)).toMatchObject([{ usesMount: false }]);
 });
 
 function watch(type) {
@@ -45,7 +80,7 @@ function watch(type) {
       node.looks++;
       return node.rights;
     },
-    usersOf: async () => USERS,
+    holdersOf: async () => [HOLDER],
     report: (report) => Object.assign(node, { report }),
   };
   void watchAccess(ports, { Type: "volume", Source: "pg", Target: "/d" }, life.signal);

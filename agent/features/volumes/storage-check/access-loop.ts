@@ -4,13 +4,13 @@ import { targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { hasServer, mountedAt, pathTo } from "../../../../shared/domain/volumes/mount-table.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
-import { decideAccess, type Rights, type User } from "./access.ts";
+import { decideAccess, type Holder, type Rights } from "./access.ts";
 import { PERIOD_MS, type WatchPorts } from "./watch-loop.ts";
 
 export interface AccessPorts
   extends Pick<WatchPorts, "clock" | "logger" | "observed" | "readMountTable" | "report"> {
   rightsAt(path: string): Promise<Rights>;
-  usersOf(pid: number): Promise<readonly User[]>;
+  holdersOf(pid: number, target: string): Promise<readonly Holder[]>;
 }
 
 export async function watchAccess(
@@ -37,7 +37,7 @@ export async function watchAccess(
         const now = await ports.rightsAt(`/proc/${pid}/root${target}`);
         const before = good ?? now;
         const isSame = now.uid === before.uid && now.gid === before.gid && now.mode === before.mode;
-        const lost = isSame ? undefined : decideAccess(before, now, await ports.usersOf(pid));
+        const lost = decideAccess(before, now, isSame ? [] : await ports.holdersOf(pid, target));
         if (lost === undefined) good = now;
         if (!signal.aborted) report(lost && { ...lost, source });
       }

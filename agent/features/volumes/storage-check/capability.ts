@@ -13,7 +13,13 @@ import type { TaskHooks } from "../../../task/task-hooks.ts";
 import { HOST_DISK } from "../../../volumes/folder-driver.ts";
 import { watchAccess } from "./access-loop.ts";
 import { InheritedMounts } from "./inherited-driver.ts";
-import { isStillWritten, lookAtSource, readMountTable, rightsAt, usersOf } from "./look-driver.ts";
+import {
+  holdersOf,
+  isStillWritten,
+  lookAtSource,
+  readMountTable,
+  rightsAt,
+} from "./look-driver.ts";
 import { SourceNotes } from "./notes-driver.ts";
 import { asMounted, sourceOf, type Volumes } from "./sources-driver.ts";
 import { MountWatch, type WatchPorts } from "./watch-loop.ts";
@@ -133,7 +139,7 @@ function watcherOf(
       void new MountWatch(ports, mount, watch.signal).run();
       if (mount.ReadOnly) continue;
       const report = reporterFor(`${id} ${index} access`);
-      void watchAccess({ ...common, rightsAt, usersOf, report }, mount, watch.signal);
+      void watchAccess({ ...common, rightsAt, holdersOf, report }, mount, watch.signal);
     }
   };
   const run = async (): Promise<void> => {

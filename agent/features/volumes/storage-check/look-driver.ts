@@ -1,10 +1,11 @@
 /** Reads the kernel's tables of mounts, and looks at the source of a mount. */
-import { lstat, opendir, readFile, stat } from "node:fs/promises";
+import { lstat, opendir, readdir, readFile, readlink, stat } from "node:fs/promises";
+import { isAtOrIn } from "../../../../shared/domain/volumes/folders.ts";
 import { followLinks, hostRoot } from "../../../../shared/node/host-root.ts";
 import { seePath } from "../../../../shared/node/look-at-path.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { type PathJob, pathJob } from "../../../paths/jobs-driver.ts";
-import { parseUser, type Rights, type User } from "./access.ts";
+import { type Holder, parseUser, type Rights, type User } from "./access.ts";
 import type { SeenSource } from "./decisions.ts";
 
 /** The reads that are under way. All mounts of a node ask for the host's table at the same time. */
@@ -23,15 +24,26 @@ export function rightsAt(mountPoint: string): Promise<Rights> {
   return stat(mountPoint);
 }
 
-/** Returns the users of a process and its descendants, without those that end meanwhile. */
-export async function usersOf(pid: number): Promise<readonly User[]> {
+/** Returns a process and its descendants, without those that need no rights or end meanwhile. */
+export async function holdersOf(pid: number, target: string): Promise<readonly Holder[]> {
   const read = (name: string): Promise<string> =>
     readFile(`/proc/${pid}/${name}`, "utf8").catch(() => "");
   const user = parseUser(await read("status"));
-  const users = user === undefined ? [] : [user];
+  const holders: Holder[] = user === undefined ? [] : [{ ...user, ...(await heldBy(pid, target)) }];
   for (const child of (await read(`task/${pid}/children`)).match(/\d+/g) ?? [])
-    users.push(...(await usersOf(Number(child))));
-  return users;
+    holders.push(...(await holdersOf(Number(child), target)));
+  return holders;
+}
+
+/** The kernel's links have the paths of the process's own namespace. */
+async function heldBy(pid: number, target: string): Promise<Omit<Holder, keyof User>> {
+  const leadsIn = async (link: string): Promise<boolean> =>
+    isAtOrIn(await readlink(`/proc/${pid}/${link}`).catch(() => ""), target);
+  const folder = (await leadsIn("cwd")) && (await stat(`/proc/${pid}/cwd`).catch(() => undefined));
+  if (folder) return { usesMount: true, folder };
+  for (const fd of await readdir(`/proc/${pid}/fd`).catch(() => []))
+    if (await leadsIn(`fd/${fd}`)) return { usesMount: true };
+  return { usesMount: false };
 }
 
 export const lookAtSource: PathJob<string, SeenSource> = pathJob(
