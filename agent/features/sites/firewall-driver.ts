@@ -5,7 +5,7 @@ import { findCommand } from "../../network/installed-driver.ts";
 import { cmd } from "../../network/kernel/commands/command-text.ts";
 import { enterProcess, NetCommands } from "../../network/kernel/commands/commands-driver.ts";
 import { removeTable } from "../../network/kernel/nft/nft-table.ts";
-import { closedPorts, picksVisitors } from "./firewall.ts";
+import { admitsSomeVisitors, closedPorts, picksVisitors } from "./firewall.ts";
 import type { Handshakes } from "./reach/handshake-watch.ts";
 
 const TABLE = cmd`inet skep_edge`;
@@ -29,6 +29,9 @@ export class EdgeFirewall {
   /** The firewall's count of changes when it last looked open. */
   #openAt: number | undefined;
   #hasCounters = false;
+  #admitsSome = false;
+  /** The listing that `picksVisitors` last read. */
+  #earlier = "";
 
   constructor(kernel: KernelAccess | undefined, signal: AbortSignal) {
     this.#kernel = kernel;
@@ -46,11 +49,21 @@ export class EdgeFirewall {
   }
 
   async readClosedPorts(): Promise<readonly number[]> {
-    return closedPorts(await this.#ruleset(), [HTTP_PORT, HTTPS_PORT]);
+    const ruleset = await this.#ruleset();
+    this.#admitsSome = admitsSomeVisitors(ruleset, HTTPS_PORT);
+    return closedPorts(ruleset, [HTTP_PORT, HTTPS_PORT]);
   }
 
+  /** As of the last reading of the closed ports. */
+  get admitsSomeVisitors(): boolean {
+    return this.#admitsSome;
+  }
+
+  /** True if a rule may have refused some visitors on purpose since the last call. */
   async picksVisitors(): Promise<boolean> {
-    return picksVisitors(await this.#ruleset(), HTTPS_PORT);
+    const earlier = this.#earlier;
+    this.#earlier = await this.#ruleset();
+    return picksVisitors(this.#earlier, HTTPS_PORT, earlier);
   }
 
   /** Adds the counters if they are missing. A node without overlay networks counts nothing. */

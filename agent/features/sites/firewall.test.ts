@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { closedPorts, picksVisitors } from "./firewall.ts";
+import { admitsSomeVisitors, closedPorts, picksVisitors } from "./firewall.ts";
 
 const ruleset = (hook, policy, ...rules) =>
   [
@@ -105,4 +105,18 @@ test.each([
   ["a redirect for IPv6 alone", early(REDIRECT).replace("ip filter", "ip6 nat")],
 ])("finds that visitors get past %s", (_name, text) => {
   expect(closedPorts(text, [443])).toEqual([]);
+});
+
+test.each([
+  ["ip saddr @cloudflare accept", true],
+  [`ip saddr 173.245.48.0/20 ${COUNTER} accept`, true],
+  ['xt match "set" accept', true],
+  ["ip saddr 10.0.0.0/24 accept", false],
+  ["ip6 saddr fe80::/10 accept", false],
+  ["ip saddr 203.0.113.9 tcp dport 22 accept", false],
+  ['iifname "lo" accept', false],
+])("whether the rule %s admits some visitors: %s", (rule, admits) => {
+  const text = ruleset("input", "drop", rule);
+  expect(admitsSomeVisitors(text, 443)).toBe(admits);
+  expect(admitsSomeVisitors(early(REDIRECT) + text, 443)).toBe(false);
 });

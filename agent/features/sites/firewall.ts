@@ -11,6 +11,10 @@ const CLOSES =
 /** The listing does not show the ports of such a rule. */
 const OPENS_UNSEEN = /(?:\bmultiport\b|\bdport @).*\baccept\b|\bdport vmap\b/;
 const NAMES_SENDERS = /\bsaddr\b|\bmatch-set\b|\b(?:recent|connlimit|hashlimit|geoip)\b|"set"/;
+const ACCEPTS_SENDERS = /(?:\bsaddr\b|\bmatch-set\b|\bgeoip\b|"set").*\baccept\b/;
+const NAMES_NEIGHBOURS =
+  /\bsaddr (?:\{ )?(?:10\.|127\.|172\.(?:1[6-9]|2\d|3[01])\.|192\.168\.|f[c-e]\w\w:|::1\b)/;
+const COUNTS_REFUSALS = /\bcounter packets \d+ .*\b(?:drop|reject)\b/i;
 const SSH_CHAIN = /^\tchain \S*ssh\S* \{\n.*?^\t\}/gims;
 
 /** @param ruleset output of `nft --terse list ruleset`, which also shows the rules of iptables */
@@ -20,16 +24,36 @@ export function closedPorts(ruleset: string, ports: readonly number[]): readonly
   return ports.filter((port) => refused.includes(port) || isTakenBeforeInput(foreign, port));
 }
 
-/** True if a rule may keep some visitors from the port on purpose, as a ban or an allowlist does. */
-export function picksVisitors(ruleset: string, port: number): boolean {
-  const rules = ruleset.replaceAll(OWN_TABLE, "").replaceAll(SSH_CHAIN, "").split("\n");
-  return rules.some((rule) => {
+/**
+ * True if a port that looks closed may be open to some visitors, such as a CDN. An exception for a
+ * private network does not count, because it is usually meant for the other nodes.
+ */
+export function admitsSomeVisitors(ruleset: string, port: number): boolean {
+  if (isTakenBeforeInput(ruleset.replaceAll(OWN_TABLE, ""), port)) return false;
+  return rulesForVisitors(ruleset).some(
+    (rule) =>
+      ACCEPTS_SENDERS.test(rule) && !NAMES_NEIGHBOURS.test(rule) && !/dport|icmp/.test(rule),
+  );
+}
+
+/**
+ * True if a rule may keep some visitors from the port on purpose, as a ban or an allowlist does.
+ * @param earlier a ban whose counter is the same as in this listing has refused nobody since
+ */
+export function picksVisitors(ruleset: string, port: number, earlier = ""): boolean {
+  const idle = new Set(earlier.split("\n").filter((rule) => COUNTS_REFUSALS.test(rule)));
+  return rulesForVisitors(ruleset).some((rule) => {
+    if (idle.has(rule)) return false;
     const [, ports] = /\bdports? (\{[^}]*\}|\d\S*)/.exec(rule) ?? [];
     if (ports === undefined)
       return NAMES_SENDERS.test(rule) && /\b(?:drop|reject|goto|multiport|dport)\b/i.test(rule);
     const picks = NAMES_SENDERS.test(rule) || /\b(?:daddr|iif(?:name)?) .*\baccept\b/.test(rule);
     return picks && listsPort(ports, port);
   });
+}
+
+function rulesForVisitors(ruleset: string): readonly string[] {
+  return ruleset.replaceAll(OWN_TABLE, "").replaceAll(SSH_CHAIN, "").split("\n");
 }
 
 /**

@@ -29,5 +29,5 @@ export const SITE_CAUSE_TEXTS: Readonly<Record<SiteCause, string>> = {
 /** This cause is about the edge itself, which gives it for all of its sites. It makes a notice. */
 export const CLOSED_FIREWALL = {
   cause: "firewall",
-  detail: "the firewall seems to block port 443, and no request has arrived since skepd started",
+  detail: "the firewall seems to block port 443, and no request arrives",
 } as const;

@@ -62,7 +62,13 @@ export class Entrance {
   }
 
   get mayBeClosed(): boolean {
-    return this.#firewall.mayKeepVisitorsOut;
+    const { mayKeepVisitorsOut, keepsVisitorsOut } = this.#firewall;
+    return mayKeepVisitorsOut || (keepsVisitorsOut && !this.#isClosed);
+  }
+
+  /** With an exception for some senders, idle sites prove nothing. The handshakes then decide. */
+  get #isClosed(): boolean {
+    return this.#firewall.keepsVisitorsOut && !this.#options.firewall.admitsSomeVisitors;
   }
 
   /** The owner calls this after each pass. The process is checked while it has the HTTPS port. */
@@ -86,7 +92,7 @@ export class Entrance {
       await this.#readFirewall();
     } finally {
       if (instance === this.#instance)
-        this.#trouble = troubleOf(port, outcome, this.#firewall, this.#turnsAway);
+        this.#trouble = troubleOf(port, outcome, this.#isClosed, this.#turnsAway);
       onRound();
     }
     return clock.now() + PERIOD_MS;
@@ -101,14 +107,16 @@ export class Entrance {
     // An edge that has always been closed only turns scanners away.
     if (rules.wasOpen && handshakes.isReadingDue(traffic.started))
       handshakes.noteReading(await firewall.handshakes());
-    this.#turnsAway = rules.wasOpen && handshakes.isFailing && !(await firewall.picksVisitors());
+    if (rules.wasOpen && handshakes.isInDoubt && (await firewall.picksVisitors()))
+      handshakes.excuse();
+    this.#turnsAway = rules.wasOpen && handshakes.isFailing;
   }
 }
 
 function troubleOf(
   port: number,
   outcome: KnockOutcome | undefined,
-  { keepsVisitorsOut }: FirewallWatch,
+  isClosed: boolean,
   turnsAway: boolean,
 ): Trouble | undefined {
   if (outcome === "silent") {
@@ -119,7 +127,7 @@ function troubleOf(
     const problem = `port ${port} accepts no connections, not even from this host. Its firewall blocks the port, HAProxy does not listen, or the host has no free source ports`;
     return { state: "failed", problem };
   }
-  if (keepsVisitorsOut) {
+  if (isClosed) {
     const problem = `this host's firewall has closed port ${port} or redirects it, and no request arrives. Find the rule with \`nft list ruleset\`, and open the port again`;
     return { state: "running", problem };
   }

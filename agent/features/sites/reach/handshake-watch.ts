@@ -49,6 +49,16 @@ export class HandshakeWatch {
     this.#roundsToReading = isSuspect ? 1 : ROUNDS_PER_READING;
   }
 
+  /** Drops the failing readings so far, because the firewall may have refused on purpose. */
+  excuse(): void {
+    this.#failing = 0;
+  }
+
+  /** True from the first failing reading on. */
+  get isInDoubt(): boolean {
+    return this.#failing > 0;
+  }
+
   /** True while most attempts to connect get no answer. */
   get isFailing(): boolean {
     return this.#failing >= FAILING_READINGS;
