@@ -42,10 +42,21 @@ test("a chain of effects is one problem, with their worst severity and their ser
 });
 
 test("an effect that only shares a service with its cause keeps its advice", () => {
-  const elsewhere = { ...site, nodes: subjects("b"), next: { text: "Check b." } };
+  const elsewhere = { ...site, nodes: subjects("b"), next: { text: "Check b.", command: "ls" } };
   const [joined] = withCausesJoined([elsewhere, { ...engine, services: subjects("web") }]);
-  expect(joined.consequences).toContainEqual({ text: "Why. Check b." });
+  expect(joined.consequences).toContainEqual({ text: "Why. Check b. Run `ls`." });
 });
+
+test.each([
+  ["warning", 2],
+  ["critical", 1],
+])(
+  "a lost node that is a %s, and a site that fails elsewhere, are %i problems",
+  (severity, count) => {
+    const lost = finding("lost-node", { severity, nodes: subjects("b"), services: site.services });
+    expect(withCausesJoined([lost, { ...site, explainedBy: ["lost-node"] }])).toHaveLength(count);
+  },
+);
 
 test.each([
   ["is on another node", { nodes: subjects("b") }],

@@ -36,6 +36,9 @@ function explains(cause: Finding, effect: Finding): boolean {
   if (cause.owner !== undefined && cause.owner !== effect.owner) return false;
   // A disk that is only filling up harms nothing yet.
   if (cause.kind === "disk" && cause.severity === "warning") return false;
+  // While every service still runs elsewhere, a lost node makes nothing fail on other nodes.
+  if (cause.kind === "lost-node" && cause.severity === "warning")
+    return overlap(cause.nodes, effect.nodes);
   return overlap(cause.nodes, effect.nodes) || overlap(cause.services, effect.services);
 }
 
@@ -55,9 +58,9 @@ function withEffect(cause: Finding, effect: Finding): Finding {
   const [first, second] = effect.services;
   const consequence = { text: effect.title, ...(first && !second && { service: first.id }) };
   // An effect on other nodes may have a second cause, so it keeps its advice.
-  const text = overlap(cause.nodes, effect.nodes)
-    ? effect.cause
-    : `${effect.cause} ${effect.next.text}`;
+  const { text: step, command } = effect.next;
+  const advice = command === undefined ? step : `${step} Run \`${command}\`.`;
+  const text = overlap(cause.nodes, effect.nodes) ? effect.cause : `${effect.cause} ${advice}`;
   // It has the last error, or the place of the failing tasks. Teams read all of a quorum's effects.
   const detail = first !== undefined && cause.kind !== "quorum" ? [{ text }] : [];
   const own = cause.services.map((one) => ({
