@@ -30,8 +30,8 @@ export interface Work {
   readonly recover?: ((job: Job) => Promise<void>) | undefined;
   /** Runs when all machines have Skep. */
   readonly beforeJoin?: () => Promise<void>;
-  /** The name of a node that is known to be lost, so that its silence is no finding. */
-  readonly lostPeer?: string | undefined;
+  /** The id of a node that is known to be lost, so that its silence is no finding. */
+  readonly lostId?: string | undefined;
 }
 
 export interface Applied {
@@ -119,7 +119,7 @@ class Steps {
     return this.#onEach(jobs, async ({ own, machine }, show) => {
       show("running the network doctor");
       const problems: string[] = [];
-      const findings = await askDoctor(this.#context, machine, nodes, this.#work.lostPeer);
+      const findings = await askDoctor(this.#context, machine, nodes, this.#work.lostId);
       for (const { level, subject, message } of findings) {
         if (level === "problem") problems.push(`\n  ${plainLine(`${subject}: ${message}`)}`);
         else this.#warnings.push(`${own.login}: ${subject}: ${message}`);

@@ -9,6 +9,7 @@ import { CliError, EXIT } from "../../base/exit.ts";
 import { poll } from "../../base/poll.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
+import { judgeFindings } from "./doctor-findings.ts";
 import { type Machine, MachineError } from "./machines/machine.ts";
 import type { MachinePlan, Plan } from "./plan/plan.ts";
 import { clusterNode, managerAddressesOf } from "./survey/facts-driver.ts";
@@ -95,29 +96,21 @@ export async function awaitNode(
   throw new MachineError(machine.address, `${reason}. See \`journalctl -u skepd\` there`);
 }
 
-/**
- * Returns what the machine's doctor finds wrong. To the doctor a silent peer without tasks is only
- * a warning, because it may be off. Of a node that is ready, it is a problem.
- */
+/** Returns what the machine's doctor finds wrong. */
 export function askDoctor(
   context: CliContext,
   machine: Machine,
   nodes: readonly ClusterNode[],
-  lostPeer?: string,
+  lostId?: string,
 ): Promise<readonly Finding[]> {
   const { signal } = context;
-  const peers = new Set(nodes.flatMap(({ name, isReady }) => (isReady ? `peer ${name}` : [])));
   const options = { signal, timeoutMs: DOCTOR_ANSWER_MS };
   return poll(context, {
     everyMs: POLL_MS,
     deadline: context.now() + DOCTOR_TIMEOUT_MS,
     interrupted: "interrupted",
     ask: async () =>
-      (await machine.api.call<readonly Finding[]>("/skep/v1/network/doctor", options))
-        .filter(
-          ({ level, subject }) => level !== "ok" && subject !== (lostPeer && `peer ${lostPeer}`),
-        )
-        .map((one): Finding => (peers.has(one.subject) ? { ...one, level: "problem" } : one)),
+      judgeFindings(await machine.api.call("/skep/v1/network/doctor", options), nodes, lostId),
     until: (findings) => findings.every(({ level }) => level !== "problem"),
   });
 }

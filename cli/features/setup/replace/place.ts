@@ -31,6 +31,17 @@ export function oldNamesake(nodes: readonly ApiNode[], name: string): ApiNode | 
   return named.length > 1 ? choices.find(({ length }) => length === 1)?.[0] : undefined;
 }
 
+const MIN_ID_PREFIX = 6;
+
+/**
+ * The managers also find a node by the beginning of its id. After the removal of `a`, a second run
+ * must not replace a healthy node whose id begins with that letter.
+ */
+export function isMeant(node: ApiNode, name: string): boolean {
+  const isByChance = name.length < MIN_ID_PREFIX && node.ID.startsWith(name);
+  return !isByChance || nameOf(node) === name || isBeingReplaced(node);
+}
+
 /** A node that has had tasks or data was drained for its trouble. Any other is meant to stay idle. */
 export function placeOf(facts: ClusterFacts): Place {
   const { Spec } = facts.node;

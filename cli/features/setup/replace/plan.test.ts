@@ -6,7 +6,7 @@ import type { ClusterFacts } from "../retire/facts.ts";
 import { refusalOf } from "../retire/plan.ts";
 import { DOWN, manager, service, task, worker } from "../upgrade/testing.ts";
 import { anchorOf, groupsOf, isAgreed, lossesOf, stepObstacles, volumeSteps } from "./lost-data.ts";
-import { inherit, oldNamesake, placeOf, withPlace } from "./place.ts";
+import { inherit, isMeant, oldNamesake, placeOf, withPlace } from "./place.ts";
 import { replacementText } from "./plan-text.ts";
 
 const facts = (more: Partial<ClusterFacts> = {}): ClusterFacts => ({
@@ -176,6 +176,11 @@ describe("the new node's place", () => {
     expect(oldNamesake([fresh, old], "a")).toBe(old);
     expect(oldNamesake([fresh, worker("a")], "a")).toBeUndefined();
   });
+});
+
+test("a removed node's short name does not mean the node whose id begins with it", () => {
+  const node = worker("c", { ID: "a1b2c3d4e5" });
+  expect(["a", "c", "a1b2c3"].map((name) => isMeant(node, name))).toEqual([false, true, true]);
 });
 
 test("the plan names each step and each loss", () => {

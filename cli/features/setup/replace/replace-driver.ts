@@ -30,8 +30,17 @@ import { AGAIN, handOver, readProblems, updatePatiently } from "../retire/retire
 import { type Planned, planMachines, rememberLogin } from "../setup-driver.ts";
 import { awaitSteady } from "../steady-driver.ts";
 import { readCluster as readMembers } from "../survey/facts-driver.ts";
+import { readLostImages } from "./images-driver.ts";
 import { lossesOf, lostRepository, stepObstacles, volumeSteps } from "./lost-data.ts";
-import { inherit, oldNamesake, type Place, placeOf, type Successor, withPlace } from "./place.ts";
+import {
+  inherit,
+  isMeant,
+  oldNamesake,
+  type Place,
+  placeOf,
+  type Successor,
+  withPlace,
+} from "./place.ts";
 import { type DataPlan, leftText, type Replacement, replacementText } from "./plan-text.ts";
 import {
   bringVolumesBack,
@@ -118,7 +127,8 @@ async function findOld(
     throw error;
   };
   const old = oldNamesake(nodes, name) ?? (await getNode(context, name).catch(isGone));
-  if (member === undefined || (old !== undefined && old.ID !== member.ID)) return old;
+  if (member === undefined) return old;
+  if (old !== undefined && old.ID !== member.ID && isMeant(old, name)) return old;
   const state = `${login} is the node ${nameOf(member)}, and the cluster has no other node ${name}`;
   context.write(`Nothing to change: ${escapedLine(state)}. \`skep status\` shows its services.\n`);
   return undefined;
@@ -134,7 +144,8 @@ async function planData(
     const readings = await readBackups(context, facts);
     const steps = volumeSteps(facts, readings);
     const repositories = await readRepositories(context, node.ID);
-    const left = [...lossesOf(facts, steps), ...repositories.map(lostRepository)];
+    const images = await readLostImages(context, facts);
+    const left = [...lossesOf(facts, steps), ...repositories.map(lostRepository), ...images];
     return { obstacles: stepObstacles(facts, steps), left, steps, readings };
   }
   const nothing = { left: [], steps: [], readings: new Map() };
@@ -197,7 +208,7 @@ async function join(
     plan,
     jobs,
     manager: context.api(),
-    lostPeer: isLost ? nameOf(old) : undefined,
+    lostId: isLost ? old.ID : undefined,
     // A lost manager leaves Raft first. Beside it, the new one would raise the quorum.
     beforeJoin: async () => {
       if (isLost)
