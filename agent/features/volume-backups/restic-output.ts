@@ -49,6 +49,14 @@ export interface ResticSnapshot {
   readonly tags?: readonly string[] | null;
 }
 
+const MIB_PER_UNIT: Readonly<Record<string, number>> = { MiB: 1, GiB: 2 ** 10, TiB: 2 ** 20 };
+
+/** Reads the line of `restic prune` that says how much it rewrites. Less than a MiB counts as 0. */
+export function parseRepackedMiB(line: string): number | undefined {
+  const [, size, unit = ""] = /^to repack: +\d+ blobs \/ ([\d.]+) (\w+)/.exec(line) ?? [];
+  return size === undefined ? undefined : Number(size) * (MIB_PER_UNIT[unit] ?? 0);
+}
+
 export function tagValue(tags: ResticSnapshot["tags"], prefix: string): string | undefined {
   return tags?.find((tag) => tag.startsWith(prefix))?.slice(prefix.length);
 }

@@ -17,6 +17,7 @@ import {
   type Listing,
   listingOf,
   parseMessage,
+  parseRepackedMiB,
   type ResticSnapshot,
   seriesTag,
 } from "./restic-output.ts";
@@ -139,9 +140,21 @@ export class Series {
     }
   }
 
-  /** `forget --prune` would free nothing unless it removes a snapshot itself. */
-  freeData(signal: AbortSignal): Promise<void> {
-    return this.restic.run(["prune", "--cleanup-cache"], { patienceMs: PRUNE_PATIENCE_MS }, signal);
+  /**
+   * `forget --prune` would free nothing unless it removes a snapshot itself.
+   * @returns false if the limit may have left work for another call
+   */
+  async freeData(maxRepackMiB: number | undefined, signal: AbortSignal): Promise<boolean> {
+    const limit = maxRepackMiB === undefined ? [] : ["--max-repack-size", `${maxRepackMiB}M`];
+    let repackedMiB = 0;
+    const onLine = (line: string): boolean => {
+      repackedMiB = parseRepackedMiB(line) ?? repackedMiB;
+      return true;
+    };
+    const call = { patienceMs: PRUNE_PATIENCE_MS, onLine };
+    await this.restic.run(["prune", "--cleanup-cache", ...limit], call, signal);
+    // restic stops before the file that would exceed the limit.
+    return repackedMiB < (maxRepackMiB ?? Infinity) / 2;
   }
 }
 

@@ -39,7 +39,7 @@ export interface BackupHost extends ResticHost {
   readonly runtime: Pick<Runtime, "volumes" | "folderIdentity">;
   /** By the volume's name. After a restart of skepd it is empty, so no first run is skipped. */
   readonly saved: Map<string, SavedVolume>;
-  /** The volumes whose daily pruning is due, until it has succeeded. */
+  /** The volumes whose daily pruning is due, until it is complete. */
   readonly unpruned: Set<string>;
 }
 
@@ -189,13 +189,14 @@ export class VolumeBackup {
   }
 
   /** Removes the series' snapshots that the rule does not keep, and all unfinished ones. */
-  async prune({ keep, isScheduled }: BackupOrder, signal: AbortSignal): Promise<void> {
+  async prune(order: BackupOrder, signal: AbortSignal): Promise<void> {
+    const { keep, isScheduled, maxRepackMiB } = order;
     const { unfinished } = listingOf(this.#series.snapshots);
     const [{ unpruned }, { name }] = [this.#host, this.#volume];
     const rule = this.#appliesRule ? keep : undefined;
     await this.#series.prune(rule, unfinished, signal, !isScheduled);
-    if (isScheduled && unpruned.has(name)) await this.#series.freeData(signal);
-    unpruned.delete(name);
+    const isDue = isScheduled && unpruned.has(name);
+    if (!isDue || (await this.#series.freeData(maxRepackMiB, signal))) unpruned.delete(name);
   }
 
   /** Call this before the first pass. Returns the last snapshot, if the volume still has its data. */

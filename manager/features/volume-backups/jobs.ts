@@ -252,6 +252,7 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
     }),
     keep: settings.keep,
     ...(isScheduled && { isScheduled }),
+    ...(settings.maxRepackMiB && { maxRepackMiB: settings.maxRepackMiB }),
     ...(settings.skipsUnchanged && { skipsUnchanged: true }),
     ...(job.task && { taskId: job.task.id }),
     pauseMs,

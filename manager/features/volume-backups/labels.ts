@@ -17,6 +17,7 @@ import {
   KEEP_UNITS,
   type KeepRule,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import { parseSwitch } from "../../../shared/util/typed-text.ts";
 import { RESTORE_LABEL } from "../../volumes/labels.ts";
 import { parseCron } from "../cron/cron-times.ts";
@@ -167,6 +168,17 @@ export interface BackupSettings {
   readonly pauseMs: number;
   /** True if a scheduled run is skipped while the volumes stay as they are. */
   readonly skipsUnchanged: boolean;
+  /** No backup can be made during a prune, so `skep.backup.restore` limits the work of each. */
+  readonly maxRepackMiB: number | undefined;
+}
+
+/** A link of 20 Mbit/s downloads and uploads this much in under a third of the allowed age. */
+const REPACK_MIB_PER_MINUTE = 20;
+/** restic rewrites whole files, which have about 16 MiB. */
+const MIN_REPACK_MIB = 100;
+
+function maxRepackMiB(maxAgeMs: number): number {
+  return Math.max(MIN_REPACK_MIB, Math.ceil(maxAgeMs / MINUTE_MS) * REPACK_MIB_PER_MINUTE);
 }
 
 /** Returns undefined for a service without backups. */
@@ -174,7 +186,8 @@ export function settingsOf(spec: ServiceSpec): BackupSettings | undefined {
   const expression = labelOf(spec, BACKUP_LABEL);
   if (expression === undefined || expression === NO_BACKUP) return undefined;
   const command = labelOf(spec, COMMAND_LABEL);
-  const restores = labelOf(spec, RESTORE_LABEL) !== undefined;
+  const maxAgeMs = labelOf(spec, RESTORE_LABEL);
+  const restores = maxAgeMs !== undefined;
   const keep = labelOf(spec, KEEP_LABEL) ?? keepRuleOf(restores ? HOURLY_KEEP : DEFAULT_KEEP);
   const pauseMs = labelOf(spec, PAUSE_LABEL) ?? (command === undefined ? DEFAULT_PAUSE_MS : 0);
   return {
@@ -185,6 +198,7 @@ export function settingsOf(spec: ServiceSpec): BackupSettings | undefined {
     command,
     pauseMs,
     skipsUnchanged: restores && command === undefined && pauseMs > 0,
+    maxRepackMiB: restores ? maxRepackMiB(maxAgeMs) : undefined,
   };
 }
 

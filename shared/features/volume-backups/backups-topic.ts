@@ -71,6 +71,8 @@ export interface BackupOrder {
   readonly keep: KeepRule;
   /** Such a run frees unused data only once a day. */
   readonly isScheduled?: boolean;
+  /** Such a run then rewrites at most this much of a repository, and leaves the rest to the next runs. */
+  readonly maxRepackMiB?: number;
   /** A scheduled run then reports the last snapshots again, if no volume has changed since. */
   readonly skipsUnchanged?: boolean;
   /** The task whose volumes these are, if one is on the node. */

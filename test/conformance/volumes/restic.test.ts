@@ -42,6 +42,7 @@ let repository: string;
 let credentials: string | undefined;
 let helper: ChildProcess | undefined;
 let saved: Map<string, object>;
+let unpruned: Set<string>;
 /** Added to the node's time, so that a test need not wait until its writes are old enough. */
 let aheadMs: number;
 
@@ -49,7 +50,7 @@ const host = () => ({
   config: { dataRoot: root },
   clock: { ...systemClock, now: () => Date.now() + aheadMs },
   saved,
-  unpruned: new Set(),
+  unpruned,
   runtime: { volumes: new ProcessVolumes(root, async () => false) },
 });
 const access = () => parseAccess({ repository, password: PASSWORD, credentials }, "data");
@@ -85,6 +86,7 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     repository = join(root, "backups");
     credentials = undefined;
     saved = new Map();
+    unpruned = new Set();
     aheadMs = 0;
     mkdirSync(volume, { recursive: true });
     shell(root, `printf '${PASSWORD}' > password; echo first > ${volume}/file`);
@@ -218,6 +220,23 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     expect((await keepsData()) || (await keepsData())).toBe(true);
     aheadMs = 86_400_000;
     expect(await keepsData()).toBe(false);
+  });
+
+  test("spreads a long prune over several runs", { ...LONG, timeout: 300_000 }, async () => {
+    const run = () => backUpData({}, undefined, { isScheduled: true, maxRepackMiB: 40 });
+    const sizeMiB = () => Number.parseInt(execFileSync("du", ["-sm", repository]).toString(), 10);
+    shell(volume, "for n in $(seq 300); do head -c 400000 /dev/urandom > $n; done");
+    await run();
+    // Each of restic's files is now partly unused, and the loss is no drop in size.
+    shell(volume, "rm $(seq 1 3 300)");
+    aheadMs = 86_400_000;
+    await run();
+    expect([...unpruned]).toEqual(["data"]);
+    const first = sizeMiB();
+    aheadMs = 0;
+    for (let runs = 0; runs < 8 && unpruned.size > 0; runs++) await run();
+    expect([...unpruned]).toEqual([]);
+    expect(sizeMiB()).toBeLessThan(first - 10);
   });
 
   test("does not create a repository that has held backups", async () => {

@@ -112,7 +112,7 @@ describe("a schedule", () => {
     await succeed();
     await cluster.clock.advance(10 * 60_000);
     const [{ volumes, ...order }] = ordered();
-    expect(order).toMatchObject({ isScheduled: true, skipsUnchanged: true });
+    expect(order).toMatchObject({ isScheduled: true, skipsUnchanged: true, maxRepackMiB: 300 });
     const same = { id: SNAPSHOT, takenMs, bytes: 2048, series: volumes[0].series, how: "still" };
     await report({ state: "done", snapshots: [same] });
     expect(Date.parse(summary().Last.Time)).toBeGreaterThan(takenMs);
