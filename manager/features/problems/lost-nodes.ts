@@ -154,7 +154,12 @@ function findingOf(
   const advice = offered && recoveryAdvice(records, [...new Set(offered)]);
   const start = startAdvice(tx, first);
   const hasOthers = stranded.length > 1 && offered !== all;
-  const choice = choiceFor(records, offered ?? stranded[0]?.homes, start, hasOthers);
+  const replacement = replaceAdvice(tx, first);
+  const opening = [start, replacement].filter(Boolean).join(" ");
+  const choice = choiceFor(records, offered ?? stranded[0]?.homes, opening, hasOthers);
+  const step = nextStepOf(first, start, restoreAdvice(records, withData, ids), advice);
+  // A safe command brings the data back from a machine that is in the cluster.
+  const text = [step.text, !advice?.safeCommand && replacement].filter(Boolean).join(" ");
   return {
     key: `lost-node ${first.id}`,
     aliases: [...ids],
@@ -166,9 +171,7 @@ function findingOf(
     evidence: {},
     consequences: ofServices,
     ...(missed.length > 0 && { lostManagers: missed.map(({ nodeId }) => nodeId) }),
-    next: isAwaited
-      ? GO_ON_RECOVERING
-      : { ...nextStepOf(first, start, restoreAdvice(records, withData, ids), advice), ...choice },
+    next: isAwaited ? GO_ON_RECOVERING : { ...step, text, ...choice },
     ...(!isAwaited && expiryOf(nodes, now, advice)),
     services: worstFirst.map(({ service }) => serviceSubject(service)),
     nodes: nodes.map(nodeSubject),
@@ -254,6 +257,17 @@ function startAdvice(tx: ReadTx, node: Node): string {
   return `${name} was a manager of the old cluster. ${how}`;
 }
 
+/** That command shows its plan and asks, and nobody can paste it without naming a machine. */
+function replaceAdvice(tx: ReadTx, node: Node): string | undefined {
+  if (isOldManager(tx, node)) return undefined;
+  return `To put a new machine in its place, run ${sh`skep node replace ${argumentFor(node)} USER@HOST`}.`;
+}
+
+function argumentFor(node: Node): string {
+  const name = hostnameOf(node);
+  return name.startsWith("-") ? node.id : name;
+}
+
 function hasNewerStandby({ service, awaitsTakeover }: CheckedService): boolean {
   return awaitsTakeover && labelOf(service.spec, REPLICATED_LABEL) === "on";
 }
@@ -287,7 +301,6 @@ function nextStepOf(
   restore: string | undefined,
   advice: VolumeAdvice | undefined,
 ): NextStep {
-  const name = hostnameOf(node);
   if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };
   if (advice !== undefined) return { text: `${start} ${advice.text}`, command: sh`skep volume ls` };
   if (restore !== undefined) return { text: `${start} ${restore}`, command: sh`skep volume ls` };
@@ -296,5 +309,5 @@ function nextStepOf(
     return { text, command: sh`skep raft status` };
   }
   const text = `${start} If it is gone for good, remove it with skep node rm.`;
-  return { text, command: sh`skep node ps ${name.startsWith("-") ? node.id : name}` };
+  return { text, command: sh`skep node ps ${argumentFor(node)}` };
 }
