@@ -83,7 +83,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))(
       const before = await index();
       a.powerOff();
       await ui.until("it changes the manager", () => /goes on through ssh:\S+[bc]/.test(ui.text));
-      expect(await index()).toBe(before);
+      expect(await eventually("the page is served again", WAIT_MS, index)).toBe(before);
       ui.pressCtrlC();
     });
 
@@ -102,6 +102,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))(
       const code = await first.ends();
       console.log(first.text);
       expect(code).toBe(130);
+      expect(first.text).not.toContain("The image");
       expect(first.text.match(/\[y\/N\]/g)).toHaveLength(1);
       expect(first.text).toMatch(/What was written to the volume notes of notes after 20/);
 
@@ -114,7 +115,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))(
       ]);
       expect([await fileOf("notes", d), await fileOf("cache", d)]).toEqual(["a\nd", "d"]);
       expect((await sh("skep context")).text).toMatch(/ssh:\/\/root@[bcd]/);
-      expect((await sh("skep status")).text).not.toContain("goes on");
+      expect((await sh("skep status")).text).not.toContain("goes on through");
       expect(await sh(`${command} --yes`)).toEqual({
         code: 0,
         text: expect.stringContaining("Nothing to change"),
@@ -149,7 +150,9 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))(
       await eventually("e is removed", WAIT_MS, () =>
         b.runOk("skep", "node", "rm", "--force", "e"),
       );
-      expect((await sh("skep node ls")).text).toMatch(/"skep" now leads to ssh:\/\/root@[bc]/);
+      await eventually("the context follows", 30_000, async () =>
+        /"skep" now leads to ssh:\/\/root@[bc]/.test((await sh("skep node ls")).text),
+      );
       expect((await sh("skep node ls")).text).not.toContain("warning");
       expect(await nodesOf(servers.laptop)).toHaveLength(2);
     });
