@@ -150,7 +150,7 @@ function restoresIn({ tx }: Scene): readonly Restore[] {
 function lossSentences({ sourceHostname: from, loss }: Restore): string {
   return (
     `The backup lacks what was written from ${formatSecond(loss.fromMs)} until ${from} was lost at ${formatSecond(lastSignOf(loss))}. ` +
-    `There is no fencing: if ${from} was only cut off, it may have taken later writes too, and only its old copy has them.`
+    `There is no fencing: if ${from} was only cut off, or only its skepd had failed, it may have taken later writes too, and only its old copy has them.`
   );
 }
 

@@ -1,7 +1,7 @@
 /** Collects what decide.ts needs to know about a group, from the store and the nodes' probes. */
 
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
-import { rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
+import { isHoldingTasksOff, rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
 import type { MoveLoss, Node, VolumeMove } from "../../../shared/domain/objects.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
@@ -69,7 +69,7 @@ export function assess(
   const facts: LossFacts = {
     isMoving: isLost && group.moves.some(isUnderWay),
     neverFailsOver: services.some(({ spec }) => neverFailsOver(spec)),
-    isRebooting: rebootOf(node?.spec) !== undefined,
+    isRebooting: isInReboot(node, downMs),
     hasRejoined: isLost && volumes.some(({ home }) => isBack(view, home)),
     isCancelled: failures.some(({ isCancelled }) => isCancelled),
     unfit: whyUnfit(tx, group),
@@ -94,6 +94,12 @@ export function assess(
   const { reachedMs } = reach;
   const loss = { fromMs: facts.currentMs, untilMs: downMs, ...(reachedMs && { reachedMs }) };
   return { group, facts, verdict: decideRestore(facts, now), target, waitMs, loss, failures };
+}
+
+/** A command that has died leaves its label on a node that has its tasks back, maybe for weeks. */
+function isInReboot(node: Node | undefined, downMs: Instant): boolean {
+  const reboot = rebootOf(node?.spec);
+  return reboot !== undefined && (isHoldingTasksOff(reboot) || downMs < reboot.untilMs);
 }
 
 function waitMsOf({ spec }: GuardedGroup["services"][number]): number {

@@ -1,6 +1,7 @@
 /** Loses the home of two volumes in the data model's cluster, whose ledger judges every start and deletion. */
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { withReboot } from "../../../shared/domain/nodes/node-reboot.ts";
+import { rebootAt } from "../../lib/reboot.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 import type { DataCluster } from "../volumes/data-model/data-cluster.ts";
 import type { Host } from "../volumes/data-model/host.ts";
@@ -46,7 +47,20 @@ async function until(isReached: () => unknown): Promise<void> {
 
 const untilStep = (step: string) => until(() => restores().at(-1)?.step === step);
 
+const leaveRebootAt = (step: string) =>
+  cluster.store.update((tx) => {
+    const node = tx.get("node", b.nodeId);
+    tx.update("node", { ...node, spec: withReboot(node.spec, rebootAt(step, { untilMs: 1 })) });
+  });
+
 describe("a home that is lost", () => {
+  test("after a reboot that nobody has finished gets its volumes restored", async () => {
+    await leaveRebootAt("postponed");
+    await b.powerOff();
+    await cluster.run(30);
+    expect(runners()).toEqual(["c"]);
+  });
+
   test("gets its volumes restored together, and the status tells of that before and after", async () => {
     expect(problems()).toEqual([]);
     const costs = await forecast();
@@ -190,7 +204,7 @@ describe("a home that was only cut off", () => {
     expect(restores()).toEqual([]);
     await cluster.run(15);
     expect(runners()).toEqual(["c"]);
-    expect(notices()[0].text).toContain("up to 2 minutes of writes");
+    expect(notices()[0].text).toMatch(/up to 2 minutes of writes.*only its skepd had failed/);
   });
 
   test("keeps its service if another node reaches it again during the restore", async () => {
@@ -222,12 +236,7 @@ describe("nothing is restored", () => {
   });
 
   test("during a planned reboot", async () => {
-    const lists = { named: [], waits: [], keeps: [], enough: {}, upgrade: false, ifNeeded: false };
-    const reboot = { ...lists, step: "rebooting", runMs: 1, untilMs: 1, availability: "active" };
-    await cluster.store.update((tx) => {
-      const node = tx.get("node", b.nodeId);
-      tx.update("node", { ...node, spec: withReboot(node.spec, reboot) });
-    });
+    await leaveRebootAt("rebooting");
     await expectNoRestore("host-b");
   });
 
