@@ -16,6 +16,7 @@ import { ownerOfVolume } from "../../store/owners.ts";
 import { binds } from "../../volumes/home.ts";
 import { backupOf } from "../cluster-backups/record.ts";
 import { overdueMs } from "../volume-backups/due.ts";
+import { endedWithHome } from "../volume-backups/jobs.ts";
 import { type ShadowedFolder, shadowedFolders } from "../volume-backups/left-out.ts";
 import type { BackupsView } from "../volume-backups/listings.ts";
 import type { CopiesView } from "../volume-copies/copies-loop.ts";
@@ -205,6 +206,13 @@ function stallFindings(
   );
 }
 
+/** One run that has ended with its node belongs to that node's problem. A second one does not. */
+function errorOf({ outcome }: VolumeBackup): string {
+  const { failures = 0, error = "" } = outcome ?? {};
+  if (failures === 0 || (failures === 1 && endedWithHome(error))) return "";
+  return error || "no reason given";
+}
+
 /** @param stalled the aliases of the volumes whose present run has a problem */
 function failureFindings(
   { tx, now }: Scene,
@@ -213,15 +221,13 @@ function failureFindings(
 ): readonly Finding[] {
   const failing = all.filter((record) => {
     if (record.schedule === "" || stalled.has(`backup ${record.id}`)) return false;
-    if ((record.outcome?.failures ?? 0) > 0) return true;
+    if (errorOf(record) !== "") return true;
     // The problem of a lost node says that its volumes are out of reach.
     const home = tx.get("volumeHome", record.id);
     const isUp = home?.used === true && tx.get("node", home.nodeId)?.status.state === "ready";
     const canRun = isUp || record.id === CLUSTER_REPOSITORY;
     return canRun && record.run === undefined && overdueMs(record, now) > OVERDUE_MS;
   });
-  const errorOf = ({ outcome }: VolumeBackup): string =>
-    (outcome?.failures ?? 0) > 0 ? outcome?.error || "no reason given" : "";
   const gist = (record: VolumeBackup): string =>
     record.id === CLUSTER_REPOSITORY
       ? record.id

@@ -183,6 +183,19 @@ describe("a disk", () => {
   });
 });
 
+test.each([
+  [1, []],
+  [2, ["The backup of data has failed"]],
+])("%i backups in a row have ended with their node", async (failures, titles) => {
+  const cluster = await ProblemCluster.withManagers();
+  const sinceMs = cluster.clock.now();
+  const outcome = { runId: "r", endedMs: sinceMs, failures, error: "its home c is down" };
+  const record = { id: "data", meta: META, schedule: "*/5 * * * * (UTC)", sinceMs, outcome };
+  await cluster.store.update((tx) => tx.create("volumeBackup", record));
+  await cluster.run(15);
+  expect(cluster.problems().map(({ title }) => title)).toEqual(titles);
+});
+
 test("a failed backup shows its command's output only as evidence, until one succeeds", async () => {
   const cluster = await ProblemCluster.withManagers();
   const error = "the command of skep.backup.command exited with 1: password=hunter2";

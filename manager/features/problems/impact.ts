@@ -198,7 +198,7 @@ function impactOf(scene: ImpactScene, finding: Finding, more: readonly CheckedSe
     ...recoveries(outages),
     ...say(upSites, "is still up", "are still up"),
   ].join(". ");
-  const outlook = outlookOf(finding, services, prospects);
+  const outlook = finding.outlook ?? outlookOf(finding, services, prospects);
   if (summary === "") return { outlook };
   const isInTitle = !OF_NODES.includes(kind) && unreachable.length === 0 && !services.some(isSite);
   return {

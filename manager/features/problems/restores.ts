@@ -159,6 +159,7 @@ function newsFinding(scene: Scene, move: Restore): Finding {
   return {
     ...about(scene, `restored ${move.id}`, names),
     title: `Skep has restored ${volumesText(names)} on ${move.targetHostname}, and ${lostText(move.loss)} are lost`,
+    outlook: "Skep goes on with the restored data. You need to act only if the lost writes matter.",
     cause: lossSentences(move),
     startedMs: move.releasedMs ?? scene.now,
     consequences: [],

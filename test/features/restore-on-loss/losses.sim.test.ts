@@ -78,6 +78,7 @@ describe("a home that is lost", () => {
     expect(problems()).toContainEqual(
       expect.stringMatching(/has restored .* up to 1 minute of writes/),
     );
+    expect(status()).toContain("You need to act only if the lost writes matter.");
     await operator.type(`skep node rm ${b.nodeId}`);
     await cluster.setAvailability(a.nodeId, "active");
     await cluster.run(70);
