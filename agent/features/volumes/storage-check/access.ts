@@ -27,7 +27,8 @@ const CAP_DAC_OVERRIDE = 0x2;
 
 /**
  * Only the former owner counts: many tasks mount folders that they could never write, and some
- * have helper processes that never open them. It is locked out only of a mount that it is seen to use.
+ * have helper processes that never open them. It is locked out only of a mount that it is
+ * seen to use.
  */
 export function decideAccess(
   before: Rights,
