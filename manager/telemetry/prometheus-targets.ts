@@ -23,7 +23,12 @@ export interface TargetGroup {
 
 const LABEL_PORT = /^[1-9]\d{0,4}$/;
 /** Older nodes don't know the setting `metrics-port`. */
-const METRICS_PORT_LEVEL = 6;
+export const METRICS_PORT_LEVEL = 6;
+
+export function followsMetricsPort(node: Node): boolean {
+  const isDefault = node.description?.metricsAddr === DEFAULT_METRICS_ADDR;
+  return isDefault && levelOf(node) >= METRICS_PORT_LEVEL;
+}
 
 function nodeLabels(node: Node): Record<string, string> {
   return {
@@ -45,9 +50,7 @@ function metricsTarget(tx: ReadTx, node: Node, self: NodeId | undefined): string
   const [, host = "", text = ""] = /^\[?(.*?)\]?:(\d+)$/.exec(metricsAddr) ?? [];
   const port = parsePort(Number(text));
   if (port === undefined || addr === "") return "";
-  const followsSetting =
-    metricsAddr === DEFAULT_METRICS_ADDR && levelOf(node) >= METRICS_PORT_LEVEL;
-  if (followsSetting && theCluster(tx)?.spec.MetricsPort?.Open)
+  if (followsMetricsPort(node) && theCluster(tx)?.spec.MetricsPort?.Open)
     return joinHostPort(addr, METRICS_PORT);
   const address = parseIpAddress(host);
   if (host === "" || host === addr) return joinHostPort(addr, port);

@@ -7,11 +7,12 @@ function start(metricsAddr = "127.0.0.1:9323") {
   const clock = new HandClock();
   const end = new AbortController();
   onTestFinished(() => end.abort());
-  const world = { listeners: [], isTaken: false, onOrders: undefined };
-  const running = metricsPort(async (listener, signal) => {
+  const world = { listeners: [], isTaken: false, onOrders: undefined, nat: {} };
+  const serve = async (listener, signal) => {
     if (world.isTaken) throw new Error("EADDRINUSE");
     world.listeners.push({ ...listener, signal });
-  }).start({
+  };
+  metricsPort(serve, async (address) => world.nat[address] ?? address).start({
     config: { metricsAddr },
     membership: { nodeId: "n1" },
     session: { topics: { follow: (_topic, onOrders) => Object.assign(world, { onOrders }) } },
@@ -25,7 +26,7 @@ function start(metricsAddr = "127.0.0.1:9323") {
     await clock.advance(10_000);
     return open().map(({ addr }) => addr);
   };
-  return { running, world, clock, end, open, order };
+  return { world, clock, end, open, order };
 }
 
 test("listens on the node's address while it has orders, and follows a new address", async () => {
@@ -61,6 +62,18 @@ test("tries again while the port is taken", async () => {
   expect(open()).toHaveLength(1);
 });
 
-test.each(["", ":9323", "127.0.0.1:9400"])("leaves a node with metrics-addr %j alone", (addr) => {
-  expect(start(addr).running).toBeUndefined();
+test.each(["", ":9323", "127.0.0.1:9400"])(
+  "leaves a node with metrics-addr %j alone",
+  async (addr) => {
+    expect(await start(addr).order({ n1: "192.0.2.1" })).toEqual([]);
+  },
+);
+
+test("behind a NAT, listens on the machine's address until a device has the node's", async () => {
+  const { order, open, world, clock } = start();
+  world.nat = { "203.0.113.1": "10.0.0.1" };
+  expect(await order({ n1: "203.0.113.1" })).toEqual(["10.0.0.1:9323"]);
+  world.nat = {};
+  await clock.advance(30_000);
+  expect(open()).toMatchObject([{ addr: "203.0.113.1:9323" }]);
 });

@@ -1,13 +1,21 @@
-/** Serves the metrics on the node's cluster address too, while the setting `metrics-port` is on. */
+/**
+ * While the setting `metrics-port` is on, serves the metrics on the node's cluster address too, and
+ * keeps the node's containers from that port of the other nodes.
+ */
 import { DEFAULT_METRICS_ADDR, METRICS_PORT } from "../../../shared/domain/nodes/default-ports.ts";
-import { METRICS_PORT_TOPIC } from "../../../shared/features/monitoring/port-topic.ts";
+import {
+  METRICS_PORT_TOPIC,
+  type NodeAddress,
+} from "../../../shared/features/monitoring/port-topic.ts";
 import { abortWith } from "../../../shared/node/abort-with.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { joinHostPort } from "../../../shared/util/host-port.ts";
 import { isLoopback, parseIpAddress } from "../../../shared/util/ip.ts";
 import { RepeatedWarning } from "../../../shared/util/repeated-warning.ts";
-import type { Capability } from "../../capability/capability.ts";
+import type { Capability, CapabilityNode, RunningCapability } from "../../capability/capability.ts";
+import { enterProcess, NetCommands } from "../../network/kernel/commands/commands-driver.ts";
+import { localAddressFor, MetricsGuard } from "./host-driver.ts";
 
 /** Listens until the signal aborts, and answers only the clients whose address `admits` accepts. */
 export type ServeMetrics = (
@@ -16,52 +24,110 @@ export type ServeMetrics = (
 ) => Promise<unknown>;
 
 const RETRY_MS = 5_000;
+/** The machine's addresses may change, and other programs may flush its firewall. */
+const CHECK_MS = 30_000;
 
-export function metricsPort(serve: ServeMetrics): Capability {
+export function metricsPort(
+  serve: ServeMetrics,
+  localAddress: (address: string) => Promise<string> = localAddressFor,
+): Capability {
   return {
     name: "metrics-port",
-    start({ config, membership, session, clock, logger, signal }) {
-      if (config.metricsAddr !== DEFAULT_METRICS_ADDR) return undefined;
-      let nodes: ReadonlySet<string | undefined> = new Set();
-      let wanted = DEFAULT_METRICS_ADDR;
-      // The listener on the default address is skepd's own, and always open.
-      let open = { addr: DEFAULT_METRICS_ADDR, end: new AbortController() };
-      const now = (): number => clock.now();
-      const refused = new RepeatedWarning(logger, now, "refused a client that is not a node");
-      const failed = new RepeatedWarning(logger, now, "cannot open the port for metrics yet");
+    start(node) {
+      const port = keepPort(node, serve, localAddress);
+      const guard = keepGuard(node);
+      node.session.topics.follow(METRICS_PORT_TOPIC, (orders) => {
+        const nodes = [...orders.values()];
+        port(orders.get(node.membership.nodeId), nodes);
+        guard?.order(nodes);
+      });
+      return guard ?? {};
+    },
+  };
+}
 
-      const admits = (client: string): boolean => {
-        const address = parseIpAddress(client);
-        if (address !== undefined && (nodes.has(address) || isLoopback(address))) return true;
-        refused.warn("", { client });
-        return false;
-      };
-      const reconciler = new Reconciler({
-        loop: { name: "opening the port for metrics to the other nodes" },
-        clock,
-        signal,
-        retryMs: RETRY_MS,
-        pass: async () => {
-          const addr = wanted;
-          if (addr === open.addr) return null;
-          open.end.abort();
-          const end = new AbortController();
-          abortWith(end, [signal]);
-          // If listening fails, the next pass finds that only the default address is open.
-          open = { addr: DEFAULT_METRICS_ADDR, end };
-          if (addr !== DEFAULT_METRICS_ADDR) await serve({ addr, admits }, end.signal);
-          open = { addr, end };
-          return null;
-        },
-        onFailure: (error) => failed.warn("", { error: messageOf(error) }),
-      });
-      session.topics.follow(METRICS_PORT_TOPIC, (orders) => {
-        nodes = new Set(Array.from(orders.values(), ({ address }) => parseIpAddress(address)));
-        const own = orders.get(membership.nodeId)?.address;
-        wanted = own === undefined ? DEFAULT_METRICS_ADDR : joinHostPort(own, METRICS_PORT);
-        reconciler.wake();
-      });
-      return {};
+/** Returns the function that takes the node's own row, and those of all nodes. */
+function keepPort(
+  { config, clock, logger, signal }: CapabilityNode,
+  serve: ServeMetrics,
+  localAddress: (address: string) => Promise<string>,
+): (own: NodeAddress | undefined, all: readonly NodeAddress[]) => void {
+  if (config.metricsAddr !== DEFAULT_METRICS_ADDR) return () => {};
+  let nodes: ReadonlySet<string | undefined> = new Set();
+  let wanted: string | undefined;
+  // The listener on the default address is skepd's own, and always open.
+  let open = { addr: DEFAULT_METRICS_ADDR, end: new AbortController() };
+  const now = (): number => clock.now();
+  const refused = new RepeatedWarning(logger, now, "refused a client that is not a node");
+  const failed = new RepeatedWarning(logger, now, "cannot open the port for metrics yet");
+
+  const admits = (client: string): boolean => {
+    const address = parseIpAddress(client);
+    if (address !== undefined && (nodes.has(address) || isLoopback(address))) return true;
+    refused.warn("", { client });
+    return false;
+  };
+  const listenOn = async (addr: string): Promise<void> => {
+    open.end.abort();
+    const end = new AbortController();
+    abortWith(end, [signal]);
+    // If listening fails, the next pass finds that only the default address is open.
+    open = { addr: DEFAULT_METRICS_ADDR, end };
+    if (addr !== DEFAULT_METRICS_ADDR) await serve({ addr, admits }, end.signal);
+    open = { addr, end };
+  };
+  const reconciler = new Reconciler({
+    loop: { name: "opening the port for metrics to the other nodes" },
+    clock,
+    signal,
+    retryMs: RETRY_MS,
+    pass: async () => {
+      const host = wanted && (await localAddress(wanted));
+      const addr = host ? joinHostPort(host, METRICS_PORT) : DEFAULT_METRICS_ADDR;
+      if (addr !== open.addr) await listenOn(addr);
+      return host ? now() + CHECK_MS : null;
+    },
+    onFailure: (error) => failed.warn("", { error: messageOf(error) }),
+  });
+  return (own, all) => {
+    nodes = new Set(all.map(({ address }) => parseIpAddress(address)));
+    wanted = own?.address;
+    reconciler.wake();
+  };
+}
+
+interface RunningGuard extends RunningCapability {
+  order(nodes: readonly NodeAddress[]): void;
+}
+
+/** The table outlasts a restart of skepd, as the containers do. */
+function keepGuard({ kernel, clock, logger, signal }: CapabilityNode): RunningGuard | undefined {
+  if (kernel === undefined) return undefined;
+  const guard = new MetricsGuard(new NetCommands(enterProcess(kernel.namespace.pid)));
+  const failed = new RepeatedWarning(
+    logger,
+    () => clock.now(),
+    "cannot guard the metrics port yet",
+  );
+  let nodes: readonly NodeAddress[] = [];
+  const reconciler = new Reconciler({
+    loop: { name: "keeping containers from the metrics port" },
+    clock,
+    signal,
+    retryMs: RETRY_MS,
+    pass: async () => {
+      await guard.ensure(nodes, signal);
+      return nodes.length > 0 ? clock.now() + CHECK_MS : null;
+    },
+    onFailure: (error) => failed.warn("", { error: messageOf(error) }),
+  });
+  return {
+    order(given) {
+      nodes = given;
+      reconciler.wake();
+    },
+    async stop(why) {
+      if (why === "leave") await guard.ensure([], AbortSignal.timeout(CHECK_MS));
     },
   };
 }

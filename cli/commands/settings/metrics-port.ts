@@ -33,8 +33,5 @@ export async function setMetricsPort(context: CliContext, Open: boolean): Promis
   if (Open === (Spec.MetricsPort?.Open === true)) return;
   await requireLevel(context, 6, "the setting metrics-port");
   await changeSpec(context, () => ({ MetricsPort: { Open } }));
-  if (Open)
-    context.note(
-      `A firewall must allow ${METRICS_PORT}/tcp between the nodes. Containers can read that port too, and so see the names of all services.\n`,
-    );
+  if (Open) context.note(`A firewall or a NAT must pass ${METRICS_PORT}/tcp between the nodes.\n`);
 }

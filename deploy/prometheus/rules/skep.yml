@@ -304,7 +304,9 @@ groups:
           description: Its metrics could not be scraped for a minute.
 
       - alert: SkepNodeNotScraped
-        expr: max(sum by (instance) (swarm_manager_nodes)) - count(count by (instance) (up{job="skep"})) > 0
+        expr: >-
+          max(sum by (instance) (swarm_manager_nodes)) - (max(skep_nodes_without_metrics) or vector(0))
+          - count(count by (instance) (up{job="skep"})) > 0
         for: 10m
         labels: { severity: warning }
         annotations:

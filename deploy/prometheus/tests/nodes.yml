@@ -58,6 +58,18 @@ tests:
               summary: Prometheus has no address for the metrics of 2 node(s).
               description: Run `skep settings set metrics-port on`, which names the nodes that are left out.
 
+  - name: a node behind a NAT has turned its metrics off
+    interval: 1m
+    input_series:
+      - series: up{job="skep",instance="a"}
+        values: 1x15
+      - series: swarm_manager_nodes{instance="a",state="ready"}
+        values: 2x15
+      - series: skep_nodes_without_metrics{instance="a"}
+        values: 1x15
+    alert_rule_test:
+      - { eval_time: 15m, alertname: SkepNodeNotScraped, exp_alerts: [] }
+
   - name: parts of a node fail
     interval: 1m
     input_series:
