@@ -6,12 +6,22 @@ route:
   group_wait: 10s
   group_interval: 30s
   repeat_interval: 4h
+  routes:
+    - { matchers: [alertname = SkepExplained], receiver: nobody }
 
 # A problem names the cause and what users notice, so its symptoms send no second message.
 inhibit_rules:
+  - source_matchers: [alertname = SkepExplained]
+    target_matchers: ['alertname =~ "Skep(UpdateStopped|Service.*)"']
+    equal: [service]
+  - source_matchers: [alertname = SkepExplained]
+    target_matchers: [alertname = SkepManagerUnreachable]
+    equal: [node_id]
+  - source_matchers: [alertname = SkepExplained]
+    target_matchers: [alertname = SkepTargetDown]
+    equal: [node]
+  # These two alerts are about the whole cluster. Each further lost node gets a SkepProblem.
   - source_matchers: [alertname = SkepProblem, kind =~ "lost-node|quorum"]
-    target_matchers:
-      - alertname =~ "Skep(NodeDown|ManagerUnreachable|Elections|Service.*)"
-  - source_matchers: [alertname = SkepProblem, kind =~ "update|crash-loop|rejected-tasks"]
-    target_matchers:
-      - alertname =~ "Skep(UpdateStopped|Service.*)"
+    target_matchers: [alertname = SkepNodeDown]
+  - source_matchers: [alertname = SkepProblem, kind = quorum]
+    target_matchers: [alertname = SkepElections]

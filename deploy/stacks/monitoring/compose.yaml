@@ -25,6 +25,7 @@ services:
     configs:
       - { source: prometheus, target: /etc/prometheus/prometheus.yml }
       - { source: rules, target: /etc/prometheus/rules/skep.yml }
+      - { source: explained_rules, target: /etc/prometheus/rules/explained.yml }
       - { source: postgres_rules, target: /etc/prometheus/rules/postgres-ha.yml }
     volumes: ["prometheus:/prometheus"]
     healthcheck:
@@ -108,6 +109,7 @@ configs:
             relabel_configs:
               - { source_labels: [service], regex: "${COMPOSE_PROJECT_NAME}_alertmanager", action: keep }
   rules: { file: ../../prometheus/rules/skep.yml }
+  explained_rules: { file: ./explained.yml }
   postgres_rules: { file: ../../prometheus/rules/postgres-ha.yml }
   alertmanager: { file: ./alertmanager.yml }
   alertmanager_start: { file: ./start-alertmanager.sh }

@@ -10,7 +10,7 @@ if head -n 1 $secret | grep -Eqi '^ *https://(hooks[.]slack|discord(app)?)[.]com
 fi
 {
   cat /etc/alertmanager/base.yml
-  printf '\nreceivers:\n  - name: default\n'
+  printf '\nreceivers:\n  - name: nobody\n  - name: default\n'
   if head -n 1 $secret | grep -Eqi '^ *https?://'; then
     echo "    webhook_configs: [{ url_file: $secret }]"
   else

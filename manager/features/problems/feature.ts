@@ -222,6 +222,17 @@ function problemInfoFamily(problems: readonly Problem[]): MetricFamily {
   return gauge("skep_problem_info", "Always 1; the labels describe one current problem.", samples);
 }
 
+/** Lets Alertmanager hold back the alerts about those services and nodes that a problem names. */
+function problemSubjectFamily(problems: readonly Problem[]): MetricFamily {
+  const samples = problems.flatMap(({ id, kind, services, nodes }) =>
+    [
+      ...[...new Set(services.map(({ name }) => name))].map((service) => ({ service })),
+      ...nodes.map(({ id: node_id, name: hostname }) => ({ node_id, hostname })),
+    ].map((subject) => ({ labels: { id, kind, ...subject }, value: 1 })),
+  );
+  return gauge("skep_problem_subject", "1 for each service and node of a problem.", samples);
+}
+
 function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] {
   const labelsOf = ({ id, name }: Verdict): Record<string, string> => ({
     service_id: id,
@@ -310,6 +321,7 @@ export const PROBLEMS: ManagerFeature = {
       return [
         problemsFamily(problems),
         problemInfoFamily(problems),
+        problemSubjectFamily(problems),
         rebootingFamily(tx, now),
         ...evidence,
         ...verdictFamilies(keeper?.verdicts() ?? []),
