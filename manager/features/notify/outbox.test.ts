@@ -16,7 +16,7 @@ import { MAX_TRACKED } from "./tracking.ts";
 const DOWN: Attempt = { isDelivered: false, reason: "the connection was refused" };
 
 /** Looks once a second, as the courier does. */
-function courier() {
+function courier(given = {}) {
   const world = {
     now: 1_000_000,
     outbox: emptyOutbox(0),
@@ -29,7 +29,7 @@ function courier() {
       for (let second = 0; second < seconds; second++) {
         const now = world.now;
         const list = second === 0 ? deploys : [];
-        const situation = { cluster: "prod", problems, deploys: { index: now, list } };
+        const situation = { cluster: "prod", problems, deploys: { index: now, list }, ...given };
         world.outbox = compose(observe(world.outbox, situation, now), situation, `m${now}`, now);
         const { pending, retryMs } = world.outbox;
         if (pending !== undefined && retryMs <= now) {
@@ -234,6 +234,14 @@ describe("an outage within a lasting problem", () => {
     expect(world.run(100, [lost(back)])).toEqual(["improved b"]);
     const web = { service: "web", startedMs: world.now };
     expect(world.run(100, [lost(back, web)])).toEqual(["worsened b"]);
+    expect(world.run(20)).toEqual(["ended b"]);
+  });
+
+  test("is not told as improved while a manager of 0.5.0 could send the message", () => {
+    const world = courier({ hasOlderManager: true });
+    const down = { service: "db", startedMs: world.now };
+    world.run(20, [lost(down)]);
+    expect(world.run(100, [lost({ ...down, endedMs: world.now })])).toEqual([]);
     expect(world.run(20)).toEqual(["ended b"]);
   });
 
