@@ -127,6 +127,39 @@ test("a lost primary is followed by the standby that serves, also after an elect
   expect(own(cluster)[0].severity).toBe("warning");
 });
 
+test.each([
+  ["only during the election", 0, "db has lost its primary"],
+  ["for long", 30, "db is down"],
+])("judges standbys that fail their own check %s", async (_name, seconds, summary) => {
+  const cluster = await ProblemCluster.withManagers();
+  let areFit = true;
+  for (const node of ["a", "b", "c", "d"]) {
+    const exec = async (...args) => ({
+      exitCode: (JSON.stringify(args).includes("follows") ? areFit : node === "d") ? 0 : 1,
+    });
+    Object.assign(cluster.machine(node), { exec });
+  }
+  const Labels = {
+    ...{ "skep.lb.check": "cmd:leads", "skep.lb.check.standby": "cmd:follows" },
+    ...{ "skep.lb.serve": "one", "skep.volume.replicated": "on" },
+  };
+  const Mode = { Replicated: { Replicas: 4 } };
+  const TaskTemplate = { Placement: { MaxReplicas: 1 } };
+  await cluster.add(
+    "db",
+    withFromLabels(mounting(["db{{.Task.Slot}}"], { Labels, Mode, TaskTemplate })),
+  );
+  await cluster.run(15);
+  areFit = false;
+  await cluster.run(seconds);
+  await cluster.setState("d", "down");
+  await cluster.run(10);
+  const { impact, next } = own(cluster).find(({ kind }) => kind === "lost-node");
+  expect(cluster.tasks("db").filter(({ status }) => status.check?.isUnfit)).toHaveLength(3);
+  expect(impact.summary).toBe(summary);
+  expect(next.text.includes("Restore no backup")).toBe(seconds === 0);
+});
+
 test("nodes that were lost together stay one problem while the first one returns", async () => {
   const cluster = await ProblemCluster.withManagers();
   await cluster.addNode("e");

@@ -34,6 +34,9 @@ export interface CheckedService {
   readonly awaitsTakeover: boolean;
 }
 
+/** During an election, a standby may fail its standby check for a moment. */
+const UNFIT_MS = 20_000;
+
 /** Returns undefined if nothing can go wrong with the service before its next change. */
 export function checkService(scene: ServiceScene): CheckedService | undefined {
   const { service, tasks, tally } = scene;
@@ -74,9 +77,16 @@ export function checkService(scene: ServiceScene): CheckedService | undefined {
 }
 
 /** If no member is missing, there may never have been a primary. */
-function hasOnlyStandbys({ facts, replicas: { ready, gaps } }: ServiceScene): boolean {
-  if (facts.serve !== "one" || ready > 0 || gaps.every(isHeldByCheck)) return false;
-  return gaps.some((gap) => isHeldByCheck(gap) && !gap.task.check?.isUnfit);
+function hasOnlyStandbys(scene: ServiceScene): boolean {
+  const { ready, gaps } = scene.replicas;
+  if (scene.facts.serve !== "one") return false;
+  // Each pass asks, also while the primary serves, so that a member's time counts from its start.
+  const standbys = gaps
+    .filter(isHeldByCheck)
+    .filter(
+      ({ task }) => !task.check?.isUnfit || !scene.hasLasted("failing-check", task.id, UNFIT_MS),
+    );
+  return ready === 0 && standbys.length > 0 && !gaps.every(isHeldByCheck);
 }
 
 /** True while the service's first start or its update waits for other services. */
