@@ -1,7 +1,6 @@
 /** An operator sets up monitoring from a laptop. Then things go well, and wrong. */
 import assert from "node:assert/strict";
 import { join } from "node:path";
-import { inspect } from "node:util";
 import { flag, oneOf, words } from "../../lib/options.ts";
 import { eventually } from "../../lib/wait.ts";
 import { declare } from "../../programs/program.ts";
@@ -21,22 +20,15 @@ export const program = declare({
     const steps = names.length > 0 ? names : ALL;
     const world = await World.start(run, steps.includes("new-node"));
     run.note("the cluster is set up");
-    const play = async (name: string, step: () => Promise<unknown>): Promise<boolean> => {
-      run.note(`=== ${name}`);
-      try {
-        await step();
-        await world.recover();
-        run.note(`ok ${name}`);
-        return true;
-      } catch (error) {
-        run.fault(name);
-        run.note(`${inspect(error)}\n${await world.describe()}`);
-        return false;
-      }
-    };
-    if (!(await play("deploy", () => deploy(world, steps.includes("failover"), takeover)))) return;
+    run.note("=== deploy");
+    if (!(await world.attempt("deploy", () => deploy(world, steps.includes("failover"), takeover))))
+      return;
     for (const name of steps) {
-      if (!(await play(name, () => STEPS[name](world)))) await world.recover();
+      run.note(`=== ${name}`);
+      await world.attempt(name, () => STEPS[name](world));
+      // An alarm that never ends must not hold up the next steps too.
+      if (!(await world.attempt(`the end of ${name}`, () => world.recover())))
+        world.webhook.alarms.length = 0;
     }
     const { heartbeatsMs } = world.webhook;
     const gaps = heartbeatsMs
@@ -48,24 +40,32 @@ export const program = declare({
 
 async function deploy(world: World, hasDatabase: boolean, takesOver: boolean): Promise<void> {
   const { webhook } = world;
-  const checkData = takesOver ? await deployOldStack(world) : undefined;
+  let checkData: (() => Promise<void>) | undefined;
+  if (takesOver) {
+    await world.attempt("the old stack", async () => {
+      checkData = await deployOldStack(world);
+    });
+    await world.servers.laptop.run("skep", "service", "rm", "monitoring_prometheus");
+  }
   const deploys = [world.deployShop(1), ...(hasDatabase ? [world.deployDatabase()] : [])];
   for (const result of await Promise.all(deploys)) succeeded(result);
   await world.skep("settings", "set", "metrics-port", "on");
   const result = await world.deployMonitoring();
   world.run.note(result.stdout + result.stderr);
   succeeded(result);
-  await world.watches();
-  await checkData?.();
-  await world.recover();
+  await world.attempt("each Prometheus watches", () => world.watches());
+  if (checkData) await world.attempt("the old stack's data", checkData);
+  await world.attempt("a quiet setup", async () => {
+    await world.recover();
+    assert.deepEqual(webhook.alarms, [], "the setup has sent an alarm");
+  });
   await world.skep("notify", "add", webhook.urlFor("skep"));
   await world.skep("notify", "add", "--heartbeat", webhook.urlFor("heartbeat"));
   const targets = await world.query("up");
   world.run.note(targets.map(({ metric, value }) => `${metric.job} ${value[1]}`).join(", "));
-  assert.deepEqual(webhook.alarms, [], "the setup has sent an alarm");
 }
 
-/** Follows the guide. Returns the check that Prometheus' samples and Grafana's files are still there. */
+/** Returns the check that Prometheus' samples and Grafana's files are still there. */
 async function deployOldStack(world: World): Promise<() => Promise<void>> {
   const deploy = ["stack", "deploy", "--detach=false", "--resolve-image=never", "--quiet", "-c"];
   const file = join(PROJECT, "../monitoring.yml");
@@ -80,8 +80,9 @@ async function deployOldStack(world: World): Promise<() => Promise<void>> {
     await machine.engine("exec", task, ...command);
   };
   await inGrafana("touch", "/var/lib/grafana/grafana.db");
-  assert.match((await world.deployMonitoring()).stderr, /skep service rm monitoring_prometheus/);
-  await world.skep("service", "rm", "monitoring_prometheus");
+  const { stdout, stderr } = await world.deployMonitoring();
+  world.run.note(stdout + stderr);
+  assert.match(stderr, /skep service rm monitoring_prometheus/);
   return async () => {
     assert((await samples()) > 0, "the old samples are gone");
     await inGrafana("test", "-e", "/var/lib/grafana/grafana.db");

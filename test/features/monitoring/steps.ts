@@ -22,30 +22,73 @@ async function quietly(world: World, act: () => Promise<unknown>): Promise<void>
 }
 
 export const STEPS: Readonly<Record<string, (world: World) => Promise<void>>> = {
-  /** No port of the monitoring answers outside the cluster, but `skep forward` reaches Prometheus. */
-  async outsiders({ servers: { laptop, machines }, managers, manager }) {
-    const answers = async (from, url: string) =>
-      (await from.run("curl", "-s", "--max-time", "5", url)).code === 0;
-    const nodes = JSON.parse(await manager.runOk("skep", "node", "ls", "--json"));
-    const inside = `http://${nodes[0].Status.Addr}:9323/healthz`;
-    for (const one of machines) assert.equal(await answers(one, inside), managers.includes(one));
-    const listening = await manager.runOk("ss", "-Hltun");
-    assert.doesNotMatch(listening, /(?<!127\.0\.0\.1):909\d\s/);
-    for (const port of [9090, 9093, 9094, 9323])
-      assert(!(await answers(laptop, `http://${manager.station.address}:${port}/`)), `${port}`);
-    const ask = "curl -sf --retry 30 --retry-delay 1 --retry-all-errors 127.0.0.1:9090/-/ready";
-    const script = `skep forward monitoring_prometheus 9090 & ${ask}; code=$?; kill $!; exit $code`;
-    assert.match(await laptop.runOk("sh", "-c", script), /Ready/);
-  },
-
   "good-deploy": (world) => quietly(world, async () => succeeded(await world.deployShop(2))),
 
   async "broken-deploy"(world) {
     const sinceMs = Date.now();
     const { code } = await world.deployShop(3, "echo no database; exit 3");
-    assert.equal(code, 5);
-    await world.bothHear(/shop\.test is still up\. shop_web has paused its update/, sinceMs);
-    await world.skep("stack", "rollback", "shop");
+    try {
+      assert.equal(code, 5);
+      await world.bothHear(/shop\.test is still up\. shop_web has paused its update/, sinceMs);
+    } finally {
+      await world.skep("stack", "rollback", "shop");
+    }
+  },
+
+  async failover(world) {
+    const primary = await world.machineOf("pg_db", ", serving");
+    const sinceMs = world.cutPower(primary);
+    const isBack = /pg_db serves again from \w, after \d+ |So do(es)? [^.]*pg_db/;
+    const first = await world.hears("skep", /pg_db/, sinceMs);
+    await world.hears("skep", isBack, sinceMs);
+    await world.hears("alertmanager", /SkepProblem.*pg_db/, sinceMs);
+    await eventually("`skep ps` tells the members apart", WAIT_MS, async () => {
+      const ps = await world.manager.runOk("skep", "ps", "pg_db");
+      for (const state of [", serving", ", standby", ", unknown (node down)"])
+        assert.equal(ps.split(state).length, 2, ps);
+      world.run.note(ps);
+      return true;
+    });
+    world.run.note((await world.manager.run("skep", "status")).stdout);
+    // If the leader was lost too, a standby may serve before the first message.
+    if (!isBack.test(first.text))
+      assert.match(first.text, /lost (its|their) primar.*A standby of .*pg_db.* should take over/);
+    assert.doesNotMatch(first.advice, /restore [^.]*pg_db|restore its volumes/);
+  },
+
+  /** Every manager runs a Prometheus. This one also has the only copy of a site's data. */
+  async "lost-machine"(world) {
+    const sinceMs = world.cutPower(await world.machineOf("shop_notes"));
+    await world.bothHear(
+      /notes\.test.* down\..*The manager \w is down.*You need to act\./,
+      sinceMs,
+    );
+  },
+
+  reboot: (world) => quietly(world, () => world.rebootAll()),
+
+  /** The monitoring answers no outsider and no container, but `skep forward` reaches Prometheus. */
+  async outsiders({ servers: { laptop, machines }, managers, manager }) {
+    const answers = async (from, url: string) =>
+      (await from.run("curl", "-s", "--max-time", "5", url)).code === 0;
+    const own = await manager.runOk("docker", "info", "--format", "{{.Swarm.NodeAddr}}");
+    const inside = `http://${own}:9323/healthz`;
+    const nodes = await manager.runOk("docker", "node", "ls", "--format", "{{.Hostname}}");
+    for (const one of machines)
+      assert.equal(await answers(one, inside), nodes.split("\n").includes(one.name), one.name);
+    const fetch = ["busybox", "sh", "-c", `timeout 5 wget -qO- ${inside} || echo no answer`];
+    for (const one of managers) {
+      assert.equal(await one.engine("run", "--rm", "--network=host", ...fetch), "ok");
+      assert.equal(await one.engine("run", "--rm", ...fetch), "no answer");
+    }
+    const listening = await manager.runOk("ss", "-Hltun");
+    assert.doesNotMatch(listening, /(?<!127\.0\.0\.1):909\d\s/);
+    for (const port of [9090, 9093, 9094, 9323])
+      assert(!(await answers(laptop, `http://${manager.station.address}:${port}/`)), `${port}`);
+    const ask = "curl -sf --retry 30 --retry-delay 1 --retry-all-errors 127.0.0.1:9090/-/ready";
+    const script = `skep forward monitoring_prometheus 9090 >/tmp/forward.log 2>&1 &
+      ${ask}; code=$?; kill $!; cat /tmp/forward.log; exit $code`;
+    assert.match(await laptop.runOk("sh", "-c", script), /Ready/);
   },
 
   /** The tasks run, but answer 503. That is a notice for Skep, and an alert for Prometheus. */
@@ -69,33 +112,6 @@ export const STEPS: Readonly<Record<string, (world: World) => Promise<void>>> = 
       await visiting;
     }
   },
-
-  async failover(world) {
-    const primary = await world.machineOf("pg_db", ", serving");
-    const sinceMs = world.cutPower(primary);
-    const first = await world.hears("skep", /pg_db.* lost (its|their) primar/, sinceMs);
-    assert.match(first.text, /A standby of pg_db.* should take over/);
-    await world.hears("skep", /pg_db serves again from \w, after \d+ /, sinceMs);
-    await world.hears("alertmanager", /pg_db/, sinceMs);
-    await eventually("`skep ps` tells the members apart", WAIT_MS, async () => {
-      const ps = await world.manager.runOk("skep", "ps", "pg_db");
-      for (const state of [", serving", ", standby", ", unknown (node down)"])
-        assert.equal(ps.split(state).length, 2, ps);
-      return true;
-    });
-    world.run.note((await world.manager.run("skep", "status")).stdout);
-  },
-
-  /** Every manager runs a Prometheus. This one also has the only copy of a site's data. */
-  async "lost-machine"(world) {
-    const sinceMs = world.cutPower(await world.machineOf("shop_notes"));
-    await world.bothHear(/notes\.test is down\..*The manager \w is down.*You need to act/, sinceMs);
-  },
-
-  reboot: (world) =>
-    quietly(world, async () => {
-      world.run.note(await world.skep("node", "reboot", "--all", "--yes"));
-    }),
 
   async "new-node"(world) {
     await quietly(world, async () => {

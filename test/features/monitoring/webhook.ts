@@ -26,6 +26,8 @@ export interface Alarm {
   readonly id: string;
   readonly isResolved: boolean;
   readonly text: string;
+  /** Only Skep's messages have a next step. */
+  readonly advice?: string;
 }
 
 export class Webhook {
@@ -70,10 +72,11 @@ export class Webhook {
   #fromSkep({ data: news, timestamp }): void {
     const { paragraphs } = wordingOf({ id: "", createdMs: Date.parse(timestamp), news });
     for (const list of ["started", "worsened", "improved", "ended", "passed"]) {
-      for (const { id, title, impact } of news[list] ?? []) {
+      for (const { id, title, impact, next } of news[list] ?? []) {
         const text = [impact?.summary, title, impact?.outlook].filter(Boolean).join(". ");
         const isResolved = list === "ended" || list === "passed";
-        this.alarms.push({ sender: "skep", atMs: Date.now(), id, isResolved, text });
+        const advice = JSON.stringify(next);
+        this.alarms.push({ sender: "skep", atMs: Date.now(), id, isResolved, text, advice });
       }
     }
     for (const { heading, lines, choice } of paragraphs) {

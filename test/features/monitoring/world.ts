@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { inspect } from "node:util";
 import { type CommandResult, runCommand } from "../../lib/cluster.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Machine, Machines } from "../../lib/hosts/machines.ts";
@@ -12,7 +13,8 @@ import { startServers } from "../setup/operator.ts";
 import { loadMonitoringImages, PROJECT } from "./images.ts";
 import { type Alarm, SENDERS, type Sender, Webhook } from "./webhook.ts";
 
-export const WAIT_MS = 300_000;
+export const WAIT_MS = 120_000;
+const LONG_MS = 1_800_000;
 /** An alarm must arrive this soon after its cause. */
 const ALARM_MS = 120_000;
 const NO_REGISTRY = ["--resolve-image", "never"];
@@ -57,6 +59,29 @@ export class World {
 
   skep(...args: readonly string[]): Promise<string> {
     return this.servers.laptop.runOk("skep", ...args);
+  }
+
+  /** Three reboots may outlast the laptop's limit for a command. */
+  async rebootAll(): Promise<void> {
+    const reboot = ["skep", "node", "reboot", "--all", "--yes"];
+    const [command, ...args] = [...this.servers.laptop.enter, ...reboot];
+    const result = await runCommand(command, args, { timeoutMs: LONG_MS });
+    this.run.note(result.stdout + result.stderr);
+    if (result.code !== 0) await this.servers.laptop.run("skep", "node", "reboot", "--cancel");
+    succeeded(result);
+  }
+
+  /** Notes a failure as a fault of the run, which goes on. */
+  async attempt(name: string, act: () => Promise<unknown>): Promise<boolean> {
+    try {
+      await act();
+      this.run.note(`ok ${name}`);
+      return true;
+    } catch (error) {
+      this.run.fault(name);
+      this.run.note(`FAILED ${name}: ${inspect(error)}\n${await this.#describe().catch(String)}`);
+      return false;
+    }
   }
 
   #up(folder: string, variables: readonly string[], ...flags: string[]): Promise<CommandResult> {
@@ -106,7 +131,7 @@ export class World {
       this.managers.map(async (one) => {
         await loadBaseImage([one]);
         const [command, ...args] = [...one.enter, ...build];
-        outputOf(one.name, build, await runCommand(command, args, { timeoutMs: WAIT_MS }));
+        outputOf(one.name, build, await runCommand(command, args, { timeoutMs: LONG_MS }));
       }),
     );
     return this.#up(project, [], "--no-build");
@@ -140,7 +165,8 @@ export class World {
 
   /** Waits for an alarm with this text that was sent after the time, and notes how long it took. */
   async hears(sender: Sender, text: RegExp, sinceMs: number, limitMs = ALARM_MS): Promise<Alarm> {
-    const alarm = await eventually(`${sender} says ${text}`, 2 * limitMs, () =>
+    // `eventually` waits four times as long, so a late alarm is still measured.
+    const alarm = await eventually(`${sender} says ${text}`, limitMs / 2, () =>
       this.webhook.alarms.find(
         (one) =>
           one.sender === sender && one.atMs > sinceMs && !one.isResolved && text.test(one.text),
@@ -153,7 +179,9 @@ export class World {
   }
 
   async bothHear(text: RegExp, sinceMs: number): Promise<void> {
-    await Promise.all(SENDERS.map((sender) => this.hears(sender, text, sinceMs)));
+    const heard = SENDERS.map((sender) => this.hears(sender, text, sinceMs));
+    await Promise.allSettled(heard);
+    await Promise.all(heard);
   }
 
   cutPower(machine: Machine): number {
@@ -167,20 +195,17 @@ export class World {
   async recover(): Promise<void> {
     for (const machine of this.off) {
       this.run.note(`starting ${machine.name}`);
-      await machine.powerOn();
       this.off.delete(machine);
+      await machine.powerOn();
     }
-    await eventually("every alarm is resolved", WAIT_MS, () => {
+    await eventually("all is well, and every alarm is resolved", WAIT_MS, async () => {
       assert.deepEqual(this.webhook.open, []);
-      return true;
-    });
-    await eventually("all is well", WAIT_MS, async () => {
       assert.match(await this.manager.runOk("skep", "status"), /All is well/);
       return true;
     });
   }
 
-  async describe(): Promise<string> {
+  async #describe(): Promise<string> {
     const script = `skep status; docker service ps $(docker service ls -q)
       skep logs --tail 15 monitoring
       curl -s 'http://127.0.0.1:9090/api/v1/query?query=up'; echo
