@@ -68,6 +68,8 @@ function ProblemCard({
   const { kind, severity, impact, cause, evidence, next } = problem;
   const title = shortDigests(headingOf(problem));
   const path = pathOf(problem);
+  // Only a lost node's outlook says enough to be worth its room among many cards.
+  const outlook = size === "full" || kind === "lost-node" ? impact?.outlook : undefined;
   return (
     <article class="card problem-card" data-problem={kind} data-tone={severity}>
       <div class="problem-story">
@@ -77,7 +79,7 @@ function ProblemCard({
           <Since problem={problem} />
         </header>
         <p class="problem-cause">
-          <Sentences text={shortDigests(impact ? `${impact.outlook} ${cause}` : cause)} />
+          <Sentences text={shortDigests(outlook ? `${outlook} ${cause}` : cause)} />
         </p>
         {!isBare && evidence.deploy !== undefined && <Deploy deploy={evidence.deploy} />}
         <Choice advice={adviceOf(next)} label="Next step:" />
