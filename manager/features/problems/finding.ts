@@ -28,6 +28,8 @@ export interface Finding extends Omit<Problem, "id" | "endedMs"> {
   readonly joinedKeys?: readonly string[];
   /** The failed task's output is on its way. Until then the earlier evidence stays. */
   readonly awaitsEvidence?: boolean;
+  /** Replaces the outlook that findings of this kind have in their impact. */
+  readonly outlook?: string;
 }
 
 export interface Scene {

@@ -139,7 +139,7 @@ function problemOf(
   ended: readonly Problem[],
   now: Instant,
 ): Problem {
-  const { key, aliases: _, awaitsEvidence, explainedBy, joinedKeys, ...told } = finding;
+  const { key, aliases: _, awaitsEvidence, explainedBy, joinedKeys, outlook, ...told } = finding;
   // The start of a problem that comes again may lie in its last time.
   const prefix = `${hashOf(key)}-`;
   const lastEndMs = ended.findLast(({ id }) => id.startsWith(prefix))?.endedMs ?? 0;
