@@ -98,7 +98,9 @@ export function copiesOf(records: VolumeRecords, name: string): readonly VolumeC
   const { nodeOf } = records;
   const ofMoves = records
     .movesOf(name)
-    .flatMap((move) => (move.hasRecordedCopies ? [] : oldCopiesOf(move, nodeOf)))
+    .filter(({ hasRecordedCopies }) => !hasRecordedCopies)
+    // Nobody has measured these, so the move's time says how new their data are.
+    .flatMap((move) => oldCopiesOf(move, nodeOf).map((copy) => ({ ...copy, meta: move.meta })))
     .filter(({ volume }) => volume === name);
   const home = records.homeOf(name);
   const recorded = records.recordedCopiesOf(name).filter((one) => !isHomesCopy(home, one, nodeOf));

@@ -36,6 +36,7 @@ test.each([
   "plain: move c, stack-rm, prune c, drain c, deploy",
   "plain: cut-off, stack-rm, jump, deploy, reconnect",
   "swarm: migrate-move, rejoin home 3, migrate-back",
+  "swarm: migrate-move b 6 8, move c 7 8, move a 7 8, docker-run home 2 8, use away 5 8, off home 3 8",
   "plain: docker-run, stack-rm, move c, cut-off c, deploy",
   "anywhere: move away, docker-run a, use a, use c, drain",
   "plain: destroy away 2, move a, backup-cluster, use-copy b 7, use-copy away 1, restore-cluster, backup-cluster, advice, restore-cluster, forget c 5",
