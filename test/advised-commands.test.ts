@@ -1,9 +1,10 @@
-/** Parses every `skep` command that advice or a message names with the CLI's own parser. */
+/** Parses every `skep` command that advice, a message or the help names with the CLI's own parser. */
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type Command, CommanderError } from "commander";
 import { describe, expect, test } from "vitest";
+import { EXAMPLES } from "../cli/program/examples.ts";
 import { programFor } from "../cli/program/program.ts";
 import { sh } from "../shared/util/command-line.ts";
 import { projectFiles } from "./lib/project-files.ts";
@@ -96,6 +97,10 @@ describe("advice", () => {
     });
     expect(wrong).toEqual([]);
   }, 60_000);
+});
+
+test.for(Object.values(EXAMPLES).flat())("the CLI parses the help's example `%s`", ([line]) => {
+  expect(errorOf(line.replace(/ < \S+$/, ""))).toBeUndefined();
 });
 
 /** A message may name a command without its arguments. */

@@ -18,6 +18,16 @@ test("the help opens with a dozen commands of daily use, and ends with the optio
   expect(others.at(-1)).toMatch(/^Options:\n/);
 });
 
+test.for(HEADINGS["Every day"].split(" "))("the help of `skep %s` ends with examples", (name) => {
+  const command = programFor({} as CliContext).commands.find((one) => one.name() === name);
+  let help = "";
+  command.configureOutput({ writeOut: (text) => (help += text) }).outputHelp();
+  const lines = help.split("\n\nExamples:\n")[1].trimEnd().split("\n");
+  expect(lines.length).toBeGreaterThan(1);
+  expect(lines.filter((line) => !line.startsWith(`  skep ${name} `))).toEqual([]);
+  expect(lines.filter((line) => line.length > 80)).toEqual([]);
+});
+
 test.for([
   ["setting", "settings"],
   ["autoscal", "autoscale"],

@@ -6,6 +6,7 @@ import { CliError, EXIT } from "../base/exit.ts";
 import { type Choice, chooseEndpoint, type GlobalOptions } from "../connection/endpoint.ts";
 import { refuseWrongTarget } from "../connection/wrong-target.ts";
 import type { CliContext } from "../context/context.ts";
+import { exampleLines } from "./examples.ts";
 
 export type Register = (program: Command, context: CliContext) => void;
 
@@ -34,7 +35,13 @@ export function programWith(context: CliContext, commands: readonly Register[]):
         "\n5 accepted but not converged (of status: problems), 130 interrupted.\nWith --exit-code, 2 is: would change.",
     );
   for (const register of commands) register(program, context);
+  for (const command of program.commands) addExamples(command);
   return program.helpCommand(true);
+}
+
+function addExamples(command: Command): void {
+  const lines = exampleLines(command.name());
+  if (lines.length > 0) command.addHelpText("after", ["\nExamples:", ...lines].join("\n  "));
 }
 
 export function wordsOf(command: Command): readonly string[] {

@@ -2,6 +2,7 @@ import type { Argument, Command, Option } from "commander";
 import { EXIT } from "../../cli/base/exit.ts";
 import type { CliContext } from "../../cli/context/context.ts";
 import { defaultFolder } from "../../cli/local/command.ts";
+import { exampleLines } from "../../cli/program/examples.ts";
 import { HEADINGS } from "../../cli/program/help.ts";
 import { programFor } from "../../cli/program/program.ts";
 import { code, prose, table } from "./markdown.ts";
@@ -109,11 +110,13 @@ function sectionsOf(command: Command, parents: readonly string[]): readonly stri
   const words = [...parents, command.name()];
   const aliases = command.aliases().map((alias) => ` Alias: ${code(alias)}.`);
   const usage = `\`\`\`\n${words.join(" ")} ${command.usage()}\n\`\`\``;
+  const examples = parents.length === 1 ? exampleLines(command.name()) : [];
   return [
     `${"#".repeat(words.length)} ${words.join(" ")}`,
     `${prose(command.description()).replace(/\.?$/, ".")}${aliases.join("")}`,
     command.registeredArguments.length === 0 ? "" : usage,
     parametersOf(command),
+    examples.length === 0 ? "" : ["Examples:\n\n```", ...examples, "```"].join("\n"),
     ...listedIn(command).flatMap((below) => sectionsOf(below, words)),
   ].filter((paragraph) => paragraph !== "");
 }

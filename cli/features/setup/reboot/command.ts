@@ -23,7 +23,7 @@ export function registerReboot(node: Command, context: CliContext): void {
     .description(
       "Reboot nodes over ssh, one at a time. Tasks run elsewhere first; those with data stop " +
         "and wait for their node. It shows the expected gaps and asks, and stops at the first " +
-        "node that is not well afterwards. After Ctrl-C, run it again to finish.",
+        "node that is not healthy afterwards. After Ctrl-C, run it again to finish.",
     )
     .argument("[node...]", "ids or hostnames")
     .option("--all", "Take all nodes")

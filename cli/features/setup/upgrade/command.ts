@@ -25,13 +25,15 @@ export function registerUpgrade(program: Command, context: CliContext): void {
     .description(
       "Install this version of Skep over ssh: on the followers, the leader, and then the " +
         "workers. Containers keep running. It stops at the first node that " +
-        "is not well, and rolls back a package that does not start. Run it again to go on.",
+        "is not healthy, and rolls back a package that does not start. Run it again to go on.",
     )
     .argument("[machine...]", "[USER@]HOST[:PORT] of nodes whose address Skep can't guess")
     .addOption(packageOption())
     .option("--skip <node>", "Leave this node out; can be repeated", gather)
     .option("--backup <file>", "A new file for an unencrypted backup")
-    .addOption(parsed("--timeout <duration>", "How long a node may take to be well (default: 2m)"));
+    .addOption(
+      parsed("--timeout <duration>", "How long a node may take to be healthy (default: 2m)"),
+    );
   withLoginOptions(command)
     .option("--dry-run", "Check the machines and print the plan, and change nothing")
     .option("-y, --yes", "Don't ask")
