@@ -47,12 +47,12 @@ const VIEWS: Readonly<Record<string, View>> = {
     icon: "service",
     load: async () => (await import("./views/service.tsx")).ServiceView,
   },
-  routes: {
-    title: "Routes",
+  sites: {
+    title: "Sites",
     icon: "route",
     load: async () => (await import("./views/sites.tsx")).SitesView,
   },
-  sites: { title: "Routes", load: async () => (await import("./views/sites.tsx")).SitesView },
+  routes: { title: "Sites", load: async () => (await import("./views/sites.tsx")).SitesView },
   volumes: {
     title: "Volumes",
     icon: "volume",

@@ -9,7 +9,7 @@ export const VIEW_KEYS: Readonly<Record<string, readonly [path: string, name: st
   m: ["/nodes", "map of the nodes"],
   k: ["/stacks", "stacks"],
   s: ["/services", "services"],
-  h: ["/routes", "routes (HTTPS)"],
+  h: ["/sites", "sites (HTTPS)"],
   v: ["/volumes", "volumes"],
   c: ["/schedules", "schedules (cron)"],
   t: ["/timeline", "timeline"],

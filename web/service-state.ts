@@ -14,7 +14,7 @@ export type Tone = (typeof TONES)[number];
 export interface ServiceRow {
   readonly service: LiveService;
   readonly verdict: Verdict;
-  /** The verdict's state, like "Well" or "Starting". */
+  /** The verdict's state, like "Healthy" or "Starting". */
   readonly word: string;
   /** Says more than the word, like "canary" or "completed". */
   readonly note: string | undefined;
@@ -78,7 +78,7 @@ export function serviceRow(
   return {
     service,
     verdict,
-    word: state.charAt(0).toUpperCase() + state.slice(1),
+    word: state === "well" ? "Healthy" : state.charAt(0).toUpperCase() + state.slice(1),
     note: noteOf(service, verdict),
     tone: toneOf(verdict, problems),
     running: ready,

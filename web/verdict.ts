@@ -90,7 +90,7 @@ export function isOfNodes({ kind }: Pick<Problem, "kind">): boolean {
 
 /** Returns the path of the view that tells more about the problem. */
 export function pathOf({ kind, services, nodes }: Problem): string | undefined {
-  if (kind === "certificate" || kind === "edge") return "/routes";
+  if (kind === "certificate" || kind === "edge") return "/sites";
   if (["failed-backup", "restore-on-loss", "waiting-volume", "left-data"].includes(kind))
     return "/volumes";
   // Two nodes may have one name.

@@ -14,7 +14,10 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
     browser = await openBrowser();
     page = await browser.newPage();
     await page.goto(await server.start());
-    await page.getByRole("link", { name: "Routes" }).click();
+    await page
+      .getByRole("navigation", { name: "Views" })
+      .getByRole("link", { name: "Sites" })
+      .click();
     await page.getByText("6 routes").waitFor();
   });
   afterAll(async () => {
@@ -30,13 +33,13 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
     expect(await seriousProblems(page)).toEqual([]);
   });
 
-  test("are at their earlier address too", async () => {
-    await page.goto(`${server.origin}/sites`);
+  test("are at /routes too", async () => {
+    await page.goto(`${server.origin}/routes`);
     await page.getByText("6 routes").waitFor();
   });
 
   test("lead to the service, which links to its addresses", async () => {
-    await page.getByLabel("Find routes").fill("/api");
+    await page.getByLabel("Find sites").fill("/api");
     await expect.poll(rows).toEqual([expect.stringMatching(/5% to the canary.*Expires in 54 d/)]);
     expect((await rows())[0]).toMatch(/Only from 192.0.2.0\/24.*secret users.*100 requests in 10s/);
     await page.getByRole("link", { name: "shop_api", exact: true }).click();

@@ -120,8 +120,8 @@ function sentenceOf({ services, nodes }: Summary): string {
   const affected = services.filter((one) => !isWell(one)).length;
   if (affected === 0)
     return services.length === 1
-      ? "The service is well."
-      : `All ${formatCount(services.length, "service")} are well.`;
+      ? "The service is healthy."
+      : `All ${formatCount(services.length, "service")} are healthy.`;
   return `${affected} of ${formatCount(services.length, "service")} ${affected === 1 ? "is" : "are"} affected.`;
 }
 
@@ -143,7 +143,7 @@ function Totals({ summary }: { readonly summary: Summary }): JSX.Element {
   return (
     <Stats>
       <Count
-        name="Services well"
+        name="Healthy services"
         part={services.filter(isWell).length}
         whole={services.length}
         lack={worstTone(services.map(({ tone }) => tone))}

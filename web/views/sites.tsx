@@ -1,4 +1,4 @@
-/** `/routes` and `/sites` list the routes with their certificates, and the edges that serve them. */
+/** `/sites` and `/routes` list the sites' routes with their certificates, and the edges. */
 import type { JSX } from "preact";
 import type {
   EdgeStatus,
@@ -39,16 +39,16 @@ export function SitesView(): JSX.Element {
   const summary = `${formatCount(all.length, "route")}${troubleText(all.map(({ state }) => state))}`;
   return (
     <div class="view">
-      <PageHeader title="Routes" summary={all.length > 0 && summary}>
-        {all.length > 0 && <Search label="Find routes" placeholder="Host, path or service" />}
+      <PageHeader title="Sites" summary={all.length > 0 && summary}>
+        {all.length > 0 && <Search label="Find sites" placeholder="Host, path or service" />}
       </PageHeader>
       <ProblemsNow kinds={["certificate", "edge"]} />
       {value === undefined ? (
-        <Unanswered what="The routes" problem={problem} />
+        <Unanswered what="The sites" problem={problem} />
       ) : all.length === 0 ? (
         <Empty
           icon="route"
-          title="No routes yet"
+          title="No sites yet"
           command="docker service create --name web --label skep.http=web.localhost:80 nginx"
         >
           A service with the label skep.http is served over HTTPS, with a certificate.
@@ -73,10 +73,10 @@ function Report({ report }: { readonly report: HttpReport }): JSX.Element {
       ))}
       <Card flush>
         {rows.length === 0 ? (
-          <Empty title="No route matches" />
+          <Empty title="No site matches" />
         ) : (
           <Table
-            caption="Routes"
+            caption="Sites"
             class="listing routes"
             columns={[
               "Address",

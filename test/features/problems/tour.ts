@@ -19,7 +19,7 @@ const VIEWS = {
   stack: "/stacks/blog",
   node: "/nodes/host-2",
   volumes: "/volumes",
-  routes: "/routes",
+  sites: "/sites",
   schedules: "/schedules",
   logs: "/logs/blog_feeds",
   usage: "/usage",

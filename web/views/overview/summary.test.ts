@@ -23,9 +23,9 @@ function summary(tasks, problems = []) {
 test("healthy stacks are in the order of their names, before the services without a stack", () => {
   const { stacks, nodes } = summary(tasks);
   expect(stacks.map(({ name, word }) => `${name} ${word}`)).toEqual([
-    "mail Well",
-    "shop Well",
-    " Well",
+    "mail Healthy",
+    "shop Healthy",
+    " Healthy",
   ]);
   expect(nodes).toMatchObject([{ word: "Ready", tasks: 4 }]);
 });

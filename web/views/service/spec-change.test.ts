@@ -65,7 +65,7 @@ test.each<[Partial<ServiceSpec>, string]>([
       Labels: { "skep.update.canary": "10%", "skep.update.canary.wait": "10m" },
     },
     "Replaces 4 tasks, 2 at a time, 10 s apart. New tasks start before old ones stop. " +
-      "10% get it first, as a canary; the others wait until it has run well for 10m. " +
+      "10% get it first, as a canary; the others wait until it has been healthy for 10m. " +
       "If a new task fails, all go back to the version before.",
   ],
   [

@@ -109,6 +109,7 @@ function canaryOf(labels: Readonly<Record<string, string>>): string {
   if (size === undefined) return "";
   const wait = labels[LABELS.updateCanaryWait.name];
   const first = size === "1" ? "One task gets" : `${size}${size.endsWith("%") ? "" : " tasks"} get`;
-  const then = wait === undefined ? "until you promote it" : `until it has run well for ${wait}`;
+  const then =
+    wait === undefined ? "until you promote it" : `until it has been healthy for ${wait}`;
   return `${first} it first, as a canary; the others wait ${then}.`;
 }
