@@ -1,6 +1,6 @@
 /** Finds the backups of volumes and of the cluster that fail, hang, don't run or have shrunk. */
 
-import type { VolumeBackup } from "../../../shared/domain/objects.ts";
+import type { Node, VolumeBackup } from "../../../shared/domain/objects.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import {
@@ -13,10 +13,10 @@ import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
+import type { ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
 import { backupOf } from "../cluster-backups/record.ts";
 import { overdueMs } from "../volume-backups/due.ts";
-import { endedWithHome } from "../volume-backups/jobs.ts";
 import { type ShadowedFolder, shadowedFolders } from "../volume-backups/left-out.ts";
 import type { BackupsView } from "../volume-backups/listings.ts";
 import type { CopiesView } from "../volume-copies/copies-loop.ts";
@@ -36,6 +36,7 @@ const OVERDUE_MS = 3_600_000;
 /** These count from the node's report. */
 const STALL_MS = 150_000;
 const SILENT_PATH_MS = 20_000;
+const SAME_MOMENT_MS = 5_000;
 
 export function backupFindings(
   scene: Scene,
@@ -206,11 +207,13 @@ function stallFindings(
   );
 }
 
-/** One run that has ended with its node belongs to that node's problem. A second one does not. */
-function errorOf({ outcome }: VolumeBackup): string {
-  const { failures = 0, error = "" } = outcome ?? {};
-  if (failures === 0 || (failures === 1 && endedWithHome(error))) return "";
-  return error || "no reason given";
+/** A first failure at the moment of a node's loss is part of that problem, until the retry. */
+function errorOf(tx: ReadTx, { outcome }: VolumeBackup): string {
+  if (outcome === undefined || outcome.failures === 0) return "";
+  const isLostThen = ({ downSinceMs = 0 }: Node): boolean =>
+    Math.abs(outcome.endedMs - downSinceMs) < SAME_MOMENT_MS;
+  const isFirst = outcome.failures === 1 && outcome.retryMs !== undefined;
+  return isFirst && [...tx.all("node")].some(isLostThen) ? "" : outcome.error || "no reason given";
 }
 
 /** @param stalled the aliases of the volumes whose present run has a problem */
@@ -221,7 +224,7 @@ function failureFindings(
 ): readonly Finding[] {
   const failing = all.filter((record) => {
     if (record.schedule === "" || stalled.has(`backup ${record.id}`)) return false;
-    if (errorOf(record) !== "") return true;
+    if (errorOf(tx, record) !== "") return true;
     // The problem of a lost node says that its volumes are out of reach.
     const home = tx.get("volumeHome", record.id);
     const isUp = home?.used === true && tx.get("node", home.nodeId)?.status.state === "ready";
@@ -231,10 +234,10 @@ function failureFindings(
   const gist = (record: VolumeBackup): string =>
     record.id === CLUSTER_REPOSITORY
       ? record.id
-      : keyFor(ownerOfVolume(tx, record.id), gistOf(errorOf(record).replaceAll(record.id, "")));
+      : keyFor(ownerOfVolume(tx, record.id), gistOf(errorOf(tx, record).replaceAll(record.id, "")));
   return [...groupBy(failing, gist)].map(([key, records]): Finding => {
     const first = records[0] as VolumeBackup;
-    const error = errorOf(first);
+    const error = errorOf(tx, first);
     const names = namesOf(records.map(nameOf));
     const homes = new Set(records.flatMap(({ id }) => tx.get("volumeHome", id)?.nodeId ?? []));
     return {

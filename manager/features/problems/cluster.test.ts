@@ -184,16 +184,18 @@ describe("a disk", () => {
 });
 
 test.each([
-  [1, []],
-  [2, ["The backup of data has failed"]],
-])("%i backups in a row have ended with their node", async (failures, titles) => {
+  ["the first one, with a node's loss", 1, 0, 0],
+  ["the second one", 2, 0, 1],
+  ["the first one, a minute before the loss", 1, 60_000, 1],
+])("a failed backup has a problem of its own, or not: %s", async (_, failures, earlyMs, count) => {
   const cluster = await ProblemCluster.withManagers();
-  const sinceMs = cluster.clock.now();
-  const outcome = { runId: "r", endedMs: sinceMs, failures, error: "its home c is down" };
-  const record = { id: "data", meta: META, schedule: "*/5 * * * * (UTC)", sinceMs, outcome };
+  await cluster.setState("d", "down");
+  const endedMs = cluster.clock.now() - earlyMs;
+  const outcome = { runId: "r", endedMs, failures, error: "stopped", retryMs: endedMs + 60_000 };
+  const record = { id: "data", meta: META, schedule: "0 3 * * * (UTC)", sinceMs: endedMs, outcome };
   await cluster.store.update((tx) => tx.create("volumeBackup", record));
   await cluster.run(15);
-  expect(cluster.problems().map(({ title }) => title)).toEqual(titles);
+  expect(cluster.problems().filter(({ kind }) => kind === "failed-backup")).toHaveLength(count);
 });
 
 test("a failed backup shows its command's output only as evidence, until one succeeds", async () => {

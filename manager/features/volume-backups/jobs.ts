@@ -196,11 +196,6 @@ export function homeObstacle(tx: ReadTx, job: BackupJob): string | undefined {
   return node.status.state === "down" ? `its home ${hostnameOf(node)} is down` : undefined;
 }
 
-/** True if a run has failed because its node went down. */
-export function endedWithHome(error: string): boolean {
-  return /^its home \S+ is down$/.test(error);
-}
-
 /** The snapshot of an outdated copy would count as the newest one, and push out those with newer data. */
 function refuseOutdated(tx: ReadTx, { service, task, homes }: BackupJob): void {
   const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
