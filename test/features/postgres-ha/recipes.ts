@@ -45,6 +45,9 @@ const lostSlot: Step = async (db) => {
   };
   const pid = await asAdmin(standbys[0], "SELECT pid FROM pg_stat_wal_receiver");
   await inside(standbys[0], "bash", "-c", `kill -STOP ${pid}`);
+  // wal_sender_timeout would do this long before a real limit is reached. A sender whose socket is
+  // full can't end, and would block the checkpoint.
+  await slot("pg_terminate_backend(active_pid, 10000)");
   await configure("SET max_slot_wal_keep_size = 16");
   await eventually("the slot has been invalidated", SETTLE_MS, async () => {
     await asAdmin(
