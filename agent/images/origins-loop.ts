@@ -1,5 +1,6 @@
 /** Follows the engine's events, and keeps the origins of its images in a file. */
 
+import type { IncomingMessage } from "node:http";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -40,6 +41,8 @@ export interface OriginsOptions {
 }
 
 const RETRY_MS = 1_000;
+/** The header `Date` has whole seconds. */
+const DATE_STEP_MS = 1_000;
 /** An engine that is busy with images may never list them between two events. */
 const MOST_LISTS = 3;
 const FILTERS = JSON.stringify({ type: ["image", "container"], event: IMAGE_ACTIONS });
@@ -149,12 +152,21 @@ export class Origins {
     const nowMs = this.#options.clock.now();
     // A clock that was set back must not hide events.
     const afterMs = cursorMs > nowMs + RETRY_MS ? 0 : cursorMs;
-    const since = Math.max(1, Math.floor(Math.min(afterMs, nowMs) / 1_000));
     // With `until`, Podman stops before it has read its whole log.
     const isPodman = await engine.isPodman(this.#end.signal);
-    const end = isPodman ? { stream: false } : { until: (nowMs / 1_000).toFixed(3) };
-    const query = { filters: FILTERS, since, ...end };
-    const response = await engine.stream("GET", "/events", { query }, this.#end.signal);
+    const eventsUntil = (untilMs: number): Promise<IncomingMessage> => {
+      const since = Math.max(1, Math.floor(Math.min(afterMs, untilMs) / 1_000));
+      const end = isPodman ? { stream: false } : { until: (untilMs / 1_000).toFixed(3) };
+      const query = { filters: FILTERS, since, ...end };
+      return engine.stream("GET", "/events", { query }, this.#end.signal);
+    };
+    let response = await eventsUntil(nowMs);
+    // An engine whose clock is behind would hold the answer until it reaches that time.
+    const engineMs = Date.parse(response.headers.date ?? "") + DATE_STEP_MS;
+    if (engineMs < nowMs) {
+      response.destroy();
+      response = await eventsUntil(engineMs);
+    }
     for await (const event of jsonLines<EngineImageEvent>(response)) this.#note(event);
     for (const atMs of this.#pending.keys()) {
       if (atMs <= afterMs || atMs === cursorMs) this.#pending.delete(atMs);

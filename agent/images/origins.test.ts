@@ -15,10 +15,13 @@ let folder: string;
 /** What an engine with containerd's store remembers. Its live stream stays silent. */
 let events: object[];
 let timeMs: number;
+/** Of the engine's clock. */
+let behindMs: number;
 
 beforeEach(() => {
   folder = tempFolder();
   events = [];
+  behindMs = 0;
   timeMs = Date.now() - 60_000;
 });
 
@@ -30,10 +33,13 @@ function happens(Action: string, id: string, name = id): void {
 const engine = {
   isPodman: async () => false,
   call: async (_method: string, path: string) => (path === "/images/json" ? [IMAGE] : IMAGE),
-  stream: async (_method: string, _path: string, { query }: EngineRequest) =>
-    query?.["until"] === undefined
-      ? new PassThrough()
-      : Readable.from(events.map((event) => Buffer.from(`${JSON.stringify(event)}\n`))),
+  async stream(_method: string, _path: string, { query }: EngineRequest) {
+    const nowMs = Date.now() - behindMs;
+    const ends = Number(query?.["until"]) * 1_000 <= nowMs + 1_000;
+    const lines = events.map((event) => Buffer.from(`${JSON.stringify(event)}\n`));
+    const headers = { date: new Date(nowMs).toUTCString() };
+    return Object.assign(ends ? Readable.from(lines) : new PassThrough(), { headers });
+  },
 } as unknown as EngineClient;
 
 async function originAfterStart(): Promise<string | undefined> {
@@ -55,6 +61,13 @@ test("an origin outlives skepd and the engine's memory, and later events still c
   expect(await originAfterStart()).toBe("built");
   happens("push", "team/shop:7");
   expect(await originAfterStart()).toBe("pushed");
+});
+
+test("an engine whose clock is behind does not hold up the answer", async () => {
+  behindMs = 30_000;
+  happens("create", ID);
+  happens("tag", ID, "team/shop:7");
+  expect(await originAfterStart()).toBe("built");
 });
 
 test.each(["", "{", '{"names":7}'])(
