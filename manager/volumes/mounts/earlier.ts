@@ -85,7 +85,12 @@ interface Succession {
 /** A new service takes the place of the last one that wrote the same path, if that one is gone. */
 function inherited(succession: Succession): readonly MountRecord[] {
   const { heir, gone, replaced } = succession;
-  const atItsPaths = writtenPaths(heir).flatMap((path) => inheritedAt(succession, path));
+  // A mount that has become read-only keeps its record, also through a rename.
+  const read = storagesOf(heir).filter((storage) =>
+    gone.some((record) => record.target === storage.target && sharesData(record, storage)),
+  );
+  const paths = new Set([...writtenPaths(heir), ...read.map(({ target }) => target)]);
+  const atItsPaths = [...paths].flatMap((path) => inheritedAt(succession, path));
   const predecessors = [
     ...atItsPaths.map((record) => record.service),
     ...replaced.filter((one) => programIn(one) === programIn(heir)).map(({ spec }) => spec.Name),

@@ -126,6 +126,7 @@ test.each([
   ["edit-volumes: write, drop-mount, drop-mount", "harmless harmful"],
   ["edit-volumes: write, drop-everywhere", "harmful"],
   ["edit-volumes: write, rename-one-writer", "harmless harmless"],
+  ["edit-volumes: write away 6, read-only, rename-and-prune home 9, add-mount away 4, rename-everywhere home 7", "harmless harmless harmless harmful"],
   // Empty volumes, and one that the old task fills as it ends.
   ["edit-volumes: rename-everywhere, add-mount, roll-back", "harmless harmless harmless"],
   ["edit-volumes: with-last-write, with-new-leader, other-source a 2", "harmful"],
