@@ -4,7 +4,7 @@ import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/ob
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
-import { overlap } from "../../../shared/domain/volumes/folders.ts";
+import { isAtOrIn, overlap } from "../../../shared/domain/volumes/folders.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -107,9 +107,8 @@ function hasMovedVolume(
   if (isAtVolume(service, record)) return false;
   if (then === undefined) return named.length > 0;
   const fresh = (now ?? named).filter((path) => !then.includes(path));
-  return fresh.some(
-    (path) => then.includes(target) || (overlap(path, target) && !had.includes(path)),
-  );
+  const wasInDropped = then.some((path) => isAtOrIn(target, path) && !now?.includes(path));
+  return fresh.some((path) => wasInDropped || (overlap(path, target) && !had.includes(path)));
 }
 
 function isBetween(path: string, outer: string, inner: string): boolean {

@@ -175,6 +175,7 @@ describe("an image's VOLUME", () => {
   test.each([
     ["moves", [], ["/data"], ["/srv/data"]],
     ["moves away from the volume", ["data:/pg"], ["/pg"], ["/bitnami"]],
+    ["moves away from above the volume", ["data:/pg/data"], ["/pg"], ["/bitnami"]],
     ["moves out of the volume", ["data:/pg/data"], ["/pg/data"], ["/pg"]],
     ["hides a part of the volume", ["data:/pg"], [], ["/pg/data"]],
   ])("that %s is guarded", async (_name, mounts, first, second) => {
@@ -196,6 +197,13 @@ describe("an image's VOLUME", () => {
     expect((await up("/pg", "pg:3", ["/cache", "/pg"])).refused).toBe("");
     expect((await up("/srv", "pg:4", ["/cache", "/srv"])).refused).toBe("");
     expect(shop.problems()).toEqual([]);
+  });
+
+  test("that is added is not guarded while the one above the data stays", async () => {
+    const shop = await openShop();
+    await shop.up([app("db", ["data:/pg/data"])], { paths: ["/pg"] });
+    const next = [app("db", ["data:/pg/data"], { Image: "pg:2" })];
+    expect((await shop.up(next, { paths: ["/pg", "/cache"], guard: "refuse" })).refused).toBe("");
   });
 
   test("that has moved is found again by a mount at its new path", async () => {

@@ -93,6 +93,9 @@ test.each([
   // An earlier image's VOLUME, and a rename beside a run.
   ["up-folder: image home 2, image home 7, rename-source, accept-data, image a 6", ["left-data"]],
   ["up-image: stop, run away 0 1.5, rename-service", ["left-data"]],
+  // The data are mounted below the earlier image's VOLUME.
+  ["up-volume: image a 2, accept-data, image away 3", ["left-data"]],
+  ["up-after-compose: renew away 3, image a 2, accept-data b, image away 3", ["left-data"]],
   // An edit that only looks like the way back.
   ["up-volume: image c 6, target away 0", ["left-data"]],
   ["up-laptop: target b 9, rename-source away 11, source home 5", ["left-data"]],
