@@ -50,7 +50,7 @@ async function deploy(world: World, hasDatabase: boolean, takesOver: boolean): P
   const deploys = [world.deployShop(1), ...(hasDatabase ? [world.deployDatabase()] : [])];
   for (const result of await Promise.all(deploys)) succeeded(result);
   await world.skep("settings", "set", "metrics-port", "on");
-  const result = await world.deployMonitoring();
+  const result = await world.deployMonitoring(...(takesOver ? ["--yes"] : []));
   world.run.note(result.stdout + result.stderr);
   succeeded(result);
   await world.attempt("each Prometheus watches", () => world.watches());
