@@ -72,6 +72,13 @@ export function refusal(message: string): ClusterError {
   return new ClusterError("FAILED_PRECONDITION", message);
 }
 
+/** Says how to stop a container that is in the way. A Swarm would restart one that a person stops. */
+export function stopAdvice({ swarmService }: VolumeUser): string {
+  return swarmService === undefined
+    ? "Stop it"
+    : `A Docker Swarm runs it. Scale ${swarmService} to 0 there`;
+}
+
 export class VolumeStore {
   readonly #volumes: RuntimeVolumes;
   readonly records: Records;
@@ -165,7 +172,8 @@ export class VolumeStore {
       await this.open(volume, "", signal);
     for (const name of copy === undefined ? [volume] : [volume, copy.name]) {
       const user = (await this.users(name, signal)).find(({ isTask }) => !isTask);
-      if (user !== undefined) throw refusal(`${user.title} runs with volume ${name}. Stop it`);
+      if (user !== undefined)
+        throw refusal(`${user.title} runs with volume ${name}. ${stopAdvice(user)}`);
     }
   }
 
@@ -415,7 +423,8 @@ export class VolumeStore {
 
   async #requireUnused(name: string, signal: AbortSignal): Promise<void> {
     const [user] = await this.#volumes.users(name, signal);
-    if (user !== undefined) throw refusal(`${user.title} still runs with volume ${name}. Stop it`);
+    if (user !== undefined)
+      throw refusal(`${user.title} still runs with volume ${name}. ${stopAdvice(user)}`);
   }
 
   /** Docker's creation time of a volume, and so its identity, changes when its folder goes or comes. */

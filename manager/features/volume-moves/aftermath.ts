@@ -1,7 +1,6 @@
 /** Decides the steps that follow when a move has changed the homes, or has been given up. */
 
 import type { MoveStep, Task, VolumeMove } from "../../../shared/domain/objects.ts";
-import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -15,7 +14,7 @@ import { binds, isAt } from "../../volumes/home.ts";
 import { KEEP_MS } from "../../volumes/moving.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import type { MoveFacts } from "./facts.ts";
-import { isActive, tasksOf } from "./group.ts";
+import { awaitsSwarm, isActive, tasksOf } from "./group.ts";
 import { become, STALL_MS, type Verdict, wait, write } from "./steps.ts";
 import { copiesLeftBy, namesOf } from "./transfers.ts";
 
@@ -80,11 +79,6 @@ export function lateTaskOf(view: VolumeView, move: VolumeMove): Task | undefined
       [undefined, "out"].includes(view.service(serviceId)?.migration?.heading),
     )
     .find((task) => !lacksAnother(task) && !awaitsSwarm(task));
-}
-
-function awaitsSwarm({ status }: Task): boolean {
-  const reason = reasonOf(status);
-  return reason?.kind === "leftover-writer" && reason.swarmService !== undefined;
 }
 
 function starting(facts: MoveFacts): Verdict {

@@ -33,7 +33,14 @@ import { binds, isAt, isReachable } from "../../volumes/home.ts";
 import { mayTouch } from "../../volumes/owner.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
-import { folderObstacle, groupOf, sharersOf, sharingObstacle, tasksOf } from "./group.ts";
+import {
+  folderObstacle,
+  groupOf,
+  sharersOf,
+  sharingObstacle,
+  swarmObstacle,
+  tasksOf,
+} from "./group.ts";
 import { agentObstacle, arrivalsOf, chooseTarget, targetObstacle } from "./target.ts";
 import { namesOf } from "./transfers.ts";
 
@@ -216,7 +223,9 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     // No task runs with a volume that a recovered cluster awaits, unless its node has come back.
     const isIdle = view.awaited.has(name) && !tasksOf(view, [name]).some(isLive);
     const obstacle =
-      returnObstacle(view, move, name) ?? (isIdle ? undefined : sharingObstacle(view, name));
+      returnObstacle(view, move, name) ??
+      swarmObstacle(view, name, move.targetId) ??
+      (isIdle ? undefined : sharingObstacle(view, name));
     if (obstacle !== undefined) return obstacle;
     if (home === undefined || hasOtherData(volume)) continue;
     const dispute = disputeAdvice(view, [name]);

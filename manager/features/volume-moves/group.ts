@@ -5,11 +5,12 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
+import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { type LocalVolume, localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
-import type { TaskId } from "../../../shared/util/ids.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { changeSince } from "../../orchestrator/dirty.ts";
 import { ANY_NODE } from "../../orchestrator/new-task.ts";
@@ -41,6 +42,12 @@ export interface Group {
 
 export function isActive(task: Task): boolean {
   return isWanted(task) && !isTerminal(task.status.state);
+}
+
+/** True if the task's node says that a Docker Swarm runs a container with the task's volume. */
+export function awaitsSwarm({ status }: Task): boolean {
+  const reason = reasonOf(status);
+  return reason?.kind === "leftover-writer" && reason.swarmService !== undefined;
 }
 
 /** The tasks that mount one of these volumes, each one once. */
@@ -155,6 +162,23 @@ export function sharingObstacle(view: VolumeView, name: string): string | undefi
     `${shownTask(view, away, slotName(away))} runs on ${hostnameOf(node)} with another volume ${name} than ` +
     `that of ${home.hostname}; stop it first`
   );
+}
+
+/**
+ * A restored cluster may not know that a service has gone back to a Swarm, but its waiting task
+ * does. With other data on another node, that task would start beside the Swarm's.
+ */
+export function swarmObstacle(
+  view: VolumeView,
+  name: string,
+  targetId: NodeId,
+): string | undefined {
+  const waiting = tasksOf(view, [name])
+    .filter(({ nodeId }) => nodeId !== targetId && isReachable(view.nodeOf(nodeId)))
+    .find((task) => isActive(task) && awaitsSwarm(task));
+  if (waiting === undefined) return undefined;
+  const service = shown(view, "service", waiting.serviceName);
+  return `a Docker Swarm runs ${service} with ${name}; run \`skep migrate back ${service}\`, or scale it to 0 there`;
 }
 
 /** Says why the group's tasks can't leave their node. */

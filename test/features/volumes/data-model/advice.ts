@@ -89,6 +89,16 @@ function stopOwnContainer(operator: Operator, text: string): boolean {
   return machine.others.delete("visitor");
 }
 
+/** A node refuses to replace a volume with which the Swarm runs, and says how to stop that. */
+async function stopSwarm(operator: Operator, text: string): Promise<boolean> {
+  const { swarm } = operator.terminal;
+  if (swarm?.isWanted !== true || !text.includes(`Scale ${SERVICE} to 0 there`)) return false;
+  operator.transcript.push(`docker service scale ${SERVICE}=0   # in the Swarm`);
+  swarm.spec = { ...swarm.spec, Mode: { Replicated: { Replicas: 0 } } };
+  await operator.cluster.run(1);
+  return true;
+}
+
 /** Returns the task's error, and the command that it leads to, once nothing happens any more. */
 async function awaitAdvice(operator: Operator): Promise<[string, string | undefined] | undefined> {
   let reason = await watch(operator);
@@ -126,7 +136,8 @@ export async function followAdvice(operator: Operator): Promise<void> {
     const [reason, line] = wait;
     if (!line) return ledger.violate("advice", "a task waits without advice", reason);
     failure = await failureOf(operator, line);
-    if (failure === undefined || !stopOwnContainer(operator, failure)) break;
+    if (failure === undefined) break;
+    if (!stopOwnContainer(operator, failure) && !(await stopSwarm(operator, failure))) break;
     // A part of the line may have done its work.
     wait = (await awaitAdvice(operator)) ?? wait;
   }

@@ -31,6 +31,7 @@ test.each([
   "plain: move a, backup-cluster, stack-rm, prune, restore-cluster",
   "two-volumes: clients, backup-cluster, move a, stack-rm, restore-cluster",
   "swarm: migrate-move, backup-cluster, move away, migrate-back, restore-cluster",
+  "swarm: migrate-move, backup, scale home 0, backup-cluster, scale home 1, backup, migrate-back a 1, restore-cluster, restore away 4, restore-cluster, scale home 1",
   "plain: move away, backup-cluster, backup, restore-cluster, off",
   "plain: backup, destroy home 0 0, move away 0 4",
   "plain: move c, stack-rm, prune c, drain c, deploy",
@@ -51,6 +52,20 @@ test.each([
   const failure = await play(sequence, { onActed: (step) => acted.push(step) });
   expect(failure && formatFailure(failure)).toBeUndefined();
   expect(acted).toEqual(sequence.steps);
+});
+
+test("a restored cluster refuses to restore elsewhere a volume with which the Swarm runs", async () => {
+  const text =
+    "swarm: migrate-move, backup, backup-cluster, migrate-back a 1, restore-cluster, restore away 4";
+  let transcript: readonly string[] = [];
+  const onEnd = (operator: Operator): void => {
+    transcript = operator.transcript;
+  };
+  const failure = await play(parseSequence(text), { onEnd });
+  expect(failure && formatFailure(failure)).toBeUndefined();
+  expect(transcript.find((line) => line.startsWith("skep volume restore"))).toMatch(
+    /exit 1: .*a Docker Swarm runs shop_db with data; run `skep migrate back shop_db`/,
+  );
 });
 
 test.each([
@@ -129,7 +144,10 @@ test.each([
   ["edit-volumes: write, drop-mount, drop-mount", "harmless harmful"],
   ["edit-volumes: write, drop-everywhere", "harmful"],
   ["edit-volumes: write, rename-one-writer", "harmless harmless"],
-  ["edit-volumes: write away 6, read-only, rename-and-prune home 9, add-mount away 4, rename-everywhere home 7", "harmless harmless harmless harmful"],
+  [
+    "edit-volumes: write away 6, read-only, rename-and-prune home 9, add-mount away 4, rename-everywhere home 7",
+    "harmless harmless harmless harmful",
+  ],
   // Empty volumes, and one that the old task fills as it ends.
   ["edit-volumes: rename-everywhere, add-mount, roll-back", "harmless harmless harmless"],
   ["edit-volumes: with-last-write, with-new-leader, other-source a 2", "harmful"],
