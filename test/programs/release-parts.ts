@@ -45,7 +45,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "deploy-sequences": { args: [], minutes: 20 },
     "deploy-over-ssh": { args: [], minutes: 4 },
     "deploy-races": { args: seeded, minutes: 8 },
-    "postgres-ha": { args: [], minutes: 40 },
+    "postgres-ha": { args: [], minutes: 55 },
     daily: { args: [], minutes: 10 },
     teams: { args: [], minutes: 8 },
     "team-sequences": { args: [], minutes: 6 },
