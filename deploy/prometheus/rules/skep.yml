@@ -250,14 +250,14 @@ groups:
           or sum by (service) (rate(skep_http_requests_total{code="5xx"}[5m]))
           / sum by (service) (rate(skep_http_requests_total[5m])) >= 0
 
-      # A window remembers errors after their end, so the alert also ends as soon as all requests
-      # between two scrapes have succeeded. A site may fail while its database waits for a reboot.
+      # A window remembers errors after their end, so the alert also ends if all requests of the last
+      # scrape that had any have succeeded. A site may fail while its database waits for a reboot.
       - alert: SkepSiteErrors
         expr: >-
           skep:http_error_ratio > 0.05
           and sum by (service) (increase(skep_http_requests_total{code="5xx"}[5m])) >= 3
-          unless (sum by (service) (irate(skep_http_requests_total{code="5xx"}[5m])) == 0
-            and sum by (service) (irate(skep_http_requests_total[5m])) > 0)
+          unless last_over_time((sum by (service) (irate(skep_http_requests_total{code="5xx"}[5m]))
+            and sum by (service) (irate(skep_http_requests_total[5m])) > 0)[5m:5s]) == 0
           unless on () skep:node_rebooting
         for: 45s
         labels: { severity: critical }

@@ -30,6 +30,18 @@ tests:
       - { eval_time: 11m, alertname: SkepSiteErrors, exp_alerts: [] }
       - { eval_time: 13m, alertname: SkepSiteErrors, exp_alerts: [] }
 
+  - name: a site that has recovered stays silent when its visitors leave
+    interval: 15s
+    input_series:
+      - series: skep_http_requests_total{service="web",code="2xx"}
+        values: 0x28 15 30x30
+      - series: skep_http_requests_total{service="web",code="5xx"}
+        values: 0x20 15+15x7 120x31
+    alert_rule_test:
+      - { eval_time: 7m30s, alertname: SkepSiteErrors, exp_alerts: [] }
+      - { eval_time: 9m, alertname: SkepSiteErrors, exp_alerts: [] }
+      - { eval_time: 11m, alertname: SkepSiteErrors, exp_alerts: [] }
+
   - name: a gap of 30 s, and a single error, wake nobody
     interval: 15s
     input_series:
