@@ -4,7 +4,7 @@ import type { NetworkId } from "../../shared/util/ids.ts";
 import { ip, ips, subnet } from "../../test/lib/network-values.ts";
 import { bridgeName, vxlanName } from "./kernel/names.ts";
 import type { OverlayNetwork } from "./model.ts";
-import { overlaysOf, SegmentIndex } from "./segments.ts";
+import { isOutdated, overlaysOf, SegmentIndex } from "./segments.ts";
 
 const ID = "abcdefghijklmnopqrstuvwxy" as NetworkId;
 const PLAIN: OverlayNetwork = {
@@ -66,4 +66,11 @@ test("groups a peer's addresses by segment", () => {
     { overlayId: `${ID}.2`, addresses: ["10.2.0.3", "fd00:2::3"] },
   ]);
   expect(places.split("plain", addresses)).toEqual([{ overlayId: "plain", addresses }]);
+});
+
+test("a bridge is outdated once its host has another address in one of its subnets", () => {
+  const own = { subnet: subnet("fd00:9::/64"), gateway: ip("fd00:9::2") };
+  const earlier = { ...PLAIN.subnets[0], gateway: ip("10.1.0.8") };
+  expect(isOutdated([...PLAIN.subnets, own], WIDE)).toBe(false);
+  expect(isOutdated([earlier], PLAIN)).toBe(true);
 });

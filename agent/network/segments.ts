@@ -39,6 +39,16 @@ export function overlaysOf(network: OverlayNetwork): readonly Overlay[] {
   }));
 }
 
+/** True for a bridge from before the host has left the network, and got other addresses in it. */
+export function isOutdated(
+  bridge: readonly NetworkSubnet[],
+  network: OverlayNetwork | undefined,
+): boolean {
+  return bridge.some(({ subnet, gateway }) =>
+    network?.subnets.some((one) => one.subnet === subnet && one.gateway !== gateway),
+  );
+}
+
 export class SegmentIndex {
   /** Only networks with several segments. */
   readonly #cut: ReadonlyMap<string, readonly (readonly NetworkSubnet[])[]>;

@@ -20,7 +20,7 @@ import type { NetworkChange, NetworkModel } from "../model.ts";
 import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../network.ts";
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
 import { checksVirtualAddress } from "../own-service.ts";
-import { SegmentIndex } from "../segments.ts";
+import { isOutdated, SegmentIndex } from "../segments.ts";
 import { Tunnels, type TunnelsOptions } from "../tunnel/tunnel-loop.ts";
 import { Withdrawals } from "../withdrawals-loop.ts";
 import { NetCommands } from "./commands/commands-driver.ts";
@@ -226,11 +226,13 @@ export class KernelNetwork implements NodeNetwork {
 
   /** Leaves out the addresses whose overlay no pass has applied yet. */
   #endpointsInForce(wanted: readonly TaskAddresses[]): readonly Endpoint[] {
-    const segments = new SegmentIndex(this.#options.model.networks());
+    const { model } = this.#options;
+    const segments = new SegmentIndex(model.networks());
     return wanted.flatMap(({ networkId, addresses }) => {
       const overlayId = segments.overlayId(networkId, addresses);
       const overlay = this.#pass.inForce.overlays.find(({ id }) => id === overlayId);
-      if (overlay === undefined) return [];
+      // A container would keep the engine from replacing an outdated bridge.
+      if (!overlay || isOutdated(overlay.subnets, model.network(networkId))) return [];
       return { overlay, addresses, isKept: this.#overlays.isKept(overlay.id) };
     });
   }
