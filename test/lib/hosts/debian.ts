@@ -22,7 +22,8 @@ mirror() {
     sed -n 's/^Debian //p' | head -n 1
 }
 mirror=$(mirror)
-[ -n "$mirror" ] || { apt-get -qq update >&2; mirror=$(mirror); }
+# Roots are built side by side, and apt does not wait for its own lock.
+[ -n "$mirror" ] || { flock /var/lib/apt apt-get -qq update >&2; mirror=$(mirror); }
 [ -n "$mirror" ] || { echo 'apt knows no mirror of Debian' >&2; exit 1; }
 `;
 
