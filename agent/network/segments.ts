@@ -41,8 +41,8 @@ export function overlaysOf(network: OverlayNetwork): readonly Overlay[] {
 
 /** True for a bridge from before the host has left the network, and got other addresses in it. */
 export function isOutdated(
-  bridge: readonly NetworkSubnet[],
-  network: OverlayNetwork | undefined,
+  bridge: readonly { readonly subnet: string; readonly gateway: string }[],
+  network: Pick<OverlayNetwork, "subnets"> | undefined,
 ): boolean {
   return bridge.some(({ subnet, gateway }) =>
     network?.subnets.some((one) => one.subnet === subnet && one.gateway !== gateway),

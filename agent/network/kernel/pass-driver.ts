@@ -176,7 +176,8 @@ export class DataPlanePass {
 
     const transient = [...failures.overlays, ...failures.services, ...this.#failedTasks.values()];
     this.#options.onApplied();
-    troubles.set([...leftOut, ...host.leftOut], [...this.#refused.values(), ...transient]);
+    const skipped = [...leftOut, ...overlays.leftOut, ...host.leftOut];
+    troubles.set(skipped, [...this.#refused.values(), ...transient]);
     if (!isEngineAway) await this.#removeUnwanted(plans, topology, verify, signal);
     if (isEngineAway || transient.length > 0) this.#options.lookAgain("other", AGAIN_MS);
     return { isWhole, isSettled: owned && this.#refused.size === 0 && leftOut.length === 0 };

@@ -3,6 +3,9 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { NetworkDiagnosis } from "../network.ts";
 import type { LeftOut } from "../parse-rows.ts";
+import { isOutdated } from "../segments.ts";
+import type { BridgeNetwork } from "./overlay/engine-network.ts";
+import type { OverlayPlan } from "./overlay/plan-overlay.ts";
 
 /** Other nodes could cause warnings without end. */
 const MOST_WARNINGS = 1_000;
@@ -57,4 +60,14 @@ export function networkLeftOut(
   why: string,
 ): LeftOut {
   return { row: `network ${name}`, why, harmed: networkId };
+}
+
+/** The host sends from its bridge's first address. Other nodes don't answer an earlier one. */
+export function keptFault(plan: OverlayPlan, kept: BridgeNetwork["subnets"]): LeftOut | undefined {
+  if (!isOutdated(kept, plan)) return undefined;
+  return networkLeftOut(
+    plan,
+    "its bridge has this node's earlier address, so the node does not reach tasks on other nodes. " +
+      "Skep replaces the bridge when no container uses it: drain the node, and activate it again",
+  );
 }

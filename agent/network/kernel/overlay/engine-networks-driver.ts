@@ -28,7 +28,8 @@ interface ContainerView {
  * differs from the plan, but stays because containers use it.
  */
 export type Ensured =
-  | { readonly kind: "made" | "there" | "kept" }
+  | { readonly kind: "made" | "there" }
+  | { readonly kind: "kept"; readonly subnets: BridgeNetwork["subnets"] }
   | { readonly kind: "refused"; readonly reason: string };
 
 type MadeNetwork = Pick<BridgeNetwork, "id" | "overlayId">;
@@ -73,7 +74,7 @@ export class EngineNetworks {
           { network: plan.name },
           "the engine's network differs from the plan, but stays, because containers use it",
         );
-        return { kind: "kept" };
+        return { kind: "kept", subnets: existing.subnets };
       }
       await this.remove({ id: existing.id, overlayId: plan.id }, signal);
     }

@@ -4,7 +4,7 @@ import type { LeftOut } from "../../parse-rows.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { type HostFacts, keepRouters } from "../host/host-facts-driver.ts";
 import { isIpv6 } from "../topology.ts";
-import { networkLeftOut } from "../troubles.ts";
+import { keptFault, networkLeftOut } from "../troubles.ts";
 import type { EngineNetworks } from "./engine-networks-driver.ts";
 import type { OverlayPlan } from "./plan-overlay.ts";
 
@@ -19,7 +19,8 @@ export class EngineOverlays {
   readonly #options: EngineOverlaysOptions;
   /** Holds, by overlay, the settings for which the engine's network was last ensured. */
   readonly #ensured = new Map<string, string>();
-  readonly #kept = new Set<string>();
+  /** Holds each kept overlay, with the fault of its bridge if it has one. */
+  readonly #kept = new Map<string, LeftOut | undefined>();
 
   constructor(options: EngineOverlaysOptions) {
     this.#options = options;
@@ -28,6 +29,10 @@ export class EngineOverlays {
   /** True if the overlay's engine network differs from the plan, but stays because it is in use. */
   isKept(overlayId: string): boolean {
     return this.#kept.has(overlayId);
+  }
+
+  get leftOut(): readonly LeftOut[] {
+    return [...this.#kept.values()].filter((fault) => fault !== undefined);
   }
 
   /** Makes the next `ensure` ask the engine about every overlay. */
@@ -48,6 +53,9 @@ export class EngineOverlays {
   ): Promise<ReadonlyMap<string, LeftOut> | "away"> {
     const { engines, commands, onMade } = this.#options;
     const refused = new Map<string, LeftOut>();
+    for (const id of this.#kept.keys()) {
+      if (!wanted.some((plan) => plan.id === id)) this.#kept.set(id, undefined);
+    }
     for (const plan of wanted) {
       if (this.#ensured.get(plan.id) === settingsOf(plan) || refused.has(plan.networkId)) continue;
       // This must come before the engine makes the kernel forward IPv6.
@@ -61,7 +69,7 @@ export class EngineOverlays {
           continue;
         }
         if (ensured.kind === "made") onMade();
-        if (ensured.kind === "kept") this.#kept.add(plan.id);
+        if (ensured.kind === "kept") this.#kept.set(plan.id, keptFault(plan, ensured.subnets));
         else this.#kept.delete(plan.id);
       } catch (error) {
         if (error instanceof EngineError || hasNew || signal.aborted) throw error;
