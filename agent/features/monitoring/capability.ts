@@ -13,9 +13,9 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import { joinHostPort } from "../../../shared/util/host-port.ts";
 import { isLoopback, parseIpAddress } from "../../../shared/util/ip.ts";
 import { RepeatedWarning } from "../../../shared/util/repeated-warning.ts";
-import type { Capability, CapabilityNode, RunningCapability } from "../../capability/capability.ts";
-import { enterProcess, NetCommands } from "../../network/kernel/commands/commands-driver.ts";
-import { localAddressFor, MetricsGuard } from "./host-driver.ts";
+import type { Capability, CapabilityNode } from "../../capability/capability.ts";
+import { keepGuard } from "./guard-loop.ts";
+import { localAddressFor } from "./host-driver.ts";
 
 /** Listens until the signal aborts, and answers only the clients whose address `admits` accepts. */
 export type ServeMetrics = (
@@ -24,7 +24,7 @@ export type ServeMetrics = (
 ) => Promise<unknown>;
 
 const RETRY_MS = 5_000;
-/** The machine's addresses may change, and other programs may flush its firewall. */
+/** The machine's addresses may change. */
 const CHECK_MS = 30_000;
 
 export function metricsPort(
@@ -93,41 +93,5 @@ function keepPort(
     nodes = new Set(all.map(({ address }) => parseIpAddress(address)));
     wanted = own?.address;
     reconciler.wake();
-  };
-}
-
-interface RunningGuard extends RunningCapability {
-  order(nodes: readonly NodeAddress[]): void;
-}
-
-/** The table outlasts a restart of skepd, as the containers do. */
-function keepGuard({ kernel, clock, logger, signal }: CapabilityNode): RunningGuard | undefined {
-  if (kernel === undefined) return undefined;
-  const guard = new MetricsGuard(new NetCommands(enterProcess(kernel.namespace.pid)));
-  const failed = new RepeatedWarning(
-    logger,
-    () => clock.now(),
-    "cannot guard the metrics port yet",
-  );
-  let nodes: readonly NodeAddress[] = [];
-  const reconciler = new Reconciler({
-    loop: { name: "keeping containers from the metrics port" },
-    clock,
-    signal,
-    retryMs: RETRY_MS,
-    pass: async () => {
-      await guard.ensure(nodes, signal);
-      return nodes.length > 0 ? clock.now() + CHECK_MS : null;
-    },
-    onFailure: (error) => failed.warn("", { error: messageOf(error) }),
-  });
-  return {
-    order(given) {
-      nodes = given;
-      reconciler.wake();
-    },
-    async stop(why) {
-      if (why === "leave") await guard.ensure([], AbortSignal.timeout(CHECK_MS));
-    },
   };
 }
