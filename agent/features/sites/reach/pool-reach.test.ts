@@ -10,6 +10,9 @@ const ROUNDS = {
   m: { sent: 9, answered: 1, broken: 8 },
   e: { sent: 1, answered: 1, errors: 1 },
   g: { sent: 2, abandoned: 2 },
+  h: { sent: 8, answered: 4, abandoned: 4 },
+  f: { sent: 40, answered: 37, abandoned: 3 },
+  s: { sent: 4, answered: 4, abandoned: 4 },
   w: { sent: 1 },
   d: { isUp: false },
   r: { isUp: false, sent: 1 },
@@ -54,6 +57,10 @@ test.each([
   ["all tasks down", ["rdd", "ddd"], "failing no-connection t0 t1"],
   ["tasks that are up again", ["rrr."], "not-checked"],
   ["impatient visitors", ["gggg", "gggg"], "not-checked abandoned t0 t1"],
+  ["pages that hang beside pages that work", ["hhh", "hhh"], "ok abandoned"],
+  ["those pages after their repair", ["hhhaaaa", "hhhaaaa"], "ok"],
+  ["a few visitors who click on", ["ffff"], "ok"],
+  ["streams that their visitors end", ["ssss"], "ok"],
   ["one task that answers nobody", ["ggg", "aaa"], "failing unanswered t0"],
 ])("judges %s", (_what, tasks, result) => {
   expect(told(play(tasks))).toBe(result);

@@ -30,6 +30,8 @@ const UNCONNECTED_ROUNDS = 3;
 /** Fewer abandoned requests in a row may have come to one task by chance. */
 const MIN_ABANDONED = 5;
 const SILENT_KNOCKS = 2;
+/** Every site loses some visitors who click on before their page comes. */
+const ABANDONED_SHARE = 0.25;
 
 class ServerReach {
   readonly broken = new Streak();
@@ -76,6 +78,7 @@ export class PoolReach {
   #servers = new Map<string, ServerReach>();
   readonly #errors = new Streak();
   readonly #badGateways = new Streak();
+  readonly #manyAbandoned = new Streak();
   #roundsSinceAnswer = Number.POSITIVE_INFINITY;
   #unconnectedRounds = 0;
   /** True if a visitor has come during the unconnected rounds. */
@@ -98,6 +101,7 @@ export class PoolReach {
     this.#roundsSinceAnswer = hasAnswer ? 0 : this.#roundsSinceAnswer + 1;
     this.#errors.note(servers.some(({ errors }) => errors > 0));
     this.#badGateways.note(backend.errors > 0 && servers.some((one) => one.broken > one.abandoned));
+    this.#manyAbandoned.note(areManyAbandoned(servers));
     const hasTasks = servers.length > 0;
     this.#lacksTask = !hasTasks && !site.rests && (this.#lacksTask || backend.errors > 0);
     const isUnconnected = backend.unconnected > 0 || servers.every(({ isUp }) => !isUp);
@@ -157,7 +161,10 @@ export class PoolReach {
       case "errors":
         return this.#errors.isLasting ? [] : undefined;
       case "abandoned":
-        return ifAny(this.#upAnd((one) => one.abandoned.isLasting));
+        return (
+          ifAny(this.#upAnd((one) => one.abandoned.isLasting)) ??
+          (this.#manyAbandoned.isLasting ? [] : undefined)
+        );
     }
   }
 
@@ -176,6 +183,17 @@ export class PoolReach {
     for (const [name, server] of this.#servers) if (applies(server)) names.push(name);
     return names;
   }
+}
+
+/**
+ * A task whose database hangs still answers its other pages. HAProxy also counts a download that its
+ * visitor breaks off as abandoned, but that one has an answer.
+ */
+function areManyAbandoned(servers: readonly ServerRound[]): boolean {
+  const total = (count: keyof RequestCounts): number =>
+    servers.reduce((sum, server) => sum + server[count], 0);
+  const lost = Math.min(total("abandoned"), total("sent") - total("answered"));
+  return lost > 1 && lost >= ABANDONED_SHARE * total("sent");
 }
 
 function ifAny(names: readonly string[]): readonly string[] | undefined {
