@@ -13,7 +13,10 @@ const OPENS_UNSEEN = /(?:\bmultiport\b|\bdport @).*\baccept\b|\bdport vmap\b/;
 const NAMES_SENDERS = /\bsaddr\b|\bmatch-set\b|\b(?:recent|connlimit|hashlimit|geoip)\b|"set"/;
 const ACCEPTS_SENDERS = /(?:\bsaddr\b|\bmatch-set\b|\bgeoip\b|"set").*\baccept\b/;
 const NAMES_NEIGHBOURS =
-  /\bsaddr (?:\{ )?(?:10\.|127\.|172\.(?:1[6-9]|2\d|3[01])\.|192\.168\.|f[c-e]\w\w:|::1\b)/;
+  /\bsaddr (?:\{ )?(?:10\.|127\.|100\.(?:6[4-9]|[7-9]\d|1[01]\d|12[0-7])\.|172\.(?:1[6-9]|2\d|3[01])\.|192\.168\.|f[c-e]\w\w:|::1\b)/;
+/** Matches a rule for certain ports, for loopback, or for another protocol than TCP, such as VRRP. */
+const IS_FOR_OTHER_TRAFFIC =
+  /dport|icmp|\b(?:l4proto|protocol|nexthdr) (?!!=|tcp\b|6\b|\{[^}]*\btcp\b)|\biif(?:name)? "lo"/;
 const COUNTS_REFUSALS = /\bcounter packets \d+ .*\b(?:drop|reject)\b/i;
 const SSH_CHAIN = /^\tchain \S*ssh\S* \{\n.*?^\t\}/gims;
 
@@ -32,7 +35,9 @@ export function admitsSomeVisitors(ruleset: string, port: number): boolean {
   if (isTakenBeforeInput(ruleset.replaceAll(OWN_TABLE, ""), port)) return false;
   return rulesForVisitors(ruleset).some(
     (rule) =>
-      ACCEPTS_SENDERS.test(rule) && !NAMES_NEIGHBOURS.test(rule) && !/dport|icmp/.test(rule),
+      ACCEPTS_SENDERS.test(rule) &&
+      !NAMES_NEIGHBOURS.test(rule) &&
+      !IS_FOR_OTHER_TRAFFIC.test(rule),
   );
 }
 
