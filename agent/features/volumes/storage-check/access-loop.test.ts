@@ -69,7 +69,7 @@ function watch(type) {
   const clock = new HandClock();
   const life = new AbortController();
   onTestFinished(() => life.abort());
-  const node = { rights: OWN, looks: 0, report: undefined };
+  const node = { rights: OWN, holder: HOLDER, looks: 0, report: undefined };
   const row = (root, point) => `9 8 8:1 ${root} ${point} rw - ${type} /dev/sda1 rw`;
   const ports = {
     clock,
@@ -80,7 +80,7 @@ function watch(type) {
       node.looks++;
       return node.rights;
     },
-    holdersOf: async () => [HOLDER],
+    holdersOf: async () => [node.holder],
     report: (report) => Object.assign(node, { report }),
   };
   void watchAccess(ports, { Type: "volume", Source: "pg", Target: "/d" }, life.signal);
@@ -99,6 +99,22 @@ test("reports lost access until the rights are back", async () => {
   node.rights = OWN;
   await minute();
   expect(node.report).toBeUndefined();
+});
+
+test.each([
+  ["the task has closed its last file", { holder: { ...HOLDER, usesMount: false } }],
+  [
+    "a repair has missed the folder that the task works in",
+    { rights: OWN, holder: { ...HOLDER, folder: { ...OWN, uid: 4242 } } },
+  ],
+])("still reports lost access after %s", async (_, change) => {
+  const { node, minute } = watch("ext4");
+  await minute();
+  node.rights = { ...OWN, uid: 4242 };
+  await minute();
+  Object.assign(node, change);
+  await minute();
+  expect(node.report).toMatchObject({ change: "no-access" });
 });
 
 test("does not touch a share", async () => {

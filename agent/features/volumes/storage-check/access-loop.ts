@@ -23,6 +23,7 @@ export async function watchAccess(
   /** The last rights with which the task could work. */
   let good: Rights | undefined;
   let source: string | undefined;
+  let isLockedOut = false;
   while (!signal.aborted) {
     const pid = ports.observed()?.pid;
     try {
@@ -37,7 +38,13 @@ export async function watchAccess(
         const now = await ports.rightsAt(`/proc/${pid}/root${target}`);
         const before = good ?? now;
         const isSame = now.uid === before.uid && now.gid === before.gid && now.mode === before.mode;
-        const lost = decideAccess(before, now, isSame ? [] : await ports.holdersOf(pid, target));
+        // A repair may have missed the folders below the mount.
+        const holders: readonly Holder[] =
+          isSame && !isLockedOut ? [] : await ports.holdersOf(pid, target);
+        // A task that is locked out can't open again what it has closed.
+        const users = holders.map((one) => ({ ...one, usesMount: one.usesMount || isLockedOut }));
+        const lost = decideAccess(before, now, users);
+        isLockedOut = lost?.change === "no-access";
         if (lost === undefined) good = now;
         if (!signal.aborted) report(lost && { ...lost, source });
       }
