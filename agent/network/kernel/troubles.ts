@@ -62,12 +62,16 @@ export function networkLeftOut(
   return { row: `network ${name}`, why, harmed: networkId };
 }
 
-/** The host sends from its bridge's first address. Other nodes don't answer an earlier one. */
+/**
+ * The host sends from its bridge's first address, and other nodes don't answer an earlier one. Tasks
+ * still reach each other. Services depend on the host's own packets only on the ingress network.
+ */
 export function keptFault(plan: OverlayPlan, kept: BridgeNetwork["subnets"]): LeftOut | undefined {
   if (!isOutdated(kept, plan)) return undefined;
-  return networkLeftOut(
+  const { row, why, ...harm } = networkLeftOut(
     plan,
-    "its bridge has this node's earlier address, so the node does not reach tasks on other nodes. " +
-      "Skep replaces the bridge when no container uses it: drain the node, and activate it again",
+    "its bridge has this node's earlier address, so the host does not reach tasks on other nodes. " +
+      "Skep replaces the bridge when no container uses it, as after a drain of the node",
   );
+  return { row, why, ...(plan.ingress && plan.entries.origins.size > 0 && harm) };
 }
