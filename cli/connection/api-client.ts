@@ -3,6 +3,15 @@
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
+import type {
+  AnswerOf,
+  BodyOf,
+  KnownPath,
+  Method,
+  QueryOf,
+  RouteAt,
+  RouteName,
+} from "../../shared/contract/lookup.ts";
 import { USER_NAME } from "../../shared/domain/api/api-caller.ts";
 import { USER_HEADER } from "../../shared/domain/api/docker-api.ts";
 import { isTooOld } from "../../shared/domain/live-peers.ts";
@@ -98,6 +107,15 @@ export interface CallOptions {
   readonly timeoutMs?: number;
 }
 
+type RouteOptions<M extends Method, Name extends RouteName> = Omit<
+  CallOptions,
+  "method" | "query" | "body"
+> & {
+  readonly method?: M;
+  readonly query?: { readonly [Key in keyof QueryOf<Name>]: QueryOf<Name>[Key] | undefined };
+  readonly body?: BodyOf<Name> | undefined;
+};
+
 /** Longest silence before a request fails; streams have no limit. */
 const ANSWER_TIMEOUT_MS = 60_000;
 const UPLOAD_TIMEOUT_MS = 180_000;
@@ -146,10 +164,15 @@ export class ApiClient {
     this.target.tunnel?.("early").catch(() => {});
   }
 
-  async call<T>(path: string, options: CallOptions = {}): Promise<T> {
+  /** The method and the path choose the types of the query, the body and the answer. */
+  async call<Path extends string, M extends Method = "GET">(
+    path: KnownPath<NoInfer<M>, Path>,
+    options?: RouteOptions<M, NoInfer<RouteAt<M, Path>>>,
+  ): Promise<AnswerOf<RouteAt<M, Path>>>;
+  async call(path: string, options: CallOptions = {}): Promise<unknown> {
     const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
     const text = await readText(response);
-    return (isJson(response) && text !== "" ? JSON.parse(text) : text) as T;
+    return isJson(response) && text !== "" ? JSON.parse(text) : text;
   }
 
   /** Undefined for what does not exist. */

@@ -1,5 +1,8 @@
 /** Defines routes, requests and answers as plain values that do not depend on a socket. */
 
+import type { SkepRoutes } from "../../shared/contract/contract.ts";
+import type { AnswerOf } from "../../shared/contract/lookup.ts";
+import type { Bytes, Empty, JsonLines } from "../../shared/contract/media.ts";
 import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
 import type { ApiVersion } from "../../shared/domain/api/docker-api.ts";
 import type { RouteFacts } from "../../shared/domain/routes/route-facts.ts";
@@ -24,11 +27,24 @@ export interface ApiRequest {
   readonly now: Instant;
 }
 
-export type ApiAnswer =
-  | { readonly kind: "json"; readonly status: number; readonly value: unknown }
-  /** The text of a JSON array that may be long. Each part is rendered when it is read. */
-  | { readonly kind: "list"; readonly parts: Iterable<string> }
-  | { readonly kind: "empty"; readonly status: number }
+export interface JsonAnswer<Value> {
+  readonly kind: "json";
+  readonly status: number;
+  readonly value: Value;
+}
+
+/** The text of a JSON array that may be long. Each part is rendered when it is read. */
+export interface ListAnswer {
+  readonly kind: "list";
+  readonly parts: Iterable<string>;
+}
+
+export interface EmptyAnswer {
+  readonly kind: "empty";
+  readonly status: number;
+}
+
+export type RawAnswer =
   | { readonly kind: "text"; readonly status: number; readonly text: string }
   | {
       readonly kind: "stream";
@@ -36,17 +52,53 @@ export type ApiAnswer =
       readonly chunks: AsyncIterable<Uint8Array>;
     };
 
-export type Handler = (request: ApiRequest, ports: GatewayPorts) => Promise<ApiAnswer>;
+export type ApiAnswer = JsonAnswer<unknown> | ListAnswer | EmptyAnswer | RawAnswer;
 
-export interface Route extends RouteFacts {
+/** How a handler gives an answer that the contract describes. */
+type Reply<Answer> =
+  | (Answer extends Empty ? EmptyAnswer : never)
+  | (Answer extends Bytes<string> | JsonLines<unknown> ? RawAnswer : never)
+  | JsonAnswer<Exclude<Answer, Bytes<string>>>;
+
+export type Handler<Answer extends ApiAnswer = ApiAnswer> = (
+  request: ApiRequest,
+  ports: GatewayPorts,
+) => Promise<Answer>;
+
+/** The handler of one of Skep's own routes, such as `HandlerOf<"GET /skep/v1/task-limit">`. */
+export type HandlerOf<Name extends keyof SkepRoutes> = Handler<Reply<AnswerOf<Name>>>;
+
+interface Declaration<Method, Path extends string, Handle> extends Omit<RouteFacts, "method"> {
   /** A route for GET answers HEAD too. */
-  readonly method: "GET" | "POST" | "PUT" | "DELETE";
-  readonly handler: Handler;
+  readonly method: Method;
+  readonly path: Path;
+  readonly handler: Handle;
   /** True if skepd may also call the route for a client that has proved nothing. */
   readonly isPublic?: true;
 }
 
-export function json(value: unknown, status = 200): ApiAnswer {
+type SkepRoute<Name = keyof SkepRoutes> = Name extends `${infer Method} ${infer Path}`
+  ? Declaration<Method, Path, HandlerOf<Name & keyof SkepRoutes>>
+  : never;
+
+/** Docker's routes, and those that only skepd calls, are no part of Skep's contract. */
+type OtherPath = `/${
+  | ("_ping" | "agent" | "healthz" | "metrics" | "readyz" | "events" | "version")
+  | (
+      | "configs"
+      | "networks"
+      | "nodes"
+      | "secrets"
+      | "services"
+      | "swarm"
+      | "tasks"
+      | "volumes"
+    )}${string}`;
+
+export type Route = SkepRoute | Declaration<"GET" | "POST" | "PUT" | "DELETE", OtherPath, Handler>;
+
+/** The value's type comes from the handler's, so that a field outside the contract is an error. */
+export function json<Value>(value: NoInfer<Value>, status = 200): JsonAnswer<Value> {
   return { kind: "json", status, value };
 }
 
@@ -62,7 +114,7 @@ export function list<Item>(
   items: Iterable<Item>,
   render: (item: Item) => string,
   matches: (item: Item) => boolean = () => true,
-): ApiAnswer {
+): ListAnswer {
   function* parts(): Iterable<string> {
     let [part, separator, seen] = ["[", "", 0];
     for (const item of items) {
@@ -79,7 +131,7 @@ export function list<Item>(
   return { kind: "list", parts: parts() };
 }
 
-export function empty(status: number): ApiAnswer {
+export function empty(status: number): EmptyAnswer {
   return { kind: "empty", status };
 }
 

@@ -1,12 +1,12 @@
 /** Shows and sets the limit on the cluster's tasks. */
 
 import type { GatewayPorts } from "../api/ports.ts";
-import { type Handler, json, type Route, read, write } from "../api/route.ts";
+import { type HandlerOf, json, type Route, read, write } from "../api/route.ts";
 import type { ReadTx } from "../store/types.ts";
 import { demandsOf, heldWarnings, sumOf } from "../task-limit/demand.ts";
 import { capacityText, taskLimitOf } from "../task-limit/limit.ts";
 
-const showLimit: Handler = (request, ports) =>
+const showLimit: HandlerOf<"GET /skep/v1/task-limit"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const { max, isSet, smallest } = taskLimitOf(tx, ports.memory);
     return json({
@@ -26,7 +26,7 @@ const showLimit: Handler = (request, ports) =>
   });
 
 /** Answers as `showLimit` does. */
-const setLimit: Handler = async (request, ports) => {
+const setLimit: HandlerOf<"POST /skep/v1/task-limit"> = async (request, ports) => {
   const action = { action: "task-limit", argumentsJson: request.body };
   await write(ports.control.actOnCluster(action, request.signal));
   return showLimit(request, ports);
