@@ -38,13 +38,15 @@ export interface ClusterActionContext extends ActionContext, MemoryOption {
  * Runs an action, and returns warnings for the client or a document for the route. It throws a
  * ClusterError to refuse.
  */
-export type ClusterAct = (
+export type ClusterAct<Result = readonly string[] | { readonly answer: object }> = (
   tx: WriteTx,
   now: Instant,
   context: ClusterActionContext,
-) => readonly string[] | { readonly answer: object };
+) => Result;
 /** Parses the arguments of an action that concerns no single service. */
 export type ClusterAction = (document: unknown) => ClusterAct;
+/** An action whose document a route passes on, so that the contract describes it. */
+export type AnsweringAction<Answer> = (document: unknown) => ClusterAct<{ readonly answer: Answer }>;
 
 /**
  * An action throws this if it needs answers from nodes, for which no transaction may wait. The
