@@ -1,23 +1,7 @@
 /** How a feature reads what tasks have used lately. */
+import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
-
-export interface TaskUsageSample {
-  readonly taskId: TaskId;
-  readonly nodeId: NodeId;
-  readonly timestampMs: Instant;
-  /** Since the container's start. */
-  readonly cpuSeconds: number;
-  /** Cores in use since the previous sample. */
-  readonly cpuRatio: number;
-  readonly memoryBytes: number;
-  readonly memoryLimitBytes: number;
-  readonly networkRxBytes: number;
-  readonly networkTxBytes: number;
-  readonly ioReadBytes: number;
-  readonly ioWriteBytes: number;
-  readonly pids: number;
-}
+import type { ServiceId } from "../../shared/util/ids.ts";
 
 export interface UsageReader {
   /**

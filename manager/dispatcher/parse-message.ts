@@ -4,6 +4,7 @@
  */
 
 import type { skep } from "../../proto/messages.ts";
+import type { NodeUsageSample, TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import { parsePort, parseProtocol } from "../../shared/domain/network/values.ts";
 import type { ContainerStatus, TaskStatus } from "../../shared/domain/objects.ts";
 import {
@@ -20,8 +21,7 @@ import {
 import { refuse } from "../../shared/util/document.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import { plainLine, plainText } from "../../shared/util/plain-text.ts";
-import type { TaskUsageSample } from "../api/usage.ts";
-import type { HealthRecord, NodeUsageSample } from "../telemetry/telemetry-store.ts";
+import type { HealthRecord } from "../telemetry/telemetry-store.ts";
 import { type ParsedDescription, parseDescription } from "./parse-description.ts";
 import { parseReason } from "./parse-reason.ts";
 import type { ReportedStatus } from "./statuses.ts";

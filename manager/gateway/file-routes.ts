@@ -8,6 +8,7 @@ import {
   type ApiRequest,
   empty,
   type Handler,
+  type HandlerOf,
   idOf,
   json,
   type Route,
@@ -66,7 +67,10 @@ function create(kind: FileKind): Handler {
   };
 }
 
-function update(kind: FileKind, { replaceData = false } = {}): Handler {
+function update(
+  kind: FileKind,
+  { replaceData = false } = {},
+): HandlerOf<`POST /skep/v1/${FileKind}s/:id/update`> {
   return async (request, ports) => {
     const versionIndex = versionOf(request.query, kind);
     const id = await idIn(kind, request, ports);

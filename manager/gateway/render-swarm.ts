@@ -1,5 +1,6 @@
 /** Renders the cluster for GET /swarm and GET /info. */
 
+import type { ClusterInfo } from "../../shared/contract/cluster.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { renderMeta, toBase64 } from "../api/json.ts";
@@ -20,7 +21,7 @@ export function signerOf({ rootCa }: Cluster): string {
   return (rootCa.rotation ?? rootCa).certPem;
 }
 
-export function renderClusterInfo(cluster: Cluster, issuer: IssuerInfo): object {
+export function renderClusterInfo(cluster: Cluster, issuer: IssuerInfo): ClusterInfo {
   return {
     ID: cluster.id,
     ...renderMeta(cluster.meta),
@@ -48,7 +49,7 @@ export function renderSwarm(cluster: Cluster, issuer: IssuerInfo): object {
 }
 
 /** Without the key of the root certificate. */
-export function renderSwarmSpec(spec: SwarmSpec): object {
+export function renderSwarmSpec(spec: SwarmSpec): SwarmSpec {
   const { SigningCAKey: _never, ...ca } = spec.CAConfig ?? {};
   return {
     ...spec,

@@ -18,6 +18,7 @@ import {
   type ApiRequest,
   empty,
   type Handler,
+  type HandlerOf,
   idOf,
   json,
   list,
@@ -132,7 +133,7 @@ const removeService: Handler = async (request, ports) => {
   return empty(200);
 };
 
-const actOnService: Handler = async (request, ports) => {
+const actOnService: HandlerOf<"POST /skep/v1/services/:id/:action"> = async (request, ports) => {
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
   const action = request.params["action"] ?? "";
   const asked = { serviceId: service.id, action, argumentsJson: request.body };
@@ -140,7 +141,7 @@ const actOnService: Handler = async (request, ports) => {
   return request.query.get("warnings") === "1" ? json({ Warnings: warnings }) : empty(204);
 };
 
-const serviceHistory: Handler = (request, ports) =>
+const serviceHistory: HandlerOf<"GET /skep/v1/services/:id/history"> = (request, ports) =>
   read(ports, request.signal, (tx) =>
     json(renderHistory(tx, lookUp(tx, "service", idOf(request)))),
   );
@@ -149,7 +150,7 @@ const serviceHistory: Handler = (request, ports) =>
  * Lists the images of the services, and of the versions that they or their stacks can go back to.
  * With `current`, the only earlier version is that of `docker service rollback`.
  */
-const usedImages: Handler = (request, ports) =>
+const usedImages: HandlerOf<"GET /skep/v1/used-images"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const specs = [...tx.all("service")].flatMap(({ spec, previousSpec }) => [spec, previousSpec]);
     if (!strictBooleanOf(request.query, "current")) {
@@ -207,7 +208,7 @@ function indexedTasks(tx: ReadTx, filters: Filters): readonly Task[] | undefined
 const inspectTask: Handler = (request, ports) =>
   read(ports, request.signal, (tx) => json(renderTask(tx, lookUpTask(tx, idOf(request)))));
 
-const traceTask: Handler = (request, ports) =>
+const traceTask: HandlerOf<"GET /skep/v1/trace/:id"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const task = lookUpNewestTask(tx, idOf(request));
     return json(renderTrace(task, tx.get("node", task.nodeId), request.now));

@@ -4,7 +4,17 @@ import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.ts";
 import { lookUpNode } from "../api/lookup.ts";
 import { updateRequest } from "../api/requests.ts";
-import { empty, type Handler, idOf, json, list, type Route, read, write } from "../api/route.ts";
+import {
+  empty,
+  type Handler,
+  type HandlerOf,
+  idOf,
+  json,
+  list,
+  type Route,
+  read,
+  write,
+} from "../api/route.ts";
 import { levelWarnings } from "../store/managers-level.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
 import { prometheusTargets } from "../telemetry/prometheus-targets.ts";
@@ -83,7 +93,7 @@ const removeNode: Handler = async (request, ports) => {
 };
 
 /** For skepd's GET /info. */
-const swarmInfo: Handler = (request, ports) =>
+const swarmInfo: HandlerOf<"GET /skep/v1/swarm-info"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const cluster = onlyCluster(tx);
     let managers = 0;
@@ -112,7 +122,7 @@ function managerWarning(managers: number): readonly string[] {
 }
 
 /** Prometheus' HTTP discovery. */
-const targets: Handler = (request, ports) => {
+const targets: HandlerOf<"GET /skep/v1/prometheus/targets"> = (request, ports) => {
   const { members, raftId } = ports.consensus.status();
   const self = members.find((member) => member.raftId === raftId)?.nodeId;
   return read(ports, request.signal, (tx) => json(prometheusTargets(tx, self)));

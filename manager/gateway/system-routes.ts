@@ -1,15 +1,16 @@
 /** /_ping, /version, health and usage. */
+
 import {
   formatApiVersion,
   MAX_API_VERSION,
   MIN_API_VERSION,
 } from "../../shared/domain/api/docker-api.ts";
+import type { UsageHistory } from "../../shared/domain/api/usage-report.ts";
 import { instantOf } from "../../shared/node/docker-query.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { HOUR_MS } from "../../shared/util/time-units.ts";
-import { type Handler, json, type Route, read, write } from "../api/route.ts";
-import type { UsageHistory } from "../telemetry/telemetry-store.ts";
+import { type Handler, type HandlerOf, json, type Route, read, write } from "../api/route.ts";
 import { TOP_KINDS, topOf } from "../telemetry/top.ts";
 
 const READY_WITHIN_MS = 2_000;
@@ -37,7 +38,7 @@ const readyz: Handler = async (request, ports) => {
   return { kind: "text", status: 200, text: "ok" };
 };
 
-const usage: Handler = async (request, ports) => {
+const usage: HandlerOf<"GET /skep/v1/usage"> = async (request, ports) => {
   const untilMs = instantOf(request.query, "until") ?? request.now;
   const sinceMs = instantOf(request.query, "since") ?? untilMs - HOUR_MS;
   const taskIds = request.query.getAll("task").slice(0, 10_000);
@@ -48,7 +49,7 @@ const usage: Handler = async (request, ports) => {
 /** Tasks report every ten seconds. */
 const TOP_WINDOW_MS = 60_000;
 
-const top: Handler = async (request, ports) => {
+const top: HandlerOf<"GET /skep/v1/top"> = async (request, ports) => {
   const wanted = request.query.get("by") ?? "service";
   const by = TOP_KINDS.find((kind) => kind === wanted);
   if (by === undefined) {

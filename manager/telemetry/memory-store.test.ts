@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
-import type { TaskUsageSample } from "../api/usage.ts";
 import { MemoryTelemetryStore } from "./memory-store.ts";
 import { DEFAULT_RETENTION } from "./telemetry-store.ts";
 

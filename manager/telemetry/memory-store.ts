@@ -1,20 +1,22 @@
 /** Telemetry in this process's memory, the default. */
+import type {
+  NodeUsageSample,
+  TaskUsageSample,
+  UsageHistory,
+} from "../../shared/domain/api/usage-report.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { SwarmEvent } from "../api/event.ts";
-import type { TaskUsageSample } from "../api/usage.ts";
 import { LiveEvents } from "./live-events.ts";
 import {
   DEFAULT_RETENTION,
   type EventRange,
   type HealthRecord,
   isWithin,
-  type NodeUsageSample,
   type Retention,
   type TelemetryState,
   type TelemetryStore,
   type TimeRange,
   type UsageBatch,
-  type UsageHistory,
   type UsageQuery,
 } from "./telemetry-store.ts";
 

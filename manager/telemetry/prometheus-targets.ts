@@ -6,6 +6,7 @@
  *     prometheus.job=NAME      prometheus.scheme=http prometheus.network=NAME
  */
 
+import type { TargetGroup } from "../../shared/contract/cluster.ts";
 import { levelOf } from "../../shared/domain/feature-level.ts";
 import { parsePort } from "../../shared/domain/network/values.ts";
 import { DEFAULT_METRICS_ADDR, METRICS_PORT } from "../../shared/domain/nodes/default-ports.ts";
@@ -15,11 +16,6 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import { isLoopback, parseIpAddress } from "../../shared/util/ip.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
-
-export interface TargetGroup {
-  readonly targets: readonly string[];
-  readonly labels: Readonly<Record<string, string>>;
-}
 
 const LABEL_PORT = /^[1-9]\d{0,4}$/;
 /** Older nodes don't know the setting `metrics-port`. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
+import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
-import type { TaskUsageSample } from "../api/usage.ts";
 import { RecentUsage } from "./recent-usage.ts";
 
 function reported(): RecentUsage {

@@ -1,10 +1,11 @@
 /** Keeps each node's last report of usage, for the page's sums and for the leader's duties. */
 
+import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { Usage, UsageTotals } from "../../shared/features/live/protocol.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import type { TaskUsageSample, UsageReader } from "../api/usage.ts";
+import type { UsageReader } from "../api/usage.ts";
 import type { UsageBatch } from "./telemetry-store.ts";
 
 interface NodeReport {

@@ -1,12 +1,13 @@
 /** Opens the configured telemetry store. */
 
+import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { RequestTotals } from "../../shared/features/live/activity.ts";
 import { type UsagePoint, usageChart } from "../../shared/features/live/usage-lines.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { ManagerFeature } from "../api/feature.ts";
 import type { LiveUsageRequest } from "../api/requests.ts";
-import type { TaskUsageSample, UsageReader } from "../api/usage.ts";
+import type { UsageReader } from "../api/usage.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { ownerOfChange } from "../store/owners.ts";
 import type { ReadTx, Store } from "../store/types.ts";

@@ -6,18 +6,14 @@
  * UNAVAILABLE.
  */
 
+import type {
+  NodeUsageSample,
+  TaskUsageSample,
+  UsageHistory,
+} from "../../shared/domain/api/usage-report.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { SwarmEvent } from "../api/event.ts";
-import type { TaskUsageSample } from "../api/usage.ts";
-
-export interface NodeUsageSample {
-  readonly nodeId: NodeId;
-  readonly timestampMs: Instant;
-  readonly cpuRatio: number;
-  readonly memoryBytes: number;
-  readonly memoryTotalBytes: number;
-}
 
 export interface HealthRecord {
   readonly taskId: TaskId;
@@ -53,11 +49,6 @@ export interface EventRange {
 export interface UsageQuery extends TimeRange {
   /** Empty: all tasks with samples. */
   readonly taskIds: readonly string[];
-}
-
-export interface UsageHistory {
-  readonly tasks: readonly TaskUsageSample[];
-  readonly nodes: readonly NodeUsageSample[];
 }
 
 export interface TelemetryState {

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
+import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { node, service, task } from "../../test/lib/objects.ts";
-import type { TaskUsageSample } from "../api/usage.ts";
 import { storeForTest } from "../store/testing.ts";
 import { topOf } from "./top.ts";
 

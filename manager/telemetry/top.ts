@@ -1,9 +1,8 @@
 /** Sums current usage by service, task or node, for `skep top`. */
 
 import type { TopEntry } from "../../shared/domain/api/node-reports.ts";
-import type { TaskUsageSample } from "../api/usage.ts";
+import type { TaskUsageSample, UsageHistory } from "../../shared/domain/api/usage-report.ts";
 import type { ReadTx } from "../store/types.ts";
-import type { UsageHistory } from "./telemetry-store.ts";
 
 export const TOP_KINDS = ["service", "task", "node"] as const;
 export type TopKind = (typeof TOP_KINDS)[number];

@@ -6,19 +6,19 @@ import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { renderMeta } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";
-import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
+import { type HandlerOf, idOf, json, type Route, read } from "../../api/route.ts";
 import { dataVersionOf, type FileKind, fileIds, versionsOf } from "../../control/file-versions.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 /** Lists the versions of a file, newest first, and the services and tasks that use each. */
-function history(kind: FileKind): Handler {
+function history(kind: FileKind): HandlerOf<`GET /skep/v1/${FileKind}s/:id/history`> {
   return (request, ports) =>
     read(ports, request.signal, (tx) => {
       const { spec } = lookUp<FileKind>(tx, kind, idOf(request));
       const readers = readersOf(tx, kind, spec.Name ?? "");
       const versions = versionsOf(tx, kind, spec.Name ?? "").map((version) => {
         const tasks = readers.get(version.id) ?? [];
-        const named = tx.by("service", kind, version.id).map((service) => service.spec.Name);
+        const named = tx.by("service", kind, version.id).map((service) => service.spec.Name ?? "");
         return {
           ID: version.id,
           Version: dataVersionOf(version),

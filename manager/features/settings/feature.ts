@@ -2,11 +2,11 @@
 
 import type { ManagerFeature } from "../../api/feature.ts";
 import { lookUp } from "../../api/lookup.ts";
-import { type Handler, idOf, json, read } from "../../api/route.ts";
+import { type HandlerOf, idOf, json, read } from "../../api/route.ts";
 import { namesIn } from "./names.ts";
 import { settingsOf } from "./settings.ts";
 
-const listSettings: Handler = (request, ports) =>
+const listSettings: HandlerOf<"GET /skep/v1/services/:id/settings"> = (request, ports) =>
   read(ports, request.signal, (tx) =>
     json(settingsOf(lookUp(tx, "service", idOf(request)).spec, namesIn(tx))),
   );

@@ -5,6 +5,7 @@
  * so two managers that both believe to lead write each event once. Live events come from each
  * manager's own store.
  */
+import type { UsageHistory } from "../../../shared/domain/api/usage-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { SwarmEvent } from "../../api/event.ts";
@@ -20,7 +21,6 @@ import {
   type TelemetryStore,
   type TimeRange,
   type UsageBatch,
-  type UsageHistory,
   type UsageQuery,
 } from "../telemetry-store.ts";
 import { RedisLink, type RedisLinkOptions } from "./redis-link.ts";

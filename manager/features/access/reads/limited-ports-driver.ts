@@ -2,7 +2,9 @@
  * The ports that a route's handler gets for a limited caller. Each is narrowed to the caller's
  * stacks or closed, so a handler can't show more by mistake.
  */
+
 import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
+import type { UsageHistory } from "../../../../shared/domain/api/usage-report.ts";
 import { LOG_SEARCH_PATH } from "../../../../shared/features/logs/search.ts";
 import { EXTRACT_PATH } from "../../../../shared/features/volume-backups/extract.ts";
 import { parseJson } from "../../../../shared/util/document.ts";
@@ -13,7 +15,6 @@ import type { LeaderRequests } from "../../../api/requests.ts";
 import type { Route } from "../../../api/route.ts";
 import type { Consensus } from "../../../raft/consensus.ts";
 import type { Change, ChangeBatch, ReadTx, Store } from "../../../store/types.ts";
-import type { UsageHistory } from "../../../telemetry/telemetry-store.ts";
 import type { DutyView, ViewReader } from "../../../topics/duty-views.ts";
 import { CommitWatch } from "../../problems/evidence/commit-watch.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "../../problems/source.ts";
