@@ -3,15 +3,17 @@
 import type { IncomingMessage } from "node:http";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
+import type { EnginePath, NodeEnginePath } from "../../shared/contract/docker.ts";
 import type {
   AnswerOf,
   BodyOf,
+  KeyOf,
   KnownPath,
   Method,
   QueryOf,
   RouteAt,
-  RouteName,
 } from "../../shared/contract/lookup.ts";
+import type { Bytes, Empty } from "../../shared/contract/media.ts";
 import { USER_NAME } from "../../shared/domain/api/api-caller.ts";
 import { USER_HEADER } from "../../shared/domain/api/docker-api.ts";
 import { isTooOld } from "../../shared/domain/live-peers.ts";
@@ -97,7 +99,7 @@ export function targetFrom(name: string, tls?: ConnectionOptions, how?: "unatten
 }
 
 export interface CallOptions {
-  readonly method?: "GET" | "POST" | "DELETE" | "PUT";
+  readonly method?: Method;
   readonly query?: Query;
   /** A stream is sent as it is, other values as JSON. */
   readonly body?: unknown;
@@ -107,14 +109,27 @@ export interface CallOptions {
   readonly timeoutMs?: number;
 }
 
-type RouteOptions<M extends Method, Name extends RouteName> = Omit<
-  CallOptions,
-  "method" | "query" | "body"
-> & {
+/** The options of a request, with the query and the body that the contract gives its route. */
+export interface OptionsAt<M extends Method, Path extends string>
+  extends Omit<CallOptions, "method" | "query" | "body"> {
   readonly method?: M;
-  readonly query?: { readonly [Key in keyof QueryOf<Name>]: QueryOf<Name>[Key] | undefined };
-  readonly body?: BodyOf<Name> | undefined;
-};
+  readonly query?: NoInfer<GivenQuery<QueryOf<RouteAt<M, Path>>>>;
+  readonly body?: NoInfer<GivenBody<BodyOf<RouteAt<M, Path>>>> | undefined;
+}
+
+type GivenQuery<Declared> = { readonly [Name in keyof Declared]: Declared[Name] | undefined };
+
+type GivenBody<Body> = Body extends Bytes<string> ? Readable : Body;
+
+/** What `call` resolves with. */
+export type AnswerAt<M extends Method, Path extends string> = Parsed<AnswerOf<RouteAt<M, Path>>>;
+
+/** What is no JSON document stays text. An empty one has no field of the route's other answers. */
+type Parsed<Answer, Field extends string = KeyOf<Answer>> = Answer extends Empty
+  ? "" & { readonly [Name in Field]?: undefined }
+  : Answer extends Bytes<string>
+    ? string
+    : Answer;
 
 /** Longest silence before a request fails; streams have no limit. */
 const ANSWER_TIMEOUT_MS = 60_000;
@@ -164,20 +179,30 @@ export class ApiClient {
     this.target.tunnel?.("early").catch(() => {});
   }
 
+  /** The contract leaves out the engine's routes, so the caller says what they answer. */
+  call<Answer>(path: EnginePath, options?: CallOptions): Promise<Answer>;
   /** The method and the path choose the types of the query, the body and the answer. */
-  async call<Path extends string, M extends Method = "GET">(
+  call<Path extends string, M extends Method = "GET">(
     path: KnownPath<NoInfer<M>, Path>,
-    options?: RouteOptions<M, NoInfer<RouteAt<M, Path>>>,
-  ): Promise<AnswerOf<RouteAt<M, Path>>>;
-  async call(path: string, options: CallOptions = {}): Promise<unknown> {
-    const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
-    const text = await readText(response);
-    return isJson(response) && text !== "" ? JSON.parse(text) : text;
+    options?: OptionsAt<M, NoInfer<Path>>,
+  ): Promise<AnswerAt<M, Path>>;
+  call(path: string, options?: CallOptions): Promise<unknown> {
+    return this.#call(path, options);
+  }
+
+  /** Returns a `call` that asks the engine of a node. */
+  callBelow(engine: NodeEnginePath): ApiClient["call"] {
+    return <Answer>(path: string, options?: CallOptions) =>
+      this.#call<Answer>(`${engine}${path}`, options);
   }
 
   /** Undefined for what does not exist. */
-  find<Answer>(path: string): Promise<Answer | undefined> {
-    return this.call<Answer>(path).catch((error: unknown) => {
+  find<Answer>(path: EnginePath): Promise<Answer | undefined>;
+  find<Path extends string>(
+    path: KnownPath<"GET", Path>,
+  ): Promise<AnswerAt<"GET", Path> | undefined>;
+  find(path: string): Promise<unknown> {
+    return this.#call(path).catch((error: unknown) => {
       if (error instanceof MissingRouteError) return undefined;
       if (error instanceof CliError && error.exitCode === EXIT.notFound) return undefined;
       throw error;
@@ -185,6 +210,11 @@ export class ApiClient {
   }
 
   /** For endless answers. */
+  stream(path: EnginePath, options?: CallOptions): Promise<IncomingMessage>;
+  stream<Path extends string, M extends Method = "GET">(
+    path: KnownPath<NoInfer<M>, Path>,
+    options?: OptionsAt<M, NoInfer<Path>>,
+  ): Promise<IncomingMessage>;
   stream(path: string, options: CallOptions = {}): Promise<IncomingMessage> {
     return this.#open(path, options, 0);
   }
@@ -216,6 +246,12 @@ export class ApiClient {
     });
     if (socket === undefined) throw errorOf(await readRefusal(answer));
     return socket;
+  }
+
+  async #call<Answer>(path: string, options: CallOptions = {}): Promise<Answer> {
+    const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
+    const text = await readText(response);
+    return isJson(response) && text !== "" ? JSON.parse(text) : (text as Answer);
   }
 
   async #open(path: string, options: CallOptions, timeoutMs: number): Promise<IncomingMessage> {

@@ -1,11 +1,12 @@
 /** Defines routes, requests and answers as plain values that do not depend on a socket. */
 
 import type { SkepRoutes } from "../../shared/contract/contract.ts";
-import type { AnswerOf } from "../../shared/contract/lookup.ts";
-import type { Bytes, Empty, JsonLines } from "../../shared/contract/media.ts";
+import type { AnswerOf, ParameterOf, StatusOf } from "../../shared/contract/lookup.ts";
+import type { Bytes, Empty } from "../../shared/contract/media.ts";
 import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
 import type { ApiVersion } from "../../shared/domain/api/docker-api.ts";
 import type { RouteFacts } from "../../shared/domain/routes/route-facts.ts";
+import type { QueryReader } from "../../shared/node/docker-query.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -13,12 +14,13 @@ import type { GatewayPorts } from "./ports.ts";
 import { asRpcError } from "./refusal.ts";
 import { REQUEST_TIMEOUT_MS } from "./timeout.ts";
 
-export interface ApiRequest {
+/** A function that reads the query names its parameters, as in `ApiRequest<"force">`. */
+export interface ApiRequest<Parameter extends string = never> {
   /** The URL as the client sent it. */
   readonly url: string;
   /** The parameters in the route's path, such as `id`, with percent escapes decoded. */
   readonly params: Readonly<Record<string, string | undefined>>;
-  readonly query: URLSearchParams;
+  readonly query: QueryReader<Parameter>;
   readonly header: (name: string) => string | undefined;
   readonly caller: ApiCaller;
   readonly body: Uint8Array;
@@ -27,9 +29,9 @@ export interface ApiRequest {
   readonly now: Instant;
 }
 
-export interface JsonAnswer<Value> {
+export interface JsonAnswer<Value, Status extends number = 200> {
   readonly kind: "json";
-  readonly status: number;
+  readonly status: Status;
   readonly value: Value;
 }
 
@@ -39,9 +41,9 @@ export interface ListAnswer {
   readonly parts: Iterable<string>;
 }
 
-export interface EmptyAnswer {
+export interface EmptyAnswer<Status extends number = number> {
   readonly kind: "empty";
-  readonly status: number;
+  readonly status: Status;
 }
 
 export type RawAnswer =
@@ -52,21 +54,23 @@ export type RawAnswer =
       readonly chunks: AsyncIterable<Uint8Array>;
     };
 
-export type ApiAnswer = JsonAnswer<unknown> | ListAnswer | EmptyAnswer | RawAnswer;
+export type ApiAnswer = JsonAnswer<unknown, number> | ListAnswer | EmptyAnswer | RawAnswer;
 
 /** How a handler gives an answer that the contract describes. */
-type Reply<Answer> =
-  | (Answer extends Empty ? EmptyAnswer : never)
-  | (Answer extends Bytes<string> | JsonLines<unknown> ? RawAnswer : never)
-  | JsonAnswer<Exclude<Answer, Bytes<string>>>;
+type Reply<Answer, Status extends number> =
+  | (Answer extends Empty ? EmptyAnswer<Status> : Answer extends Bytes<string> ? RawAnswer : never)
+  | JsonAnswer<Exclude<Answer, Bytes<string>>, Status>;
 
-export type Handler<Answer extends ApiAnswer = ApiAnswer> = (
-  request: ApiRequest,
+export type Handler<Answer extends ApiAnswer = ApiAnswer, Parameter extends string = string> = (
+  request: ApiRequest<Parameter>,
   ports: GatewayPorts,
 ) => Promise<Answer>;
 
 /** The handler of one of Skep's own routes, such as `HandlerOf<"GET /skep/v1/task-limit">`. */
-export type HandlerOf<Name extends keyof SkepRoutes> = Handler<Reply<AnswerOf<Name>>>;
+export type HandlerOf<Name extends keyof SkepRoutes> = Handler<
+  Reply<AnswerOf<Name>, StatusOf<Name>>,
+  ParameterOf<Name>
+>;
 
 interface Declaration<Method, Path extends string, Handle> extends Omit<RouteFacts, "method"> {
   /** A route for GET answers HEAD too. */
@@ -98,7 +102,12 @@ type OtherPath = `/${
 export type Route = SkepRoute | Declaration<"GET" | "POST" | "PUT" | "DELETE", OtherPath, Handler>;
 
 /** The value's type comes from the handler's, so that a field outside the contract is an error. */
-export function json<Value>(value: NoInfer<Value>, status = 200): JsonAnswer<Value> {
+export function json<Value>(value: NoInfer<Value>): JsonAnswer<Value>;
+export function json<Value, Status extends number>(
+  value: NoInfer<Value>,
+  status: Status,
+): JsonAnswer<Value, Status>;
+export function json(value: unknown, status = 200): JsonAnswer<unknown, number> {
   return { kind: "json", status, value };
 }
 
@@ -131,7 +140,7 @@ export function list<Item>(
   return { kind: "list", parts: parts() };
 }
 
-export function empty(status: number): EmptyAnswer {
+export function empty<Status extends number>(status: Status): EmptyAnswer<Status> {
   return { kind: "empty", status };
 }
 

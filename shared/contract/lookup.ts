@@ -11,12 +11,16 @@ export type BodyOf<Name extends RouteName> = FieldOf<Routes[Name], "body", never
 
 export type QueryOf<Name extends RouteName> = FieldOf<Routes[Name], "query", Record<string, never>>;
 
-/** The query as a handler reads it: only by the names that its route declares. */
-export interface QueryReader<Name extends string> {
-  get(name: Name): string | null;
-  getAll(name: Name): string[];
-  has(name: Name): boolean;
-}
+/** The names of the parameters in a route's query. */
+export type ParameterOf<Name extends RouteName> = KeyOf<FieldOf<Routes[Name], "query", never>>;
+
+export type StatusOf<Name extends RouteName> = FieldOf<Routes[Name], "status", 200> & number;
+
+/** One document of a route's stream. */
+export type LineOf<Name extends RouteName> = FieldOf<AnswerOf<Name>, "line", never>;
+
+/** The fields of all members of a union. */
+export type KeyOf<Union> = Union extends unknown ? keyof Union & string : never;
 
 type FieldOf<Entry, Field extends string, Otherwise> = Entry extends unknown
   ? Field extends keyof Entry
@@ -28,15 +32,26 @@ type FieldOf<Entry, Field extends string, Otherwise> = Entry extends unknown
  * The route of a client's request, or `never`. A parameter of the route matches any segment, also
  * one that the compiler knows only as a string, as in `/nodes/${id}`.
  */
-export type RouteAt<M extends Method, Path extends string> = Matching<
-  `${M} ${Path extends `${infer Before}?${string}` ? Before : Path}`,
-  RouteName
->;
+export type RouteAt<M extends Method, Path extends string> = M extends unknown
+  ? RouteFor<`${M} ${WithoutPlan<WithoutQuery<Path>>}`>
+  : never;
 
 /** Makes a request that no route matches a compile error that says so. */
-export type KnownPath<M extends Method, Path extends string> = [RouteAt<M, Path>] extends [never]
-  ? `shared/contract has no route ${M} ${Path}`
+export type KnownPath<M extends Method, Path extends string> = Path extends unknown
+  ? [RouteAt<M, Path>] extends [never]
+    ? `shared/contract has no route ${M} ${Path}`
+    : Path
+  : never;
+
+type WithoutQuery<Path extends string> = Path extends `${infer Before}?${string}` ? Before : Path;
+
+/** A plan answers the cluster's own routes below its path. */
+type WithoutPlan<Path extends string> = Path extends `/skep/v1/plans/${string}/docker/${infer Rest}`
+  ? `/${Rest}`
   : Path;
+
+/** As in the router, a literal path wins over one with a parameter. */
+type RouteFor<Request> = Request extends RouteName ? Request : Matching<Request, RouteName>;
 
 type Matching<Request, Name> = Name extends unknown
   ? IsMatch<Request, Name> extends true
@@ -51,10 +66,12 @@ type IsMatch<Request, Pattern> = Pattern extends `${infer Segment}/${infer Patte
       : false
     : false
   : Request extends `${string}/${string}`
-    ? false
+    ? Pattern extends "*"
+      ? true
+      : false
     : IsSameSegment<Request, Pattern>;
 
-type IsSameSegment<Given, Pattern> = Pattern extends `:${string}`
+type IsSameSegment<Given, Pattern> = Pattern extends `:${string}` | "*"
   ? true
   : Given extends Pattern
     ? true

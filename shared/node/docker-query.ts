@@ -2,26 +2,39 @@
 import type { Instant } from "../util/clock.ts";
 import { ClusterError } from "../util/errors.ts";
 
+/** The part of `URLSearchParams` that a handler uses. It reads only the parameters in `Name`. */
+export interface QueryReader<Name extends string> {
+  readonly get: (name: Name) => string | null;
+  readonly getAll: (name: Name) => string[];
+  readonly has: (name: Name) => boolean;
+}
+
 export function refuse(parameter: string, message: string): never {
   const reason = { kind: "bad-field", field: parameter } as const;
   throw new ClusterError("INVALID_ARGUMENT", `${parameter}: ${message}`, { reason });
 }
 
 /** As in Docker, everything else is true. */
-export function booleanOf(query: URLSearchParams, name: string): boolean {
+export function booleanOf<Name extends string>(
+  query: QueryReader<NoInfer<Name>>,
+  name: Name,
+): boolean {
   const value = (query.get(name) ?? "").toLowerCase().trim();
   return !["", "0", "no", "false", "none"].includes(value);
 }
 
 /** Only Go's words for true and false. */
-export function strictBooleanOf(query: URLSearchParams, name: string): boolean {
+export function strictBooleanOf<Name extends string>(
+  query: QueryReader<NoInfer<Name>>,
+  name: Name,
+): boolean {
   const value = query.get(name) ?? "";
   if (value === "" || ["0", "f", "F", "false", "False", "FALSE"].includes(value)) return false;
   if (["1", "t", "T", "true", "True", "TRUE"].includes(value)) return true;
   return refuse(name, `${JSON.stringify(value.slice(0, 40))}: expected true or false`);
 }
 
-export function versionOf(query: URLSearchParams, kind: string): number {
+export function versionOf(query: QueryReader<"version">, kind: string): number {
   const text = query.get("version") ?? "";
   const value = Number(text);
   if (!/^\d{1,16}$/.test(text) || !Number.isSafeInteger(value)) {
@@ -31,7 +44,10 @@ export function versionOf(query: URLSearchParams, kind: string): number {
 }
 
 /** From seconds with decimals, or a date. */
-export function instantOf(query: URLSearchParams, name: string): Instant | undefined {
+export function instantOf<Name extends string>(
+  query: QueryReader<NoInfer<Name>>,
+  name: Name,
+): Instant | undefined {
   const text = query.get(name) ?? "";
   if (text === "") return undefined;
   const seconds = /^(\d{1,11})(?:\.(\d{1,9}))?$/.exec(text);
@@ -58,7 +74,7 @@ export interface LogRange {
   readonly untilMs: Instant;
 }
 
-export function logRangeOf(query: URLSearchParams): LogRange {
+export function logRangeOf(query: QueryReader<"follow" | "since" | "tail" | "until">): LogRange {
   const follow = booleanOf(query, "follow");
   const untilMs = instantOf(query, "until") ?? 0;
   if (follow && untilMs > 0) refuse("until", "expected no end for a log that is followed");
@@ -66,7 +82,7 @@ export function logRangeOf(query: URLSearchParams): LogRange {
 }
 
 /** -1 for all. */
-function tailOf(query: URLSearchParams): number {
+function tailOf(query: QueryReader<"tail">): number {
   const text = query.get("tail") ?? "";
   if (text === "" || text === "all") return -1;
   if (!/^\d{1,9}$/.test(text)) {
@@ -81,7 +97,7 @@ export type Filters = ReadonlyMap<string, readonly string[]>;
 
 /** `{"name":["a"]}` or `{"name":{"a":true}}`. Leaves out a filter without values. */
 export function filtersOf(
-  query: URLSearchParams,
+  query: QueryReader<"filters">,
   accepted: readonly string[] | undefined,
 ): Filters {
   const given = parsedFilters(query, accepted, (isOn) => isOn);
@@ -93,14 +109,14 @@ export function filtersOf(
  * `{"label!":{"a":false}}` spares the label, and `{"label!":[]}` spares everything.
  */
 export function givenFiltersOf(
-  query: URLSearchParams,
+  query: QueryReader<"filters">,
   accepted: readonly string[] | undefined,
 ): Filters {
   return parsedFilters(query, accepted, () => true);
 }
 
 function parsedFilters(
-  query: URLSearchParams,
+  query: QueryReader<"filters">,
   accepted: readonly string[] | undefined,
   counts: (isOn: boolean) => boolean,
 ): Filters {

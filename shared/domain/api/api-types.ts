@@ -145,7 +145,24 @@ export interface ApiInfo {
   readonly Name: string;
   readonly ServerVersion: string;
   readonly DockerRootDir?: string;
+  readonly Architecture?: string;
+  readonly DriverStatus?: readonly (readonly string[])[] | null;
   readonly Swarm: SwarmInfo;
+}
+
+/** The answer of `GET /version`. */
+export interface ApiVersions {
+  readonly ApiVersion: string;
+  readonly MinAPIVersion: string;
+  readonly Components?: readonly { readonly Name: string; readonly Version: string }[] | null;
+}
+
+export interface ApiEvent {
+  readonly Type: string;
+  readonly Action: string;
+  readonly timeNano: number;
+  readonly time: number;
+  readonly Actor: { readonly ID: string; readonly Attributes?: Readonly<Record<string, string>> };
 }
 
 export interface SwarmInfo {
