@@ -4,7 +4,7 @@
  */
 import { type Command, Option } from "commander";
 import { GUARD_LEVEL, type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
-import { SELF_PATH, type SelfAnswer } from "../../shared/features/access/api.ts";
+import { SELF_PATH } from "../../shared/features/access/api.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
 import { confirm } from "../context/confirm-driver.ts";
 import { type CliContext, warn } from "../context/context.ts";
@@ -28,7 +28,7 @@ export function withGuards(command: Command, ownYes?: string): Command {
 export async function isCareful(context: CliContext, options: GuardOptions): Promise<boolean> {
   if (options.careful !== false || options.yes) return options.careful === true;
   try {
-    const self = await context.api().call<SelfAnswer>(SELF_PATH, { signal: context.signal });
+    const self = await context.api().call(SELF_PATH, { signal: context.signal });
     return self.Careful === true;
   } catch (error) {
     // An older plan lacks the route, and a proxy may pass only Docker's routes.

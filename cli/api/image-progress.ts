@@ -3,7 +3,6 @@ import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import {
   describeProgress,
   IMAGE_PROGRESS_PATH,
-  type ImageProgress,
 } from "../../shared/domain/images/image-progress.ts";
 import { poll } from "../base/poll.ts";
 import type { CliContext } from "../context/context.ts";
@@ -28,7 +27,7 @@ export async function withImageProgress<Answer>(
     {
       everyMs: POLL_MS,
       pausesFirst: true,
-      ask: () => context.api().call<ImageProgress[]>(IMAGE_PROGRESS_PATH, { signal }),
+      ask: () => context.api().call(IMAGE_PROGRESS_PATH, { signal }),
       until: () => false,
       meanwhile: (all) => {
         // An engine packs one image at a time, and the others have no bytes yet.

@@ -1,9 +1,9 @@
 /** Tells commands whether they run under a login below admin, which reaches no engine. */
-import { SELF_PATH, type SelfReport } from "../../shared/features/access/api.ts";
+import { SELF_PATH } from "../../shared/features/access/api.ts";
 import type { CliContext } from "../context/context.ts";
 
 export async function isLimited({ api }: CliContext): Promise<boolean> {
-  const self = await api().find<SelfReport>(SELF_PATH);
+  const self = await api().find(SELF_PATH);
   return (self?.Role ?? "admin") !== "admin";
 }
 

@@ -28,7 +28,7 @@ export function refuseTooOld(nodes: readonly ApiNode[]): void {
 }
 
 export async function requirePeers({ api, signal }: CliContext): Promise<void> {
-  refuseTooOld(await api().call<readonly ApiNode[]>("/nodes", { signal }));
+  refuseTooOld(await api().call("/nodes", { signal }));
 }
 
 /** Throws unless all managers have the feature level that `subject` needs. */
@@ -37,7 +37,7 @@ export async function requireLevel(
   level: number,
   subject: string,
 ): Promise<void> {
-  if (managersLevel(await api().call<readonly ApiNode[]>("/nodes", { signal })) >= level) return;
+  if (managersLevel(await api().call("/nodes", { signal })) >= level) return;
   const message = `${subject} needs Skep 0.${level}.0 on all managers. Upgrade them first`;
   throw new CliError(EXIT.failed, message);
 }

@@ -1,38 +1,10 @@
 /** Words Raft's status and the comparison of the managers' states. */
 
+import type { RaftMember, RaftStatus } from "../../shared/domain/api/raft-report.ts";
 import type { ApiComparison, ApiVariant } from "../../shared/domain/api/state-comparison.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { escapedTexts, factLines, table } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
-
-export interface RaftMember {
-  readonly NodeID: string;
-  readonly Hostname?: string;
-  readonly Version?: string;
-  readonly Level?: number;
-  readonly Addr: string;
-  readonly Role: string;
-  readonly Reachable: boolean;
-  readonly Lag?: number;
-}
-
-export interface RaftStatus {
-  readonly Role: string;
-  readonly Term: number;
-  readonly Commit: number;
-  readonly Applied: number;
-  readonly FirstIndex: number;
-  readonly LastIndex: number;
-  readonly LogBytes: number;
-  readonly SnapshotIndex: number;
-  readonly SnapshotBytes: number;
-  readonly Elections: number;
-  readonly LeaderChanges: number;
-  readonly DiskFull: boolean;
-  readonly Members: readonly RaftMember[];
-  /** Null before the first one. */
-  readonly Comparison: ApiComparison | null;
-}
 
 const MEMBER_COLUMNS = {
   NodeID: "NODE",

@@ -15,11 +15,11 @@ export function surveyCopies(
   waitMs: number = SURVEY_MS,
 ): Promise<CopySurvey> {
   const { signal } = context;
-  return poll<CopySurvey>(context, {
+  return poll(context, {
     everyMs: POLL_MS,
     deadline: context.now() + waitMs,
     ask: (round) =>
-      context.api().call(COPIES, { query: { volume, refresh: round === 1 ? "1" : "0" }, signal }),
+      context.api().call(COPIES, { query: { volume, refresh: round === 1 ? 1 : 0 }, signal }),
     until: ({ IsDone }) => IsDone,
   });
 }

@@ -2,12 +2,10 @@
 
 import type { Command } from "commander";
 import type { ApiNode, ApiPort, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
-import type { VolumeReport } from "../../shared/domain/api/volume-report.ts";
 import { SERVE_LABEL } from "../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { servicePortTexts } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import { shortened } from "../../shared/util/plain-text.ts";
 import { choicesOf, choiceText } from "../base/advice-text.ts";
@@ -49,9 +47,9 @@ export function addTasks<Named>(
     .action(async (named: Named, options: ListOptions & { readonly trunc: boolean }) => {
       const filters = filtersQuery([...(options.filter ?? []), ...(await filtersOf(named))]);
       const api = context.api();
-      const tasks = await api.call<ApiTask[]>("/tasks", { query: { filters } });
-      const nodes = await api.call<ApiNode[]>("/nodes");
-      const services = await api.call<ApiService[]>("/services");
+      const tasks = await api.call("/tasks", { query: { filters } });
+      const nodes = await api.call("/nodes");
+      const services = await api.call("/services");
       const now = context.now();
       const rows = taskRows(tasks, { nodes, services, now, trunc: options.trunc });
       context.write(renderRows(rows, COLUMNS, tasks, options));
@@ -76,7 +74,7 @@ async function noteChoices(
     .filter(({ ID, Spec }) => ids.has(ID) && Spec.TaskTemplate?.ContainerSpec?.Mounts?.length)
     .map(({ Spec }) => Spec.Name);
   if (names.length === 0) return;
-  const asked = context.api().find<readonly VolumeReport[]>("/skep/v1/volumes");
+  const asked = context.api().find("/skep/v1/volumes");
   // The table is printed, and a script takes the exit code for that.
   const volumes = await asked.catch((error: unknown) => {
     if (!(error instanceof CliError)) throw error;
@@ -91,7 +89,7 @@ async function noteOomKills(context: CliContext, tasks: readonly ApiTask[]): Pro
   const running = tasks.filter(({ Status }) => Status.State === "running");
   const ids = new Set(running.map(({ ServiceID }) => ServiceID));
   if (ids.size === 0) return;
-  const asked = context.api().call<ProblemList>("/skep/v1/problems").catch(withoutRoute);
+  const asked = context.api().call("/skep/v1/problems").catch(withoutRoute);
   const list = await asked.catch((error: unknown) => {
     if (!(error instanceof CliError)) throw error;
     warn(context, `the notices about these tasks are missing: ${error.message}`);

@@ -1,7 +1,9 @@
 /** Commands for a machine's membership in a cluster. */
+
 import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
-import type { ApiInfo, ApiSwarm } from "../../shared/domain/api/api-types.ts";
+import type { NodeAddresses, SwarmInit } from "../../shared/contract/docker.ts";
+import type { ApiInfo, ApiSwarm, ApiVersions } from "../../shared/domain/api/api-types.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputOptions } from "../base/output.ts";
@@ -9,12 +11,6 @@ import { type Fact, factLines, renderObject } from "../base/output.ts";
 import { parseInteger } from "../base/units.ts";
 import type { CliContext } from "../context/context.ts";
 import { gather, parsed, withOutput } from "../context/context.ts";
-
-interface Version {
-  readonly ApiVersion: string;
-  readonly MinAPIVersion: string;
-  readonly Components?: readonly { readonly Name: string; readonly Version: string }[] | null;
-}
 
 interface AddressOptions {
   readonly advertiseAddr?: string;
@@ -46,12 +42,12 @@ export function registerCluster(program: Command, context: CliContext): void {
     program.command("version").description("Show the versions of skep and skepd"),
     false,
   ).action(async (options: OutputOptions) => {
-    const version = await context.api().call<Version>("/version");
+    const version = await context.api().call("/version");
     context.write(renderObject(version, options, () => versionText(version)));
   });
 }
 
-function versionText({ ApiVersion, MinAPIVersion, Components }: Version): string {
+function versionText({ ApiVersion, MinAPIVersion, Components }: ApiVersions): string {
   const parts = Components ?? [];
   return factLines(13, [
     ["skep", SKEP_VERSION],
@@ -68,7 +64,7 @@ function withAddresses(command: Command): Command {
     .option("--availability <state>", "active, pause or drain", "active");
 }
 
-function addressesOf(options: AddressOptions): object {
+function addressesOf(options: AddressOptions): NodeAddresses {
   return {
     ListenAddr: options.listenAddr,
     AdvertiseAddr: options.advertiseAddr ?? "",
@@ -103,7 +99,7 @@ function registerInit(program: Command, context: CliContext): void {
     .option("--default-addr-pool <cidr>", "Address pool for networks; can be repeated", gather)
     .addOption(parsed("--default-addr-pool-mask-length <bits>", "Prefix length of each network"))
     .action(async (options: InitOptions) => {
-      const nodeId = await context.api().call<string>("/swarm/init", {
+      const nodeId = await context.api().call("/swarm/init", {
         method: "POST",
         body: initBody(options),
       });
@@ -113,7 +109,7 @@ function registerInit(program: Command, context: CliContext): void {
     });
 }
 
-function initBody(options: InitOptions): object {
+function initBody(options: InitOptions): SwarmInit {
   const AutoLockManagers = options.autolock === true;
   return {
     ...addressesOf(options),
@@ -152,7 +148,7 @@ function registerJoin(program: Command, context: CliContext): void {
         context.note(`A Docker Swarm has the usual port, so this node uses ${ListenAddr}.\n`);
         return join({ ListenAddr });
       });
-      const info = await context.api().call<ApiInfo>("/info");
+      const info = await context.api().call("/info");
       const role = info.Swarm.ControlAvailable ? "manager" : "worker";
       context.write(`This node joined a swarm as a ${role}.\n`);
     });
@@ -176,7 +172,7 @@ function registerReconnect(program: Command, context: CliContext): void {
           RemoteAddrs: managers,
         },
       });
-      const { Swarm } = await context.api().call<ApiInfo>("/info");
+      const { Swarm } = await context.api().call("/info");
       context.write(`This node reconnects to its swarm from ${Swarm.NodeAddr}.\n`);
     });
 }
@@ -218,7 +214,7 @@ function registerTokens(program: Command, context: CliContext): void {
 }
 
 function swarm(context: CliContext): Promise<ApiSwarm> {
-  return context.api().call<ApiSwarm>("/swarm");
+  return context.api().call("/swarm");
 }
 
 async function updateSwarm(context: CliContext, flags: Record<string, boolean>): Promise<void> {
@@ -236,7 +232,7 @@ function tokenOf(present: ApiSwarm, role: "worker" | "manager"): string {
 
 async function printJoinCommand(context: CliContext, role: "worker" | "manager"): Promise<void> {
   const token = tokenOf(await swarm(context), role);
-  const info = await context.api().call<ApiInfo>("/info");
+  const info = await context.api().call("/info");
   const self = info.Swarm.RemoteManagers?.find((peer) => peer.NodeID === info.Swarm.NodeID);
   const address = self?.Addr ?? `${info.Swarm.NodeAddr}:2377`;
   context.write(
@@ -246,7 +242,7 @@ async function printJoinCommand(context: CliContext, role: "worker" | "manager")
 }
 
 export async function printUnlockKey(context: CliContext, quiet: boolean): Promise<void> {
-  const answer = await context.api().call<{ UnlockKey: string }>("/swarm/unlockkey");
+  const answer = await context.api().call("/swarm/unlockkey");
   if (answer.UnlockKey === "")
     throw new CliError(
       EXIT.failed,
@@ -260,7 +256,7 @@ export async function printUnlockKey(context: CliContext, quiet: boolean): Promi
 }
 
 async function showInfo(context: CliContext, options: OutputOptions): Promise<void> {
-  const info = await context.api().call<ApiInfo>("/info");
+  const info = await context.api().call("/info");
   context.write(renderObject(info, options, () => infoText(info)));
 }
 

@@ -1,7 +1,6 @@
 /** `skep secret` and `skep config` share their subcommands. */
 import { readFileSync } from "node:fs";
 import type { Command } from "commander";
-import type { ApiFile } from "../../shared/domain/api/api-types.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
@@ -9,14 +8,6 @@ import { reasonOf } from "../base/system-errors.ts";
 import { formatAgo, parsePairs } from "../base/units.ts";
 import { type CliContext, gather, warn, withOutput } from "../context/context.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
-
-interface FileVersion {
-  readonly ID: string;
-  readonly Version: number;
-  readonly CreatedAt: string;
-  readonly Services: readonly string[];
-  readonly Tasks: readonly string[];
-}
 
 const KINDS = {
   secret: { path: "/secrets", what: "data that only their services see, in memory" },
@@ -41,9 +32,9 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
   const { path, what } = KINDS[kind];
   const file = program.command(kind).description(`Manage ${kind}s: ${what}`);
   const age = (time: string): string => formatAgo(time, context.now());
-  addList<ApiFile>(file, context, {
+  addList(file, context, {
     description: `List ${kind}s`,
-    path,
+    list: (filters) => context.api().call(path, { query: { filters } }),
     columns: COLUMNS,
     rowsOf: (files) =>
       files.map(({ ID, Spec, CreatedAt, UpdatedAt }) => ({
@@ -65,9 +56,7 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
         Labels: parsePairs(options.label ?? [], "--label"),
         Data: readSource(source).toString("base64"),
       };
-      const answer = await context
-        .api()
-        .call<{ ID: string }>(`${path}/create`, { method: "POST", body });
+      const answer = await context.api().call(`${path}/create`, { method: "POST", body });
       context.write(`${answer.ID}\n`);
     });
   file
@@ -77,22 +66,24 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
     .argument("[file]", "Standard input by default", "-")
     .action(async (name: string, source: string) => {
       const api = context.api();
-      const at = `${path}/${encodeURIComponent(name)}`;
-      const found = await api.find<ApiFile>(at);
+      const at = `${path}/${encodeURIComponent(name)}` as const;
+      const found = await api.find(at);
       if (found === undefined) await warnOfStacks(context, kind, name);
       const body = { ...found?.Spec, Name: name, Data: readSource(source).toString("base64") };
       const query = { version: found?.Version.Index };
       await api.call(found === undefined ? `${path}/create` : `/skep/v1${at}/update`, {
-        ...{ method: "POST", query, body },
+        method: "POST",
+        query,
+        body,
       });
-      context.write(`${(await api.call<ApiFile>(at)).ID}\n`);
+      context.write(`${(await api.call(at)).ID}\n`);
     });
   withOutput(file.command("history"))
     .description(`List the versions of a ${kind}, and the services and tasks that use each`)
     .argument("<name>")
     .action(async (name: string, options: OutputOptions) => {
-      const at = `/skep/v1${path}/${encodeURIComponent(name)}/history`;
-      const versions = await context.api().call<readonly FileVersion[]>(at);
+      const at = `/skep/v1${path}/${encodeURIComponent(name)}/history` as const;
+      const versions = await context.api().call(at);
       const rows = versions.map(({ ID, Version, CreatedAt, Services, Tasks }) => ({
         ID,
         Version,
@@ -116,7 +107,7 @@ async function warnOfStacks(
   kind: keyof typeof KINDS,
   name: string,
 ): Promise<void> {
-  const all = await context.api().call<readonly ApiFile[]>(KINDS[kind].path);
+  const all = await context.api().call(KINDS[kind].path);
   const meant = all.find(({ Spec }) => Spec.Name === `${Spec.Labels?.[STACK_LABEL]}_${name}`);
   if (meant === undefined) return;
   warn(

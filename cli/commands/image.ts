@@ -1,7 +1,8 @@
 /** `skep image`: images that the nodes get from each other. */
+
 import { createInterface } from "node:readline";
 import type { Command } from "commander";
-import type { ListedImage, PrunedNode } from "../../shared/domain/api/node-reports.ts";
+import type { LineOf } from "../../shared/contract/lookup.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -27,7 +28,7 @@ export function registerImages(program: Command, context: CliContext): void {
   withOutput(
     image.command("ls").description("List the images that this manager keeps for the nodes"),
   ).action(async (options: OutputOptions) => {
-    const images = await context.api().call<readonly ListedImage[]>("/skep/v1/images");
+    const images = await context.api().call("/skep/v1/images");
     const rows = images.map(({ Name, Digest, Size, BuiltOn, KeptAt, InUse }) => ({
       Name,
       Digest: Digest.slice(0, SHORT_DIGEST),
@@ -51,7 +52,11 @@ async function prune(context: CliContext, asJson: boolean): Promise<void> {
   const failed: string[] = [];
   let freed = 0;
   for await (const line of createInterface({ input: answer })) {
-    const { Node, FreedBytes = 0, Error: error } = JSON.parse(line) as PrunedNode;
+    const {
+      Node,
+      FreedBytes = 0,
+      Error: error,
+    } = JSON.parse(line) as LineOf<"POST /skep/v1/images/prune">;
     freed += FreedBytes;
     if (error !== undefined) failed.push(Node);
     const text = error === undefined ? `${formatBytes(FreedBytes)} freed` : `not pruned: ${error}`;

@@ -1,6 +1,5 @@
 /** `skep network`: commands that the docker CLI lacks. */
 import type { Command } from "commander";
-import type { Finding } from "../../shared/domain/api/node-reports.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { type CliContext, withOutput } from "../context/context.ts";
@@ -18,7 +17,7 @@ export function registerNetwork(program: Command, context: CliContext): void {
 }
 
 async function doctor(context: CliContext, options: OutputOptions): Promise<void> {
-  const findings = await context.api().call<readonly Finding[]>("/skep/v1/network/doctor");
+  const findings = await context.api().call("/skep/v1/network/doctor");
   const rows = findings.map(({ level, subject, message }) => ({
     Level: level,
     Subject: subject,

@@ -4,7 +4,6 @@ import type { Command } from "commander";
 import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import { EDGE_LABEL, edgeLabelWarning } from "../../shared/domain/nodes/edge-nodes.ts";
 import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
-import type { ProblemList } from "../../shared/domain/verdict/problem.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { nodeTroubleOf } from "../api/api-verdict.ts";
 import { type GuardOptions, guarded, withGuards, withoutQuestions } from "../api/guard-driver.ts";
@@ -35,9 +34,9 @@ const COLUMNS = {
 
 export function registerNode(program: Command, context: CliContext): void {
   const node = program.command("node").description("Manage the machines of the cluster");
-  addList<ApiNode>(node, context, {
+  addList(node, context, {
     description: "List nodes",
-    path: "/nodes",
+    list: (filters) => context.api().call("/nodes", { query: { filters } }),
     columns: COLUMNS,
     rowsOf: async (nodes, options) => {
       const self = await selfId(context);
@@ -113,7 +112,7 @@ async function update(context: CliContext, name: string, options: UpdateOptions)
       delete Labels[key];
     }
     const Availability = availability ?? Spec.Availability;
-    return context.api().call<{ Warnings?: readonly string[] } | undefined>(`/nodes/${ID}/update`, {
+    return context.api().call(`/nodes/${ID}/update`, {
       method: "POST",
       query: { version: Version.Index, warnings: 1, ...guard },
       body: { ...Spec, Labels, Role: role ?? Spec.Role, Availability },
@@ -133,7 +132,7 @@ function isForPeople({ format, quiet }: ListOptions): boolean {
 /** Returns their ids. A task's socket or a proxy may refuse the list, which only costs the note. */
 async function needingReboot(context: CliContext): Promise<readonly string[]> {
   try {
-    const { needReboot = [] } = await context.api().call<ProblemList>("/skep/v1/problems");
+    const { needReboot = [] } = await context.api().call("/skep/v1/problems");
     return needReboot.map(({ id }) => id);
   } catch (error) {
     if (error instanceof CliError) return [];

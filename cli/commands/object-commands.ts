@@ -7,8 +7,7 @@ import { filtersQuery, withFilter, withOutput } from "../context/context.ts";
 
 export interface ListedKind<Listed> {
   readonly description: string;
-  readonly path: string;
-  readonly query?: Readonly<Record<string, boolean>>;
+  readonly list: (filters: string | undefined) => Promise<readonly Listed[]>;
   /** The second one has the names, by which the rows are sorted. */
   readonly columns: Readonly<Record<string, string>>;
   readonly rowsOf: (
@@ -20,12 +19,11 @@ export interface ListedKind<Listed> {
 export function addList<Listed>(
   parent: Command,
   context: CliContext,
-  { description, path, query, columns, rowsOf }: ListedKind<Listed>,
+  { description, list, columns, rowsOf }: ListedKind<Listed>,
 ): void {
   withFilter(withOutput(parent.command("ls").alias("list").description(description))).action(
     async (options: ListOptions) => {
-      const filters = filtersQuery(options.filter);
-      const objects = await context.api().call<Listed[]>(path, { query: { ...query, filters } });
+      const objects = await list(filtersQuery(options.filter));
       const rows = await rowsOf(objects, options);
       const [, name = ""] = Object.keys(columns);
       rows.sort((a, b) => compareNames(String(a[name]), String(b[name])));
@@ -48,13 +46,17 @@ export function addInspect(
   );
 }
 
-export function addRemove(parent: Command, context: CliContext, path: string): Command {
+export function addRemove(
+  parent: Command,
+  context: CliContext,
+  path: `/${"services" | "nodes" | "secrets" | "configs"}`,
+): Command {
   return parent
     .command("rm")
     .alias("remove")
     .action(async (names: string[], { force }: { readonly force?: boolean }) => {
       for (const name of names) {
-        const at = `${path}/${encodeURIComponent(name)}`;
+        const at = `${path}/${encodeURIComponent(name)}` as const;
         await context.api().call(at, { method: "DELETE", query: { force } });
         context.write(`${name}\n`);
       }

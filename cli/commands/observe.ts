@@ -1,6 +1,8 @@
 /** `skep top` and `skep events`. */
 
 import type { Command } from "commander";
+import type { LineOf } from "../../shared/contract/lookup.ts";
+import type { ApiEvent } from "../../shared/domain/api/api-types.ts";
 import type { TopEntry } from "../../shared/domain/api/node-reports.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
@@ -45,7 +47,7 @@ async function top(
   by: string,
   options: OutputOptions & { stream: boolean; interval: string },
 ): Promise<void> {
-  if (!["service", "task", "node"].includes(by)) {
+  if (by !== "service" && by !== "task" && by !== "node") {
     throw usageError("top", by, "service, task or node");
   }
   const pauseMs = parseCount(options.interval, "--interval", 1) * 1000;
@@ -54,7 +56,7 @@ async function top(
   await poll(context, {
     everyMs: pauseMs,
     ask: async () => {
-      const entries = await context.api().call<TopEntry[]>("/skep/v1/top", { query: { by } });
+      const entries = await context.api().call("/skep/v1/top", { query: { by } });
       const text = renderRows(entries.map(topRow), COLUMNS, entries, options);
       if (stream) context.raw("\u001b[H\u001b[2J");
       context.write(text);
@@ -75,14 +77,6 @@ function topRow(entry: TopEntry): OutputRow {
     Io: `${formatBytes(entry.IoReadBytes)} / ${formatBytes(entry.IoWriteBytes)}`,
     Pids: entry.Pids,
   };
-}
-
-interface SwarmEvent {
-  readonly Type: string;
-  readonly Action: string;
-  readonly timeNano: number;
-  readonly time: number;
-  readonly Actor: { readonly ID: string; readonly Attributes?: Readonly<Record<string, string>> };
 }
 
 async function events(
@@ -112,11 +106,11 @@ async function events(
 function shownEvent(line: string, options: OutputOptions): string {
   const { format } = options;
   if (options.json === true || format === "json") return `${line}\n`;
-  const event = JSON.parse(line) as SwarmEvent;
+  const event = JSON.parse(line) as LineOf<"GET /events">;
   return format === undefined ? eventLine(event) : `${expand(format, event)}\n`;
 }
 
-function eventLine(event: SwarmEvent): string {
+function eventLine(event: ApiEvent): string {
   const attributes = Object.entries(event.Actor.Attributes ?? {})
     .map(([key, value]) => escapedLine(`${key}=${value}`))
     .join(", ");

@@ -1,32 +1,25 @@
 /** `skep raft`: shows the managers' consensus, compares their states, and repairs a difference. */
+
 import { mkdir, mkdtemp } from "node:fs/promises";
 import { join, resolve } from "node:path";
 import { json as readJson } from "node:stream/consumers";
 import type { Command } from "commander";
+import type { RepairReport, RepairRequest } from "../../shared/contract/cluster-state.ts";
+import type { KnownPath } from "../../shared/contract/lookup.ts";
+import type { RaftMember, RaftStatus } from "../../shared/domain/api/raft-report.ts";
 import type { ApiComparison } from "../../shared/domain/api/state-comparison.ts";
 import { syncDirectory } from "../../shared/node/atomic-file.ts";
-import {
-  comparisonText,
-  nameIn,
-  objectCount,
-  type RaftMember,
-  type RaftStatus,
-  statusText,
-} from "../api/raft-status.ts";
+import { comparisonText, nameIn, objectCount, statusText } from "../api/raft-status.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderObject } from "../base/output.ts";
 import { reasonOf } from "../base/system-errors.ts";
+import type { AnswerAt, OptionsAt } from "../connection/api-client.ts";
 import { type CliContext, withOutput } from "../context/context.ts";
 import { saveBackup } from "../features/cluster-backups/backup-file.ts";
 
 interface RepairOptions {
   readonly from: string;
   readonly backupDir: string;
-}
-
-interface RepairAnswer {
-  readonly Repaired: number;
-  readonly Comparison: ApiComparison;
 }
 
 export function registerRaft(program: Command, context: CliContext): void {
@@ -58,13 +51,19 @@ export function registerRaft(program: Command, context: CliContext): void {
 }
 
 function statusOf(context: CliContext): Promise<RaftStatus> {
-  return context.api().call<RaftStatus>("/skep/v1/raft/status");
+  return context.api().call("/skep/v1/raft/status");
 }
 
 /** Sets no time limit: a large state takes a while, and the managers bound their waits. */
-async function post<Answer>(context: CliContext, path: string, body?: object): Promise<Answer> {
-  const answer = await context.api().stream(path, { method: "POST", body, signal: context.signal });
-  return (await readJson(answer)) as Answer;
+async function post<Path extends string>(
+  context: CliContext,
+  path: KnownPath<"POST", Path>,
+  body?: OptionsAt<"POST", Path>["body"],
+): Promise<AnswerAt<"POST", Path>> {
+  const answer = await context
+    .api()
+    .stream<Path, "POST">(path, { method: "POST", body, signal: context.signal });
+  return (await readJson(answer)) as AnswerAt<"POST", Path>;
 }
 
 async function status(context: CliContext, options: OutputOptions): Promise<void> {
@@ -74,7 +73,7 @@ async function status(context: CliContext, options: OutputOptions): Promise<void
 
 async function check(context: CliContext, options: OutputOptions): Promise<void> {
   const { Members: members } = await statusOf(context);
-  const comparison = await post<ApiComparison>(context, "/skep/v1/raft/check");
+  const comparison = await post(context, "/skep/v1/raft/check");
   context.write(renderObject(comparison, options, () => comparisonText(comparison, members)));
   failUnlessEqual(comparison);
 }
@@ -86,7 +85,7 @@ function failUnlessEqual({ DifferenceCount, Skipped }: ApiComparison): void {
 
 async function repair(context: CliContext, { from, backupDir }: RepairOptions): Promise<void> {
   const { Members: members } = await statusOf(context);
-  const ask = (body: object): Promise<RepairAnswer> =>
+  const ask = (body: Omit<RepairRequest, "From">): Promise<RepairReport> =>
     post(context, "/skep/v1/raft/repair", { From: from, ...body });
   const { Comparison: before } = await ask({ DryRun: true });
   if (before.DifferenceCount === 0) {

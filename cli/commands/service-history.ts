@@ -1,6 +1,5 @@
 /** `skep service history` lists the versions that a service can go back to. */
 import type { Command } from "commander";
-import type { ServiceVersion } from "../../shared/domain/api/service-report.ts";
 import { imageText } from "../api/task-rows.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
@@ -20,8 +19,8 @@ export function registerHistory(service: Command, context: CliContext): void {
     .description("List the versions that a service can go back to")
     .argument("<service>")
     .action(async (name: string, options: OutputOptions) => {
-      const at = `/skep/v1/services/${encodeURIComponent(name)}/history`;
-      const versions = await context.api().call<readonly ServiceVersion[]>(at);
+      const at = `/skep/v1/services/${encodeURIComponent(name)}/history` as const;
+      const versions = await context.api().call(at);
       const rows = versions.map(({ Changes, Cause, CreatedAt, Image, ...version }) => ({
         ...version,
         CreatedAt: formatAgo(CreatedAt, context.now()),

@@ -36,10 +36,9 @@ export function registerService(program: Command, context: CliContext): void {
   const service = program.command("service").description("Manage services");
   registerCreate(service, context);
   registerUpdate(service, context);
-  addList<ApiService>(service, context, {
+  addList(service, context, {
     description: "List services",
-    path: "/services",
-    query: { status: true },
+    list: (filters) => context.api().call("/services", { query: { status: true, filters } }),
     columns: COLUMNS,
     rowsOf: (services, { quiet }) => services.map((one) => serviceRow(one, quiet === true)),
   });
@@ -239,7 +238,10 @@ async function update(
 ): Promise<void> {
   const before = await getService(context, name);
   const { ID, Version, Spec } = before;
-  const query = { version: Version.Index, rollback: change === undefined ? "previous" : undefined };
+  const query = {
+    version: Version.Index,
+    rollback: change === undefined ? "previous" : undefined,
+  } as const;
   await writeService(
     context,
     `/services/${ID}/update`,

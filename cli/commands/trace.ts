@@ -25,8 +25,8 @@ export function registerTrace(program: Command, context: CliContext): void {
     .argument("<task>", "SERVICE.SLOT, a task's id, or a service for its newest task")
     .option("--json", "Print OpenTelemetry's OTLP/JSON")
     .action(async (name: string, options: OutputOptions) => {
-      const path = `/skep/v1/trace/${encodeURIComponent(name)}`;
-      const trace = await context.api().call<TraceReport>(path, { signal: context.signal });
+      const path = `/skep/v1/trace/${encodeURIComponent(name)}` as const;
+      const trace = await context.api().call(path, { signal: context.signal });
       context.write(renderObject(trace, options, () => traceText(escapedTexts(trace))));
     });
 }

@@ -2,27 +2,15 @@
 
 import { createHash, randomBytes } from "node:crypto";
 import type { Command } from "commander";
+import type { BodyOf } from "../../shared/contract/lookup.ts";
 import { ACCESS_ROLES, MAX_UI_TOKEN_MS, UI_ROLES } from "../../shared/domain/objects.ts";
-import { LOGINS_PATH, type WrittenLogin } from "../../shared/features/access/api.ts";
+import { LOGINS_PATH } from "../../shared/features/access/api.ts";
+import type { UiTokenReport } from "../../shared/features/access/ui-tokens.ts";
 import { formatAge, parseDurationWithDays } from "../../shared/util/duration.ts";
 import { factLines, type OutputOptions, type OutputRow, renderRows } from "../base/output.ts";
 import { formatAgo, usageError } from "../base/units.ts";
 import { type CliContext, gather, warn, withOutput } from "../context/context.ts";
 import { stacksIn } from "../features/access/rights.ts";
-
-interface Token {
-  readonly ID: string;
-  readonly Name: string;
-  readonly Role: string;
-  readonly CreatedAt: string;
-  readonly ExpiresAt: string;
-}
-
-/** Where the page is. */
-interface Page {
-  readonly Address: string;
-  readonly Fingerprint: string;
-}
 
 interface CreateOptions {
   readonly role: string;
@@ -49,7 +37,7 @@ export function registerUiToken(ui: Command, context: CliContext): void {
     .action((options: CreateOptions) => create(context, options));
   withOutput(token.command("ls").alias("list").description("List tokens")).action(
     async (options: OutputOptions) => {
-      const { Tokens } = await context.api().call<{ readonly Tokens: readonly Token[] }>(TOKENS);
+      const { Tokens } = await context.api().call(TOKENS);
       const rows = Tokens.map((one) => tokenRow(one, context.now()));
       context.write(renderRows(rows, COLUMNS, Tokens, options));
     },
@@ -78,7 +66,7 @@ async function create(context: CliContext, options: CreateOptions): Promise<void
   const Name = options.name ?? `${options.role}-${randomBytes(3).toString("hex")}`;
   const api = context.api();
   // This comes first, because a failure after the token's creation would lose the token.
-  const page = await api.find<Page>("/skep/v1/ui");
+  const page = await api.find("/skep/v1/ui");
   const settings = { Name, Role: options.role, LifetimeSeconds: Math.round(lifeMs / 1000) };
   const digest = createHash("sha256").update(secret).digest("hex");
   const ID = await store(context, settings, stacksIn(options.stack), digest);
@@ -104,23 +92,24 @@ async function create(context: CliContext, options: CreateOptions): Promise<void
 /** Returns the token's id. The page's own roles need no login, and so work with older managers. */
 async function store(
   context: CliContext,
-  settings: { readonly Role: string },
+  settings: Omit<BodyOf<"POST /skep/v1/ui/tokens">, "Digest">,
   Stacks: readonly string[],
   digest: string,
 ): Promise<string> {
   const api = context.api();
-  if (ACCESS_ROLES.some((role) => role === settings.Role.toLowerCase())) {
-    const body = { ...settings, Stacks, TokenDigest: digest };
-    const { Login, Warnings } = await api.call<WrittenLogin>(LOGINS_PATH, { method: "POST", body });
+  const Role = ACCESS_ROLES.find((role) => role === settings.Role.toLowerCase());
+  if (Role !== undefined) {
+    const body = { ...settings, Role, Stacks, TokenDigest: digest };
+    const { Login, Warnings } = await api.call(LOGINS_PATH, { method: "POST", body });
     for (const warning of Warnings) warn(context, warning);
     return Login.ID;
   }
   if (Stacks.length > 0) throw usageError("--role", settings.Role, "read or deploy with --stack");
   const body = { ...settings, Digest: digest };
-  return (await api.call<{ readonly ID: string }>(TOKENS, { method: "POST", body })).ID;
+  return (await api.call(TOKENS, { method: "POST", body })).ID;
 }
 
-function tokenRow({ ID, Name, Role, CreatedAt, ExpiresAt }: Token, now: number): OutputRow {
+function tokenRow({ ID, Name, Role, CreatedAt, ExpiresAt }: UiTokenReport, now: number): OutputRow {
   const Expires = `in ${formatAge(Date.parse(ExpiresAt) - now)}`;
   return { ID, Name, Role, Created: formatAgo(CreatedAt, now), Expires };
 }

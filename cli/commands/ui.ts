@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Command } from "commander";
-import { SELF_PATH, type SelfReport } from "../../shared/features/access/api.ts";
+import { SELF_PATH } from "../../shared/features/access/api.ts";
 import { startProgram } from "../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
@@ -38,7 +38,7 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
   if (options.folder !== undefined && !existsSync(join(options.folder, "index.html"))) {
     throw usageError("--folder", options.folder, "a folder with a built page, like dist/web");
   }
-  const self = await api.find<SelfReport>(SELF_PATH);
+  const self = await api.find(SELF_PATH);
   context.nameCluster?.();
   const manager = new PageManager(api);
   const page = await openPage({

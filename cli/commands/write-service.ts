@@ -6,7 +6,7 @@ import { escapedLine } from "../../shared/util/plain-text.ts";
 import { guarded, requireGuards } from "../api/guard-driver.ts";
 import { withImageProgress } from "../api/image-progress.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../api/stack-api.ts";
-import type { CallOptions } from "../connection/api-client.ts";
+import type { AnswerAt, OptionsAt } from "../connection/api-client.ts";
 import { type CliContext, warn } from "../context/context.ts";
 import { loginFor } from "../project/logins-driver.ts";
 import type { WaitOptions } from "../waiting/service-action.ts";
@@ -19,13 +19,22 @@ export interface WriteOptions extends WaitOptions {
   readonly image?: string;
 }
 
-export async function writeService(
+type WritePath = "/services/create" | `/services/${string}/update`;
+
+export function writeService<Path extends WritePath>(
   context: CliContext,
-  path: string,
+  path: Path,
   body: ServiceSpec,
   options: WriteOptions,
-  query: CallOptions["query"] = {},
-): Promise<{ readonly ID: string }> {
+  query?: OptionsAt<"POST", Path>["query"],
+): Promise<AnswerAt<"POST", Path>>;
+export async function writeService(
+  context: CliContext,
+  path: WritePath,
+  body: ServiceSpec,
+  options: WriteOptions,
+  query: OptionsAt<"POST", WritePath>["query"] = {},
+): Promise<AnswerAt<"POST", WritePath>> {
   const { withRegistryAuth, resolveImage, image, quiet } = options;
   await requireGuards(context, options);
   const auth =
@@ -35,7 +44,7 @@ export async function writeService(
   const headers = auth === undefined ? {} : { "X-Registry-Auth": auth };
   const resolves = image !== undefined && resolveImage !== false;
   const answer = await guarded(context, options, (guard) => {
-    const sent = context.api().call<{ ID: string; Warnings?: string[] | null }>(path, {
+    const sent = context.api().call(path, {
       method: "POST",
       query: { ...query, ...guard, [RESOLVE_IMAGE]: resolves ? "always" : "never" },
       body,

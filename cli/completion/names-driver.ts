@@ -1,7 +1,9 @@
 /** Asks the cluster for the names of its objects, for completion and for "did you mean". */
+import type { KnownPath } from "../../shared/contract/lookup.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { RECEIVERS_PATH } from "../../shared/features/notify/receiver-report.ts";
 import { asCliError } from "../base/exit.ts";
+import type { AnswerAt } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
 import type { NamedKind } from "./suggest.ts";
 
@@ -20,7 +22,12 @@ interface Listed {
   readonly Description?: { readonly Hostname?: string };
 }
 
-type Source = readonly [path: string, nameOf: (object: Listed) => string | undefined];
+type ListPath =
+  | `/${"services" | "nodes" | "secrets" | "configs"}`
+  | `/networks?${string}`
+  | `/skep/v1/${"volumes" | "receivers"}`;
+
+type Source = readonly [path: ListPath, nameOf: (object: Listed) => string | undefined];
 
 const SOURCES: Readonly<Record<NamedKind, Source>> = {
   service: ["/services", ({ Spec }) => Spec?.Name],
@@ -42,7 +49,7 @@ export async function namedObjects(
   kind: NamedKind,
 ): Promise<readonly NamedObject[]> {
   const [path, nameOf] = SOURCES[kind];
-  const objects = (await askBriefly<readonly Listed[]>(context, path)) ?? [];
+  const objects: readonly Listed[] = (await askBriefly(context, path)) ?? [];
   return objects.flatMap((object) => {
     const name = nameOf(object);
     return name === undefined ? [] : [{ id: object.ID, name }];
@@ -50,13 +57,13 @@ export async function namedObjects(
 }
 
 /** Returns undefined for a refusal, and for an answer that takes too long. */
-export async function askBriefly<Answer>(
+export async function askBriefly<Path extends string>(
   context: CliContext,
-  path: string,
-): Promise<Answer | undefined> {
+  path: KnownPath<"GET", Path>,
+): Promise<AnswerAt<"GET", Path> | undefined> {
   try {
     const signal = AbortSignal.timeout(ANSWER_TIMEOUT_MS);
-    return await context.api().call<Answer>(path, { signal });
+    return await context.api().call<Path>(path, { signal });
   } catch (error) {
     if (asCliError(error) === undefined) throw error;
     return undefined;

@@ -1,5 +1,7 @@
 /** This process's standard input and terminal, for the commands that lend them to a container. */
+
 import { fstatSync } from "node:fs";
+import type { EnginePath } from "../../shared/contract/docker.ts";
 import type { CliContext } from "./context.ts";
 
 /**
@@ -22,7 +24,7 @@ export interface LentTerminal {
 }
 
 /** Every key goes to the command, and its terminal gets the size of this one. */
-export function useTerminal(context: CliContext, resizePath: string): LentTerminal {
+export function useTerminal(context: CliContext, resizePath: EnginePath): LentTerminal {
   const resize = (): void => {
     const { rows: h, columns: w } = process.stdout;
     // The command may have ended.

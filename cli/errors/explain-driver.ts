@@ -1,7 +1,6 @@
 /** Rewords a refusal of the API for a person, with what the cluster can add. */
 
 import type { Command } from "commander";
-import type { ApiInfo } from "../../shared/domain/api/api-types.ts";
 import { type ErrorReason, parseReason } from "../../shared/util/error-reason.ts";
 import { nearestTo } from "../../shared/util/spelling.ts";
 import type { RefusalError } from "../base/exit.ts";
@@ -49,7 +48,7 @@ async function namerFor(context: CliContext, text: string): Promise<(text: strin
 
 async function hintsFor(context: CliContext, reason: ErrorReason | undefined): Promise<Hints> {
   if (reason?.kind === "is-worker") {
-    const info = await askBriefly<ApiInfo>(context, "/info");
+    const info = await askBriefly(context, "/info");
     const peers = info?.Swarm.RemoteManagers ?? [];
     return { managers: peers.map(({ Addr }) => Addr.replace(/:\d+$/, "")).sort() };
   }

@@ -1,6 +1,5 @@
 /** Fetches what flags only name: variables, files, networks, secrets and configs. */
 import { readFileSync } from "node:fs";
-import type { ApiFile } from "../../shared/domain/api/api-types.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
@@ -43,8 +42,8 @@ export async function withNetworkNames(
   const names = new Map<string | undefined, string>();
   for (const name of [...textsOf(flags["network-rm"]), ...added]) {
     if (TaskTemplate.Networks.some(({ Target }) => Target === name)) continue;
-    const path = `/networks/${encodeURIComponent(name)}`;
-    const { Id } = await context.api().call<{ readonly Id: string }>(path);
+    const path = `/networks/${encodeURIComponent(name)}` as const;
+    const { Id } = await context.api().call(path);
     names.set(Id, name);
   }
   const Networks = TaskTemplate.Networks.map((network) => {
@@ -57,14 +56,16 @@ export async function withNetworkNames(
 /** Gives each reference to a secret or a config that a flag has added the id of that object. */
 export async function withFileIds(context: CliContext, given: ServiceSpec): Promise<ServiceSpec> {
   const spec: Document = { ...given };
-  for (const kind of ["Secret", "Config"]) {
+  for (const kind of ["Secret", "Config"] as const) {
     const path = `TaskTemplate.ContainerSpec.${kind}s`;
     const references = getAt(spec, path) as readonly Document[] | undefined;
     if (references === undefined) continue;
     const complete: Document[] = [];
     for (const reference of references) {
       const name = String(reference[`${kind}Name`]);
-      const id = reference[`${kind}ID`] ?? (await idOf(context, kind.toLowerCase(), name));
+      const id =
+        reference[`${kind}ID`] ??
+        (await idOf(context, kind === "Secret" ? "secret" : "config", name));
       complete.push({ ...reference, [`${kind}ID`]: id });
     }
     setAt(spec, path, complete);
@@ -72,9 +73,9 @@ export async function withFileIds(context: CliContext, given: ServiceSpec): Prom
   return spec as ServiceSpec;
 }
 
-async function idOf(context: CliContext, kind: string, name: string): Promise<string> {
+async function idOf(context: CliContext, kind: "secret" | "config", name: string): Promise<string> {
   const query = { filters: JSON.stringify({ name: [name] }) };
-  const files = await context.api().call<readonly ApiFile[]>(`/${kind}s`, { query });
+  const files = await context.api().call(`/${kind}s`, { query });
   // The filter also matches longer names.
   const file = files.find(({ Spec }) => Spec.Name === name);
   if (file !== undefined) return file.ID;

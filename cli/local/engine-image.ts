@@ -14,6 +14,7 @@ import {
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
+import { isRefusal } from "../../shared/node/docker-client/answers.ts";
 import { BRIEF, runProgramSync } from "../../shared/node/programs/run.ts";
 import { startProgram } from "../../shared/node/programs/start.ts";
 import { messageOf } from "../../shared/util/errors.ts";
@@ -25,8 +26,9 @@ const ANSWER_TIMEOUT_MS = 2000;
 export async function answers(target: string, path: string): Promise<boolean> {
   const signal = AbortSignal.timeout(ANSWER_TIMEOUT_MS);
   try {
-    await new ApiClient(targetFrom(target)).call(path, { signal });
-    return true;
+    const answer = await new ApiClient(targetFrom(target)).send({ method: "GET", path, signal });
+    await text(answer);
+    return !isRefusal(answer);
   } catch {
     return false;
   }

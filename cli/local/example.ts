@@ -49,19 +49,19 @@ export async function deployExample(example: Example): Promise<readonly string[]
   const mesh = engine === undefined;
   const spec = exampleService({ ...program(engine), replicas: REPLICAS, port, mesh });
   // All nodes share one engine, so none needs a copy of the image.
-  const query = { [RESOLVE_IMAGE]: "never" };
+  const query = { [RESOLVE_IMAGE]: "never" } as const;
   const create = { method: "POST", query, body: spec, signal: context.signal } as const;
-  const { ID: id } = await api.call<{ ID: string }>("/services/create", create);
+  const { ID: id } = await api.call("/services/create", create);
   const filters = filtersQuery([`service=${id}`]);
   let shown = "";
   const wait = { context, running, timeoutMs: SERVE_TIMEOUT_MS };
   return until(wait, "the service answers", async () => {
-    const tasks = await api.call<ApiTask[]>("/tasks", { query: { filters } });
+    const tasks = await api.call("/tasks", { query: { filters } });
     await failWithAny(api, tasks);
     const progress = progressLine(tasks);
     if (progress !== shown) context.note(`  ${progress}\n`);
     shown = progress;
-    const nodes = await api.call<ApiNode[]>("/nodes");
+    const nodes = await api.call("/nodes");
     const up = tasks.filter(({ Status }) => Status.State === "running");
     if (up.length < REPLICAS) throw new Error(`its tasks are ${progress}`);
     const addresses = mesh

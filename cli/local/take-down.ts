@@ -7,7 +7,6 @@ import { basename, join } from "node:path";
 import { clearNetworks } from "../../agent/daemon/clear-networks-driver.ts";
 import { removeCgroup } from "../../agent/runtime/process/cgroup-driver.ts";
 import type { StartedRecord } from "../../agent/runtime/process/launch.ts";
-import type { ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { BRIEF, runProgramSync } from "../../shared/node/programs/run.ts";
 import { messageOf } from "../../shared/util/errors.ts";
@@ -124,13 +123,13 @@ async function removeServices(folder: string): Promise<void> {
     const api = new ApiClient(targetFrom(`unix://${socket}`));
     const signal = (): AbortSignal => AbortSignal.timeout(ANSWER_TIMEOUT_MS);
     try {
-      for (const service of await api.call<ApiService[]>("/services", { signal: signal() })) {
+      for (const service of await api.call("/services", { signal: signal() })) {
         await api.call(`/services/${service.ID}`, { method: "DELETE", signal: signal() });
       }
       await poll(UNINTERRUPTED, {
         everyMs: POLL_MS,
         deadline,
-        ask: () => api.call<ApiTask[]>("/tasks", { signal: signal() }),
+        ask: () => api.call("/tasks", { signal: signal() }),
         until: (tasks) => tasks.length === 0,
       });
       return;

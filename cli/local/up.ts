@@ -1,8 +1,9 @@
 /** Starts and ends the local cluster. */
+
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { connect, type Socket } from "node:net";
-import type { ApiNode, ApiSwarm } from "../../shared/domain/api/api-types.ts";
+import type { NodeAddresses } from "../../shared/contract/docker.ts";
 import { CONTROL_PORT, METRICS_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import { findOwnFolder, makeOwnFolder } from "../../shared/node/own-folder.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -147,7 +148,7 @@ async function startCluster(
     signal: context.signal,
   });
   context.note(`  ${leader.name.padEnd(10)} ${leader.address}  started the cluster\n`);
-  const swarm = await api.call<ApiSwarm>("/swarm");
+  const swarm = await api.call("/swarm");
   const join = async (node: LocalNode): Promise<void> => {
     const token = node.role === "manager" ? swarm.JoinTokens.Manager : swarm.JoinTokens.Worker;
     const remote = { RemoteAddrs: [`${leader.address}:${CONTROL_PORT}`], JoinToken: token };
@@ -158,7 +159,7 @@ async function startCluster(
   };
   await Promise.all(others.map(join));
   await until(wait, "all nodes are ready", async () => {
-    const nodes = await api.call<ApiNode[]>("/nodes");
+    const nodes = await api.call("/nodes");
     const managers = nodes.filter((node) => node.ManagerStatus?.Reachability === "reachable");
     const wanted = plan.nodes.filter((node) => node.role === "manager").length;
     const ready = nodes.filter((node) => node.Status.State === "ready");
@@ -167,7 +168,7 @@ async function startCluster(
   return api;
 }
 
-function addresses(node: LocalNode): object {
+function addresses(node: LocalNode): NodeAddresses {
   const address = `${node.address}:${CONTROL_PORT}`;
   return { ListenAddr: address, AdvertiseAddr: address, Availability: "active" };
 }

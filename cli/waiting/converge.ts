@@ -154,9 +154,9 @@ async function follow(
   let rolledBack = "";
   let stableSince: number | undefined;
   const look = async () => {
-    const service = await api.call<ApiService>(`/services/${id}`);
+    const service = await api.call(`/services/${id}`);
     const tasks = await readTasks(context, [id]);
-    const progress = progressOf(service, tasks, await api.call<ApiNode[]>("/nodes"));
+    const progress = progressOf(service, tasks, await api.call("/nodes"));
     const { running, desired, reason, done, obstacle } = progress;
     const { Name } = service.Spec;
     if (progress.failed !== "") {

@@ -141,7 +141,8 @@ async function listenersOf(
   { api, signal }: CliContext,
   { task, port }: NonNullable<Address["behind"]>,
 ): Promise<readonly string[] | undefined> {
-  const path = `/containers/${task.Status.ContainerStatus?.ContainerID ?? task.ID}/listening`;
+  const path =
+    `/containers/${task.Status.ContainerStatus?.ContainerID ?? task.ID}/listening` as const;
   try {
     type Answer = Readonly<Record<string, readonly string[]>>;
     return (await api().call<Answer>(path, { signal, timeoutMs: ANSWER_MS }))[`${port}/tcp`] ?? [];

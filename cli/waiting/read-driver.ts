@@ -1,7 +1,7 @@
 /** Reads a stack's state, and a failed task's last words, through skepd's API. */
 
-import type { ApiInfo, ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
-import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
+import type { KnownPath } from "../../shared/contract/lookup.ts";
+import type { ApiInfo, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
 import {
   CHANGE_LEVEL,
   type StackChange,
@@ -9,7 +9,6 @@ import {
 } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { isUnhealthy } from "../../shared/domain/verdict/task-words.ts";
-import type { HttpReport } from "../../shared/features/sites/http-report.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
@@ -20,6 +19,7 @@ import { managersLevel, taskFacts } from "../api/api-verdict.ts";
 import { stackPath } from "../api/stack-api.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { framesOf, isMultiplexed } from "../base/frames.ts";
+import type { AnswerAt, OptionsAt } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
 import { type Evidence, LOG_LINES } from "./report.ts";
 import { readTasks } from "./rollout-driver.ts";
@@ -28,9 +28,12 @@ import type { Snapshot } from "./snapshot.ts";
 const ANSWER_MS = 10_000;
 const MAX_NODES_EXPLAINED = 10;
 
-function get<Answer>(context: CliContext, path: string, filters?: string[]): Promise<Answer> {
-  const query = { filters: filtersQuery(filters) };
-  return context.api().call<Answer>(path, { query, signal: context.signal, timeoutMs: ANSWER_MS });
+function get<Path extends string>(
+  { api, signal }: CliContext,
+  path: KnownPath<"GET", Path>,
+  options: OptionsAt<"GET", Path> = {},
+): Promise<AnswerAt<"GET", Path>> {
+  return api().call<Path>(path, { ...options, signal, timeoutMs: ANSWER_MS });
 }
 
 /** The services come last: after a rollback in between, old tasks must not pass for the deploy's. */
@@ -40,8 +43,10 @@ export async function readSnapshot(
   awaited: readonly StackChange[],
 ): Promise<Snapshot> {
   const ids = awaited.map(({ ID }) => ID);
-  const readServices = (): Promise<ApiService[]> =>
-    get(context, "/services", [`label=${STACK_LABEL}=${stack}`]);
+  const readServices = (): Promise<readonly ApiService[]> =>
+    get(context, "/services", {
+      query: { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) },
+    });
   const timeout = { timeoutMs: ANSWER_MS };
   const tasks = await readTasks(context, ids, timeout).catch(async (error: unknown) => {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
@@ -52,7 +57,7 @@ export async function readSnapshot(
       timeout,
     );
   });
-  const [services, nodes] = await Promise.all([readServices(), get<ApiNode[]>(context, "/nodes")]);
+  const [services, nodes] = await Promise.all([readServices(), get(context, "/nodes")]);
   const byService = groupBy(tasks, ({ ServiceID }) => ServiceID);
   return {
     services: new Map(
@@ -98,7 +103,7 @@ export function readNewestVersion(
   context: CliContext,
   stack: string,
 ): Promise<StackVersionReport | undefined> {
-  return get<StackVersionReport[]>(context, stackPath(stack, "history")).then(
+  return get(context, stackPath(stack, "history")).then(
     ([newest]) => newest,
     () => undefined,
   );
@@ -131,7 +136,7 @@ export async function readEvidence(
 }
 
 async function readObstacles(context: CliContext, service: string): Promise<readonly string[]> {
-  const why = await get<WhyReport>(context, `/skep/v1/why/${encodeURIComponent(service)}`);
+  const why = await get(context, `/skep/v1/why/${encodeURIComponent(service)}`);
   const refusals = (why.Waiting[0]?.Nodes ?? [])
     .flatMap(({ Node, Refusal }) => (Refusal === undefined ? [] : [`${Node}: ${Refusal}`]))
     .slice(0, MAX_NODES_EXPLAINED);
@@ -151,8 +156,10 @@ interface InspectedContainer {
 }
 
 async function readHealth(context: CliContext, container: string): Promise<string | undefined> {
-  const path = `/containers/${encodeURIComponent(container)}/json`;
-  return (await get<InspectedContainer>(context, path)).State?.Health?.Log?.at(-1)?.Output;
+  const path = `/containers/${encodeURIComponent(container)}/json` as const;
+  const options = { signal: context.signal, timeoutMs: ANSWER_MS };
+  const { State } = await context.api().call<InspectedContainer>(path, options);
+  return State?.Health?.Log?.at(-1)?.Output;
 }
 
 /** Returns a name or an address under which this machine reaches a node. */
@@ -164,7 +171,7 @@ export async function readClusterHost(context: CliContext, { nodes }: Snapshot):
   const isAlias = url?.protocol === "ssh:" && !/[.:]/.test(host);
   if (host !== "" && !isAlias && !/^(localhost$|127\.|::1$)/.test(host)) return host;
   // Any node answers as well as the one that skep talks to, so the deploy must not fail here.
-  const info = await get<Partial<ApiInfo>>(context, "/info").catch(() => undefined);
+  const info: Partial<ApiInfo> | undefined = await get(context, "/info").catch(() => undefined);
   const ready = [...nodes.values()].find(({ Status }) => Status.State === "ready");
   return (nodes.get(info?.Swarm?.NodeID ?? "") ?? ready)?.Status.Addr ?? "localhost";
 }
@@ -176,9 +183,7 @@ export async function readSiteWarnings(
 ): Promise<readonly string[]> {
   if (![...services.values()].some(({ Spec }) => hasRoutes(Spec))) return [];
   try {
-    return (await context.api().call<HttpReport>("/skep/v1/http")).Warnings.map((one) =>
-      plainLine(one),
-    );
+    return (await context.api().call("/skep/v1/http")).Warnings.map((one) => plainLine(one));
   } catch (error) {
     return [`the state of the edges is unknown: ${messageOf(error)}`];
   }

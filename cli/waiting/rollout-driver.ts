@@ -13,7 +13,7 @@ export async function readTasks(
   ids: readonly string[],
   timeout: { readonly timeoutMs?: number } = {},
 ): Promise<MarkedTask[]> {
-  const list = (filters: readonly string[]): Promise<ApiTask[]> =>
+  const list = (filters: readonly string[]): Promise<readonly ApiTask[]> =>
     api().call("/tasks", { query: { filters: filtersQuery(filters) }, signal, ...timeout });
   const tasks: MarkedTask[] = [];
   for (let at = 0; at < ids.length; at += SERVICES_A_REQUEST) {

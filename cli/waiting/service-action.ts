@@ -1,5 +1,7 @@
 /** What the commands that change one service share: their flags, the request and the wait. */
+
 import type { Command } from "commander";
+import type { ServiceActionArguments } from "../../shared/contract/services.ts";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { type GuardOptions, guarded, requireGuards } from "../api/guard-driver.ts";
 import { type CliContext, parsed, warn } from "../context/context.ts";
@@ -27,13 +29,13 @@ export async function act(
   name: string,
   action: string,
   options: WaitOptions,
-  body: object = {},
+  body: ServiceActionArguments = {},
 ): Promise<void> {
   const before = await getService(context, name);
   const { ID, Spec } = before;
   await requireGuards(context, options);
   const answer = await guarded(context, options, (guard) =>
-    context.api().call<{ Warnings?: string[] } | undefined>(`/skep/v1/services/${ID}/${action}`, {
+    context.api().call(`/skep/v1/services/${ID}/${action}`, {
       method: "POST",
       query: { warnings: 1, ...guard },
       body,
@@ -52,7 +54,7 @@ export async function act(
 }
 
 export function getService(context: CliContext, name: string): Promise<ApiService> {
-  return context.api().call<ApiService>(`/services/${encodeURIComponent(name)}`);
+  return context.api().call(`/services/${encodeURIComponent(name)}`);
 }
 
 export async function settle(

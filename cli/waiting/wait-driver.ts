@@ -1,6 +1,6 @@
 /** The one wait for services, which also reads the cluster's problems. wait-rules.ts decides. */
 
-import type { Problem, ProblemList } from "../../shared/domain/verdict/problem.ts";
+import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { asCliError, type CliError, EXIT } from "../base/exit.ts";
@@ -160,7 +160,7 @@ function warningOf({ message }: CliError): string {
 async function readProblems({ api, signal }: CliContext, before: Reading): Promise<Reading> {
   try {
     const options = { signal, timeoutMs: ANSWER_MS };
-    const { problems } = await api().call<ProblemList>("/skep/v1/problems", options);
+    const { problems } = await api().call("/skep/v1/problems", options);
     return { problems };
   } catch (error) {
     const failure = asCliError(error);

@@ -6,9 +6,9 @@ import type { GatewayPorts } from "../api/ports.ts";
 import { NO_BYTES, updateRequest } from "../api/requests.ts";
 import {
   type ApiRequest,
+  type EmptyAnswer,
   empty,
   type Handler,
-  type HandlerOf,
   idOf,
   json,
   type Route,
@@ -70,7 +70,7 @@ function create(kind: FileKind): Handler {
 function update(
   kind: FileKind,
   { replaceData = false } = {},
-): HandlerOf<`POST /skep/v1/${FileKind}s/:id/update`> {
+): Handler<EmptyAnswer<200>, "version"> {
   return async (request, ports) => {
     const versionIndex = versionOf(request.query, kind);
     const id = await idIn(kind, request, ports);

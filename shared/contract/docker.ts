@@ -119,7 +119,8 @@ export interface DockerRoutes extends NodeEngineRoutes {
   "GET /nodes/:id": { answer: ApiNode };
   "POST /nodes/:id/update": {
     query: { version: number; warnings?: 1; guard?: Guard };
-    body: Given<NodeSpec>;
+    /** The manager checks the role and the availability, so a client may pass on a user's text. */
+    body: Given<Omit<NodeSpec, "Role" | "Availability"> & { Role?: string; Availability?: string }>;
     answer: Empty | Warned;
   };
   "DELETE /nodes/:id": Removal;

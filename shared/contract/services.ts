@@ -1,5 +1,4 @@
 /** The routes of services and their tasks, and of secrets and configs. */
-import type { Guard } from "../domain/api/guard.ts";
 import type { TopEntry } from "../domain/api/node-reports.ts";
 import type { WhyReport } from "../domain/api/plan-report.ts";
 import type { ServiceVersion } from "../domain/api/service-report.ts";
@@ -7,6 +6,7 @@ import type { Setting } from "../domain/api/settings-report.ts";
 import type { TraceReport } from "../domain/api/trace-report.ts";
 import type { UsageHistory } from "../domain/api/usage-report.ts";
 import type { ConfigSpec, SecretSpec } from "../domain/spec.ts";
+import type { GuardQuery, Warned } from "./common.ts";
 import type { Empty } from "./media.ts";
 
 /** Each field belongs to one action. The other actions take none. */
@@ -48,14 +48,12 @@ interface FileUpdate<Spec> {
 
 export interface ServiceRoutes {
   "POST /skep/v1/services/:id/:action": {
-    query: {
+    query: GuardQuery & {
       /** With 1, the answer has `Warnings`. Otherwise it is empty, with the status 204. */
       warnings?: 1;
-      /** What the leader does with a change that is probably a mistake. By default, it warns. */
-      guard?: Guard;
     };
     body: ServiceActionArguments;
-    answer: Empty | { readonly Warnings: readonly string[] };
+    answer: Empty | Warned;
     status: 200 | 204;
   };
   "GET /skep/v1/services/:id/history": { answer: readonly ServiceVersion[] };

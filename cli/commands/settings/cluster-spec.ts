@@ -1,19 +1,20 @@
 /** Reads and writes the settings that are fields or labels of the cluster's spec. */
+import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import type { SwarmSpec } from "../../../shared/domain/spec.ts";
 import { type LogLimitSetting, logLimitOf } from "../../../shared/domain/specs/log-limit.ts";
+import type { AnswerAt } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 
-export interface Swarm {
-  readonly Version: { readonly Index: number };
-  readonly Spec: SwarmSpec;
-}
+export type Get = <Path extends string>(
+  path: KnownPath<"GET", Path>,
+) => Promise<AnswerAt<"GET", Path>>;
 
 /** Returns the spec that it has sent. */
 export async function changeSpec(
   { api }: CliContext,
   change: (spec: SwarmSpec) => SwarmSpec,
 ): Promise<SwarmSpec> {
-  const { Version, Spec } = await api().call<Swarm>("/swarm");
+  const { Version, Spec } = await api().call("/swarm");
   const body = { ...Spec, ...change(Spec) };
   await api().call("/swarm/update", { method: "POST", query: { version: Version.Index }, body });
   return body;

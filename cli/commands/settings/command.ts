@@ -1,13 +1,17 @@
 /** `skep settings` lists and changes the cluster's settings. */
+
 import { Argument, type Command } from "commander";
+import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { nearestTo } from "../../../shared/util/spelling.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { joinLines, type OutputOptions, renderObject, renderRows } from "../../base/output.ts";
 import { usageError } from "../../base/units.ts";
+import type { AnswerAt } from "../../connection/api-client.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
+import type { Get } from "./cluster-spec.ts";
 import { addOldSpellings } from "./old-spellings.ts";
-import { type Get, SETTINGS, type Setting } from "./settings.ts";
+import { SETTINGS, type Setting } from "./settings.ts";
 
 const COLUMNS = { Name: "NAME", Value: "VALUE", About: "ABOUT" };
 
@@ -87,9 +91,9 @@ async function reportOn(Name: string, setting: Setting, get: Get): Promise<Setti
 /** Most settings are in one answer. */
 function askingOnce({ api, signal }: CliContext): Get {
   const answers = new Map<string, Promise<unknown>>();
-  return <Answer>(path: string) => {
-    if (!answers.has(path)) answers.set(path, api().call(path, { signal }));
-    return answers.get(path) as Promise<Answer>;
+  return <Path extends string>(path: KnownPath<"GET", Path>) => {
+    if (!answers.has(path)) answers.set(path, api().call<Path>(path, { signal }));
+    return answers.get(path) as Promise<AnswerAt<"GET", Path>>;
   };
 }
 

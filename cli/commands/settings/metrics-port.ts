@@ -1,21 +1,13 @@
 /** The setting `metrics-port`, and the nodes that Prometheus can't scrape in spite of it. */
-import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 import { METRICS_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import { bareHost } from "../../../shared/util/host-port.ts";
 import { requireLevel } from "../../api/node-versions.ts";
 import type { CliContext } from "../../context/context.ts";
-import { changeSpec, type Swarm } from "./cluster-spec.ts";
+import { changeSpec, type Get } from "./cluster-spec.ts";
 
-interface TargetGroup {
-  readonly targets: readonly string[];
-  readonly labels: Readonly<Record<string, string>>;
-}
-
-export async function unscrapedNotes(
-  get: <Answer>(path: string) => Promise<Answer>,
-): Promise<readonly string[]> {
-  const nodes = await get<readonly ApiNode[]>("/nodes");
-  const groups = await get<readonly TargetGroup[]>("/skep/v1/prometheus/targets");
+export async function unscrapedNotes(get: Get): Promise<readonly string[]> {
+  const nodes = await get("/nodes");
+  const groups = await get("/skep/v1/prometheus/targets");
   const ofNodes = groups.filter(({ labels }) => labels["__meta_skep_task_id"] === undefined);
   const hosts = new Map(
     ofNodes.map(({ labels, targets }) => [labels["__meta_skep_node_id"], targets.map(bareHost)]),
@@ -29,7 +21,7 @@ export async function unscrapedNotes(
 }
 
 export async function setMetricsPort(context: CliContext, Open: boolean): Promise<void> {
-  const { Spec } = await context.api().call<Swarm>("/swarm");
+  const { Spec } = await context.api().call("/swarm");
   if (Open === (Spec.MetricsPort?.Open === true)) return;
   await requireLevel(context, 6, "the setting metrics-port");
   await changeSpec(context, () => ({ MetricsPort: { Open } }));

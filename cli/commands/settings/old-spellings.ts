@@ -12,9 +12,9 @@ import { invariant } from "../../../shared/util/errors.ts";
 import { factLines, type OutputOptions, renderObject } from "../../base/output.ts";
 import { usageError } from "../../base/units.ts";
 import { type CliContext, oldSpelling, withOutput } from "../../context/context.ts";
-import { changeSpec, logLimitText, type Swarm, withLogLimit } from "./cluster-spec.ts";
+import { changeSpec, logLimitText, withLogLimit } from "./cluster-spec.ts";
 import { LOG_LIMIT_NOTE, SETTINGS } from "./settings.ts";
-import { TASK_LIMIT_PATH, type TaskLimit, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
+import { TASK_LIMIT_PATH, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
 
 /** Each prints or sets one word. Joined by dashes, its words are the setting's name. */
 const PLAIN = [
@@ -53,7 +53,7 @@ function addTaskLimit(program: Command, context: CliContext): void {
     .argument("[limit]", "A number, or auto")
     .action(async (wanted: string | undefined, options: OutputOptions) => {
       const call = wanted === undefined ? {} : taskLimitCall(wanted, "limit");
-      const limit = await context.api().call<TaskLimit>(TASK_LIMIT_PATH, call);
+      const limit = await context.api().call(TASK_LIMIT_PATH, call);
       context.write(renderObject(limit, options, () => factLines(18, taskLimitFacts(limit))));
       for (const warning of limit.Warnings) context.note(`${warning}\n`);
     });
@@ -76,7 +76,7 @@ function addLogLimit(program: Command, context: CliContext): void {
     .addOption(new Option("--default", `Keep ${maxFiles} files of ${maxSize}`).conflicts(sizes))
     .action(async (options: LogLimitOptions) => {
       if (Object.keys(options).length === 0) {
-        return context.write(`${logLimitText((await context.api().call<Swarm>("/swarm")).Spec)}\n`);
+        return context.write(`${logLimitText((await context.api().call("/swarm")).Spec)}\n`);
       }
       const change = withLogLimit(options.default ? "default" : logLimitIn(options));
       context.write(`${logLimitText(await changeSpec(context, change))}\n${LOG_LIMIT_NOTE}`);

@@ -1,5 +1,4 @@
 /** The table of the cluster's settings: how each is read, checked and changed. */
-import type { VolumePolicy } from "../../../shared/domain/api/volume-report.ts";
 import {
   clusterNameOf,
   isClusterName,
@@ -21,17 +20,14 @@ import {
   logLimitOf,
 } from "../../../shared/domain/specs/log-limit.ts";
 import { CLUSTER_NAME } from "../../../shared/domain/swarm-spec.ts";
-import type { HttpReport } from "../../../shared/features/sites/http-report.ts";
 import { formatGoDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
 import { requireLevel, requirePeers } from "../../api/node-versions.ts";
 import { parseCount, parseInteger, usageError } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { printUnlockKey } from "../cluster.ts";
-import { changeSpec, logLimitText, type Swarm, withLabel, withLogLimit } from "./cluster-spec.ts";
+import { changeSpec, type Get, logLimitText, withLabel, withLogLimit } from "./cluster-spec.ts";
 import { setMetricsPort, unscrapedNotes } from "./metrics-port.ts";
-import { TASK_LIMIT_PATH, type TaskLimit, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
-
-export type Get = <Answer>(path: string) => Promise<Answer>;
+import { TASK_LIMIT_PATH, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
 
 export interface Reading {
   /** `write` takes this text back. */
@@ -56,7 +52,7 @@ export const LOG_LIMIT_NOTE = "Containers that exist keep their settings.\n";
 const onOff = (isOn: boolean | undefined): string => (isOn === true ? "on" : "off");
 
 function fromSpec(pick: (spec: SwarmSpec) => string | number | undefined): Setting["read"] {
-  return async (get) => ({ value: String(pick((await get<Swarm>("/swarm")).Spec) ?? "") });
+  return async (get) => ({ value: String(pick((await get("/swarm")).Spec) ?? "") });
 }
 
 /** For a number in the spec. */
@@ -84,7 +80,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     about: "How many tasks the cluster may have",
     values: "A number, or auto for the limit that follows from the managers' memory",
     async read(get) {
-      const limit = await get<TaskLimit>(TASK_LIMIT_PATH);
+      const limit = await get(TASK_LIMIT_PATH);
       const facts = taskLimitFacts(limit).flatMap(([fact, is]) => (is ? `${fact}: ${is}` : []));
       const value = limit.Source === "set" ? String(limit.MaxTasks) : "auto";
       return { value, notes: [...facts, ...limit.Warnings] };
@@ -104,7 +100,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     about: "How many files of what size a new container's log keeps",
     values: "FILESxSIZE, like 3x100m, or off or default",
     async read(get) {
-      const { Spec } = await get<Swarm>("/swarm");
+      const { Spec } = await get("/swarm");
       const limit = logLimitOf(Spec.TaskDefaults?.LogLimit);
       if (limit === undefined) return { value: "off" };
       const notes = Spec.TaskDefaults?.LogDriver?.Name ? [logLimitText(Spec)] : [];
@@ -118,11 +114,12 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   "volume-policy": {
     about: "Whether tasks wait for their volume's home, or start anywhere",
     values: ["home", "anywhere"],
-    read: async (get) => ({ value: (await get<VolumePolicy>(POLICY_PATH)).Policy }),
-    async write(context, Policy) {
+    read: async (get) => ({ value: (await get(POLICY_PATH)).Policy }),
+    async write(context, value) {
+      const Policy = value === "home" ? value : "anywhere";
       const { Warnings } = await context
         .api()
-        .call<{ Warnings: readonly string[] }>(POLICY_PATH, { method: "POST", body: { Policy } });
+        .call(POLICY_PATH, { method: "POST", body: { Policy } });
       for (const warning of Warnings) warn(context, warning);
     },
   },
@@ -142,7 +139,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     about: "Whether each node serves its metrics to the other nodes",
     values: ON_OFF,
     async read(get) {
-      const isOpen = (await get<Swarm>("/swarm")).Spec.MetricsPort?.Open;
+      const isOpen = (await get("/swarm")).Spec.MetricsPort?.Open;
       return { value: onOff(isOpen), notes: isOpen ? await unscrapedNotes(get) : [] };
     },
     write: (context, value) => setMetricsPort(context, value === "on"),
@@ -163,7 +160,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
   "http-access-log": {
     about: "Whether the edges log each request",
     values: ON_OFF,
-    read: async (get) => ({ value: onOff((await get<HttpReport>("/skep/v1/http")).AccessLog) }),
+    read: async (get) => ({ value: onOff((await get("/skep/v1/http")).AccessLog) }),
     write({ api }, value) {
       const body = { Enabled: value === "on" };
       return api().call("/skep/v1/http/access-log", { method: "POST", body });
@@ -238,7 +235,7 @@ function parseLogLimit(text: string, name: string): LogLimitSetting | "default" 
 }
 
 async function setEncryption(context: CliContext, Encrypted: boolean): Promise<void> {
-  const { Spec } = await context.api().call<Swarm>("/swarm");
+  const { Spec } = await context.api().call("/swarm");
   // An older leader would store the setting, and encrypt nothing.
   await requirePeers(context);
   if (Encrypted === (Spec.NetworkDefaults?.Encrypted === true)) return;
@@ -247,14 +244,14 @@ async function setEncryption(context: CliContext, Encrypted: boolean): Promise<v
 }
 
 async function setCareful(context: CliContext, Careful: boolean): Promise<void> {
-  const { Spec } = await context.api().call<Swarm>("/swarm");
+  const { Spec } = await context.api().call("/swarm");
   if (Careful === (Spec.ClientDefaults?.Careful === true)) return;
   await requireLevel(context, 6, "the setting careful");
   await changeSpec(context, () => ({ ClientDefaults: { Careful } }));
 }
 
 async function setImageCopies(context: CliContext, Off: boolean): Promise<void> {
-  const { Spec } = await context.api().call<Swarm>("/swarm");
+  const { Spec } = await context.api().call("/swarm");
   if (Off === (Spec.ImageCopies?.Off === true)) return;
   await requireLevel(context, 6, "the setting image-copies");
   await changeSpec(context, () => ({ ImageCopies: { Off } }));

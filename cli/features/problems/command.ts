@@ -1,7 +1,6 @@
 /** `skep status` says whether all is well, and if not, what is wrong and what to do next. */
 import { type Command, Option } from "commander";
 import { SEVERITIES, type Severity } from "../../../shared/domain/verdict/problem.ts";
-import type { LossReport } from "../../../shared/features/plan/loss.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { joinLines, renderObject } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -51,8 +50,8 @@ export function registerStatus(program: Command, context: CliContext): void {
 
 async function showLoss(context: CliContext, node: string, json: boolean): Promise<void> {
   if (node === "") throw new CliError(EXIT.usage, '--without: "": expected a node\'s name or id');
-  const path = `/skep/v1/nodes/${encodeURIComponent(node)}/loss`;
-  const report = await context.api().call<LossReport>(path, { signal: context.signal });
+  const path = `/skep/v1/nodes/${encodeURIComponent(node)}/loss` as const;
+  const report = await context.api().call(path, { signal: context.signal });
   if (json) context.write(renderObject(report, { json }, () => ""));
   else context.raw(joinLines(lossLines(report, styleOf(context))));
 }

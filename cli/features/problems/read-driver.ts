@@ -1,14 +1,15 @@
 /** Asks a manager how its cluster is. */
 
-import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
+import type { KnownPath } from "../../../shared/contract/lookup.ts";
+import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { EvidenceList } from "../../../shared/domain/verdict/evidence.ts";
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { verdictsOf } from "../../api/api-verdict.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
-import type { RaftStatus } from "../../api/raft-status.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { NO_CLUSTER_YET } from "../../base/system-errors.ts";
+import type { AnswerAt, OptionsAt } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 
 export interface ClusterStatus {
@@ -56,23 +57,20 @@ function isClear(list: ProblemList): boolean {
  * list is read after them, so that its verdicts know of a write that the user has just made.
  */
 async function readConfirmed(context: CliContext, isLimited: boolean): Promise<ClusterStatus> {
-  const [nodes, services] = await Promise.all([
-    ask<ApiNode[]>(context, "/nodes"),
-    ask<ApiService[]>(context, "/services"),
-  ]);
+  const [nodes, services] = await Promise.all([ask(context, "/nodes"), ask(context, "/services")]);
   const [list, leader] = await Promise.all([readProblems(context), readLeader(context, isLimited)]);
   if (!isClear(list)) return { list, ...leader };
   const summary = { nodes, services };
   if (list.services !== undefined) return { list, summary, ...leader };
   // A manager of 0.3.0 sends no verdicts, and its empty list is no proof that the services are well.
-  const verdicts = verdictsOf(services, await ask<ApiTask[]>(context, "/tasks"), nodes);
+  const verdicts = verdictsOf(services, await ask(context, "/tasks"), nodes);
   const byName = verdicts.toSorted((a, b) => compareNames(a.name, b.name));
   return { list: { ...list, services: byName }, summary, ...leader };
 }
 
 async function readProblems(context: CliContext): Promise<ProblemList> {
   try {
-    return await ask<ProblemList>(context, "/skep/v1/problems", { indispensable: "1" });
+    return await ask(context, "/skep/v1/problems", { query: { indispensable: "1" } });
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
     throw new CliError(
@@ -87,7 +85,7 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
 /** Only a leader of 0.6.0 or later has evidence. Without one, the status keeps its exit code. */
 export async function readEvidence(context: CliContext): Promise<EvidenceList | undefined> {
   try {
-    return await ask<EvidenceList>(context, "/skep/v1/evidence");
+    return await ask(context, "/skep/v1/evidence");
   } catch (error) {
     if (!(error instanceof CliError) || context.signal.aborted) throw error;
     context.note(`warning: cannot get the evidence from the leader: ${error.message}\n`);
@@ -100,11 +98,15 @@ async function readLeader(
   isLimited: boolean,
 ): Promise<Pick<ClusterStatus, "leader">> {
   if (isLimited) return {};
-  const { Members } = await ask<RaftStatus>(context, "/skep/v1/raft/status");
+  const { Members } = await ask(context, "/skep/v1/raft/status");
   const leader = Members.find(({ Role }) => Role === "leader");
   return leader === undefined ? {} : { leader: leader.Hostname || leader.NodeID };
 }
 
-function ask<Answer>(context: CliContext, path: string, query = {}): Promise<Answer> {
-  return context.api().call<Answer>(path, { query, signal: context.signal, timeoutMs: TIMEOUT_MS });
+function ask<Path extends string>(
+  { api, signal }: CliContext,
+  path: KnownPath<"GET", Path>,
+  options: OptionsAt<"GET", Path> = {},
+): Promise<AnswerAt<"GET", Path>> {
+  return api().call<Path>(path, { ...options, signal, timeoutMs: TIMEOUT_MS });
 }

@@ -37,7 +37,7 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
@@ -91,11 +91,11 @@ const copyProblems: ClusterAction = (document) => {
   };
 };
 
-const listDisks: ClusterAction =
+const listDisks: AnsweringAction<DiskList> =
   () =>
   (tx, _now, { views }) => {
     const known = [...keeperOf(views).disks].filter(([id]) => tx.get("node", id) !== undefined);
-    return { answer: { nodes: Object.fromEntries(known) } satisfies DiskList };
+    return { answer: { nodes: Object.fromEntries(known) } };
   };
 
 /** A node's last report stands while it has no session, until the node is removed. */

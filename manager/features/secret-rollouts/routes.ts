@@ -1,17 +1,18 @@
 /** Lists the versions of a secret or a config. */
 
+import type { FileVersion } from "../../../shared/contract/services.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { renderMeta } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";
-import { type HandlerOf, idOf, json, type Route, read } from "../../api/route.ts";
+import { type Handler, idOf, type JsonAnswer, json, type Route, read } from "../../api/route.ts";
 import { dataVersionOf, type FileKind, fileIds, versionsOf } from "../../control/file-versions.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 /** Lists the versions of a file, newest first, and the services and tasks that use each. */
-function history(kind: FileKind): HandlerOf<`GET /skep/v1/${FileKind}s/:id/history`> {
+function history(kind: FileKind): Handler<JsonAnswer<readonly FileVersion[]>, never> {
   return (request, ports) =>
     read(ports, request.signal, (tx) => {
       const { spec } = lookUp<FileKind>(tx, kind, idOf(request));

@@ -226,7 +226,7 @@ export interface ProblemList {
   /** A notice too, because such services may be meant. Absent if empty. */
   readonly twinWriters?: readonly TwinWriters[];
   /** A notice too. Only with `?indispensable=1`, and absent without a quorum. */
-  readonly indispensable?: Indispensable;
+  readonly indispensable?: Indispensable | undefined;
   /** A notice too: the nodes whose system asks for a reboot. Absent if empty. */
   readonly needReboot?: readonly Subject[];
   /** All other notices. Absent if empty. */

@@ -1,18 +1,18 @@
 /** Serves the evidence. Only the leader has it, so each manager asks the leader. */
 
 import type { EvidenceList } from "../../../../shared/domain/verdict/evidence.ts";
-import type { ClusterAction } from "../../../api/action.ts";
+import type { AnsweringAction } from "../../../api/action.ts";
 import { asking } from "../../../api/ask-leader.ts";
 import { lookUpNode } from "../../../api/lookup.ts";
 import type { Route } from "../../../api/route.ts";
 import { evidenceOf } from "./items.ts";
 
 /** Writes nothing. */
-export const listEvidence: ClusterAction =
+export const listEvidence: AnsweringAction<EvidenceList> =
   () =>
   (tx, _now, { views, subject }) => {
     const nodes = subject === "" ? tx.all("node") : [lookUpNode(tx, subject)];
-    return { answer: { evidence: evidenceOf(tx, views, nodes) } satisfies EvidenceList };
+    return { answer: { evidence: evidenceOf(tx, views, nodes) } };
   };
 
 export const EVIDENCE_ROUTES: readonly Route[] = [
