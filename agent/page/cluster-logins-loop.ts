@@ -14,6 +14,7 @@ import {
   UNCONFIRMED_MS,
   waitsText,
 } from "../../shared/features/access/api.ts";
+import type { UiTokenReport, UiTokens } from "../../shared/features/access/ui-tokens.ts";
 import type { Login, Logins } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -21,26 +22,6 @@ import { SerialQueue } from "../../shared/node/slots.ts";
 import type { Clock, Instant, Timer } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-
-/** As the manager lists them. */
-export interface UiTokens {
-  /** A quorum confirmed the list. */
-  readonly Confirmed: boolean;
-  readonly Tokens: readonly UiToken[];
-}
-
-interface UiToken {
-  readonly ID: string;
-  readonly Name: string;
-  readonly Role: string;
-  /** Only a token with a login's record has these two. */
-  readonly Stacks?: readonly string[];
-  readonly Grants?: readonly string[];
-  readonly StackGrants?: LoginRights["StackGrants"];
-  readonly Digest: string;
-  readonly ExpiresAt: string;
-  readonly Waits?: boolean;
-}
 
 export interface ClusterLoginsOptions {
   readonly list: () => Promise<UiTokens>;
@@ -55,7 +36,7 @@ const SHARED_MS = 250;
 /** These roles get the page's buttons. The cluster limits `deploy` to its stacks. */
 const OPERATORS: readonly string[] = ["operator", "deploy", "admin"];
 
-function rightsOf({ Role, Stacks = [], Grants = [], StackGrants }: UiToken): LoginRights {
+function rightsOf({ Role, Stacks = [], Grants = [], StackGrants }: UiTokenReport): LoginRights {
   const known = ACCESS_ROLES.find((role) => role === Role);
   return { Role: known ?? "read", Stacks, Grants, StackGrants };
 }
@@ -65,11 +46,11 @@ class ClusterLogin implements Login {
   readonly digest: string;
   readonly name: string;
   readonly identity: Identity;
-  #token: UiToken;
+  #token: UiTokenReport;
   #over = new AbortController();
   #unconfirmed = new AbortController();
 
-  constructor(token: UiToken) {
+  constructor(token: UiTokenReport) {
     this.id = token.ID;
     this.digest = token.Digest;
     this.name = token.Name;
@@ -88,7 +69,7 @@ class ClusterLogin implements Login {
   }
 
   /** Ends what the login has opened, if it has lost a right. The page then connects again. */
-  update(token: UiToken): this {
+  update(token: UiTokenReport): this {
     const [before, after] = [rightsOf(this.#token), rightsOf(token)];
     this.#token = token;
     if (!isReduced(before, after)) return this;
@@ -124,7 +105,7 @@ export class ClusterLogins implements Logins {
   /** By digest. */
   #logins: ReadonlyMap<string, ClusterLogin> = new Map();
   /** These open nothing, and their holders are told why. */
-  #waiting: readonly UiToken[] = [];
+  #waiting: readonly UiTokenReport[] = [];
   #confirmedMs: Instant = 0;
   /** One question at a time, so that an old answer never replaces a newer one. */
   readonly #questions = new SerialQueue();

@@ -4,13 +4,14 @@ import { createServer } from "node:https";
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
+import type { UiTokens } from "../../shared/features/access/ui-tokens.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../../shared/node/page-server/page-server.ts";
 import { PageUpstream } from "../../shared/node/page-server/upstream.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { listen, parseAddr } from "../http/listen-driver.ts";
-import { ClusterLogins, type UiTokens } from "./cluster-logins-loop.ts";
+import { ClusterLogins } from "./cluster-logins-loop.ts";
 import { refusalOfPage } from "./page-address.ts";
 import type { FromPage, PageThreadOptions, ToPage } from "./page-messages.ts";
 

@@ -2,13 +2,13 @@
 
 import type { Duplex } from "node:stream";
 import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
+import type { PlanReport, WhyReport } from "../../shared/domain/api/plan-report.ts";
 import type { Task } from "../../shared/domain/objects.ts";
-import type { Indispensable, SoleImage } from "../../shared/features/plan/loss.ts";
+import type { Indispensable, LossReport, SoleImage } from "../../shared/features/plan/loss.ts";
 import type { AddressStatus } from "../../shared/features/sites/floating/address-report.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import type { ApiAnswer } from "../api/route.ts";
 import type { Consistency } from "../consistency/consistency-loop.ts";
 import type { Consensus, StateImage } from "../raft/consensus.ts";
 import type { RaftDetails } from "../raft/options.ts";
@@ -20,6 +20,7 @@ import type { SwarmEvent } from "./event.ts";
 import type { ManagerFeature } from "./feature.ts";
 import type { LogLine } from "./log-types.ts";
 import type { LeaderRequests, Signed } from "./requests.ts";
+import type { HandlerOf, JsonAnswer } from "./route.ts";
 
 export interface LogSelector {
   readonly serviceIds: readonly string[];
@@ -83,10 +84,21 @@ export type PlanQuestion = {
 
 export type LossQuestion = PlanQuestion & { readonly kind: "loss" };
 
+/** The answers to the questions that a plan accepts. A refusal has its own status and body. */
+export interface PlanAnswers {
+  request: Awaited<ReturnType<HandlerOf<"GET /skep/v1/plans/:id/docker/*">>>;
+  report: JsonAnswer<PlanReport>;
+  why: JsonAnswer<WhyReport>;
+  loss: JsonAnswer<LossReport>;
+}
+
 /** Copies of the cluster, on which changes are tried. */
 export interface Plans {
   open(signal: AbortSignal, caller: ApiCaller): Promise<string>;
-  ask(id: string, question: PlanQuestion): Promise<ApiAnswer>;
+  ask<Question extends PlanQuestion>(
+    id: string,
+    question: Question,
+  ): Promise<PlanAnswers[Question["kind"]]>;
   close(id: string, caller: ApiCaller): Promise<void>;
   /** Lists the nodes that the cluster can't lose. It opens no plan. */
   indispensable(caller: ApiCaller, soleImages?: readonly SoleImage[]): Indispensable;

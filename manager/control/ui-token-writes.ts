@@ -4,25 +4,14 @@
  */
 
 import { refuseMissing } from "../../shared/domain/api/refusals.ts";
-import {
-  MAX_UI_TOKEN_MS,
-  UI_ROLES,
-  type UiRole,
-  type UiToken,
-} from "../../shared/domain/objects.ts";
+import { MAX_UI_TOKEN_MS, UI_ROLES, type UiToken } from "../../shared/domain/objects.ts";
+import type { UiTokenSpec } from "../../shared/features/access/ui-tokens.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { choice, conform, integer, object, refuse, string } from "../../shared/util/document.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
 import type { WriteTx } from "../store/types.ts";
 
 const MAX_TOKENS = 1000;
-
-export interface UiTokenSpec {
-  readonly Name: string;
-  readonly Role: UiRole;
-  readonly LifetimeSeconds: number;
-  readonly Digest: string;
-}
 
 export function parseUiToken(document: unknown): UiTokenSpec {
   const fields = object({

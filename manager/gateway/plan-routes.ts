@@ -1,13 +1,12 @@
 /** Plans: what would a change do? And `why`: where can a task run, and where not? */
 
-import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
 import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
 import type { AddressesReport } from "../../shared/features/sites/floating/address-report.ts";
 import { askLeader } from "../api/ask-leader.ts";
-import type { GatewayPorts, PlanQuestion, Plans } from "../api/ports.ts";
+import type { GatewayPorts, PlanAnswers, PlanQuestion, Plans } from "../api/ports.ts";
 import { NO_BYTES } from "../api/requests.ts";
-import { type ApiAnswer, empty, type Handler, idOf, json, type Route } from "../api/route.ts";
+import { empty, type Handler, type HandlerOf, idOf, json, type Route } from "../api/route.ts";
 import { askSoleImages } from "../api/sole-images.ts";
 
 /** Its own gateway answers what follows in the path. */
@@ -18,19 +17,19 @@ function plansOf({ plans }: GatewayPorts): Plans {
   return plans;
 }
 
-const openPlan: Handler = async ({ signal, caller }, ports) =>
+const openPlan: HandlerOf<"POST /skep/v1/plans"> = async ({ signal, caller }, ports) =>
   json({ ID: await plansOf(ports).open(signal, caller) }, 201);
 
-const reportPlan: Handler = (request, ports) =>
+const reportPlan: HandlerOf<"GET /skep/v1/plans/:id"> = (request, ports) =>
   plansOf(ports).ask(idOf(request), { kind: "report", caller: request.caller });
 
-const closePlan: Handler = async (request, ports) => {
+const closePlan: HandlerOf<"DELETE /skep/v1/plans/:id"> = async (request, ports) => {
   await plansOf(ports).close(idOf(request), request.caller);
   return empty(204);
 };
 
 const askPlan =
-  (method: string): Handler =>
+  (method: string): Handler<PlanAnswers["request"], never> =>
   (request, ports) => {
     const { url, body, caller } = request;
     return plansOf(ports).ask(idOf(request), {
@@ -44,11 +43,11 @@ const askPlan =
   };
 
 /** Opens a plan for one question. */
-async function askOnce(
+async function askOnce<Question extends PlanQuestion>(
   plans: Plans,
-  question: PlanQuestion,
+  question: Question,
   signal: AbortSignal,
-): Promise<ApiAnswer> {
+): Promise<PlanAnswers[Question["kind"]]> {
   const id = await plans.open(signal, question.caller);
   try {
     return await plans.ask(id, question);
@@ -57,10 +56,13 @@ async function askOnce(
   }
 }
 
-const why: Handler = async ({ params: { name = "" }, signal, caller }, ports) => {
+const why: HandlerOf<"GET /skep/v1/why/:name"> = async (
+  { params: { name = "" }, signal, caller },
+  ports,
+) => {
   const answer = await askOnce(plansOf(ports), { kind: "why", caller, name }, signal);
   if (answer.kind !== "json" || answer.status !== 200) return answer;
-  let report = answer.value as WhyReport;
+  let report = answer.value;
   for (const { explain } of ports.features) {
     report = { ...report, ...(await explain?.(report, ports, signal)) };
   }
@@ -68,9 +70,12 @@ const why: Handler = async ({ params: { name = "" }, signal, caller }, ports) =>
 };
 
 /** Only the leader hears which edges hold a floating address, and which could. */
-const loss: Handler = async ({ params: { id: node = "" }, signal, caller }, ports) => {
+const loss: HandlerOf<"GET /skep/v1/nodes/:id/loss"> = async (
+  { params: { id: node = "" }, signal, caller },
+  ports,
+) => {
   const asked = { action: "list-floating-addresses", argumentsJson: NO_BYTES };
-  const { Addresses: addresses } = (await askLeader(ports, asked, signal)) as AddressesReport;
+  const { Addresses: addresses } = await askLeader<AddressesReport>(ports, asked, signal);
   const soleImages = await askSoleImages(ports, signal);
   return await askOnce(
     plansOf(ports),

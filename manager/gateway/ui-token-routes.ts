@@ -1,13 +1,16 @@
 /** The tokens that let people use the web page. */
 import { notFound } from "../../shared/domain/api/refusals.ts";
 import type { Access, UiToken } from "../../shared/domain/objects.ts";
+import type { UiTokenReport } from "../../shared/features/access/ui-tokens.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { timestamp } from "../api/json.ts";
 import { NO_BYTES } from "../api/requests.ts";
-import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
+import { empty, type HandlerOf, idOf, json, type Route, read, write } from "../api/route.ts";
 import { stackGrantsOf } from "../store/owners.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
+
+type PageLogin = Access & { readonly tokenDigest: string };
 
 /** skepd asks every few seconds while somebody uses the page. */
 const CONFIRM_TIMEOUT_MS = 1_000;
@@ -16,10 +19,10 @@ const CONFIRM_TIMEOUT_MS = 1_000;
  * Also answers without a quorum, so that people can use the page when they need it most.
  * `Confirmed` says whether a token may have been removed elsewhere.
  */
-const listTokens: Handler = async (request, ports) => {
+const listTokens: HandlerOf<"GET /skep/v1/ui/tokens"> = async (request, ports) => {
   const { now, signal } = request;
   const holds = ({ expiresMs }: Access | UiToken): boolean => expiresMs > now;
-  const render = (tx: ReadTx): readonly object[] => [
+  const render = (tx: ReadTx): readonly UiTokenReport[] => [
     ...tokensIn(tx).filter(holds).map(renderToken),
     ...pageLoginsIn(tx)
       .filter(holds)
@@ -32,7 +35,15 @@ const listTokens: Handler = async (request, ports) => {
   return json({ Confirmed: confirmed !== undefined, Tokens });
 };
 
-function renderToken({ id, name, role, digest, createdMs, expiresMs, waits }: UiToken): object {
+function renderToken({
+  id,
+  name,
+  role,
+  digest,
+  createdMs,
+  expiresMs,
+  waits,
+}: UiToken): UiTokenReport {
   return {
     ID: id,
     Name: name,
@@ -44,8 +55,7 @@ function renderToken({ id, name, role, digest, createdMs, expiresMs, waits }: Ui
   };
 }
 
-/** A token with `Stacks` has a login's record, and its `ID` is the record's. */
-function renderLogin(tx: ReadTx, access: Access): object {
+function renderLogin(tx: ReadTx, access: PageLogin): UiTokenReport {
   const { id, meta, name, role, stacks, grants, tokenDigest, expiresMs } = access;
   return {
     ID: id,
@@ -61,13 +71,13 @@ function renderLogin(tx: ReadTx, access: Access): object {
   };
 }
 
-const createToken: Handler = async (request, ports) => {
+const createToken: HandlerOf<"POST /skep/v1/ui/tokens"> = async (request, ports) => {
   const asked = { kind: "ui-token", specJson: request.body, registryAuth: NO_BYTES } as const;
   const { id } = await write(ports.control.create(asked, request.signal));
   return json({ ID: id }, 201);
 };
 
-const removeToken: Handler = async (request, ports) => {
+const removeToken: HandlerOf<"DELETE /skep/v1/ui/tokens/:id"> = async (request, ports) => {
   const input = idOf(request);
   const token = await read(ports, request.signal, (tx) =>
     [...pageLoginsIn(tx), ...tokensIn(tx)].find(({ id, name }) => id === input || name === input),
@@ -87,8 +97,10 @@ function tokensIn(tx: ReadTx): readonly UiToken[] {
   return onlyCluster(tx).uiTokens ?? [];
 }
 
-function pageLoginsIn(tx: ReadTx): readonly Access[] {
-  return [...tx.all("access")].filter(({ tokenDigest }) => tokenDigest !== undefined);
+function pageLoginsIn(tx: ReadTx): readonly PageLogin[] {
+  return [...tx.all("access")].filter(
+    (login): login is PageLogin => login.tokenDigest !== undefined,
+  );
 }
 
 export const UI_TOKEN_ROUTES: readonly Route[] = [

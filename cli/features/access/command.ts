@@ -7,7 +7,6 @@ import {
   LOGINS_PATH,
   type LoginReport,
   SELF_PATH,
-  type SelfReport,
 } from "../../../shared/features/access/api.ts";
 import { type GuardOptions, guard } from "../../api/guard-driver.ts";
 import {
@@ -47,7 +46,7 @@ export function registerAccess(program: Command, context: CliContext): void {
   withOutput(access.command("ls").alias("list"))
     .description("List logins, CI systems and the web page's tokens")
     .action(async (options: OutputOptions) => {
-      const logins = await context.api().call<readonly LoginReport[]>(LOGINS_PATH);
+      const logins = await context.api().call(LOGINS_PATH);
       const rows = logins.map((login) => rowOf(login, context.now()));
       context.write(renderRows(rows, COLUMNS, logins, options));
     });
@@ -80,14 +79,14 @@ export function registerAccess(program: Command, context: CliContext): void {
     .description("Show your own role, stacks and grants")
     .option("--json", "Print them as JSON")
     .action(async ({ json }: OutputOptions) => {
-      const self = await context.api().call<SelfReport>(SELF_PATH);
+      const self = await context.api().call(SELF_PATH);
       context.write(json ? `${JSON.stringify(self)}\n` : rightsLines(self, context.now()));
     });
   registerLogin(program, context);
 }
 
 async function confirm(context: CliContext, options: GuardOptions): Promise<void> {
-  const all = await context.api().call<readonly LoginReport[]>(LOGINS_PATH);
+  const all = await context.api().call(LOGINS_PATH);
   const logins = all.filter(({ Waits }) => Waits);
   if (logins.length === 0) return context.write("Nothing waits to be confirmed.\n");
   const rows = logins.map((login) => rowOf(login, context.now()));

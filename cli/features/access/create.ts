@@ -5,10 +5,10 @@ import { basename } from "node:path";
 import type { Command } from "commander";
 import {
   LOGINS_PATH,
+  type LoginChange,
   loginHosts,
+  type NewLogin,
   PORT_PATH,
-  type PortStatus,
-  type WrittenLogin,
 } from "../../../shared/features/access/api.ts";
 import { writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { createSigningRequest } from "../../../shared/node/pki.ts";
@@ -22,6 +22,7 @@ import { contextNameOf, packLogin } from "./login-file.ts";
 import {
   grantsIn,
   loginPath,
+  type NewRightsOptions,
   type RightsOptions,
   rightsIn,
   rightsLines,
@@ -43,8 +44,8 @@ interface UpdateOptions extends CreateOptions {
 
 interface Request {
   readonly name: string;
-  readonly path: string;
-  readonly body: object;
+  readonly path: typeof LOGINS_PATH | `${typeof LOGINS_PATH}/${string}/update`;
+  readonly body: NewLogin | LoginChange;
 }
 
 function withFile(command: Command): Command {
@@ -59,10 +60,12 @@ export function registerCreate(access: Command, context: CliContext): void {
     .command("create")
     .description("Create a login, and write the file to hand to its owner")
     .argument("<name>");
-  withFile(withRights(command, "90d")).action((name: string, options: CreateOptions) => {
-    const body = { Name: name, ...rightsIn(options) };
-    return sendWithKey(context, { name, path: LOGINS_PATH, body }, options);
-  });
+  withFile(withRights(command, "90d")).action(
+    (name: string, options: CreateOptions & NewRightsOptions) => {
+      const body = { Name: name, ...rightsIn(options) };
+      return sendWithKey(context, { name, path: LOGINS_PATH, body }, options);
+    },
+  );
 }
 
 export function registerUpdate(access: Command, context: CliContext): void {
@@ -87,7 +90,7 @@ async function update(context: CliContext, name: string, options: UpdateOptions)
     RemoveStacks: stacksIn(options.stackRm),
     RemoveGrants: grantsIn(options, "-rm"),
   };
-  const path = `${loginPath(name)}/update`;
+  const path = `${loginPath(name)}/update` as const;
   if (newKey === true) return sendWithKey(context, { name, path, body }, options);
   if ((output ?? address) !== undefined) {
     throw new CliError(EXIT.usage, "--output and --address are for the file of --new-key");
@@ -95,7 +98,7 @@ async function update(context: CliContext, name: string, options: UpdateOptions)
   if (Object.keys(changes).length === 0) {
     throw new CliError(EXIT.usage, "expected a change, like --stack NAME or --expires 90d");
   }
-  const written = await context.api().call<WrittenLogin>(path, { method: "POST", body });
+  const written = await context.api().call(path, { method: "POST", body });
   for (const warning of written.Warnings) warn(context, warning);
   const { Login } = written;
   context.write(json ? `${JSON.stringify(Login)}\n` : rightsLines(Login, context.now()));
@@ -109,7 +112,7 @@ async function sendWithKey(
   const { output: file = `${name.replaceAll("/", "-")}.dockercontext` } = options;
   await guardSecretFile(context, file);
   const api = context.api();
-  const status = await api.call<PortStatus>(PORT_PATH);
+  const status = await api.call(PORT_PATH);
   const address =
     options.address === undefined
       ? usualAddress(status, api.target.name)
@@ -123,7 +126,7 @@ async function sendWithKey(
     CA,
     Certificate = "",
   } = await api
-    .call<WrittenLogin>(path, { method: "POST", body: { ...body, CSR } })
+    .call(path, { method: "POST", body: { ...body, CSR } })
     .catch(async (error: unknown) => {
       await rm(file, { force: true });
       throw error;

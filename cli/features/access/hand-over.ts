@@ -1,11 +1,7 @@
 /** `skep access hand-over` gives an existing stack to the logins that name it. */
 import type { Command } from "commander";
 import { grantOption, rootWarning } from "../../../shared/features/access/grants.ts";
-import {
-  HAND_OVER_PATH,
-  type HandOverReport,
-  type HandOverRequest,
-} from "../../../shared/features/access/hand-over.ts";
+import type { HandOverReport, HandOverRequest } from "../../../shared/features/access/hand-over.ts";
 import { type CliContext, say } from "../../context/context.ts";
 
 export function registerHandOver(access: Command, context: CliContext): void {
@@ -19,9 +15,9 @@ export function registerHandOver(access: Command, context: CliContext): void {
       (name: string, names: readonly string[] = []) => [...names, name],
     )
     .action(async (stack: string, { volume = [] }: { readonly volume?: readonly string[] }) => {
-      const path = HAND_OVER_PATH.replace(":id", encodeURIComponent(stack));
+      const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/hand-over` as const;
       const body: HandOverRequest = { Volumes: volume };
-      const report = await context.api().call<HandOverReport>(path, { method: "POST", body });
+      const report = await context.api().call(path, { method: "POST", body });
       say(context, `${linesOf(stack, report).join("\n")}\n`);
     });
 }

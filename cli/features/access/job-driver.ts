@@ -3,7 +3,7 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { connect, type DetailedPeerCertificate } from "node:tls";
-import { type JobLogin, OIDC_PATH } from "../../../shared/features/access/api.ts";
+import { OIDC_PATH } from "../../../shared/features/access/api.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
 import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
@@ -49,7 +49,7 @@ export async function logInJob(
   // Anybody can show the CA's certificate. This connection verifies that it has signed the manager's.
   const api = new ApiClient(targetFrom(host, { ca, rejectUnauthorized: true }));
   const body = { Token, CSR, Name: options.as };
-  const answer = await api.call<JobLogin>(OIDC_PATH, { method: "POST", body, signal });
+  const answer = await api.call(OIDC_PATH, { method: "POST", body, signal });
   const { Login, Certificate, CertificateExpiresAt: until } = answer;
   const rights = `${Login.Role} of ${stacksText(Login)}`;
   note(`Logged in as ${Login.Name} (${rights}) until ${until.slice(11, 19)} UTC.\n`);

@@ -75,7 +75,7 @@ function reportedStatus(context: CliContext): Promise<PortStatus> {
     everyMs: LOOK_MS,
     deadline: context.now() + WAIT_MS,
     interrupted: "interrupted",
-    ask: () => context.api().call<PortStatus>(PORT_PATH, { signal: context.signal }),
+    ask: () => context.api().call(PORT_PATH, { signal: context.signal }),
     until: ({ Port, Managers }) =>
       Port === undefined || Managers.every(({ State }) => State !== "unknown"),
   });

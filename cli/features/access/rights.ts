@@ -1,7 +1,13 @@
 /** The options that give a login its rights, and the lines that show them. */
 import { type Command, Option } from "commander";
-import { ACCESS_ROLES } from "../../../shared/domain/objects.ts";
-import { grantTexts, LOGINS_PATH, type SelfReport } from "../../../shared/features/access/api.ts";
+import { ACCESS_ROLES, type AccessRole } from "../../../shared/domain/objects.ts";
+import {
+  grantTexts,
+  LOGINS_PATH,
+  type LoginSettings,
+  type NewLogin,
+  type SelfReport,
+} from "../../../shared/features/access/api.ts";
 import { GRANT_KINDS } from "../../../shared/features/access/grants.ts";
 import { formatAge, parseDuration, respellDuration } from "../../../shared/util/duration.ts";
 import { type Fact, factLines } from "../../base/output.ts";
@@ -9,9 +15,15 @@ import { usageError } from "../../base/units.ts";
 import { gather } from "../../context/context.ts";
 
 export interface RightsOptions {
-  readonly role?: string;
+  readonly role?: AccessRole;
   readonly stack?: readonly string[];
   readonly expires?: string;
+}
+
+/** For a new login, the role is mandatory, and the lifetime has a default. */
+export interface NewRightsOptions extends RightsOptions {
+  readonly role: AccessRole;
+  readonly expires: string;
 }
 
 /** @param expires the default lifetime of a new login; undefined for an update */
@@ -46,7 +58,9 @@ export function stacksIn(given: readonly string[] = []): readonly string[] {
   return given.flatMap((text) => text.split(",")).map((name) => name.trim());
 }
 
-export function rightsIn(options: RightsOptions): object {
+export function rightsIn(options: NewRightsOptions): Omit<NewLogin, "Name">;
+export function rightsIn(options: RightsOptions): LoginSettings;
+export function rightsIn(options: RightsOptions): LoginSettings {
   const { role, stack, expires } = options;
   return {
     Role: role,
@@ -64,7 +78,7 @@ export function parseSeconds(text: string, flag: string): number {
   throw usageError(flag, text, `a duration of at least 1s, like 30m, 8h or 90d${hint}`);
 }
 
-export function loginPath(name: string): string {
+export function loginPath(name: string): `${typeof LOGINS_PATH}/${string}` {
   return `${LOGINS_PATH}/${encodeURIComponent(name)}`;
 }
 

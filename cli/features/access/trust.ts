@@ -1,13 +1,7 @@
 /** `skep access trust` creates a login for the CI jobs of one repository. */
 import { readFile } from "node:fs/promises";
 import { Argument, type Command } from "commander";
-import {
-  LOGINS_PATH,
-  PORT_PATH,
-  type PortStatus,
-  type TrustSettings,
-  type WrittenLogin,
-} from "../../../shared/features/access/api.ts";
+import { LOGINS_PATH, PORT_PATH, type TrustSettings } from "../../../shared/features/access/api.ts";
 import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
 import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
@@ -16,9 +10,15 @@ import { reasonOf } from "../../base/system-errors.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
 import { addressWarnings, jobAddresses, usualAddress } from "./address.ts";
 import { PROVIDERS, type Provider, type ProviderOptions, trustedBy } from "./providers.ts";
-import { parseSeconds, type RightsOptions, rightsIn, rightsLines, withRights } from "./rights.ts";
+import {
+  type NewRightsOptions,
+  parseSeconds,
+  rightsIn,
+  rightsLines,
+  withRights,
+} from "./rights.ts";
 
-interface TrustOptions extends RightsOptions, ProviderOptions {
+interface TrustOptions extends NewRightsOptions, ProviderOptions {
   readonly name?: string;
   readonly audience?: string;
   readonly ca?: string;
@@ -62,8 +62,8 @@ async function trust(
     CA: options.ca === undefined ? undefined : await readRoots(options.ca),
   };
   const body = { Name: options.name ?? name, ...rightsIn(options), Trust };
-  const status = await api.call<PortStatus>(PORT_PATH);
-  const { Login, Warnings, CA } = await api.call<WrittenLogin>(LOGINS_PATH, {
+  const status = await api.call(PORT_PATH);
+  const { Login, Warnings, CA } = await api.call(LOGINS_PATH, {
     method: "POST",
     body,
   });

@@ -1,10 +1,6 @@
 /** `skep audit` lists who did what. */
 import { type Command, Option } from "commander";
-import {
-  AUDIT_PATH,
-  type AuditEntry,
-  type AuditReport,
-} from "../../../shared/features/audit/api.ts";
+import { AUDIT_PATH, type AuditEntry } from "../../../shared/features/audit/api.ts";
 import { detailsOf, headlineOf } from "../../../shared/features/audit/words.ts";
 import { formatDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
@@ -61,9 +57,7 @@ async function keep(context: CliContext, text: string): Promise<void> {
 async function list(context: CliContext, options: AuditOptions): Promise<void> {
   const { stack, who, since, until, refused, last: limit } = options;
   const query = { stack, who, since, until, refused, limit };
-  const { KeepSeconds, Records, Older } = await context
-    .api()
-    .call<AuditReport>(AUDIT_PATH, { query });
+  const { KeepSeconds, Records, Older } = await context.api().call(AUDIT_PATH, { query });
   if (KeepSeconds === undefined) {
     throw new CliError(EXIT.failed, "the audit is off. To turn it on: skep audit --keep 90d");
   }

@@ -28,7 +28,7 @@ export function addAutoscaling(
 ): void {
   withOutput(add("ls", "List them, with their load").alias("list")).action(
     async (options: OutputOptions) => {
-      const reports = await context.api().call<ScaleReport[]>("/skep/v1/scale");
+      const reports = await context.api().call("/skep/v1/scale");
       const sorted = reports.toSorted((a, b) => compareNames(a.Name, b.Name));
       context.write(renderRows(sorted.map(scaleRow), COLUMNS, sorted, options));
     },

@@ -19,7 +19,7 @@ export function registerCron(program: Command, context: CliContext): void {
   const cron = program.command("cron").description("Manage jobs that run by a schedule");
   withOutput(cron.command("ls").alias("list").description("List scheduled jobs")).action(
     async (options: OutputOptions) => {
-      const schedules = await context.api().call<Schedule[]>("/skep/v1/schedules");
+      const schedules = await context.api().call("/skep/v1/schedules");
       const sorted = schedules.toSorted((a, b) => compareNames(a.Name, b.Name));
       const rows = sorted.map((one) => scheduleRow(one, context.now()));
       context.write(renderRows(rows, COLUMNS, sorted, options));
@@ -90,7 +90,7 @@ function localTime(time: string): string {
 }
 
 function getSchedule(context: CliContext, name: string): Promise<Schedule> {
-  return context.api().call<Schedule>(`/skep/v1/schedules/${encodeURIComponent(name)}`);
+  return context.api().call(`/skep/v1/schedules/${encodeURIComponent(name)}`);
 }
 
 async function waitForRun(context: CliContext, name: string): Promise<void> {

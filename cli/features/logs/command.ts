@@ -212,7 +212,7 @@ function open(context: CliContext, name: string, options: LogsOptions): Promise<
     since: options.since,
     until: options.until,
   };
-  const path = `/services/${encodeURIComponent(name)}/logs`;
+  const path = `/services/${encodeURIComponent(name)}/logs` as const;
   return context.api().stream(path, { query, signal: context.signal });
 }
 

@@ -29,12 +29,10 @@ export function followServices(
   const singles = first.filter((one) => !stacks.includes(stackOf(one))).map((one) => one.Spec.Name);
   const list = async (): Promise<readonly ApiService[]> => {
     const query = { filters: filtersQuery(singles.map((name) => `name=${name}`)) };
-    const all =
-      singles.length > 0 ? await context.api().call<ApiService[]>("/services", { query }) : [];
+    const all = singles.length > 0 ? await context.api().call("/services", { query }) : [];
     // The filter also matches the start of a name.
     const found = all.filter(({ Spec }) => singles.includes(Spec.Name));
-    for (const name of stacks)
-      found.push(...(await listMembers<ApiService>(context, "service", name)));
+    for (const name of stacks) found.push(...(await listMembers(context, "service", name)));
     return found;
   };
   const streams = new Map<string, { end: AbortController; listedAt: number; hasEnded?: true }>();

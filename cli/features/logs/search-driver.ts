@@ -1,7 +1,6 @@
 /** Searches the logs of running and ended tasks, and prints what the nodes find. */
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import {
   EntryParser,
   type FoundLine,
@@ -35,7 +34,7 @@ export async function openSearch(
 
 /** Resolves a name as `namedServices` does, but it may name what is gone. */
 async function clusterName(context: CliContext, name: string): Promise<string> {
-  const service = await context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`);
+  const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
   if (service?.Spec.Name === name || service?.ID === name) return name;
   if ((await listMembers(context, "service", name)).length > 0) return name;
   if ((await folderProject(context))?.name === name) return name;

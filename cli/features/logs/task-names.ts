@@ -1,6 +1,6 @@
 /** Names the tasks in a log as `SERVICE.SLOT@HOST`, in a colour for each. */
 
-import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { type Colour, paint } from "../../base/colour.ts";
 import { type CliContext, filtersQuery, type Screen } from "../../context/context.ts";
 import type { LogLine } from "./log-line.ts";
@@ -62,11 +62,8 @@ export class TaskNames {
     // The API refuses a filter for a service that has been removed meanwhile.
     const filters = filtersQuery([...services.keys()].map((id) => `service=${id}`));
     const query = new URLSearchParams({ filters: filters ?? "" });
-    const [own, nodes] = await Promise.all([
-      api.find<readonly ApiTask[]>(`/tasks?${query}`),
-      api.call<readonly ApiNode[]>("/nodes"),
-    ]);
-    const tasks = own ?? (await api.call<readonly ApiTask[]>("/tasks"));
+    const [own, nodes] = await Promise.all([api.find(`/tasks?${query}`), api.call("/nodes")]);
+    const tasks = own ?? (await api.call("/tasks"));
     const hosts = new Map(nodes.map(({ ID, Description }) => [ID, Description?.Hostname]));
     for (const { ID, ServiceID, Slot, NodeID } of tasks) {
       if (NodeID === undefined || !services.has(ServiceID)) continue;

@@ -1,6 +1,6 @@
 /** Reaches the engines of all nodes through skepd, and keeps two runs of `skep migrate` apart. */
 import type { IncomingMessage } from "node:http";
-import type { ApiInfo, ApiNode } from "../../../shared/domain/api/api-types.ts";
+import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -27,16 +27,13 @@ export interface ConnectedNode {
 
 /** Sorted by host name. */
 export async function connectNodes(skep: ApiClient): Promise<readonly ConnectedNode[]> {
-  const nodes = await skep.call<readonly ApiNode[]>("/nodes");
+  const nodes = await skep.call("/nodes");
   const connected = await Promise.all(nodes.map((node) => connect(skep, node)));
   return connected.toSorted((a, b) => compareNames(a.hostname, b.hostname));
 }
 
 export function engineOfNode(skep: ApiClient, nodeId: string): Engine {
-  return {
-    call: (path, options) =>
-      skep.call(`${NODES_PATH}/${nodeId}${NODE_CALLS.engine}${path}`, options),
-  };
+  return { call: skep.callBelow(`${NODES_PATH}/${nodeId}${NODE_CALLS.engine}`) };
 }
 
 async function connect(skep: ApiClient, node: ApiNode): Promise<ConnectedNode> {
@@ -52,7 +49,7 @@ async function connect(skep: ApiClient, node: ApiNode): Promise<ConnectedNode> {
   if (node.Status.State === "down") return { ...unreached, trouble: "is down" };
   const engine = engineOfNode(skep, node.ID);
   try {
-    const { Swarm } = await engine.call<Partial<ApiInfo>>("/info");
+    const { Swarm } = await engine.call("/info");
     return { ...known, swarmId: Swarm?.NodeID || undefined, engine };
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
@@ -78,7 +75,7 @@ export async function locked<Result>(
   skep: ApiClient,
   work: (lost: AbortSignal) => Promise<Result>,
 ): Promise<Result> {
-  const managers = (await skep.call<readonly ApiNode[]>("/nodes"))
+  const managers = (await skep.call("/nodes"))
     .filter((node) => isManager(node) && node.Status.State === "ready")
     .map(({ ID }) => ID)
     .sort();

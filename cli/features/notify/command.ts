@@ -4,7 +4,6 @@ import { type Command, Option } from "commander";
 import { SEVERITIES, type Severity } from "../../../shared/domain/verdict/problem.ts";
 import { MESSAGE_FORMATS, type MessageFormat } from "../../../shared/features/notify/message.ts";
 import {
-  type AddedReceiver,
   RECEIVERS_PATH,
   type ReceiverReport,
   type ReceiverSettings,
@@ -71,7 +70,7 @@ export function registerNotify(program: Command, context: CliContext): void {
   withOutput(notify.command("ls").alias("list"))
     .description("List receivers, with how their last message went")
     .action(async (options: OutputOptions) => {
-      const receivers = await context.api().call<readonly ReceiverReport[]>(RECEIVERS_PATH);
+      const receivers = await context.api().call(RECEIVERS_PATH);
       const rows = receivers.map((receiver) => rowOf(receiver, context.now()));
       context.write(renderRows(rows, COLUMNS, receivers, options));
     });
@@ -102,7 +101,7 @@ function choice(flags: string, help: string, values: readonly string[]): Option 
 }
 
 /** A URL in a request's path could end up in a log. */
-function pathOf(name: string): string {
+function pathOf(name: string): `${typeof RECEIVERS_PATH}/${string}` {
   if (!name.includes("/") && name !== "") return `${RECEIVERS_PATH}/${encodeURIComponent(name)}`;
   throw new CliError(EXIT.usage, "expected a receiver's name. `skep notify ls` lists the names");
 }
@@ -127,7 +126,7 @@ async function add(
     Deploys: deploys === true,
     Logs: logs === true,
   };
-  const added = await context.api().call<AddedReceiver>(RECEIVERS_PATH, { method: "POST", body });
+  const added = await context.api().call(RECEIVERS_PATH, { method: "POST", body });
   if (options.json === true) {
     context.write(`${JSON.stringify(added)}\n`);
     return;
@@ -179,15 +178,12 @@ async function test(
   options: OutputOptions,
 ): Promise<void> {
   const api = context.api();
-  const names =
-    given.length > 0
-      ? given
-      : (await api.call<readonly ReceiverReport[]>(RECEIVERS_PATH)).map(({ Name }) => Name);
+  const names = given.length > 0 ? given : (await api.call(RECEIVERS_PATH)).map(({ Name }) => Name);
   if (names.length === 0) {
     throw new CliError(EXIT.notFound, "the cluster has no receiver. Add one: skep notify add URL");
   }
   const reports = await Promise.all(
-    names.map(pathOf).map((path) => api.call<TestReport>(`${path}/test`, { method: "POST" })),
+    names.map(pathOf).map((path) => api.call(`${path}/test`, { method: "POST" })),
   );
   context.write(
     options.json ? `${JSON.stringify(reports, null, 2)}\n` : reports.map(textOf).join(""),

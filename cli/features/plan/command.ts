@@ -1,6 +1,6 @@
 /** `skep plan`, `skep diff` and `skep why`. */
 import type { Command } from "commander";
-import type { PlanReport, WhyReport } from "../../../shared/domain/api/plan-report.ts";
+import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { CliError, EXIT, WouldChange } from "../../base/exit.ts";
 import { type CliContext, say } from "../../context/context.ts";
 import { fullTaskName } from "../../project/names/find-task.ts";
@@ -45,8 +45,8 @@ export function registerPlan(program: Command, context: CliContext): void {
     .argument("<service|task>", "a service, SERVICE.SLOT, or a task's id")
     .option("--json", "Print one JSON object")
     .action(async (name: string, options: { readonly json?: boolean }) => {
-      const path = `/skep/v1/why/${encodeURIComponent(await fullTaskName(context, name))}`;
-      const why = await context.api().call<WhyReport>(path, { signal: context.signal });
+      const path = `/skep/v1/why/${encodeURIComponent(await fullTaskName(context, name))}` as const;
+      const why = await context.api().call(path, { signal: context.signal });
       if (options.json === true) context.write(json(why));
       else say(context, whyText(why, context.now()));
     });

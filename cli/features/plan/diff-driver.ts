@@ -1,7 +1,6 @@
 /** Finds what a deploy of a Compose file would change. */
 
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
-import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -75,8 +74,8 @@ async function mayBeDockers(
   if (running.length === 0) return "error" in skeps;
   // The conversion gives each new service this label.
   if (running.every(({ Labels }) => Labels?.[LABELS.startTimeout.name] !== undefined)) return false;
-  const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/history`;
-  const [newest] = (await context.api().find<readonly StackVersionReport[]>(path)) ?? [];
+  const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/history` as const;
+  const [newest] = (await context.api().find(path)) ?? [];
   const origin = newest && (newest.Origin ?? stackOriginIn(newest.Cause));
   return origin !== "deploy" && origin !== "rollback";
 }

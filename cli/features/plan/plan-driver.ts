@@ -18,14 +18,14 @@ export async function planOf(
 ): Promise<PlanReport> {
   const api = context.api();
   const { signal } = context;
-  const { ID } = await api.call<{ readonly ID: string }>("/skep/v1/plans", {
+  const { ID } = await api.call("/skep/v1/plans", {
     method: "POST",
     signal,
   });
   try {
     const socket = await openPlanSocket(api, ID);
     await change(socket).finally(() => socket.close());
-    return await api.call<PlanReport>(`/skep/v1/plans/${ID}`, { signal });
+    return await api.call(`/skep/v1/plans/${ID}`, { signal });
   } finally {
     // The manager closes it after some minutes, too.
     await api.call(`/skep/v1/plans/${ID}`, { method: "DELETE" }).catch(() => {});

@@ -1,6 +1,5 @@
 /** Adds to a plan how many bytes its moves would copy. Only the volumes' real homes know that. */
 import type { PlannedMove, PlanReport } from "../../../shared/domain/api/plan-report.ts";
-import type { SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { poll } from "../../base/poll.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { isService } from "./words.ts";
@@ -27,11 +26,11 @@ export async function withSizes(context: CliContext, report: PlanReport): Promis
 
 async function sizeOf(context: CliContext, name: string): Promise<number | undefined> {
   const { signal } = context;
-  const path = `/skep/v1/volumes/${encodeURIComponent(name)}/size`;
+  const path = `/skep/v1/volumes/${encodeURIComponent(name)}/size` as const;
   const size = await poll(context, {
     everyMs: POLL_MS,
     deadline: context.now() + PATIENCE_MS,
-    ask: () => context.api().call<SizeReport>(path, { signal }),
+    ask: () => context.api().call(path, { signal }),
     until: (size) => size.Error !== undefined || size.Bytes !== undefined,
   });
   if (size.Error !== undefined) warn(context, `volume ${name}: ${size.Error}`);

@@ -1,34 +1,17 @@
 /** `skep rebalance` moves running tasks to where the scheduler would place them today. */
 import type { Command } from "commander";
+import type { BodyOf } from "../../../shared/contract/lookup.ts";
+import type {
+  RebalanceReport,
+  TaskMove,
+} from "../../../shared/features/rebalance/rebalance-report.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { table } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
 import type { CliContext } from "../../context/context.ts";
 
-interface Plan {
-  readonly Moves: readonly {
-    readonly Task: string;
-    readonly TaskID: string;
-    readonly ServiceID: string;
-    readonly From: string;
-    readonly To: string;
-    readonly ToID: string;
-  }[];
-  readonly Services: readonly {
-    readonly ID: string;
-    readonly Name: string;
-    /** Absent for a service that takes part. */
-    readonly StaysBecause?: string;
-    readonly Rebalance?: {
-      readonly State: string;
-      readonly Moved: number;
-      readonly Message: string;
-    };
-  }[];
-}
-
-type Move = Plan["Moves"][number];
+type RebalanceRequest = BodyOf<"POST /skep/v1/services/:id/:action">;
 
 interface Options {
   readonly dryRun?: boolean;
@@ -71,21 +54,21 @@ export function registerRebalance(program: Command, context: CliContext): void {
     });
 }
 
-function ask(context: CliContext, names: readonly string[]): Promise<Plan> {
+function ask(context: CliContext, names: readonly string[]): Promise<RebalanceReport> {
   const query = new URLSearchParams(names.map((name): [string, string] => ["service", name]));
-  return context.api().call<Plan>(`/skep/v1/rebalance?${query}`);
+  return context.api().call(`/skep/v1/rebalance?${query}`);
 }
 
 /** Asks again at the end, because the moves may make room for others. It prints these too. */
 async function move(
   context: CliContext,
   names: readonly string[],
-  first: Plan,
+  first: RebalanceReport,
   detach: boolean,
 ): Promise<void> {
   let moved = 0;
   const printed = new Set<string>();
-  const slotOf = ({ ServiceID, Task }: Move): string => `${ServiceID} ${Task}`;
+  const slotOf = ({ ServiceID, Task }: TaskMove): string => `${ServiceID} ${Task}`;
   for (let moves = first.Moves; moves.length > 0; ) {
     const ids = new Set(moves.map(({ ServiceID }) => ServiceID));
     for (const id of ids) await act(context, id, chosenOf(context, id, moves));
@@ -107,7 +90,7 @@ async function move(
 }
 
 /** Returns the arguments that start a service's moves. */
-function chosenOf(context: CliContext, id: string, moves: readonly Move[]): object {
+function chosenOf(context: CliContext, id: string, moves: readonly TaskMove[]): RebalanceRequest {
   const own = moves.filter(({ ServiceID }) => ServiceID === id);
   if (own.length <= MAX_CHOSEN) return { Moves: own.map(({ TaskID, ToID }) => ({ TaskID, ToID })) };
   context.note(`A service has over ${MAX_CHOSEN} moves, so the leader chooses them as it goes.\n`);
@@ -150,6 +133,6 @@ async function untilDone(
   throw new CliError(EXIT.notConverged, escapedLine(reasons.join("; ")));
 }
 
-function act(context: CliContext, id: string, body: object): Promise<unknown> {
+function act(context: CliContext, id: string, body: RebalanceRequest): Promise<unknown> {
   return context.api().call(`/skep/v1/services/${id}/rebalance`, { method: "POST", body });
 }

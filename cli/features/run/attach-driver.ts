@@ -99,7 +99,7 @@ export async function runAttached(
 
 async function connect({ context, run, over }: Session, request: RunRequest): Promise<Connections> {
   const api = context.api();
-  const path = `/containers/${run.TaskID}`;
+  const path = `/containers/${run.TaskID}` as const;
   const open = async (streams: string): Promise<Duplex> =>
     addAbortSignal(over, await api.upgrade(`${path}/attach?stream=1&${streams}`));
   const [output, input, witness] = await Promise.all([

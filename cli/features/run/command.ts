@@ -2,7 +2,7 @@
 
 import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
-import { type CreatedRun, RUNS_PATH } from "../../../shared/features/run/api.ts";
+import { RUNS_PATH } from "../../../shared/features/run/api.ts";
 import { withGuards } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
@@ -100,7 +100,7 @@ async function run(
   const creating =
     key !== undefined && project !== undefined && (service === undefined || options.build)
       ? runFromFile(context, project, key, request, choice)
-      : context.api().call<CreatedRun>(RUNS_PATH, {
+      : context.api().call(RUNS_PATH, {
           method: "POST",
           query: { service: service?.ID },
           body: request,

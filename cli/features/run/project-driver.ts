@@ -1,6 +1,5 @@
 /** Does for a run what needs its project: starts its dependencies, and takes a service from the file. */
 
-import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type {
   CommandStart,
@@ -10,12 +9,8 @@ import type {
 } from "../../../shared/domain/api/stack.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
-import type {
-  CreatedRun,
-  FileRunRequest,
-  FileRunResult,
-  RunRequest,
-} from "../../../shared/features/run/api.ts";
+import type { CreatedRun, RunRequest } from "../../../shared/features/run/api.ts";
+import { invariant } from "../../../shared/util/errors.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
 import { listMembers, NEW_IMAGE_TIMEOUT_MS, stackFilter, stackPath } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -53,7 +48,7 @@ export async function startDependencies(
     file && key ? dependenciesIn(file, key) : dependenciesOf(service?.Spec ?? {});
   if (needed.length === 0 || stack === undefined) return;
   const query = { status: true, filters: filtersQuery([stackFilter(stack)]) };
-  const deployed = await context.api().call<readonly ApiService[]>("/services", { query });
+  const deployed = await context.api().call("/services", { query });
   const found = needed.map((one) => ({
     ...one,
     stored: deployed.find(({ Spec }) => Spec.Name === one.service),
@@ -63,8 +58,7 @@ export async function startDependencies(
   for (const { stored, service: Name, condition } of found) {
     if (stored === undefined) continue;
     const ofService = { query: { filters: filtersQuery([`service=${stored.ID}`]) } };
-    const tasks =
-      condition === "completed" ? await context.api().call<ApiTask[]>("/tasks", ofService) : [];
+    const tasks = condition === "completed" ? await context.api().call("/tasks", ofService) : [];
     if (!Services.includes(stored.ID) && isMet(stored, condition, tasks)) continue;
     changes.push({ Kind: "service", ID: stored.ID, Name, Action: "none" });
   }
@@ -108,7 +102,7 @@ async function sendMissing(
     kind: "secret" | "config",
     specs: typeof Spec.Secrets,
   ): Promise<typeof specs> => {
-    const stored = await listMembers<Pick<ApiService, "Spec">>(context, kind, stack);
+    const stored = await listMembers(context, kind, stack);
     return specs.filter(({ Name }) => !stored.some((one) => one.Spec.Name === Name));
   };
   const Secrets = await lacking("secret", Spec.Secrets);
@@ -126,23 +120,28 @@ export async function runFromFile(
   choice: PartChoice,
 ): Promise<CreatedRun> {
   const part = { key, wanted: [key] };
-  const result = await deployPart(
+  let created: CreatedRun | undefined;
+  await deployPart(
     context,
     project,
     part,
     choice,
-    ({ AnonymousVolumes, AdoptsLater, ...deploy }) =>
-      guarded(context, choice, (guard) =>
-        context.api().call<FileRunResult>(stackPath(project.name, "run"), {
+    async ({ AnonymousVolumes, AdoptsLater, ...deploy }) => {
+      const result = await guarded(context, choice, (guard) =>
+        context.api().call(stackPath(project.name, "run"), {
           method: "POST",
           query: { [RESOLVE_IMAGE]: "always", ...guard },
-          body: { ...deploy, Run } satisfies FileRunRequest,
+          body: { ...deploy, Run },
           signal: context.signal,
           timeoutMs: NEW_IMAGE_TIMEOUT_MS,
         }),
-      ),
+      );
+      created = result.Run;
+      return result;
+    },
   );
-  return (result as FileRunResult).Run;
+  invariant(created !== undefined, "a deploy that is no plan has sent its request");
+  return created;
 }
 
 /** Converts, checks and builds as `skep up` does. The request has only the `wanted` services. */

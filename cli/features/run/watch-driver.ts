@@ -42,12 +42,12 @@ export class RunWatch {
    * kill may come between two watches.
    */
   async linger(): Promise<never> {
-    const path = `${RUNS_PATH}/${this.#run.ID}/watch`;
+    const path = `${RUNS_PATH}/${this.#run.ID}/watch` as const;
     const { signal } = this.#over;
     // A manager of 0.4.0 takes it for a watch.
     for (let after: string | undefined; ; ) {
       const options = { method: "POST", query: { after, linger: true }, signal } as const;
-      after = (await this.#context.api().call<RunStatus>(path, options)).Mark;
+      after = (await this.#context.api().call(path, options)).Mark;
     }
   }
 
@@ -61,7 +61,7 @@ export class RunWatch {
     const deadline = now() + PLACEMENT_TIMEOUT_MS;
     for (;;) {
       const before = this.#status;
-      const status = await api().call<RunStatus>(`${RUNS_PATH}/${ID}/watch`, {
+      const status = await api().call(`${RUNS_PATH}/${ID}/watch`, {
         method: "POST",
         query: { after: before?.Mark },
         signal: this.#over.signal,

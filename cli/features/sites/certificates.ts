@@ -4,7 +4,6 @@ import { type Command, Option } from "commander";
 import type {
   AcmeSettings,
   AcmeStatus,
-  LocalCaReport,
 } from "../../../shared/features/sites/certificate-report.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, type OutputOptions, renderObject } from "../../base/output.ts";
@@ -54,7 +53,7 @@ export function registerCertificates(http: Command, context: CliContext): void {
   withOutput(http.command("ca"), false)
     .description("Print the root certificate of local names, such as shop.test, for a browser")
     .action(async (options: OutputOptions) => {
-      const ca = await context.api().call<LocalCaReport>("/skep/v1/http/ca", { method: "POST" });
+      const ca = await context.api().call("/skep/v1/http/ca", { method: "POST" });
       context.write(renderObject(ca, options, () => ca.Certificate));
     });
 }
@@ -62,14 +61,14 @@ export function registerCertificates(http: Command, context: CliContext): void {
 async function acme(context: CliContext, options: AcmeOptions): Promise<void> {
   const isChange = CHANGES.some((name) => options[name] !== undefined);
   const settings = settingsOf(options);
-  const read = (): Promise<AcmeStatus> => context.api().call<AcmeStatus>(ACME_PATH);
+  const read = (): Promise<AcmeStatus> => context.api().call(ACME_PATH);
   let status = await read();
   if (isChange && status.State === "off") checkFirstNaming(settings);
   if (isChange || options.off === true) {
     const call = isChange
       ? ({ method: "POST", body: settings } as const)
       : ({ method: "DELETE" } as const);
-    const { Warnings } = await context.api().call<{ Warnings: string[] }>(ACME_PATH, call);
+    const { Warnings } = await context.api().call(ACME_PATH, call);
     for (const warning of Warnings) warn(context, warning);
     status = await poll(context, {
       everyMs: POLL_MS,

@@ -31,7 +31,7 @@ const EDGE_COLUMNS = {
 
 export function registerHttp(program: Command, context: CliContext): void {
   const http = program.command("http").description("Manage the sites that Skep serves over HTTPS");
-  const read = (): Promise<HttpReport> => context.api().call<HttpReport>(PATH);
+  const read = (): Promise<HttpReport> => context.api().call(PATH);
   withOutput(
     http.command("ls").alias("list").description("List hosts, their services and certificates"),
   ).action(async (options: OutputOptions) => {

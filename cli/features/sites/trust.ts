@@ -1,6 +1,5 @@
 /** `skep http trust` prints or replaces the proxies whose word about a visitor the edges believe. */
 import type { Command } from "commander";
-import type { HttpReport } from "../../../shared/features/sites/http-report.ts";
 import { readNetworks } from "../../../shared/features/sites/network-list.ts";
 import { ADDRESS_HEADERS } from "../../../shared/features/sites/trust.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -29,10 +28,10 @@ export function registerTrust(http: Command, context: CliContext): void {
         const body = { Networks: networksOf(typed, options), Header, ProxyProtocol };
         const { Warnings = [] } = await context
           .api()
-          .call<{ Warnings?: readonly string[] }>("/skep/v1/http/trust", { method: "POST", body });
+          .call("/skep/v1/http/trust", { method: "POST", body });
         for (const warning of Warnings) warn(context, warning);
       }
-      const { Trust } = await context.api().call<HttpReport>("/skep/v1/http");
+      const { Trust } = await context.api().call("/skep/v1/http");
       if (Trust === undefined) return context.note("The edges trust no proxy.\n");
       const how = `${Trust.ProxyProtocol ? "the PROXY protocol and " : ""}${Trust.Header}`;
       context.note(`The edges believe ${how} from:\n`);

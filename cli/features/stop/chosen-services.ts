@@ -35,7 +35,7 @@ export async function chooseServices(
 ): Promise<Chosen> {
   if (names.length === 0) {
     const stack = await chosenStack(context, choice);
-    const services = await listMembers<ApiService>(context, "service", stack);
+    const services = await listMembers(context, "service", stack);
     if (services.length > 0) return { services, named: [] };
     const message = `stack ${escapedLine(stack)} has no services. \`skep stack ls\` lists the stacks`;
     throw new CliError(EXIT.notFound, message);
@@ -87,7 +87,7 @@ async function meaningOf(
   const any = await serviceMeanings(context, project, name);
   const meanings = isNamedByFlag ? any.filter(({ key }) => key !== undefined) : any;
   const mayBeStack = !isNamedByFlag && kind !== "service";
-  const members = mayBeStack ? await listMembers<ApiService>(context, "service", name) : [];
+  const members = mayBeStack ? await listMembers(context, "service", name) : [];
   const [only] = meanings;
   // A stack of one service may have that service's name, which then means the same twice.
   const isOther = members.some(({ ID }) => ID !== only?.service?.ID);

@@ -2,7 +2,7 @@
  * A leader of 0.5.0 leaves anonymous volumes to its clients, and would lose their data without a
  * word. This file goes when that release is no live peer any more.
  */
-import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
+import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import type { StopRequest } from "../../../shared/domain/specs/stopped.ts";
@@ -36,11 +36,11 @@ export async function keepForOlderLeader(
   guards: GuardOptions,
 ): Promise<StopRequest | undefined> {
   const api = context.api();
-  const nodes = await api.call<readonly ApiNode[]>("/nodes");
+  const nodes = await api.call("/nodes");
   if (managersLevel(nodes) >= DECIDING_LEVEL) return undefined;
   // `skep plan` sets this variable. A plan's tasks have no containers.
   if (request.OnlyResume || process.env["SKEP_PLAN"] !== undefined) return request;
-  const services = affectedAmong(await api.call<readonly ApiService[]>("/services"), verb, request);
+  const services = affectedAmong(await api.call("/services"), verb, request);
   const Unchecked = services.flatMap((one) => (one.SkepUncheckedVolumes ? one.ID : []));
   const doubts: string[] = [];
   const kept = [];
@@ -92,7 +92,7 @@ async function witnessOf(
 ): Promise<ApiTask | undefined> {
   if (SkepStoppedAt && (verb === "stop" || !SkepUncheckedVolumes)) return undefined;
   const query = { filters: filtersQuery([`service=${ID}`]) };
-  const tasks = await api().call<readonly ApiTask[]>("/tasks", { query });
+  const tasks = await api().call("/tasks", { query });
   if (verb === "start" && !SkepStoppedAt && tasks.some(isWanted)) return undefined;
   const started = tasks
     .filter(({ Status }) => Status.ContainerStatus?.ContainerID && Status.State !== "ready")
@@ -104,7 +104,7 @@ async function witnessOf(
 }
 
 async function ask(context: CliContext, { Spec }: ApiService, task: ApiTask): Promise<NodeAnswer> {
-  const inspect = (kind: string, name = ""): Promise<unknown> =>
+  const inspect = (kind: "containers" | "images", name = ""): Promise<unknown> =>
     context
       .api()
       .find(`/${kind}/${encodeURIComponent(name)}/json`)

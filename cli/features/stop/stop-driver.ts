@@ -1,12 +1,8 @@
 /** Asks the managers to stop, start or restart services, and waits until they have. */
 
 import { Option } from "commander";
-import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
-import type {
-  ChangedService,
-  StopRequest,
-  StopResult,
-} from "../../../shared/domain/specs/stopped.ts";
+import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
+import type { ChangedService, StopRequest } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
@@ -65,7 +61,7 @@ async function send(
 ): Promise<readonly ChangedService[]> {
   const body = { ...request, Strict: true };
   const result = await guarded(context, guards, (query) =>
-    context.api().call<StopResult>(`/skep/v1/${verb}`, { method: "POST", query, body }),
+    context.api().call(`/skep/v1/${verb}`, { method: "POST", query, body }),
   );
   for (const note of result.Notes ?? []) context.note(`${escapedLine(note)}\n`);
   for (const warning of request.Check ? [] : (result.Warnings ?? [])) warn(context, warning);
@@ -141,11 +137,9 @@ export async function readLeft(
 ): Promise<Left> {
   const [api, { signal }] = [context.api(), context];
   const query = { filters: filtersQuery(services.map(({ ID }) => `service=${ID}`)) };
-  const tasks = services.length === 0 ? [] : await api.call<ApiTask[]>("/tasks", { query, signal });
+  const tasks = services.length === 0 ? [] : await api.call("/tasks", { query, signal });
   const left = tasks.filter(mayRun);
-  const nodeOf = nodesAmong(
-    left.length === 0 ? [] : await api.call<ApiNode[]>("/nodes", { signal }),
-  );
+  const nodeOf = nodesAmong(left.length === 0 ? [] : await api.call("/nodes", { signal }));
   const isAway = ({ NodeID = "" }: ApiTask): boolean => nodeOf(NodeID)?.state === "down";
   const ownOf = ({ ID }: ApiService): readonly ApiTask[] =>
     left.filter((one) => one.ServiceID === ID);

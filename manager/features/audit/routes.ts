@@ -8,20 +8,21 @@ import {
   AUDIT_NOTE_PATH,
   AUDIT_PATH,
   type AuditEntry,
-  type AuditReport,
 } from "../../../shared/features/audit/api.ts";
 import { instantOf, strictBooleanOf } from "../../../shared/node/docker-query.ts";
 import { conform, object, parseJson, refuse, show, string } from "../../../shared/util/document.ts";
 import { acting } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
-import { empty, type Handler, json, type Route, read } from "../../api/route.ts";
+import { empty, type Handler, type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { findTask } from "../../task-streams/find-task.ts";
 import { keepMsOf } from "./records.ts";
 
 const DEFAULT_LIMIT = 100;
 
-const listRecords: Handler = ({ query, signal }, ports) => {
-  const [stack, who, limit] = ["stack", "who", "limit"].map((name) => query.get(name) || undefined);
+const listRecords: HandlerOf<"GET /skep/v1/audit"> = ({ query, signal }, ports) => {
+  const [stack, who, limit] = (["stack", "who", "limit"] as const).map(
+    (name) => query.get(name) || undefined,
+  );
   if (limit !== undefined && !/^[1-9]\d{0,5}$/.test(limit)) {
     refuse("limit", `${show(limit)}: expected 1 to 999999`);
   }
@@ -43,7 +44,7 @@ const listRecords: Handler = ({ query, signal }, ports) => {
       ...(keepMs && { KeepSeconds: keepMs / 1_000 }),
       Records,
       Older,
-    } satisfies AuditReport);
+    });
   });
 };
 

@@ -3,7 +3,7 @@
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import type { ScaleDetails, ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { askLeader } from "../../api/ask-leader.ts";
 import { lookUp } from "../../api/lookup.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
@@ -15,7 +15,7 @@ import { rangeIn } from "./writes.ts";
 const ACTION = "describe-scale";
 
 /** With a subject, the answer is that service's details. Without, it lists all scaled services. */
-const describe: ClusterAction =
+const describe: AnsweringAction<ScaleDetails | readonly ScaleReport[]> =
   () =>
   (tx, _now, { subject, views }) => {
     const scaled = views.read(SCALED_SERVICES);
@@ -34,7 +34,11 @@ const describe: ClusterAction =
 
 export const DESCRIBE_ACTIONS: Readonly<Record<string, ClusterAction>> = { [ACTION]: describe };
 
-function scaleAtLeader(ports: GatewayPorts, subject: string, signal: AbortSignal) {
+function scaleAtLeader<Answer>(
+  ports: GatewayPorts,
+  subject: string,
+  signal: AbortSignal,
+): Promise<Answer> {
   return askLeader(ports, { action: ACTION, subject, argumentsJson: new Uint8Array() }, signal);
 }
 
@@ -46,7 +50,7 @@ export async function explainScale(
   const [service] =
     Kind === "service" ? ports.store.view((tx) => tx.by("service", "name", Name)) : [];
   if (service === undefined || rangeOf(service.spec) === undefined) return {};
-  const { Points: _, ...Scale } = (await scaleAtLeader(ports, service.id, signal)) as ScaleDetails;
+  const { Points: _, ...Scale } = await scaleAtLeader<ScaleDetails>(ports, service.id, signal);
   return { Scale };
 }
 

@@ -1,15 +1,15 @@
 /** Lists and inspects the schedules of jobs. */
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { lookUp } from "../../api/lookup.ts";
-import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
+import { type HandlerOf, idOf, json, type Route, read } from "../../api/route.ts";
 import { renderSchedule } from "./render-schedule.ts";
 
-const listSchedules: Handler = (request, ports) =>
+const listSchedules: HandlerOf<"GET /skep/v1/schedules"> = (request, ports) =>
   read(ports, request.signal, (tx) =>
     json([...tx.all("service")].flatMap((service) => renderSchedule(service) ?? [])),
   );
 
-const inspectSchedule: Handler = (request, ports) =>
+const inspectSchedule: HandlerOf<"GET /skep/v1/schedules/:id"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const service = lookUp(tx, "service", idOf(request));
     const schedule = renderSchedule(service);

@@ -1,5 +1,6 @@
 /** Turns a client's query into the search that nodes get, and chooses the nodes. */
 
+import type { ParameterOf } from "../../../shared/contract/lookup.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import {
@@ -7,7 +8,12 @@ import {
   type LogSearch,
   MAX_PATTERN_LENGTH,
 } from "../../../shared/features/logs/search.ts";
-import { logRangeOf, refuse, strictBooleanOf } from "../../../shared/node/docker-query.ts";
+import {
+  logRangeOf,
+  type QueryReader,
+  refuse,
+  strictBooleanOf,
+} from "../../../shared/node/docker-query.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { show } from "../../../shared/util/document.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
@@ -28,12 +34,14 @@ export interface ClusterSearch {
   readonly goneNames: readonly string[];
 }
 
+type SearchQuery = QueryReader<ParameterOf<"GET /skep/v1/logs">>;
+
 const MAX_NAMES = 500;
 
 /** @param serviceIds as in `LogSearch` */
 export function planSearch(
   tx: ReadTx,
-  query: URLSearchParams,
+  query: SearchQuery,
   now: Instant,
   serviceIds?: readonly string[],
 ): ClusterSearch {
@@ -83,8 +91,8 @@ interface Names extends Pick<LogSearch, "services" | "stacks" | "tasks"> {
 }
 
 /** `name` is a service, else a stack, else a service's id. Without any of them, it is what had the name. */
-function resolveNames(tx: ReadTx, query: URLSearchParams): Names {
-  const given = ["name", "stack", "task"].flatMap((key) => query.getAll(key));
+function resolveNames(tx: ReadTx, query: SearchQuery): Names {
+  const given = (["name", "stack", "task"] as const).flatMap((key) => query.getAll(key));
   if (given.length === 0 || given.length > MAX_NAMES || given.includes("")) {
     refuse("name", `expected 1 to ${MAX_NAMES} names of services or stacks`);
   }
@@ -114,7 +122,7 @@ function resolveNames(tx: ReadTx, query: URLSearchParams): Names {
 }
 
 /** -1 if the query has none. */
-function countOf(query: URLSearchParams, name: string): number {
+function countOf(query: SearchQuery, name: "slot" | "last"): number {
   const text = query.get(name);
   if (text === null) return -1;
   return /^\d{1,9}$/.test(text) ? Number(text) : refuse(name, `${show(text)}: expected a number`);

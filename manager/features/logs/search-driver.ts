@@ -11,13 +11,13 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { type Handler, read } from "../../api/route.ts";
+import { type HandlerOf, read } from "../../api/route.ts";
 import type { Store } from "../../store/types.ts";
 import { NodeSearch } from "./node-search-driver.ts";
 import { planSearch } from "./plan-search.ts";
 
 /** The request's signal ends the search on all nodes, also after a refusal. */
-export const searchLogs: Handler = async ({ query, signal, now }, ports) => {
+export const searchLogs: HandlerOf<"GET /skep/v1/logs"> = async ({ query, signal, now }, ports) => {
   const { reachNode, store } = ports;
   if (reachNode === undefined) refuse("", "a plan has no logs to search");
   const plan = await read(ports, signal, (tx) =>

@@ -10,11 +10,11 @@ import { withKeptFolders } from "../../../shared/features/migration/kept-folders
 import { acting } from "../../api/ask-leader.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { type Handler, json, read } from "../../api/route.ts";
+import { type HandlerOf, json, read } from "../../api/route.ts";
 import { holdService, warnOfHold } from "./hold-service.ts";
 import { changeStages } from "./stages.ts";
 
-const listMigrating: Handler = (request, ports) =>
+const listMigrating: HandlerOf<"GET /skep/v1/migration/services"> = (request, ports) =>
   read(ports, request.signal, (tx) =>
     json(
       [...tx.all("service")].flatMap(({ id, meta, spec, migration }): MigratingService[] =>

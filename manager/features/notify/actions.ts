@@ -16,7 +16,7 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { readCertificates } from "../sites/certificates/pem-bundle.ts";
@@ -40,7 +40,7 @@ const NAME = /^[a-z0-9][\w.-]{0,63}$/i;
 const MAX_RECEIVERS = 16;
 const MAX_CA_LENGTH = 32 << 10;
 
-export const addReceiver: ClusterAction = (document) => {
+export const addReceiver: AnsweringAction<AddedReceiver> = (document) => {
   const settings = conform(document, SETTINGS, "");
   const unknown = Object.keys(settings).find((name) => !Object.hasOwn(SETTINGS.fields, name));
   if (unknown !== undefined) {
@@ -130,7 +130,7 @@ export function findReceiver(tx: ReadTx, name: string): Receiver {
   return found ?? refuse("", `no receiver is named ${showName(name)}. ${hint}`, "NOT_FOUND");
 }
 
-export const removeReceiver: ClusterAction =
+export const removeReceiver: AnsweringAction<Pick<AddedReceiver, "Name">> =
   () =>
   (tx, _now, { subject }) => {
     const { id, name } = findReceiver(tx, subject);

@@ -8,11 +8,11 @@ import {
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { asking } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
-import { type Handler, json, type Route, read } from "../../api/route.ts";
+import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { waitingOf } from "./outbox.ts";
 import { testReceiver } from "./test-driver.ts";
 
-const listReceivers: Handler = ({ signal }, ports) =>
+const listReceivers: HandlerOf<"GET /skep/v1/receivers"> = ({ signal }, ports) =>
   read(ports, signal, (tx) =>
     json([...tx.all("receiver")].sort((a, b) => compareNames(a.name, b.name)).map(reportOf)),
   );

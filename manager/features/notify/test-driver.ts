@@ -6,7 +6,7 @@ import type { TestReport } from "../../../shared/features/notify/receiver-report
 import { systemClock } from "../../../shared/node/clock.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { type Handler, idOf, json } from "../../api/route.ts";
+import { type HandlerOf, idOf, json } from "../../api/route.ts";
 import { PROBLEMS_VIEW } from "../problems/source.ts";
 import { findReceiver } from "./actions.ts";
 import { ping, post } from "./adapters/post.ts";
@@ -14,7 +14,10 @@ import { managerName, problemsFor } from "./situation.ts";
 
 const LEADER_MS = 2_000;
 
-export const testReceiver: Handler = async (request, ports) => {
+export const testReceiver: HandlerOf<"POST /skep/v1/receivers/:id/test"> = async (
+  request,
+  ports,
+) => {
   const { signal } = request;
   const { store, consensus, control, logger } = ports;
   const warn = (error: unknown): void =>

@@ -6,8 +6,9 @@
 import { setMaxListeners } from "node:events";
 import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
+import type { PlanReport, WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import type { Access, Service, UpdateStatus } from "../../../shared/domain/objects.ts";
-import type { Cost } from "../../../shared/features/plan/loss.ts";
+import type { Cost, LossReport } from "../../../shared/features/plan/loss.ts";
 import { systemRng } from "../../../shared/node/clock.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -139,7 +140,9 @@ export class PlannedCluster {
     const visible = (tx: ReadTx): ReadTx => sightOf(tx, question.caller, now)[0];
     if (question.kind === "why") {
       const { name } = question;
-      return json(this.#store.view((tx) => explainName(tx, name, now, this.#memory, visible(tx))));
+      return json<WhyReport>(
+        this.#store.view((tx) => explainName(tx, name, now, this.#memory, visible(tx))),
+      );
     }
     // The copy's jobs end as soon as it begins to run.
     const jobs =
@@ -152,7 +155,7 @@ export class PlannedCluster {
       const Objects = this.#store.view((tx) =>
         reportOn(tx, this.#log, now, rightsOf(tx, question.caller, now)),
       );
-      return json({ Objects, Finished: this.#finished });
+      return json<PlanReport>({ Objects, Finished: this.#finished });
     }
     if (question.lists)
       this.#views.publish(VOLUME_LISTS, listsFrom(question.lists), this.#life.signal);
@@ -173,7 +176,7 @@ export class PlannedCluster {
       await this.#settle(false, QUIET_MS + loss.waitMs);
     }
     if (!this.#finished) throw new ClusterError("UNAVAILABLE", "the plan took too long: try again");
-    return json(this.#store.view((tx) => loss.report(tx, jobs)));
+    return json<LossReport>(this.#store.view((tx) => loss.report(tx, jobs)));
   }
 
   /** What is under way in the cluster ends first, so that it does not look like the plan's. */

@@ -17,7 +17,7 @@ import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import { type NodeId, newId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import type { PlanQuestion, Plans } from "../../api/ports.ts";
+import type { PlanAnswers, PlanQuestion, Plans } from "../../api/ports.ts";
 import { PROBLEM_SOURCE } from "../../api/problem-source.ts";
 import { type LeaderRequests, NO_BYTES } from "../../api/requests.ts";
 import type { ApiAnswer } from "../../api/route.ts";
@@ -122,6 +122,10 @@ export class PlanThreads implements Plans {
     return id;
   }
 
+  ask<Question extends PlanQuestion>(
+    id: string,
+    question: Question,
+  ): Promise<PlanAnswers[Question["kind"]]>;
   async ask(id: string, question: PlanQuestion): Promise<ApiAnswer> {
     const entry = this.#entryFor(id, question.caller);
     if (entry === undefined) throw new ClusterError("NOT_FOUND", `plan ${id} not found`);

@@ -1,10 +1,11 @@
 /** Answers which tasks a rebalance would move, and how far the last rebalances got. */
 import type { Service } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import type { RebalancedService } from "../../../shared/features/rebalance/rebalance-report.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { timestamp } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";
-import { type Handler, json, type Route, read } from "../../api/route.ts";
+import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAutomatic, keepsData, obstacleOf, planRebalance } from "./rebalance-plan.ts";
@@ -13,7 +14,7 @@ import { isAutomatic, keepsData, obstacleOf, planRebalance } from "./rebalance-p
 const MAX_MOVES = 10_000;
 
 /** `service=NAME` may repeat. Without it, the answer covers all replicated services. */
-const planMoves: Handler = (request, ports) =>
+const planMoves: HandlerOf<"GET /skep/v1/rebalance"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const names = request.query.getAll("service");
     const named = names.map((name) => lookUp(tx, "service", name));
@@ -42,7 +43,10 @@ function whyNot(tx: ReadTx, service: Service, isNamed: boolean): string | undefi
   return keepsData(service) ? "it keeps data in a volume: name it to move it too" : undefined;
 }
 
-function renderService({ id, spec, rebalance }: Service, reason: string | undefined): object {
+function renderService(
+  { id, spec, rebalance }: Service,
+  reason: string | undefined,
+): RebalancedService {
   return {
     ID: id,
     Name: spec.Name ?? "",

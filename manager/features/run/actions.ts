@@ -24,7 +24,7 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
-import type { ClusterAction, ClusterActionContext } from "../../api/action.ts";
+import type { AnsweringAction, ClusterAction, ClusterActionContext } from "../../api/action.ts";
 import { labelsOf } from "../../api/feature.ts";
 import { lookUp } from "../../api/lookup.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
@@ -126,7 +126,7 @@ function refuseUnfit(tx: WriteTx, { id, spec }: Origin): void {
   }
 }
 
-const runService: ClusterAction = (document) => {
+const runService: AnsweringAction<CreatedRun> = (document) => {
   const request = parseRequest(document, "");
   return (tx, _now, context) => {
     // Also while its update waits: a run may be the repair of the migration that has failed.

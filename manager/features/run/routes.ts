@@ -1,5 +1,5 @@
 /** The routes that create, start and follow a run. `DELETE /services/ID` removes one. */
-import { RUNS_PATH } from "../../../shared/features/run/api.ts";
+import { type CreatedRun, RUNS_PATH } from "../../../shared/features/run/api.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -8,7 +8,7 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
 import { NO_BYTES } from "../../api/requests.ts";
-import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
+import { type HandlerOf, idOf, json, type Route, read } from "../../api/route.ts";
 import { REQUEST_TIMEOUT_MS } from "../../api/timeout.ts";
 import type { Change } from "../../store/types.ts";
 import { actingOnStack } from "../stacks/routes.ts";
@@ -18,14 +18,14 @@ const WATCH_MS = 5_000;
 /** Out of step with a watch, so that the client always has one of its two calls open. */
 const LINGER_MS = 7_300;
 
-const create: Handler = async ({ query, body, signal }, { control }) => {
+const create: HandlerOf<"POST /skep/v1/runs"> = async ({ query, body, signal }, { control }) => {
   const subject = query.get("service") || refuse("service", "nothing: expected a service's name");
   const asked = { action: "run-service", subject, argumentsJson: body };
-  return json(parseJson((await control.actOnCluster(asked, signal)).answerJson), 201);
+  return json(parseJson((await control.actOnCluster(asked, signal)).answerJson) as CreatedRun, 201);
 };
 
 /** Reads this manager's own state, so that an election disturbs no client. */
-const watch: Handler = async (request, ports) => {
+const watch: HandlerOf<"POST /skep/v1/runs/:id/watch"> = async (request, ports) => {
   const { signal, query } = request;
   const id = idOf(request);
   const { service, run } =

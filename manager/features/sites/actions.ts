@@ -1,14 +1,16 @@
 /** The leader's actions behind the routes below /skep/v1/http. */
+
+import type { HttpReport } from "../../../shared/features/sites/http-report.ts";
 import { parseTrust } from "../../../shared/features/sites/trust.ts";
 import { boolean, conform, list, object, refuse, string } from "../../../shared/util/document.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import { reportHttp } from "./report.ts";
 import { trustedNodeWarnings } from "./rules/report.ts";
 
 /** Only the leader has the edges' reports. This action writes nothing. */
-export const listRoutes: ClusterAction =
+export const listRoutes: AnsweringAction<HttpReport> =
   () =>
   (tx, now, { views }) => ({ answer: reportHttp(tx, views, now) });
 

@@ -58,6 +58,7 @@ export interface ApiPort {
 }
 
 export interface ApiService extends Versioned {
+  readonly UpdatedAt?: string;
   readonly Spec: ServiceSpec;
   readonly PreviousSpec?: ServiceSpec;
   /** Only from `skep stop` until the service's start. */

@@ -3,7 +3,6 @@ import { ACCESS_ROLES, type AccessRole } from "../../domain/objects.ts";
 import { isLoopback, parseIpAddress } from "../../util/ip.ts";
 
 export const LOGINS_PATH = "/skep/v1/access/logins";
-export const STACK_GRANTS_PATH = "/skep/v1/access/stacks/:id/grants";
 export const CONFIRM_PATH = "/skep/v1/access/confirm";
 export const SELF_PATH = "/skep/v1/access/self";
 export const PORT_PATH = "/skep/v1/access/port";
@@ -44,6 +43,46 @@ export interface TrustSettings {
   readonly CA?: string | undefined;
 }
 
+/** What a client says about a login, when it creates or changes one. */
+export interface LoginSettings {
+  readonly Role?: AccessRole | undefined;
+  /** The login gets these stacks. For the role `read`, `*` means all. */
+  readonly Stacks?: readonly string[];
+  /** The login gets these grants, like `host=example.com`. */
+  readonly Grants?: readonly string[];
+  /** The login expires so long from now. */
+  readonly LifetimeSeconds?: number | undefined;
+  /** A certificate signing request in PEM. The answer has the certificate. */
+  readonly CSR?: string;
+}
+
+/** A new login has exactly one of `CSR`, `TokenDigest` and `Trust`. */
+export interface NewLogin extends LoginSettings {
+  readonly Name: string;
+  readonly Role: AccessRole;
+  readonly LifetimeSeconds: number;
+  /** The SHA-256 of a token for the web page, in lower-case hexadecimal digits. */
+  readonly TokenDigest?: string;
+  /** The CI jobs that may log in with their OIDC token. */
+  readonly Trust?: TrustSettings;
+}
+
+export interface LoginChange extends LoginSettings {
+  readonly RemoveStacks?: readonly string[];
+  readonly RemoveGrants?: readonly string[];
+}
+
+export interface GrantChange {
+  /** The stack gets these grants, like `host=example.com`. */
+  readonly Grants?: readonly string[];
+  readonly RemoveGrants?: readonly string[];
+}
+
+export interface StackGrantsReport {
+  readonly Stack: string;
+  readonly Grants: readonly string[];
+}
+
 export interface LoginReport extends SelfReport {
   readonly ID: string;
   readonly Kind: "certificate" | "page" | "ci";
@@ -71,7 +110,17 @@ export interface WrittenLogin {
   readonly Warnings: readonly string[];
   /** For the request's `CSR`. */
   readonly Certificate?: string;
+  /** The certificate of the logins' CA, in PEM. */
   readonly CA: string;
+}
+
+export interface JobLoginRequest {
+  /** The job's OIDC token. */
+  readonly Token: string;
+  /** A certificate signing request in PEM. */
+  readonly CSR: string;
+  /** Chooses the login, if several trust the job. */
+  readonly Name?: string | undefined;
 }
 
 /** The answer to a CI job's token. */
@@ -79,6 +128,16 @@ export interface JobLogin {
   readonly Login: SelfReport;
   readonly Certificate: string;
   readonly CertificateExpiresAt: string;
+}
+
+export interface PortSettings {
+  /** The default is the present port, or 2378. */
+  readonly Port?: number | undefined;
+  /** Adds names or addresses at which clients reach the managers. */
+  readonly Names?: readonly string[] | undefined;
+  readonly RemoveNames?: readonly string[] | undefined;
+  /** Replaces the logins' CA, so that all certificates stop working. */
+  readonly NewCA?: boolean | undefined;
 }
 
 export interface PortStatus {

@@ -1,7 +1,5 @@
 /** The request and the answer of `skep access hand-over`. */
 
-export const HAND_OVER_PATH = "/skep/v1/stacks/:id/hand-over";
-
 export interface HandOverRequest {
   /** Further volumes for the stack, also those that only an engine has. */
   readonly Volumes?: readonly string[];

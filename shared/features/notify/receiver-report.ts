@@ -5,7 +5,7 @@ import type { MessageFormat } from "./message.ts";
 export const RECEIVERS_PATH = "/skep/v1/receivers";
 
 export interface ReceiverSettings {
-  readonly URL?: string;
+  readonly URL: string;
   readonly Name?: string;
   readonly Format?: MessageFormat;
   readonly Severity?: Severity;

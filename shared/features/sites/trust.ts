@@ -22,7 +22,6 @@ export interface Trust {
   readonly proxyProtocol: boolean;
 }
 
-/** The body of `POST /skep/v1/http/trust`. Without networks, the edges trust nobody. */
 export interface TrustReport {
   readonly Networks: readonly string[];
   readonly Header: string;

@@ -1,6 +1,5 @@
 /** `skep image push` and `skep image rm`: the images of a team's stack. */
 import type { Command } from "commander";
-import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { pinOfUpload } from "../../../../shared/features/access/uploads.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { findOwnEngine } from "./own-engine.ts";
@@ -17,7 +16,7 @@ export function registerUploads(image: Command, context: CliContext): void {
     .argument("<image...>")
     .requiredOption("--stack <stack>", "The stack in which the name then means this image")
     .action(async (names: readonly string[], { stack }: StackOption) => {
-      const nodes = await context.api().call<readonly ApiNode[]>("/nodes");
+      const nodes = await context.api().call("/nodes");
       const architectures = nodes.map((node) => node.Description?.Platform?.Architecture ?? "");
       const { run } = await findOwnEngine(context);
       for (const name of names) {

@@ -33,7 +33,7 @@ export interface Destination {
 /** The manager forgets the layers of an unfinished upload after an hour, and when it restarts. */
 const MAX_ROUNDS = 3;
 
-export function uploadsPath(stack: string): string {
+export function uploadsPath(stack: string): `${typeof UPLOADS_PATH}/${string}` {
   return `${UPLOADS_PATH}/${encodeURIComponent(stack)}`;
 }
 
@@ -42,8 +42,8 @@ export async function readUploads(
   context: CliContext,
   stack: string,
 ): Promise<StackUploads | undefined> {
-  const path = `${UPLOADS_PATH}?${new URLSearchParams({ stack })}`;
-  return (await context.api().find<readonly StackUploads[]>(path))?.[0];
+  const path = `${UPLOADS_PATH}?${new URLSearchParams({ stack })}` as const;
+  return (await context.api().find(path))?.[0];
 }
 
 /** Returns undefined if the engine lacks the image. */
@@ -77,9 +77,9 @@ export async function uploadImage(
     );
   }
   const ask = async (more: Pick<UploadRequest, "Config">): Promise<UploadAnswer> => {
-    const answer = await context.api().call<UploadAnswer>(uploadsPath(to.stack), {
+    const answer = await context.api().call(uploadsPath(to.stack), {
       method: "POST",
-      body: { Name, EngineID, Built: id !== undefined, ...more } satisfies UploadRequest,
+      body: { Name, EngineID, Built: id !== undefined, ...more },
       signal: context.signal,
       timeoutMs: NEW_IMAGE_TIMEOUT_MS,
     });
@@ -120,7 +120,7 @@ export async function yieldUpload(
   const named = Uploads.filter(({ Name }) => Name === own.Name);
   const winner = named.find(({ Digest }) => Digest === digest);
   if (winner === undefined || winner === named[0] || named[0]?.Digest !== own.Digest) return;
-  const body = { Name: own.Name, EngineID: winner.EngineID } satisfies UploadRequest;
+  const body = { Name: own.Name, EngineID: winner.EngineID };
   await context.api().call(uploadsPath(stack), { method: "POST", body });
 }
 

@@ -1,18 +1,7 @@
 /** Runs an import. Each part is planned from what Skep has at that moment, so any run can continue. */
 
-import type {
-  ApiFile,
-  ApiNetwork,
-  ApiNode,
-  ApiService,
-  ApiSwarm,
-  ApiTask,
-} from "../../../../shared/domain/api/api-types.ts";
 import type { SwarmSpec } from "../../../../shared/domain/spec.ts";
-import {
-  MIGRATING_PATH,
-  type MigratingService,
-} from "../../../../shared/features/migration/api.ts";
+import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
@@ -21,7 +10,7 @@ import { readSwarmAndFiles } from "../swarm/read-all-driver.ts";
 import { isLive, type SwarmSnapshot } from "../swarm/snapshot.ts";
 import type { Engine } from "../swarm/swarm-driver.ts";
 import { readingWarnings } from "../swarm/unread.ts";
-import type { Plan, Sides, SkepState, Step } from "./plan.ts";
+import { isRemoval, type Plan, type Sides, type SkepState, type Step } from "./plan.ts";
 import { planFiles } from "./plan-files.ts";
 import { checkSubnets, planNetworks } from "./plan-networks.ts";
 import { planNodes } from "./plan-nodes.ts";
@@ -39,6 +28,13 @@ export interface ImportResult {
   readonly changes: number;
   readonly left: readonly Remark[];
   readonly warnings: readonly Remark[];
+}
+
+/** The fields of the answers to an import's writes. */
+interface WriteAnswer {
+  readonly ID?: string | undefined;
+  readonly Warnings?: readonly string[] | null | undefined;
+  readonly Warning?: string | undefined;
 }
 
 export async function runImport(ports: ImportPorts): Promise<ImportResult> {
@@ -79,7 +75,7 @@ export async function runImport(ports: ImportPorts): Promise<ImportResult> {
 }
 
 async function versionOf(skep: ApiClient, { witness }: Step): Promise<number | undefined> {
-  return witness === undefined ? undefined : (await skep.call<ApiService>(witness)).Version.Index;
+  return witness === undefined ? undefined : (await skep.call(witness)).Version.Index;
 }
 
 function isRepeated({ path, request }: Step, earlier: readonly Step[]): boolean {
@@ -89,17 +85,15 @@ function isRepeated({ path, request }: Step, earlier: readonly Step[]): boolean 
 /** One object's refusal stops only what needs that object. A lost connection stops the import. */
 async function send(
   skep: ApiClient,
-  { path, request }: Step,
+  step: Step,
   signal: AbortSignal,
 ): Promise<{ readonly warnings: readonly string[] } | { readonly refusal: string }> {
   try {
-    const answer = await skep.call<{ Warnings?: readonly string[] | null; Warning?: string }>(
-      path,
-      {
-        ...request,
-        signal,
-      },
-    );
+    if (isRemoval(step)) {
+      await skep.call(step.path, { ...step.request, signal });
+      return { warnings: [] };
+    }
+    const answer: WriteAnswer = await skep.call(step.path, { ...step.request, signal });
     return { warnings: answer.Warnings ?? (answer.Warning ? [answer.Warning] : []) };
   } catch (error) {
     const refusals: readonly number[] = [EXIT.failed, EXIT.notFound];
@@ -115,13 +109,13 @@ async function readSkep(
 ): Promise<SkepState> {
   const swarmScope = JSON.stringify({ scope: ["swarm"] });
   const [nodes, tasks, networks, secrets, configs, services, migrating] = await Promise.all([
-    skep.call<readonly ApiNode[]>("/nodes"),
-    skep.call<readonly ApiTask[]>("/tasks"),
-    skep.call<readonly ApiNetwork[]>("/networks", { query: { filters: swarmScope } }),
-    skep.call<readonly ApiFile[]>("/secrets"),
-    skep.call<readonly ApiFile[]>("/configs"),
-    skep.call<readonly ApiService[]>("/services"),
-    skep.call<readonly MigratingService[]>(MIGRATING_PATH),
+    skep.call("/nodes"),
+    skep.call("/tasks"),
+    skep.call("/networks", { query: { filters: swarmScope } }),
+    skep.call("/secrets"),
+    skep.call("/configs"),
+    skep.call("/services"),
+    skep.call(MIGRATING_PATH),
   ]);
   const busy = new Set(tasks.filter(isLive).map(({ NodeID }) => NodeID));
   return {
@@ -150,7 +144,7 @@ function requireSameMachines(swarm: SwarmSnapshot, nodes: readonly ConnectedNode
 }
 
 async function lockWarnings(skep: ApiClient, { cluster }: SwarmSnapshot): Promise<Remark[]> {
-  const { Spec } = await skep.call<ApiSwarm>("/swarm");
+  const { Spec } = await skep.call("/swarm");
   const isLocked = ({ EncryptionConfig }: SwarmSpec): boolean =>
     !!EncryptionConfig?.AutoLockManagers;
   if (!isLocked(cluster.Spec) || isLocked(Spec)) return [];

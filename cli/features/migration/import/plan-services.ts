@@ -5,7 +5,7 @@ import { differencesOf, pinOf, withImageOf } from "../move/differences.ts";
 import { specDigest } from "../move/swarm-spec.ts";
 import { type Remark, serviceObstacle } from "../swarm/obstacles.ts";
 import type { SwarmService } from "../swarm/snapshot.ts";
-import { isUntouched, joined, type Plan, removal, type Sides } from "./plan.ts";
+import { isUntouched, joined, type Plan, removal, type Sides, type Step } from "./plan.ts";
 import { translate } from "./translate.ts";
 
 /** Removes the held services that the Swarm no longer has, whose names and ports others may need. */
@@ -36,7 +36,7 @@ function planService(sides: Sides, service: SwarmService, left: readonly Remark[
   const { spec, missing } = translate(sides, service, left);
   if (missing.length > 0) return { left: [about(`waits for ${missing.join(", ")}`)] };
   const RegistryAuth = hidden.logins.get(service.ID);
-  const holding = (text: string, Spec: ServiceSpec, witness?: string): Partial<Plan> => {
+  const holding = (text: string, Spec: ServiceSpec, witness?: Step["witness"]): Partial<Plan> => {
     const ids = { SwarmID: service.ID, SwarmDigest };
     const body: HeldService = { Spec, ...ids, ...(RegistryAuth && { RegistryAuth }) };
     const request = { method: "POST", body } as const;

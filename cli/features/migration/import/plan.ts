@@ -6,8 +6,11 @@ import type {
   ApiNode,
   ApiService,
 } from "../../../../shared/domain/api/api-types.ts";
-import type { MigratingService } from "../../../../shared/features/migration/api.ts";
-import type { CallOptions } from "../../../connection/api-client.ts";
+import type {
+  MIGRATING_PATH,
+  MigratingService,
+} from "../../../../shared/features/migration/api.ts";
+import type { OptionsAt } from "../../../connection/api-client.ts";
 import type { Remark } from "../swarm/obstacles.ts";
 import type { HiddenRead } from "../swarm/raft/raft-driver.ts";
 import type { SwarmSnapshot } from "../swarm/snapshot.ts";
@@ -36,13 +39,33 @@ export interface Sides {
   readonly subnets: ReadonlyMap<string, string>;
 }
 
-/** One request to skepd. */
-export interface Step extends Remark {
-  readonly path: string;
+type FilesPath = "/secrets" | "/configs";
+
+type WritePath =
+  | `${FilesPath | "/networks"}/create`
+  | `${FilesPath | "/nodes"}/${string}/update`
+  | typeof MIGRATING_PATH;
+
+interface Write {
+  readonly path: WritePath;
   /** The body may hold a secret, so nothing may print it. */
-  readonly request: CallOptions;
-  /** Set if the step may change nothing. The version of the object at this path then tells. */
-  readonly witness?: string;
+  readonly request: OptionsAt<"POST", WritePath>;
+}
+
+interface Removal {
+  readonly path: `${FilesPath | "/networks" | "/services"}/${string}`;
+  readonly request: { readonly method: "DELETE" };
+}
+
+/** One request to skepd. */
+export type Step = Remark &
+  (Write | Removal) & {
+    /** Set if the step may change nothing. The version of the service at this path then tells. */
+    readonly witness?: `/services/${string}`;
+  };
+
+export function isRemoval(step: Step): step is Step & Removal {
+  return step.request.method === "DELETE";
 }
 
 export interface Plan {

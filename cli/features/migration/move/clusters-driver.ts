@@ -2,14 +2,7 @@
 
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import type {
-  ApiNetwork,
-  ApiNode,
-  ApiService,
-  ApiTask,
-  ApiVolume,
-} from "../../../../shared/domain/api/api-types.ts";
-import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
+import type { ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -24,7 +17,7 @@ import type { ApiClient } from "../../../connection/api-client.ts";
 import { type ConnectedNode, engineOfNode } from "../nodes-driver.ts";
 import type { Group } from "../swarm/groups.ts";
 import type { SwarmService } from "../swarm/snapshot.ts";
-import type { Engine } from "../swarm/swarm-driver.ts";
+import { type Engine, named } from "../swarm/swarm-driver.ts";
 import {
   type ClusterName,
   type Container,
@@ -60,9 +53,9 @@ export async function counterpartsOf(
   skep: ApiClient,
   services: readonly SwarmService[],
 ): Promise<readonly MigratingService[]> {
-  const imported = await skep.call<readonly MigratingService[]>(MIGRATING_PATH);
+  const imported = await skep.call(MIGRATING_PATH);
   if (services.every((service) => ownOf(imported, service) !== undefined)) return imported;
-  return withRedeployed(imported, await skep.call<readonly ApiService[]>("/services"), services);
+  return withRedeployed(imported, await skep.call("/services"), services);
 }
 
 /**
@@ -79,12 +72,9 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
       skep,
       group.members.map(({ service }) => service),
     ),
-    swarm.call<readonly (SwarmService & { UpdatedAt?: string })[]>(
-      "/services",
-      filtered({ id: swarmIds }),
-    ),
-    swarm.call<readonly ApiNode[]>("/nodes"),
-    skep.call<readonly ApiNode[]>("/nodes"),
+    swarm.call("/services", filtered({ id: swarmIds })),
+    swarm.call("/nodes"),
+    skep.call("/nodes"),
   ]);
   const pairs = group.members.map(({ service: { ID, Spec }, way }) => {
     const own = imported.find(({ Migration }) => Migration.swarmId === ID);
@@ -94,8 +84,8 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
     throw new CliError(EXIT.failed, `${Spec.Name} ${why}`);
   });
   const [swarmTasks, skepTasks] = await Promise.all([
-    swarm.call<readonly ApiTask[]>("/tasks", filtered({ service: swarmIds })),
-    skep.call<readonly ApiTask[]>("/tasks", filtered({ service: pairs.map(({ own }) => own.ID) })),
+    swarm.call("/tasks", filtered({ service: swarmIds })),
+    skep.call("/tasks", filtered({ service: pairs.map(({ own }) => own.ID) })),
   ]);
   const members = pairs.map(
     ({ own, theirs, way }): Member => ({
@@ -126,7 +116,7 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
     to === "swarm" && members.some((one) => one.migration.stage === "held" && awaitsStart(one));
   const wanted = { volumes: mayBegin || mayStart, imagesOf: mayBegin ? members : [] };
   const homes = wanted.volumes && {
-    volumes: await skep.call<readonly VolumeReport[]>("/skep/v1/volumes"),
+    volumes: await skep.call("/skep/v1/volumes"),
   };
   const known = mayBegin && {
     networks: {
@@ -135,8 +125,8 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
     },
     onlyInSkep: onlyInSkep(
       imported,
-      await skep.call<readonly ApiService[]>("/services"),
-      await swarm.call<readonly SwarmService[]>("/services"),
+      await skep.call("/services"),
+      (await swarm.call("/services")).map(named),
     ),
   };
   const nodes = await Promise.all(
@@ -159,7 +149,7 @@ async function networksOf(
     .flatMap(({ TaskTemplate, Networks = [] }) => [...(TaskTemplate?.Networks ?? []), ...Networks])
     .flatMap(({ Target }) => Target ?? []);
   const named = [...new Set(ids)].map(async (id) => {
-    const { Name } = await api.call<ApiNetwork>(`/networks/${id}`);
+    const { Name } = await api.call(`/networks/${id}`);
     return [id, Name];
   });
   return Object.fromEntries(await Promise.all(named));
@@ -180,7 +170,7 @@ async function lookAtNode(
     const timeoutMs = NODE_TIMEOUT_MS;
     const [listed, takenOver] = await Promise.all([
       engine.call<readonly Container[]>("/containers/json", { query: { all: true }, timeoutMs }),
-      skep.call<readonly string[]>(`${NODES_PATH}/${id}${NODE_CALLS.ports}`, { timeoutMs }),
+      skep.call(`${NODES_PATH}/${id}${NODE_CALLS.ports}`, { timeoutMs }),
     ]);
     const containers = listed
       .map((one) => ({ ...one, Labels: one.Labels ?? {}, Mounts: one.Mounts ?? [] }))
@@ -222,7 +212,7 @@ async function lookAtDisk(
 }
 
 export async function logOf({ skep }: Clusters, { node, Id }: PlacedContainer): Promise<string[]> {
-  const path = `${NODES_PATH}/${node.id}${NODE_CALLS.engine}/containers/${Id}/logs`;
+  const path = `${NODES_PATH}/${node.id}${NODE_CALLS.engine}/containers/${Id}/logs` as const;
   const query = { stdout: true, stderr: true, tail: LOG_LINES };
   try {
     const signal = AbortSignal.timeout(NODE_TIMEOUT_MS);
@@ -247,7 +237,8 @@ export async function write({ skep, swarm }: Clusters, write: Write): Promise<un
       return skep.call(MIGRATING_PATH, { method, body: write.service });
     case "swarmService":
     case "swarmNode": {
-      const path = `/${write.kind === "swarmNode" ? "nodes" : "services"}/${write.id}/update`;
+      const path =
+        `/${write.kind === "swarmNode" ? "nodes" : "services"}/${write.id}/update` as const;
       return swarm.call(path, { method, query: { version: write.version }, body: write.spec });
     }
     case "keep":

@@ -1,10 +1,6 @@
 /** `skep migrate move`, `back`, `finish` and `status`. */
 import type { Command } from "commander";
-import type { ApiInfo } from "../../../../shared/domain/api/api-types.ts";
-import {
-  MIGRATING_PATH,
-  type MigratingService,
-} from "../../../../shared/features/migration/api.ts";
+import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../../base/output.ts";
 import { type CliContext, parsed, withOutput } from "../../../context/context.ts";
@@ -86,8 +82,8 @@ async function alone(
 
 async function status(context: CliContext, options: EngineOption & OutputOptions): Promise<void> {
   const engine = engineFrom(options);
-  const imported = await context.api().call<MigratingService[]>(MIGRATING_PATH);
-  const { Swarm } = await engine.call<Partial<ApiInfo>>("/info");
+  const imported = await context.api().call(MIGRATING_PATH);
+  const { Swarm } = await engine.call("/info");
   const isOver = imported.length === 0 && Swarm?.LocalNodeState === "inactive";
   const isLeaving = imported.some(({ Migration }) => Migration.heading === "out");
   const swarm = isOver || isLeaving ? undefined : await readSwarm(engine);

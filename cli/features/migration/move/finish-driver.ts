@@ -1,6 +1,6 @@
 /** Runs `skep migrate finish`: saves the Swarm's state, and takes each engine out of the Swarm. */
 
-import type { ApiInfo, SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
+import type { SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
 import {
   MIGRATING_PATH,
   type MigratingService,
@@ -32,7 +32,7 @@ const LEAVE_TIMEOUT_MS = 300_000;
 
 export async function finish(context: CliContext, asked: Finish): Promise<void> {
   const skep = context.api();
-  const list = (): Promise<MigratingService[]> => skep.call(MIGRATING_PATH);
+  const list = (): Promise<readonly MigratingService[]> => skep.call(MIGRATING_PATH);
   const change = (body: readonly StageChange[]): Promise<unknown> =>
     skep.call(STAGES_PATH, { method: "POST", body });
   const imported = await list();
@@ -118,5 +118,5 @@ async function containerNames(
 }
 
 async function swarmStateOf(engine: Engine): Promise<Partial<SwarmInfo>> {
-  return (await engine.call<Partial<ApiInfo>>("/info")).Swarm ?? {};
+  return (await engine.call("/info")).Swarm ?? {};
 }

@@ -1,9 +1,6 @@
 /** Runs `skep migrate move` and `back`: checks all groups, asks once, and takes one after another. */
 import { setTimeout as pause } from "node:timers/promises";
-import {
-  MIGRATING_PATH,
-  type MigratingService,
-} from "../../../../shared/features/migration/api.ts";
+import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import { asCliError, CliError, EXIT, isBrokenOff } from "../../../base/exit.ts";
 import { joinLines } from "../../../base/output.ts";
@@ -42,7 +39,7 @@ const LINE_MS = 5_000;
 export async function travel(context: CliContext, asked: Travel): Promise<void> {
   const { to, engine: swarm } = asked;
   const skep = context.api();
-  const imported = await skep.call<readonly MigratingService[]>(MIGRATING_PATH);
+  const imported = await skep.call(MIGRATING_PATH);
   if (imported.some(({ Migration }) => Migration.heading === "out")) {
     const message = "the engines are leaving the Swarm: run `skep migrate finish` again";
     throw new CliError(EXIT.failed, message);

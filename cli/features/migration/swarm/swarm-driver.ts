@@ -1,16 +1,18 @@
 /** Reads a Docker Swarm through a manager's engine. It sends only GET requests. */
 
+import type { EnginePath } from "../../../../shared/contract/docker.ts";
+import type { KnownPath } from "../../../../shared/contract/lookup.ts";
 import type {
-  ApiFile,
   ApiInfo,
   ApiNetwork,
   ApiNode,
+  ApiService,
   ApiSwarm,
   ApiTask,
   ApiVolume,
 } from "../../../../shared/domain/api/api-types.ts";
 import { overlayOfEngineNetwork } from "../../../../shared/domain/network/engine-names.ts";
-import type { ConfigSpec, HealthConfig } from "../../../../shared/domain/spec.ts";
+import type { HealthConfig } from "../../../../shared/domain/spec.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
@@ -23,9 +25,7 @@ import {
 } from "./snapshot.ts";
 
 /** Paths have no version, so each engine answers in its newest. */
-export interface Engine {
-  call<Answer>(...request: Parameters<ApiClient["call"]>): Promise<Answer>;
-}
+export type Engine = Pick<ApiClient, "call">;
 
 /** Returns the engine of another node of the Swarm, or undefined if there is no way to it. */
 export type EngineOfNode = (node: ApiNode) => Engine | undefined;
@@ -34,36 +34,37 @@ export async function readSwarm(
   engine: Engine,
   engineOf: EngineOfNode = () => undefined,
 ): Promise<SwarmSnapshot> {
-  const get = async <Answer>(path: string): Promise<Answer> =>
-    withoutNulls(await engine.call(path)) as Answer;
-  const list = async <One>(path: string): Promise<One[]> => (await get<One[] | null>(path)) ?? [];
-  const manager = managerOf(await get<Partial<ApiInfo>>("/info"));
+  const get = async <Path extends string>(path: KnownPath<"GET", Path>) =>
+    withoutNulls(await engine.call<Path, "GET">(path));
+  const list = async <Path extends string>(path: KnownPath<"GET", Path>) =>
+    (await get<Path>(path)) ?? [];
+  const manager = managerOf(await get("/info"));
   // The engine lists only containers' services and tasks unless it is asked for another runtime.
   const runtime = (name: string): string =>
     `filters=${encodeURIComponent(JSON.stringify({ runtime: [name] }))}`;
   const [cluster, nodes, containers, plugins, tasks, attachments] = await Promise.all([
-    get<ApiSwarm>("/swarm"),
-    list<ApiNode>("/nodes"),
-    list<SwarmService>("/services?status=true"),
-    list<SwarmService>(`/services?${runtime("plugin")}`),
-    list<ApiTask>("/tasks"),
-    list<ApiTask>(`/tasks?${runtime("attachment")}`),
+    get("/swarm"),
+    list("/nodes"),
+    list("/services?status=true"),
+    list(`/services?${runtime("plugin")}`),
+    list("/tasks"),
+    list(`/tasks?${runtime("attachment")}`),
   ]);
   // These come after the services, so that everything that a service names is there.
   const [networks, configs, secrets, { Volumes = [] }] = await Promise.all([
-    list<ApiNetwork>("/networks"),
-    list<ApiFile<ConfigSpec>>("/configs"),
-    list<ApiFile>("/secrets"),
-    get<{ Volumes?: ApiVolume[] }>("/volumes"),
+    list("/networks"),
+    list("/configs"),
+    list("/secrets"),
+    engine.call<{ Volumes?: ApiVolume[] }>("/volumes").then(withoutNulls),
   ]);
-  const services = sorted([...containers, ...plugins], ({ Spec }) => Spec.Name);
+  const services = sorted([...containers, ...plugins].map(named), ({ Spec }) => Spec.Name);
   const ofSwarm = networks.filter(({ Scope }) => Scope === "swarm");
   for (const id of unlistedNetworks(services, ofSwarm)) ofSwarm.push(await get(`/networks/${id}`));
   const engines = new Map(
     nodes.map((node) => [node.ID, node.ID === manager.nodeId ? engine : engineOf(node)]),
   );
   const images: Record<string, ImageFacts> = {};
-  for (const service of containers) {
+  for (const service of containers.map(named)) {
     const facts = await readImage(service, liveTasksOf({ tasks }, service), engine, engines);
     if (facts !== undefined) images[service.ID] = facts;
   }
@@ -147,9 +148,12 @@ async function readImage(
 }
 
 /** Undefined if the engine lacks the object or does not answer. The caller then assumes data. */
-async function inspect(engine: Engine | undefined, path: string): Promise<Inspected | undefined> {
+async function inspect(
+  engine: Engine | undefined,
+  path: EnginePath,
+): Promise<Inspected | undefined> {
   try {
-    return engine && (withoutNulls(await engine.call(path)) as Inspected);
+    return engine && withoutNulls(await engine.call<Inspected>(path));
   } catch (error) {
     if (error instanceof CliError && error.exitCode !== EXIT.interrupted) return undefined;
     throw error;
@@ -157,10 +161,14 @@ async function inspect(engine: Engine | undefined, path: string): Promise<Inspec
 }
 
 /** Go writes `null` for an empty list or map, and the types know only absent fields. */
-function withoutNulls(answer: unknown): unknown {
+function withoutNulls<Answer>(answer: Answer): Answer {
   return JSON.parse(JSON.stringify(answer), (key, value) =>
     value === null && key !== "" ? undefined : value,
   );
+}
+
+export function named(service: ApiService): SwarmService {
+  return { ...service, Spec: { ...service.Spec, Name: service.Spec.Name ?? "" } };
 }
 
 /** A snapshot may be printed or saved, so it holds no join token. */

@@ -1,6 +1,5 @@
 /** `skep http address` manages the addresses that move to an edge that serves. */
 import type { Command } from "commander";
-import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { releasesWith } from "../../../../shared/domain/feature-level.ts";
 import {
   ASK_LEADER_LEVEL,
@@ -8,7 +7,6 @@ import {
   SCRIPT_FILE,
 } from "../../../../shared/features/sites/floating/address.ts";
 import {
-  type AddressesReport,
   type AddressStatus,
   edgesWith,
 } from "../../../../shared/features/sites/floating/address-report.ts";
@@ -54,9 +52,7 @@ export function registerAddresses(http: Command, context: CliContext): void {
       const { interface: Interface, script: Script, askLeader: AskLeader } = options;
       if (AskLeader) await requireAskLeader(context);
       const body = { Address, Interface, Script, AskLeader };
-      const { Warnings = [] } = await context
-        .api()
-        .call<{ Warnings?: readonly string[] }>(PATH, { method: "POST", body });
+      const { Warnings = [] } = await context.api().call(PATH, { method: "POST", body });
       context.write(`${Address}\n`);
       for (const warning of Warnings) warn(context, warning);
     });
@@ -77,13 +73,13 @@ export function registerAddresses(http: Command, context: CliContext): void {
       .alias("list")
       .description("List the floating addresses and their holders"),
   ).action(async (options: OutputOptions) => {
-    const { Addresses } = await context.api().call<AddressesReport>(PATH);
+    const { Addresses } = await context.api().call(PATH);
     context.write(renderRows(Addresses.map(rowOf), COLUMNS, Addresses, options));
   });
 }
 
 async function requireAskLeader({ api }: CliContext): Promise<void> {
-  if (managersLevel(await api().call<readonly ApiNode[]>("/nodes")) >= ASK_LEADER_LEVEL) return;
+  if (managersLevel(await api().call("/nodes")) >= ASK_LEADER_LEVEL) return;
   const needed = releasesWith(ASK_LEADER_LEVEL);
   throw new CliError(
     EXIT.failed,

@@ -10,11 +10,19 @@ import {
   UPLOADS_PATH,
 } from "../../../../shared/features/access/uploads.ts";
 import { timestamp } from "../../../api/json.ts";
-import { type Handler, idOf, json, type Route, read, write } from "../../../api/route.ts";
+import {
+  type Handler,
+  type HandlerOf,
+  idOf,
+  json,
+  type Route,
+  read,
+  write,
+} from "../../../api/route.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { imagesUsedBy, servicesOf, uploadsOf } from "./stack-images.ts";
 
-const listUploads: Handler = async ({ query, signal, caller }, ports) => {
+const listUploads: HandlerOf<"GET /skep/v1/uploads"> = async ({ query, signal, caller }, ports) => {
   const wanted = query.get("stack");
   const stacksIn = (tx: ReadTx): readonly OwnedStack[] =>
     [...tx.all("ownedStack")].filter(({ id }) => wanted === null || id === wanted);
@@ -48,7 +56,7 @@ const recordUpload: Handler = async (request, { control }) => {
   return json({});
 };
 
-const removeUpload: Handler = async (request, { control }) => {
+const removeUpload: HandlerOf<"DELETE /skep/v1/uploads/:id"> = async (request, { control }) => {
   const argumentsJson = jsonBytes({ Name: request.query.get("name") ?? "" });
   const asked = { action: "remove-upload", subject: idOf(request), argumentsJson };
   await write(control.actOnCluster(asked, request.signal));

@@ -1,11 +1,13 @@
 /** The leader's actions for `skep access create`, `trust`, `update`, `grant`, `confirm` and `rm`. */
+
+import type { Done } from "../../../../shared/contract/common.ts";
 import type { UiToken } from "../../../../shared/domain/objects.ts";
-import { waitsText } from "../../../../shared/features/access/api.ts";
+import { type StackGrantsReport, waitsText } from "../../../../shared/features/access/api.ts";
 import { digestOfDer } from "../../../../shared/node/access-ca.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
-import type { ClusterAction } from "../../../api/action.ts";
+import type { AnsweringAction, ClusterAction } from "../../../api/action.ts";
 import { removeUiToken } from "../../../control/ui-token-writes.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -23,7 +25,7 @@ export interface Written {
   readonly warnings: readonly string[];
 }
 
-export const createLogin: ClusterAction = (document) => {
+export const createLogin: AnsweringAction<Written> = (document) => {
   const { given, ca } = document as WithCa;
   const {
     Name: name = "",
@@ -61,7 +63,7 @@ export const createLogin: ClusterAction = (document) => {
       expiresMs: now + lifeMs,
     });
     const warnings = claimStacks(tx, rights.stacks, newId);
-    return { answer: { id, warnings } satisfies Written };
+    return { answer: { id, warnings } };
   };
 };
 
@@ -76,7 +78,7 @@ function freeName(tx: WriteTx, name: string, now: Instant): void {
   if (old !== undefined) tx.remove("access", old.id);
 }
 
-export const updateLogin: ClusterAction = (document) => {
+export const updateLogin: AnsweringAction<Written> = (document) => {
   const given = parseUpdate(document);
   const key = keyOf(given.CSR);
   return (tx, now, { subject, newId }) => {
@@ -94,7 +96,7 @@ export const updateLogin: ClusterAction = (document) => {
     if (rights.role !== "admin" && rights.stacks.length === 0) {
       warnings.push(`${before.name} has no stack. --stack adds one`);
     }
-    return { answer: { id: before.id, warnings } satisfies Written };
+    return { answer: { id: before.id, warnings } };
   };
 };
 
@@ -104,7 +106,7 @@ function refuseUpdate(tx: ReadTx, input: string): never {
   return refuse("", `the token ${name} has the page's role ${role}, and can't change. ${next}`);
 }
 
-export const changeStackGrants: ClusterAction = (document) => {
+export const changeStackGrants: AnsweringAction<StackGrantsReport> = (document) => {
   const [added, removed] = parseGrantChange(document);
   return (tx, _now, { subject }) => {
     const next = "Give it to a login with --stack, and hand it over if it exists";
@@ -126,7 +128,7 @@ export const confirmLogins: ClusterAction = () => (tx) => {
   return [];
 };
 
-export const removeLogin: ClusterAction =
+export const removeLogin: AnsweringAction<Done> =
   () =>
   (tx, _now, { subject }) => {
     const login = loginCalled(tx, subject);

@@ -1,12 +1,9 @@
 /** The routes of the logins' records. */
 import {
-  type CheckedLogin,
   CONFIRM_PATH,
   LOGINS_PATH,
   SELF_PATH,
-  type SelfAnswer,
   type SelfReport,
-  STACK_GRANTS_PATH,
   type WrittenLogin,
 } from "../../../../shared/features/access/api.ts";
 import { certifyLogin } from "../../../../shared/node/access-ca.ts";
@@ -14,7 +11,7 @@ import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { parseJson, refuse } from "../../../../shared/util/document.ts";
 import { acting, asking, askLeader } from "../../../api/ask-leader.ts";
 import type { GatewayPorts } from "../../../api/ports.ts";
-import { type Handler, idOf, json, type Route, read } from "../../../api/route.ts";
+import { type HandlerOf, idOf, json, type Route, read } from "../../../api/route.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { Written } from "./actions.ts";
 import { caOf, withCa } from "./ca.ts";
@@ -22,7 +19,7 @@ import { confirmState } from "./confirm.ts";
 import { loginCalled, refuseUnknown, reportOf, reportOfToken, selfOf } from "./report.ts";
 import { parseCreate, parseUpdate } from "./settings.ts";
 
-const listLogins: Handler = ({ signal, now }, ports) =>
+const listLogins: HandlerOf<"GET /skep/v1/access/logins"> = ({ signal, now }, ports) =>
   read(ports, signal, (tx) => {
     const tokens = (onlyCluster(tx).uiTokens ?? []).filter(({ expiresMs }) => expiresMs > now);
     const logins = Array.from(tx.all("access"), (login) => reportOf(tx, login));
@@ -30,28 +27,28 @@ const listLogins: Handler = ({ signal, now }, ports) =>
     return json(all.sort((a, b) => compareNames(a.Name, b.Name)));
   });
 
-const showLogin: Handler = async (request, ports) => {
+const showLogin: HandlerOf<"GET /skep/v1/access/logins/:id"> = async (request, ports) => {
   const Confirmed = await confirmState(ports, request.signal);
   const input = idOf(request);
   const login = ports.store.view((tx) =>
     reportOf(tx, loginCalled(tx, input) ?? refuseUnknown(input)),
   );
-  return json({ ...login, Confirmed } satisfies CheckedLogin);
+  return json({ ...login, Confirmed });
 };
 
-const createLogin: Handler = async (request, ports) => {
+const createLogin: HandlerOf<"POST /skep/v1/access/logins"> = async (request, ports) => {
   const given = parseCreate(parseJson(request.body));
   const asked = { action: "create-login", subject: given.Name ?? "" };
   const argumentsJson = await withCa(given, request);
-  const written = await askLeader(ports, { ...asked, argumentsJson }, request.signal);
-  return json(await certified(ports, written as Written, given.CSR, request.signal), 201);
+  const written = await askLeader<Written>(ports, { ...asked, argumentsJson }, request.signal);
+  return json(await certified(ports, written, given.CSR, request.signal), 201);
 };
 
-const updateLogin: Handler = async (request, ports) => {
+const updateLogin: HandlerOf<"POST /skep/v1/access/logins/:id/update"> = async (request, ports) => {
   const { CSR } = parseUpdate(parseJson(request.body));
   const asked = { action: "update-login", subject: idOf(request), argumentsJson: request.body };
-  const written = await askLeader(ports, asked, request.signal);
-  return json(await certified(ports, written as Written, CSR, request.signal));
+  const written = await askLeader<Written>(ports, asked, request.signal);
+  return json(await certified(ports, written, CSR, request.signal));
 };
 
 async function certified(
@@ -72,13 +69,13 @@ async function certified(
   };
 }
 
-const confirmLogins: Handler = (request, ports) => {
+const confirmLogins: HandlerOf<"POST /skep/v1/access/confirm"> = (request, ports) => {
   const why = "no login can confirm logins: run this as root on a manager, or over ssh";
   if (request.caller.kind === "login") refuse("", why, "PERMISSION_DENIED");
   return acting("confirm-logins")(request, ports);
 };
 
-const showSelf: Handler = async ({ caller }, { store }) => {
+const showSelf: HandlerOf<"GET /skep/v1/access/self"> = async ({ caller }, { store }) => {
   const { name } = caller;
   const admin: SelfReport = { Name: name, Role: "admin", Stacks: [], Grants: [] };
   return store.view((tx) => {
@@ -88,7 +85,7 @@ const showSelf: Handler = async ({ caller }, { store }) => {
         : admin;
     const [cluster] = tx.all("cluster");
     const Careful = cluster?.spec.ClientDefaults?.Careful;
-    return json({ ...self, ...(Careful && { Careful }) } satisfies SelfAnswer);
+    return json({ ...self, ...(Careful && { Careful }) });
   });
 };
 
@@ -131,7 +128,7 @@ export const LOGIN_ROUTES: readonly Route[] = [
   },
   {
     method: "POST",
-    path: STACK_GRANTS_PATH,
+    path: "/skep/v1/access/stacks/:id/grants",
     access: "admin",
     handler: asking("change-stack-grants"),
     about: "Adds and removes a stack's grants, and answers with all of them (`skep access grant`).",

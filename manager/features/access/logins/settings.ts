@@ -1,5 +1,6 @@
 /** Parses what clients say about a login, and checks that its rights fit together. */
-import { ACCESS_ROLES, type Access, type AccessRole } from "../../../../shared/domain/objects.ts";
+import { ACCESS_ROLES, type Access } from "../../../../shared/domain/objects.ts";
+import type { LoginChange, NewLogin } from "../../../../shared/features/access/api.ts";
 import { parseGrant } from "../../../../shared/features/access/grants.ts";
 import {
   choice,
@@ -16,25 +17,8 @@ import { checkStackName } from "../../stacks/parse-deploy.ts";
 import { type GivenTrust, TRUST } from "../oidc/trust.ts";
 import { ALL_STACKS } from "../rights.ts";
 
-interface GivenRights {
-  readonly Role?: AccessRole;
-  readonly Stacks?: readonly string[];
-  readonly Grants?: readonly string[];
-  readonly LifetimeSeconds?: number;
-  /** Asks for a certificate. */
-  readonly CSR?: string;
-}
-
-interface NewLogin extends GivenRights {
-  readonly Name?: string;
-  readonly TokenDigest?: string;
-  readonly Trust?: GivenTrust;
-}
-
-interface LoginChange extends GivenRights {
-  readonly RemoveStacks?: readonly string[];
-  readonly RemoveGrants?: readonly string[];
-}
+/** The action checks that the required fields are there. */
+type GivenLogin = Partial<Omit<NewLogin, "Trust">> & { readonly Trust?: GivenTrust };
 
 const MAX_LIFE_SECONDS = 3_660 * 86_400;
 const MAX_ITEMS = 200;
@@ -50,7 +34,7 @@ const CREATE = object({ ...RIGHTS, Name: string, TokenDigest: string, Trust: TRU
 const UPDATE = object({ ...RIGHTS, RemoveStacks: list(string), RemoveGrants: list(string) });
 const GRANT = object({ Grants: list(string), RemoveGrants: list(string) });
 
-export function parseCreate(document: unknown): NewLogin {
+export function parseCreate(document: unknown): GivenLogin {
   const given = onlyKnown(conform(document, CREATE, ""), CREATE.fields);
   const { Name = "", CSR, TokenDigest, Trust } = given;
   if (!/^\w[\w.@-]{0,63}$/.test(Name)) {

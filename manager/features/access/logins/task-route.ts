@@ -7,7 +7,7 @@ import { TASK_USES, TASKS_PATH, type TaskUse } from "../../../../shared/features
 import { choice, conform, refuse } from "../../../../shared/util/document.ts";
 import { invariant } from "../../../../shared/util/errors.ts";
 import type { GatewayPorts } from "../../../api/ports.ts";
-import { type Handler, idOf, json, type Route, read } from "../../../api/route.ts";
+import { type HandlerOf, idOf, json, type Route, read } from "../../../api/route.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { findTask } from "../../../task-streams/find-task.ts";
 import { type Rights, requireRole, rightsOf, sees } from "../rights.ts";
@@ -15,7 +15,7 @@ import { type Rights, requireRole, rightsOf, sees } from "../rights.ts";
 const RECORDED: ReadonlySet<TaskUse> = new Set(["exec", "attach", "cp", "forward", "kill"]);
 
 /** It needs a quorum, since another manager may have removed the login or changed the task. */
-const admitToTask: Handler = async (request, ports) => {
+const admitToTask: HandlerOf<"GET /skep/v1/access/tasks/:id"> = async (request, ports) => {
   const { query, caller, signal, now } = request;
   const input = idOf(request);
   const use = conform(query.get("use") || "read", choice(...TASK_USES), "use");

@@ -16,7 +16,7 @@ import { ClusterError } from "../../../../shared/util/errors.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import { timestamp } from "../../../api/json.ts";
-import { type Handler, json, type Route, read } from "../../../api/route.ts";
+import { type Denial, type HandlerOf, json, type Route, read } from "../../../api/route.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import { caOf } from "../logins/ca.ts";
 import { selfOf } from "../logins/report.ts";
@@ -34,7 +34,10 @@ interface Verified {
 const REQUEST = object({ Token: string, CSR: string, Name: string });
 const MAX_SUBJECT = 300;
 
-const logIn: Handler = async ({ body, caller, signal, now }, ports) => {
+const logIn: HandlerOf<"POST /skep/v1/access/oidc"> = async (
+  { body, caller, signal, now },
+  ports,
+) => {
   const { Token = "", CSR = "", Name } = conform(parseJson(body), REQUEST, "");
   requestedKey(CSR);
   const { from } = caller;
@@ -56,10 +59,10 @@ const logIn: Handler = async ({ body, caller, signal, now }, ports) => {
     ports.audit?.({ action: "login", subject, caller: named });
     const Login = ports.store.view((tx) => selfOf(tx, login));
     const answer = { Login, Certificate, CertificateExpiresAt: timestamp(endMs) };
-    return json(answer satisfies JobLogin);
+    return json<JobLogin>(answer);
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code !== "UNAUTHENTICATED") throw error;
-    const { message, httpStatus } = error;
+    const { message } = error;
     ports.audit?.({
       action: "login",
       subject,
@@ -67,7 +70,7 @@ const logIn: Handler = async ({ body, caller, signal, now }, ports) => {
       caller: { kind: "nobody", name: "a CI job", from },
     });
     // The audit would record a thrown refusal again, without the job's subject.
-    return json({ message }, httpStatus);
+    return json<Denial["value"], 401>({ message }, 401);
   }
 };
 

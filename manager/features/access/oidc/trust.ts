@@ -1,5 +1,6 @@
 /** Parses a trust, and decides whether the claims of a verified token meet it. */
 import type { AccessTrust } from "../../../../shared/domain/objects.ts";
+import type { TrustSettings } from "../../../../shared/features/access/api.ts";
 import {
   type Fields,
   integer,
@@ -15,13 +16,7 @@ import { readCertificates } from "../../sites/certificates/pem-bundle.ts";
 
 export type Claims = Readonly<Record<string, unknown>>;
 
-export interface GivenTrust {
-  readonly Issuer?: string;
-  readonly Claims?: readonly string[];
-  readonly Audience?: string;
-  readonly CertificateSeconds?: number;
-  readonly CA?: string;
-}
+export type GivenTrust = Partial<TrustSettings>;
 
 export const TRUST: Shape<GivenTrust> & { readonly fields: Fields } = object({
   Issuer: string,

@@ -24,7 +24,7 @@ import { portOf } from "../../../../shared/util/host-port.ts";
 import { formatIp, parseIp } from "../../../../shared/util/ip.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
 import { ACCESS_PORTS } from "../../../api/access-ports.ts";
-import type { ClusterAction } from "../../../api/action.ts";
+import type { AnsweringAction, ClusterAction } from "../../../api/action.ts";
 import { bareAddress } from "../../../api/json.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -80,7 +80,7 @@ export const closePort: ClusterAction = () => (tx) => {
 };
 
 /** Writes nothing. */
-export const showPort: ClusterAction =
+export const showPort: AnsweringAction<PortStatus> =
   () =>
   (tx, _now, { views }) => {
     const { accessPort, accessCa } = onlyCluster(tx);

@@ -1,31 +1,30 @@
 /** The routes of the port for logins. */
-import {
-  MANAGERS_PATH,
-  PORT_PATH,
-  type PortOrder,
-} from "../../../../shared/features/access/api.ts";
+import { MANAGERS_PATH, PORT_PATH } from "../../../../shared/features/access/api.ts";
 import { certifyPort } from "../../../../shared/node/access-ca.ts";
 import { conform, list, object, parseJson, string } from "../../../../shared/util/document.ts";
 import { acting, asking } from "../../../api/ask-leader.ts";
-import { type Handler, json, type Route } from "../../../api/route.ts";
+import { type HandlerOf, json, type Route } from "../../../api/route.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import { caOf, withCa } from "../logins/ca.ts";
 import { confirmState } from "../logins/confirm.ts";
 import { certifiedName } from "./actions.ts";
 import { versionOf } from "./port-loop.ts";
 
-const openPort: Handler = async (request, ports) => {
+const openPort: HandlerOf<"POST /skep/v1/access/port"> = async (request, ports) => {
   const body = await withCa(request.body.length === 0 ? {} : parseJson(request.body), request);
   return acting("open-access-port")({ ...request, body }, ports);
 };
 
 const REQUEST = object({ CSR: string, Names: list(string) });
 
-const orderPort: Handler = async ({ body, signal, now }, ports) => {
+const orderPort: HandlerOf<"POST /skep/v1/access/port/certificate"> = async (
+  { body, signal, now },
+  ports,
+) => {
   const { CSR = "", Names: own = [] } = conform(parseJson(body), REQUEST, "");
   const Confirmed = await confirmState(ports, signal);
   const cluster = ports.store.view(theCluster);
-  if (cluster?.accessPort === undefined) return json({ Confirmed } satisfies PortOrder);
+  if (cluster?.accessPort === undefined) return json({ Confirmed });
   const { port, names } = cluster.accessPort;
   const ca = caOf(cluster);
   const Names = [...new Set([...names, ...own.flatMap((name) => certifiedName(name) ?? [])])];
@@ -37,7 +36,7 @@ const orderPort: Handler = async ({ body, signal, now }, ports) => {
     Names,
     Version: versionOf(cluster) ?? "",
   };
-  return json({ Confirmed, Open } satisfies PortOrder);
+  return json({ Confirmed, Open });
 };
 
 export const PORT_ROUTES: readonly Route[] = [

@@ -5,13 +5,9 @@ import type { OwnedStack } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isVolumeName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
-import {
-  HAND_OVER_PATH,
-  type HandOverReport,
-  type ServiceNeed,
-} from "../../../../shared/features/access/hand-over.ts";
+import type { HandOverReport, ServiceNeed } from "../../../../shared/features/access/hand-over.ts";
 import { conform, list, object, refuse, show, string } from "../../../../shared/util/document.ts";
-import type { ClusterAction } from "../../../api/action.ts";
+import type { AnsweringAction } from "../../../api/action.ts";
 import { asking } from "../../../api/ask-leader.ts";
 import type { Route } from "../../../api/route.ts";
 import { FILE_KINDS, versionsOf } from "../../../control/file-versions.ts";
@@ -38,13 +34,13 @@ export const HAND_OVER_ACTION = "hand-over-stack";
 
 export const HAND_OVER_ROUTE: Route = {
   method: "POST",
-  path: HAND_OVER_PATH,
+  path: "/skep/v1/stacks/:id/hand-over",
   access: "admin",
   handler: asking(HAND_OVER_ACTION),
   about: "Gives an existing stack to the logins that name it (`skep access hand-over`).",
 };
 
-export const handOver: ClusterAction = (document) => {
+export const handOver: AnsweringAction<HandOverReport> = (document) => {
   const { Volumes = [] } = conform(document, REQUEST, "");
   const wrong = Volumes.find((name) => !isVolumeName(name));
   if (wrong !== undefined) refuse("Volumes", `${show(wrong)}: expected the name of a volume`);
@@ -69,7 +65,7 @@ export const handOver: ClusterAction = (document) => {
         Name: name,
         Lacks: Lacks.filter((grant) => !isGranted(grants, grant)),
       }));
-    return { answer: { Given, Needs, Logins, Lacks } satisfies HandOverReport };
+    return { answer: { Given, Needs, Logins, Lacks } };
   };
 };
 

@@ -3,7 +3,6 @@ import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts"
 import { folderVolumeName } from "../../../../shared/domain/volumes/folder-volumes.ts";
 import { firstNameOf, originOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import { STACK_GRANTS_PATH } from "../../../../shared/features/access/api.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { inFirstSlot, usualNameOf } from "../../../volumes/lasting-mounts.ts";
@@ -33,7 +32,7 @@ test.for([
   ["is free with the stack's grant", ["socket=full"], true],
 ])("the volume of a removed service %s until its task has ended", async ([, grants, isFree]) => {
   const { admin, jane, named, store } = await teamsForTest();
-  await ok(admin.post(STACK_GRANTS_PATH.replace(":id", "shop"), { Grants: grants }));
+  await ok(admin.post("/skep/v1/access/stacks/shop/grants", { Grants: grants }));
   await ok(admin.deploy({ Services: [app("web", { Mounts: [SOCKET, volume("shop_bin")] })] }));
   await startTask(store, named("service", "shop_web"));
   await ok(jane.send("DELETE", "/services/shop_web"));

@@ -5,21 +5,21 @@ import type { LocalCa } from "../../../../shared/domain/objects.ts";
 import type { LocalCaReport } from "../../../../shared/features/sites/certificate-report.ts";
 import { LOCAL_DOMAINS } from "../../../../shared/features/sites/host-name.ts";
 import { conform, int64, object, refuse, string } from "../../../../shared/util/document.ts";
-import type { ClusterAction } from "../../../api/action.ts";
+import type { AnsweringAction } from "../../../api/action.ts";
 import { acting, askLeader } from "../../../api/ask-leader.ts";
 import { timestamp } from "../../../api/json.ts";
-import { type Handler, json, type Route, read } from "../../../api/route.ts";
+import { type HandlerOf, json, type Route, read } from "../../../api/route.ts";
 import { accountStatus } from "./acme/account.ts";
 import { newLocalCa } from "./keys-driver.ts";
 import { ensureLocalCa, usableCaOf } from "./local-rules.ts";
 import { readBundle } from "./pem-bundle.ts";
 import { accountOf } from "./records.ts";
 
-const showAccount: Handler = ({ signal, now }, ports) =>
+const showAccount: HandlerOf<"GET /skep/v1/http/acme"> = ({ signal, now }, ports) =>
   read(ports, signal, (tx) => json(accountStatus(accountOf(tx), now)));
 
 /** An action can't wait for a signature, so the manager that is asked makes the CA for the leader. */
-const ensureCa: Handler = async ({ signal, now }, ports) => {
+const ensureCa: HandlerOf<"POST /skep/v1/http/ca"> = async ({ signal, now }, ports) => {
   const stored = await read(ports, signal, (tx) => usableCaOf(tx, now));
   if (stored !== undefined) return json(caReport(stored));
   const asked = { action: "ensure-local-ca", argumentsJson: jsonBytes(await newLocalCa(now)) };
@@ -28,7 +28,7 @@ const ensureCa: Handler = async ({ signal, now }, ports) => {
 
 const LOCAL_CA = object({ name: string, certPem: string, keyPem: string, notAfterMs: int64 });
 
-export const adoptLocalCa: ClusterAction = (document) => {
+export const adoptLocalCa: AnsweringAction<LocalCaReport> = (document) => {
   const { name = "", certPem = "", keyPem = "", notAfterMs = 0 } = conform(document, LOCAL_CA, "");
   const bundle = readBundle(certPem + keyPem);
   if ("problem" in bundle) refuse("certPem", `the local CA ${bundle.problem}`);

@@ -1,5 +1,6 @@
 /** The leader's actions behind `skep http address`. */
 
+import type { Done } from "../../../../shared/contract/common.ts";
 import { levelOf } from "../../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { FloatingAddress } from "../../../../shared/domain/objects.ts";
@@ -9,6 +10,7 @@ import {
   parseDevice,
   parseFloatingAddress,
 } from "../../../../shared/features/sites/floating/address.ts";
+import type { AddressesReport } from "../../../../shared/features/sites/floating/address-report.ts";
 import { boolean, conform, object, refuse, string } from "../../../../shared/util/document.ts";
 import {
   type IpAddress,
@@ -18,7 +20,7 @@ import {
   parseIpAddress,
 } from "../../../../shared/util/ip.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import type { ClusterAction } from "../../../api/action.ts";
+import type { AnsweringAction, ClusterAction } from "../../../api/action.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
@@ -35,7 +37,7 @@ const ADDITION = object({
 const FIRST_ROUTER_ID = 200;
 
 /** Only the leader has the edges' reports. This action writes nothing. */
-export const listAddresses: ClusterAction =
+export const listAddresses: AnsweringAction<AddressesReport> =
   () =>
   (tx, _now, { views }) => ({ answer: { Addresses: reportAddresses(tx, views) } });
 
@@ -71,7 +73,7 @@ export const addAddress: ClusterAction = (document) => {
   };
 };
 
-export const removeAddress: ClusterAction =
+export const removeAddress: AnsweringAction<Done> =
   () =>
   (tx, _now, { subject }) => {
     const { address } = parseFloatingAddress(subject);

@@ -13,7 +13,7 @@ export interface HiddenRead extends Hidden {
 }
 
 export async function readHidden(engine: Engine, swarm: SwarmSnapshot): Promise<HiddenRead> {
-  const { UnlockKey } = await engine.call<{ UnlockKey?: string }>("/swarm/unlockkey");
+  const { UnlockKey } = await engine.call("/swarm/unlockkey");
   return readHiddenIn(join(swarm.manager.dataRoot, "swarm"), UnlockKey ?? "", swarm);
 }
 
