@@ -1,10 +1,10 @@
 import { beforeEach, expect, test } from "vitest";
+import type { UiTokens } from "../../shared/features/access/ui-tokens.ts";
 import type { Login } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { ClusterLogins } from "./cluster-logins-loop.ts";
-import type { UiTokens } from "../../shared/features/access/ui-tokens.ts";
 
 const HOUR_MS = 3_600_000;
 const OPS = tokenOf("ops", HOUR_MS);
