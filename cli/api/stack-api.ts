@@ -1,15 +1,26 @@
 /** The requests that the commands for stacks share. */
 
+import type { DeployQuery, GuardQuery } from "../../shared/contract/common.ts";
+import type { StackRollbackRequest } from "../../shared/contract/stacks.ts";
+import type {
+  StackDeploy,
+  StackObjectKind,
+  StackResult,
+  StackRollback,
+} from "../../shared/domain/api/stack.ts";
+import type { AnswerAt } from "../connection/api-client.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { isBecause } from "../../shared/util/error-reason.ts";
 import { CliError, EXIT } from "../base/exit.ts";
-import type { CallOptions } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
 
 /** skepd may have to copy a new image to the other managers first. */
 export const NEW_IMAGE_TIMEOUT_MS: number = 30 * 60_000;
 
-export function stackPath(name: string, action: string): string {
+export function stackPath<Action extends string>(
+  name: string,
+  action: Action,
+): `/skep/v1/stacks/${string}/${Action}` {
   return `/skep/v1/stacks/${encodeURIComponent(name)}/${action}`;
 }
 
@@ -18,28 +29,45 @@ export function stackFilter(name: string): string {
 }
 
 /** Lists a stack's services, secrets, configs or networks. */
-export function listMembers<Member>(
+export function listMembers<Kind extends StackObjectKind>(
   context: CliContext,
-  kind: "service" | "secret" | "config" | "network",
+  kind: Kind,
   name: string,
-): Promise<readonly Member[]> {
+): Promise<AnswerAt<"GET", `/${Kind}s`>>;
+export function listMembers(
+  context: CliContext,
+  kind: StackObjectKind,
+  name: string,
+): Promise<AnswerAt<"GET", `/${StackObjectKind}s`>> {
   // A node's engine has a copy of each network that a task uses there.
   const filters = filtersQuery([stackFilter(name), ...(kind === "network" ? ["scope=swarm"] : [])]);
-  return context.api().call<readonly Member[]>(`/${kind}s`, { query: { filters } });
+  return context.api().call(`/${kind}s`, { query: { filters } });
 }
 
-export async function postToStack<Answer>(
+export function postToStack(
+  context: CliContext,
+  name: string,
+  action: "deploy",
+  body: StackDeploy,
+  query?: DeployQuery,
+): Promise<StackResult>;
+export function postToStack(
+  context: CliContext,
+  name: string,
+  action: "rollback",
+  body: StackRollbackRequest,
+  query?: GuardQuery,
+): Promise<StackRollback>;
+export async function postToStack(
   context: CliContext,
   name: string,
   action: "deploy" | "rollback",
-  body: object,
-  query: CallOptions["query"] = {},
-): Promise<Answer> {
+  body: StackDeploy | StackRollbackRequest,
+  query: DeployQuery = {},
+): Promise<StackResult> {
   try {
     const options = { body, query, signal: context.signal, timeoutMs: NEW_IMAGE_TIMEOUT_MS };
-    return await context
-      .api()
-      .call<Answer>(stackPath(name, action), { ...options, method: "POST" });
+    return await context.api().call(stackPath(name, action), { ...options, method: "POST" });
   } catch (error) {
     throw error instanceof CliError ? explained(error, name, action) : error;
   }

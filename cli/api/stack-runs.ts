@@ -9,6 +9,6 @@ export async function runsOfStack(
   stack: string,
 ): Promise<readonly ApiService[]> {
   const query = { filters: filtersQuery([`label=${RUN_LABEL.name}`]) };
-  const runs = await context.api().call<readonly ApiService[]>("/services", { query });
+  const runs = await context.api().call("/services", { query });
   return runs.filter(({ Spec }) => runOf(Spec)?.Stack === stack);
 }

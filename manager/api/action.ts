@@ -46,7 +46,9 @@ export type ClusterAct<Result = readonly string[] | { readonly answer: object }>
 /** Parses the arguments of an action that concerns no single service. */
 export type ClusterAction = (document: unknown) => ClusterAct;
 /** An action whose document a route passes on, so that the contract describes it. */
-export type AnsweringAction<Answer> = (document: unknown) => ClusterAct<{ readonly answer: Answer }>;
+export type AnsweringAction<Answer> = (
+  document: unknown,
+) => ClusterAct<{ readonly answer: Answer }>;
 
 /**
  * An action throws this if it needs answers from nodes, for which no transaction may wait. The

@@ -1,4 +1,5 @@
 /** Has the leader run a cluster action (action.ts) for a route. */
+import type { Warned } from "../../shared/contract/common.ts";
 import { parseJson } from "../../shared/util/document.ts";
 import type { GatewayPorts } from "./ports.ts";
 import type { ClusterActionRequest } from "./requests.ts";
@@ -14,7 +15,7 @@ export async function askLeader<Answer>(
 }
 
 /** Gives the action the path's `id` and the body, and answers with its document. */
-export function asking<Answer>(action: string): Handler<JsonAnswer<Answer>> {
+export function asking<Answer>(action: string): Handler<JsonAnswer<Answer>, never> {
   return async (request, ports) => {
     const asked = { action, subject: idOf(request), argumentsJson: request.body };
     return json(await askLeader(ports, asked, request.signal));
@@ -22,7 +23,7 @@ export function asking<Answer>(action: string): Handler<JsonAnswer<Answer>> {
 }
 
 /** Gives the action the body, and answers with its warnings. */
-export function acting(action: string): Handler<JsonAnswer<{ Warnings: readonly string[] }>> {
+export function acting(action: string): Handler<JsonAnswer<Warned>, never> {
   return async ({ body, signal }, { control }) => {
     const { warnings } = await write(control.actOnCluster({ action, argumentsJson: body }, signal));
     return json({ Warnings: warnings });

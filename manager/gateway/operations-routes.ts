@@ -1,11 +1,12 @@
 /** Raft's status, the comparison and repair of states, and backups: beyond Docker's API. */
 
+import type { RaftStatus as RaftReport } from "../../shared/domain/api/raft-report.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
 import { levelOf } from "../../shared/domain/feature-level.ts";
 import { BACKUP_CONTENT_TYPE } from "../../shared/node/backup-file.ts";
 import { boolean, conform, list, object, parseJson, string } from "../../shared/util/document.ts";
 import type { GatewayPorts } from "../api/ports.ts";
-import { type Handler, idOf, json, type Route, read } from "../api/route.ts";
+import { type HandlerOf, idOf, json, type Route, read } from "../api/route.ts";
 import type { Consistency } from "../consistency/consistency-loop.ts";
 import { renderComparison } from "../consistency/render-comparison.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
@@ -16,7 +17,10 @@ import type { ReadTx } from "../store/types.ts";
 const REPAIR = object({ From: string, DryRun: boolean, BackedUp: list(string) });
 
 /** Must also work without a quorum. */
-const raftStatus: Handler = async (_request, { store, consensus, details, consistency }) => {
+const raftStatus: HandlerOf<"GET /skep/v1/raft/status"> = async (
+  _request,
+  { store, consensus, details, consistency },
+) => {
   const leads = consensus.leadership() !== undefined;
   const last = consistency?.last;
   return json({
@@ -30,12 +34,11 @@ export function renderRaft(
   details: RaftDetails,
   leads: boolean,
   tx?: ReadTx,
-): object {
+): Omit<RaftReport, "Comparison"> {
   const matchOf = new Map(details.matches.map(({ raftId, match }) => [raftId, match]));
   return {
     RaftID: String(status.raftId),
     Role: status.role,
-    // A new leader first applies what earlier ones committed.
     Leads: leads,
     Leader: status.leader?.nodeId ?? "",
     Term: status.term,
@@ -79,23 +82,23 @@ function consistencyOf({ consistency }: GatewayPorts): Consistency {
   return consistency;
 }
 
-const check: Handler = async ({ signal }, ports) =>
+const check: HandlerOf<"POST /skep/v1/raft/check"> = async ({ signal }, ports) =>
   json(renderComparison(await consistencyOf(ports).check(signal)));
 
-const repair: Handler = async ({ body, signal }, ports) => {
+const repair: HandlerOf<"POST /skep/v1/raft/repair"> = async ({ body, signal }, ports) => {
   const { From = "", DryRun = false, BackedUp = [] } = conform(parseJson(body), REPAIR, "");
   const request = { dryRun: DryRun, backedUp: [...BackedUp] };
   const { repaired, report } = await consistencyOf(ports).repair(From, request, signal);
   return json({ Repaired: repaired, Comparison: renderComparison({ report, atMs: ports.now() }) });
 };
 
-const memberBackup: Handler = async (request, ports) => {
+const memberBackup: HandlerOf<"GET /skep/v1/raft/members/:id/backup"> = async (request, ports) => {
   const chunks = await consistencyOf(ports).backupOf(idOf(request), request.signal);
   return { kind: "stream", contentType: BACKUP_CONTENT_TYPE, chunks };
 };
 
 /** Contains all writes acknowledged before the request. */
-const backup: Handler = async ({ signal, now }, ports) => {
+const backup: HandlerOf<"GET /skep/v1/backup"> = async ({ signal, now }, ports) => {
   const chunks = await read(ports, signal, () => takeBackup(ports, now));
   return { kind: "stream", contentType: BACKUP_CONTENT_TYPE, chunks };
 };

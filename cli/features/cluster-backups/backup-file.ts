@@ -32,7 +32,11 @@ export async function createFile(
   context.note(SECRET_WARNING);
 }
 
-export function saveBackup(context: CliContext, route: string, file: string): Promise<BackupFacts> {
+export function saveBackup(
+  context: CliContext,
+  route: "/skep/v1/backup" | `/skep/v1/raft/members/${string}/backup`,
+  file: string,
+): Promise<BackupFacts> {
   return save(file, () => context.api().stream(route, { signal: context.signal }));
 }
 

@@ -68,7 +68,7 @@ async function restore(context: CliContext, file: string, options: RestoreOption
   const { facts, body, addresses }: BackupToRestore = options.local
     ? await leaveForRestore(context, file, given, options)
     : { facts: await checked(file), body: createReadStream(file), addresses: given };
-  const nodeId = await context.api().call<string>("/skep/v1/restore", {
+  const nodeId = await context.api().call("/skep/v1/restore", {
     method: "POST",
     body,
     headers: { "Content-Type": BACKUP_CONTENT_TYPE },
@@ -81,7 +81,7 @@ async function restore(context: CliContext, file: string, options: RestoreOption
       "cluster has all that you need. From Skep 0.4.0 on, one that reaches this cluster stops managing, and\n`skep info` there says how it joins again.\n",
   );
   await warnOfRestoredLogins(context);
-  const { UnlockKey } = await context.api().call<{ UnlockKey: string }>("/swarm/unlockkey");
+  const { UnlockKey } = await context.api().call("/swarm/unlockkey");
   if (UnlockKey !== "") context.write(`\n${UNLOCK_KEY_NOTE}\n`);
 }
 

@@ -12,7 +12,6 @@ import { LocalBackupFiles } from "../../../shared/node/local-backups.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import type { RaftStatus } from "../../api/raft-status.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { reasonOf } from "../../base/system-errors.ts";
@@ -164,14 +163,14 @@ export async function leaveForRestore(
     await confirm(context, `Restore ${found.Name}?`);
   }
   const leaving = { method: "POST", query: given, timeoutMs: LEAVE_MS } as const;
-  const addresses = await context.api().call<Addresses>(`${PATH}/leave`, leaving);
+  const addresses = await context.api().call(`${PATH}/leave`, leaving);
   return { facts, body: Readable.from(await open()), addresses };
 }
 
 async function refuseBesideOthers(context: CliContext): Promise<void> {
   const status = await context
     .api()
-    .call<RaftStatus>("/skep/v1/raft/status", { timeoutMs: ASK_MS })
+    .call("/skep/v1/raft/status", { timeoutMs: ASK_MS })
     .catch((error: unknown) => {
       // This machine's manager may not run, and then only the operator knows of the others.
       if (!(error instanceof CliError)) throw error;
@@ -198,7 +197,7 @@ async function unlockKeyOf(context: CliContext, options: ExportOptions): Promise
   if (dataRoot !== undefined) throw new CliError(EXIT.failed, needs);
   try {
     const asked = { timeoutMs: ASK_MS };
-    return (await context.api().call<{ UnlockKey: string }>("/swarm/unlockkey", asked)).UnlockKey;
+    return (await context.api().call("/swarm/unlockkey", asked)).UnlockKey;
   } catch (error) {
     throw error instanceof CliError ? new CliError(EXIT.failed, needs) : error;
   }

@@ -1,5 +1,5 @@
 /** A backup knows nothing of later removals, so a restore names the logins that it has brought back. */
-import { LOGINS_PATH, type LoginReport } from "../../../shared/features/access/api.ts";
+import { LOGINS_PATH } from "../../../shared/features/access/api.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 
@@ -11,7 +11,7 @@ const NEXT_STEP =
 export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
   const logins = await context
     .api()
-    .find<readonly LoginReport[]>(LOGINS_PATH)
+    .find(LOGINS_PATH)
     .catch((error: unknown) => {
       warn(context, `the backup's logins can't be listed: ${messageOf(error)}. ${NEXT_STEP}`);
     });

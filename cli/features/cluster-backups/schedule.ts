@@ -2,7 +2,6 @@
 import { type Command, Option } from "commander";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
 import type {
-  ScheduleChange,
   ScheduleReport,
   Sheet,
 } from "../../../shared/features/cluster-backups/schedule-report.ts";
@@ -127,7 +126,7 @@ async function schedule(
     return print({}, "Removed the schedule of the cluster's backups. Its snapshots stay.\n");
   }
   const showSchedule = async (more = ""): Promise<void> => {
-    const report = await context.api().call<ScheduleReport>(SCHEDULE);
+    const report = await context.api().call(SCHEDULE);
     print(report, scheduleText(report, context.now()) + more);
   };
   if (cron === undefined && SETTINGS.every((name) => options[name] === undefined))
@@ -137,7 +136,7 @@ async function schedule(
   if (stacks) await confirmStacks(context, options);
   const users = { Teams: teams, Stacks: stacks };
   const body = { Schedule: cron, Timezone: timezone, Keep: keep, Secrets, ...users };
-  const set = await context.api().call<ScheduleChange>(SCHEDULE, { method: "POST", body });
+  const set = await context.api().call(SCHEDULE, { method: "POST", body });
   for (const name of set.ShutOut ?? [])
     warn(context, `${name} has no place for its backups now, so they will fail`);
   if (SECRET_ROLES.every((role) => options[role] === undefined)) return showSchedule();

@@ -2,7 +2,6 @@
  * Founds a cluster and joins machines to it through skepd's API, so no process list shows a token.
  */
 
-import type { ApiInfo, ApiNode, ApiSwarm } from "../../../shared/domain/api/api-types.ts";
 import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import { CONTROL_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -47,8 +46,8 @@ export async function joinCluster(
   manager: ApiClient,
 ): Promise<void> {
   const [{ JoinTokens }, nodes] = await Promise.all([
-    manager.call<ApiSwarm>("/swarm", { signal }),
-    manager.call<readonly ApiNode[]>("/nodes", { signal }),
+    manager.call("/swarm", { signal }),
+    manager.call("/nodes", { signal }),
   ]);
   const JoinToken = own.isManager ? JoinTokens.Manager : JoinTokens.Worker;
   const body = { ...addressesOf(own), RemoteAddrs: managerAddressesOf(nodes), JoinToken };
@@ -76,11 +75,9 @@ export async function awaitNode(
       cause = "";
       try {
         if (id === "") {
-          ({ NodeID: id, Error: cause } = (
-            await machine.api.call<ApiInfo>("/info", { signal })
-          ).Swarm);
+          ({ NodeID: id, Error: cause } = (await machine.api.call("/info", { signal })).Swarm);
         }
-        const nodes = await manager.call<readonly ApiNode[]>("/nodes", { signal });
+        const nodes = await manager.call("/nodes", { signal });
         return nodes.map(clusterNode).find((one) => one.id === id && one.isReady);
       } catch (error) {
         // The managers may elect a leader, or a restarted one may not answer yet.

@@ -1,18 +1,19 @@
 /** Tries changes in a plan, which is a copy of the cluster. */
-import type { PlannedService, PlanReport } from "../../../shared/domain/api/plan-report.ts";
+import type { Prefix } from "../../api/node-calls.ts";
+import type { PlannedService } from "../../../shared/domain/api/plan-report.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 
 /** @param change gets the prefix of the plan's paths */
 export async function inPlan<Result>(
   api: ApiClient,
   signal: AbortSignal,
-  change: (prefix: string) => Promise<Result>,
+  change: (prefix: Prefix) => Promise<Result>,
 ): Promise<Result & { readonly services: readonly PlannedService[] }> {
-  const opened = await api.call<{ ID: string }>("/skep/v1/plans", { method: "POST", signal });
-  const plan = `/skep/v1/plans/${opened.ID}`;
+  const opened = await api.call("/skep/v1/plans", { method: "POST", signal });
+  const plan = `/skep/v1/plans/${opened.ID}` as const;
   try {
     const result = await change(`${plan}/docker`);
-    const { Objects } = await api.call<PlanReport>(plan, { signal });
+    const { Objects } = await api.call(plan, { signal });
     const services = Objects.filter((one): one is PlannedService => one.Kind === "service");
     return { ...result, services };
   } finally {

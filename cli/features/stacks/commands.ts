@@ -3,12 +3,7 @@
 import type { Command } from "commander";
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { notFound } from "../../../shared/domain/api/refusals.ts";
-import {
-  commitText,
-  type StackRollback,
-  type StackSummary,
-  type StackVersionReport,
-} from "../../../shared/domain/api/stack.ts";
+import { commitText, type StackRollback } from "../../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { refusalOf } from "../../../shared/util/errors.ts";
@@ -95,8 +90,8 @@ function timeoutMsOf({ timeout }: TimeoutOption): number {
 
 async function listStacks(context: CliContext, options: OutputOptions): Promise<void> {
   const query = { status: true, filters: filtersQuery([`label=${STACK_LABEL}`]) };
-  const services = await context.api().call<readonly ApiService[]>("/services", { query });
-  const versions = (await context.api().find<readonly StackSummary[]>("/skep/v1/stacks")) ?? [];
+  const services = await context.api().call("/services", { query });
+  const versions = (await context.api().find("/skep/v1/stacks")) ?? [];
   const stackOf = ({ Spec }: ApiService): string => Spec.Labels?.[STACK_LABEL] ?? "";
   const stacks = [...new Set(services.map(stackOf))].sort(compareNames).map((Name) => {
     const own = services.filter((service) => stackOf(service) === Name);
@@ -129,7 +124,7 @@ async function listVersions(
   options: OutputOptions,
 ): Promise<void> {
   const path = stackPath(name, "history");
-  const versions = await context.api().call<readonly StackVersionReport[]>(path);
+  const versions = await context.api().call(path);
   const hasCommits = versions.some(({ Commit }) => Commit !== undefined);
   const rows = versions.map(({ Version, CreatedAt, Client, Cause, Changes, ...git }) => ({
     Version,
@@ -154,7 +149,7 @@ async function rollBack(
   await requireGuards(context, options);
   // The specs are for the wait alone, because they may hold passwords.
   const { Specs = {}, ...result } = await guarded(context, options, (guard) =>
-    postToStack<StackRollback>(context, name, "rollback", { ...body, WithSpecs: true }, guard),
+    postToStack(context, name, "rollback", { ...body, WithSpecs: true }, guard),
   );
   for (const { Kind, Name, Message } of result.Warnings) {
     warn(context, `${Kind} ${Name}: ${Message}`);

@@ -1,8 +1,7 @@
 /** Takes a command's place in the order of deploys, which the leader keeps. */
 
-import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 import { type CommandStart, ORDER_LEVEL, START_PATH } from "../../../shared/domain/api/stack.ts";
-import { SELF_PATH, type SelfReport } from "../../../shared/features/access/api.ts";
+import { SELF_PATH } from "../../../shared/features/access/api.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { managersLevel } from "../../api/api-verdict.ts";
 import { stackPath } from "../../api/stack-api.ts";
@@ -11,14 +10,14 @@ import { type CliContext, filtersQuery } from "../../context/context.ts";
 /** Trying the route would not do: 0.4.0 records a limited login's unknown route as a denial. */
 async function keepsOrder({ api, signal }: CliContext): Promise<boolean> {
   const query = { filters: filtersQuery(["role=manager"]) };
-  const nodes = await api().call<readonly ApiNode[]>("/nodes", { query, signal });
+  const nodes = await api().call("/nodes", { query, signal });
   return managersLevel(nodes) >= ORDER_LEVEL;
 }
 
 /** Undefined while a manager is too old. */
 export async function askStart(context: CliContext): Promise<CommandStart | undefined> {
   if (!(await keepsOrder(context))) return undefined;
-  return context.api().call<CommandStart>(START_PATH, { signal: context.signal });
+  return context.api().call(START_PATH, { signal: context.signal });
 }
 
 /** Asks while Compose reads the project, which takes longer. A project's fault is reported at once. */
@@ -41,7 +40,7 @@ export function withStart<Read>(
 export async function announceRemoval(context: CliContext, stack: string): Promise<void> {
   if (!(await keepsOrder(context))) return;
   // For a limited login, a stack that is not its own does not exist.
-  const { Role, Stacks } = await context.api().call<SelfReport>(SELF_PATH);
+  const { Role, Stacks } = await context.api().call(SELF_PATH);
   if (Role !== "admin" && !Stacks.includes(stack)) return;
   await context.api().call(stackPath(stack, "removal"), { method: "POST", signal: context.signal });
 }

@@ -1,6 +1,5 @@
 /** Removes a stack, and waits until its names are free for the next deploy. Volumes stay. */
 
-import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { notFound } from "../../../shared/domain/api/refusals.ts";
 import { refusalOf } from "../../../shared/util/errors.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
@@ -72,8 +71,9 @@ async function membersOf(
 ): Promise<readonly Member[]> {
   const members: Member[] = [];
   for (const kind of kinds) {
-    type Listed = Partial<ApiService> & { readonly Id?: string; readonly Name?: string };
-    for (const { ID, Id, Name, Spec } of await listMembers<Listed>(context, kind, stack)) {
+    type Listed = Partial<Record<"ID" | "Id" | "Name", string> & { Spec: { Name?: string } }>;
+    const listed: readonly Listed[] = await listMembers(context, kind, stack);
+    for (const { ID, Id, Name, Spec } of listed) {
       members.push({ kind, id: ID ?? Id ?? "", name: Spec?.Name ?? Name ?? "" });
     }
   }
@@ -102,7 +102,7 @@ async function removeUnlessHeld(
   } catch (error) {
     const reason = error instanceof CliError ? error.reason : undefined;
     if (reason?.kind !== "held-by-task") throw error;
-    const task = await context.api().find<ApiTask>(`/tasks/${encodeURIComponent(reason.task)}`);
+    const task = await context.api().find(`/tasks/${encodeURIComponent(reason.task)}`);
     if (task !== undefined && !services.some(({ id }) => id === task.ServiceID)) throw error;
     return `${member.kind} ${member.name} is still in use`;
   }
@@ -114,9 +114,9 @@ async function runningTasks(
   services: readonly Member[],
 ): Promise<string | undefined> {
   if (services.length === 0) return undefined;
-  const nodes = await context.api().call<readonly ApiNode[]>("/nodes");
+  const nodes = await context.api().call("/nodes");
   const ready = new Set(nodes.filter(({ Status }) => Status.State === "ready").map(({ ID }) => ID));
-  const tasks = await context.api().call<readonly ApiTask[]>("/tasks");
+  const tasks = await context.api().call("/tasks");
   const running = tasks.filter(
     (one) => ON_NODE.has(one.Status.State) && ready.has(one.NodeID ?? ""),
   );

@@ -1,5 +1,6 @@
 /** Sends a whole stack to the managers, which commit it at once or refuse it. */
 
+import type { GuardQuery } from "../../../shared/contract/common.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type { StackDeploy, StackRemark, StackResult } from "../../../shared/domain/api/stack.ts";
 import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
@@ -34,8 +35,8 @@ export async function sendStack(
   const images = deploy.Spec.Services.flatMap(
     (one) => one.TaskTemplate?.ContainerSpec?.Image ?? [],
   );
-  const send = (guard: object): Promise<StackResult> => {
-    const sent = postToStack<StackResult>(context, name, "deploy", deploy, { ...query, ...guard });
+  const send = (guard: GuardQuery): Promise<StackResult> => {
+    const sent = postToStack(context, name, "deploy", deploy, { ...query, ...guard });
     return withImageProgress(context, isCheck ? [] : images, sent);
   };
   const result = await (isCheck ? send({}) : guarded(context, guards, send));

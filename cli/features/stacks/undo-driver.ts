@@ -1,6 +1,6 @@
 /** `skep up --rollback`: takes back a deploy whose own version has failed. */
 
-import type { CommandStart, StackRollback } from "../../../shared/domain/api/stack.ts";
+import type { CommandStart } from "../../../shared/domain/api/stack.ts";
 import { postToStack } from "../../api/stack-api.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { type CliContext, warn } from "../../context/context.ts";
@@ -25,7 +25,7 @@ export async function undoDeploy(
   if (Version === undefined || began === undefined) throw refused("a manager is too old");
   const body = { Undoes: { Version, Began: began }, WithSpecs: true };
   // Nobody has seen this rollback's doubts, so --yes does not answer them.
-  const sent = postToStack<StackRollback>(context, stack, "rollback", body, { guard: "refuse" });
+  const sent = postToStack(context, stack, "rollback", body, { guard: "refuse" });
   const back = await sent.catch((error: unknown) => {
     if (error instanceof RefusalError) throw refused(error.message);
     context.note(`${notUp.failure}\n\n`);

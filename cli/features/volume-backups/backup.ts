@@ -94,7 +94,7 @@ interface Outcome {
 async function backUp(context: CliContext, Name: string, options: BackupOptions): Promise<Outcome> {
   const { detach = false, cancel = false, acceptSize, acceptStop } = options;
   if (acceptSize || acceptStop) {
-    const body = { Name, Change: acceptSize ? "size" : "stop" };
+    const body = { Name, Change: acceptSize ? "size" : "stop" } as const;
     await context.api().call(`${PATH}/accept`, { method: "POST", body });
     const text = acceptSize
       ? `Accepted the size of ${Name}. Its next backup removes old snapshots again.`

@@ -20,7 +20,7 @@ const STEPS: Readonly<Record<BackupStep, string>> = {
 
 export async function followBackup(
   context: CliContext,
-  route: string,
+  route: "/skep/v1/volumes/backup" | "/skep/v1/backup/run",
   name: string,
   run: string,
 ): Promise<BackupProgress> {
@@ -29,7 +29,7 @@ export async function followBackup(
   const shows = name === CLUSTER_REPOSITORY ? "skep backup schedule" : "skep volume ls";
   try {
     return await pollPatiently(context, `the backup goes on: see \`${shows}\``, {
-      ask: () => context.api().call<BackupProgress>(route, { query: { name, run }, signal }),
+      ask: () => context.api().call(route, { query: { name, run }, signal }),
       until: ({ State }) => State === "done" || State === "failed",
       meanwhile: ({ State, DoneBytes = 0, TotalBytes = 0, Message }) => {
         if (State === "done" || State === "failed") return;

@@ -1,7 +1,5 @@
 /** `skep volume snapshots`, `restore` and `extract`. */
 import type { Command } from "commander";
-import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
-import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
 import type {
@@ -179,14 +177,14 @@ export async function requireLevel(
   what: string,
   level: number = READING_LEVEL,
 ): Promise<void> {
-  if (managersLevel(await context.api().call<readonly ApiNode[]>("/nodes")) >= level) return;
+  if (managersLevel(await context.api().call("/nodes")) >= level) return;
   const needs = `${what} needs ${releasesWith(level)} on every manager`;
   throw new CliError(EXIT.failed, `${needs}. Run \`skep upgrade\` first`);
 }
 
 /** A mistyped target would become a new volume, with a copy of the data that nobody expects. */
 async function unusedAmong(context: CliContext, targets: readonly string[]): Promise<Doubted[]> {
-  const all = await context.api().call<readonly VolumeReport[]>(PATH);
+  const all = await context.api().call(PATH);
   const used = all.flatMap(({ Name, NodeID, Services }) => (NodeID || Services[0] ? Name : []));
   const why = "has no home, and no service waits for it. Check its name with `skep volume ls`";
   const unused = targets.filter((name) => !used.includes(name));
@@ -237,7 +235,7 @@ export async function listSnapshots(
   let Query: SnapshotList["Query"] | undefined;
   const ask = async (): Promise<SnapshotList> => {
     const call = { method: "POST", body: { ...request, Query }, signal } as const;
-    const list = await context.api().call<SnapshotList>(`${PATH}/snapshots`, call);
+    const list = await context.api().call(`${PATH}/snapshots`, call);
     Query = list.Query;
     return list;
   };
@@ -294,7 +292,7 @@ async function restoreTogether(
   const { node: Node, homeIsOff: HomeIsOff, dryRun: DryRun, detach } = options;
   const Volumes = chosen.map(({ doubt: _, ...volume }) => volume);
   const body = { Volumes, Node, Secrets: secretsIn(options), HomeIsOff, DryRun };
-  const begun = await context.api().call<MoveReport>(`${PATH}/restore`, { method: "POST", body });
+  const begun = await context.api().call(`${PATH}/restore`, { method: "POST", body });
   for (const { Name, From, ID, Time } of Volumes) {
     context.note(
       `${Name}: snapshot ${shortSnapshotId(ID)}${From ? ` of ${From}` : ""}, taken ${formatAgo(Time, context.now())}\n`,

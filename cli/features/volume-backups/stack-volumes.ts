@@ -49,7 +49,7 @@ export function checkSubject(names: readonly string[], { stack }: StackOption): 
 /** The answer has the volumes of all stacks. */
 async function readStack(context: CliContext, stack: string | true): Promise<BackedUpStack> {
   const name = stack === true ? await chosenStack(context, {}) : stack;
-  const services = await listMembers<ApiService>(context, "service", name);
+  const services = await listMembers(context, "service", name);
   if (services.length === 0) {
     const message = `stack ${escapedLine(name)} has no services. Deploy it first, or name its volumes`;
     throw new CliError(EXIT.notFound, message);

@@ -1,12 +1,11 @@
 /** `skep volume use`, `discard` and `rm`, and what `skep volume ls` says of copies. */
 
+import type { BodyOf } from "../../../shared/contract/lookup.ts";
 import type { Command } from "commander";
 import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
 import type {
   CopyReport,
-  DeletionProgress,
   DeletionReport,
-  UseReport,
 } from "../../../shared/features/volume-copies/copy-report.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
@@ -81,13 +80,16 @@ async function use(
   words: readonly string[],
   { copy: Copies = [], detach = false }: UseOptions,
 ): Promise<void> {
-  const [Names, Node] = [await fullVolumeNames(context, words.slice(0, -1), true), words.at(-1)];
+  const [Names, Node] = [
+    await fullVolumeNames(context, words.slice(0, -1), true),
+    words.at(-1) ?? "",
+  ];
   if (Names.length === 0) {
     const example = `\`skep volume use ${Node} NODE\``;
     throw new CliError(EXIT.usage, `missing required argument 'node', as in ${example}`);
   }
   const body = { Names, Node, Copies };
-  const used = await context.api().call<UseReport>(`${VOLUMES}/use`, { method: "POST", body });
+  const used = await context.api().call(`${VOLUMES}/use`, { method: "POST", body });
   const { Move, Folders = [] } = used;
   const byPath = new Map(Folders.map((one) => [one.Path, one]));
   for (const { Path, From, IsHomeDown } of byPath.values()) {
@@ -142,14 +144,14 @@ async function confirmDeletion(
   await confirm(context, "Delete?");
 }
 
-function post<Answer>(
+function post(
   context: CliContext,
   name: string,
-  action: string,
-  body?: object,
-): Promise<Answer> {
-  const path = `${VOLUMES}/${encodeURIComponent(name)}/${action}`;
-  return context.api().call<Answer>(path, { method: "POST", ...(body && { body }) });
+  action: "discard" | "copies/discard" | "remove",
+  body?: BodyOf<`POST /skep/v1/volumes/:id/${typeof action}`>,
+): Promise<DeletionReport> {
+  const path = `${VOLUMES}/${encodeURIComponent(name)}/${action}` as const;
+  return context.api().call(path, { method: "POST", ...(body && { body }) });
 }
 
 function isNamedBy({ ID, Name, Role }: CopyReport, typed: string): boolean {
@@ -173,8 +175,8 @@ async function discard(context: CliContext, name: string, options: DeleteOptions
     }
   }
   const { Copies } = await (ids === undefined
-    ? post<DeletionReport>(context, name, "discard")
-    : post<DeletionReport>(context, name, "copies/discard", { Copies: ids }));
+    ? post(context, name, "discard")
+    : post(context, name, "copies/discard", { Copies: ids }));
   for (const copy of Copies) {
     context.write(`${escapedLine(`${copy.Node} deletes ${copy.Name}`)}\n`);
     if (copy.Name === name) await awaitDeletion(context, copy);
@@ -184,7 +186,7 @@ async function discard(context: CliContext, name: string, options: DeleteOptions
 async function remove(context: CliContext, name: string, options: DeleteOptions): Promise<void> {
   const all = (await surveyCopies(context, name)).Volumes[0]?.Copies ?? [];
   const check = { Node: options.node, DryRun: true };
-  const [found] = (await post<DeletionReport>(context, name, "remove", check)).Copies;
+  const [found] = (await post(context, name, "remove", check)).Copies;
   const isThis = ({ NodeID, Name }: CopyReport): boolean =>
     NodeID === found?.NodeID && Name === name;
   if (asks(context, options)) await confirmDeletion(context, name, all.filter(isThis));
@@ -203,7 +205,7 @@ export async function deleteVolume(
   name: string,
   Node: string | undefined,
 ): Promise<void> {
-  const { Copies } = await post<DeletionReport>(context, name, "remove", { Node });
+  const { Copies } = await post(context, name, "remove", { Node });
   for (const copy of Copies) await awaitDeletion(context, copy);
 }
 
@@ -213,7 +215,7 @@ async function awaitDeletion(
 ): Promise<void> {
   const { signal } = context;
   await pollPatiently(context, "see `skep volume ls`", {
-    ask: () => context.api().call<DeletionProgress>(`${COPIES}/${ID}/deletion`, { signal }),
+    ask: () => context.api().call(`${COPIES}/${ID}/deletion`, { signal }),
     until: ({ IsDone, IsDeferred, Error: error }) => {
       if (error !== undefined)
         throw new CliError(

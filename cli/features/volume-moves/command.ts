@@ -49,7 +49,7 @@ export function registerMoves(volume: Command, context: CliContext): void {
     );
   withOutput(volume.command("moves").description("List the moves and restores of volumes")).action(
     async (options: OutputOptions) => {
-      const moves = await context.api().call<MoveReport[]>(MOVES_PATH);
+      const moves = await context.api().call(MOVES_PATH);
       const rows = moves.map((one) => ({
         ...one,
         Volumes: one.Volumes.join(", "),
@@ -84,7 +84,7 @@ async function move(
     );
   if (dryRun && detach) throw new CliError(EXIT.usage, "--dry-run can't be used with --detach");
   const body = { Name, Node, DryRun: dryRun };
-  const begun = await context.api().call<MoveReport>(MOVES_PATH, { method: "POST", body });
+  const begun = await context.api().call(MOVES_PATH, { method: "POST", body });
   if (detach) {
     print(
       begun,

@@ -71,8 +71,8 @@ function failureText(move: MoveReport): string {
 }
 
 export function cancelMove(context: CliContext, subject: string): Promise<MoveReport> {
-  const path = `${MOVES_PATH}/${encodeURIComponent(subject)}/cancel`;
-  return context.api().call<MoveReport>(path, { method: "POST" });
+  const path = `${MOVES_PATH}/${encodeURIComponent(subject)}/cancel` as const;
+  return context.api().call(path, { method: "POST" });
 }
 
 async function interrupt(context: CliContext, move: MoveReport): Promise<CliError> {

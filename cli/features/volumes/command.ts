@@ -58,12 +58,10 @@ export function registerVolume(program: Command, context: CliContext): void {
     .argument("<volume...>")
     .action(async (typed: string[]) => {
       const Names = await fullVolumeNames(context, typed);
-      const { Warnings } = await context
-        .api()
-        .call<{ Warnings: readonly string[] }>(`${PATH}/forget`, {
-          method: "POST",
-          body: { Names },
-        });
+      const { Warnings } = await context.api().call(`${PATH}/forget`, {
+        method: "POST",
+        body: { Names },
+      });
       for (const warning of Warnings) warn(context, warning);
       for (const name of Names) context.write(`${name}\n`);
     });
@@ -74,7 +72,7 @@ async function listVolumes(
   context: CliContext,
   { quiet }: OutputOptions,
 ): Promise<readonly VolumeReport[]> {
-  const list = (): Promise<VolumeReport[]> => context.api().call(PATH);
+  const list = (): Promise<readonly VolumeReport[]> => context.api().call(PATH);
   const stored = await list();
   if (quiet || stored.length === 0) return stored;
   const survey = await surveyCopies(context).catch((error: unknown) => {

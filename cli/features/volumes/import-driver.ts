@@ -2,17 +2,15 @@
  * `skep volume import` copies a folder of this machine into a new volume. The volume gets its home
  * only when it is whole, and a deploy goes by the home, so no task starts with half of a copy.
  */
+import type { NodeEnginePath } from "../../../shared/contract/docker.ts";
 import { once } from "node:events";
 import { realpath, stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { Readable } from "node:stream";
 import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
-import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
-import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
-import type { UseReport } from "../../../shared/features/volume-copies/copy-report.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
@@ -33,7 +31,7 @@ interface Copy {
   readonly volume: string;
   readonly folder: string;
   /** The path of the node's engine in the API. */
-  readonly engine: string;
+  readonly engine: NodeEnginePath;
   readonly helper: string;
 }
 
@@ -79,7 +77,7 @@ async function importFolder(
   }
   const node = await getNode(context, nodeName ?? (await selfId(context)));
   const host = node.Description?.Hostname ?? node.ID;
-  const engine = `${NODES_PATH}/${node.ID}${NODE_CALLS.engine}`;
+  const engine = `${NODES_PATH}/${node.ID}${NODE_CALLS.engine}` as const;
   const copy = { volume, folder, engine, helper: importHelper(volume) };
   const api = context.api();
   if (await api.find(`${engine}/containers/${copy.helper}/json`)) await discard(context, copy);
@@ -98,15 +96,15 @@ async function importFolder(
   }
   await removeHelper(context, copy);
   const body = { Names: [volume], Node: node.ID };
-  const { Move } = await api.call<UseReport>(`${VOLUMES}/use`, { method: "POST", body });
+  const { Move } = await api.call(`${VOLUMES}/use`, { method: "POST", body });
   if (Move !== undefined) await followMove(context, Move);
   context.write(`Copied ${given} into the volume ${volume} on ${host}.\n`);
 }
 
 async function refuseKnown({ api }: CliContext, volume: string): Promise<void> {
   // An older leader would not take the volume, after the whole copy.
-  refuseTooOld(await api().call<readonly ApiNode[]>("/nodes"));
-  const all = await api().call<readonly VolumeReport[]>(VOLUMES);
+  refuseTooOld(await api().call("/nodes"));
+  const all = await api().call(VOLUMES);
   const known = all.find(({ Name }) => Name === volume);
   if (known === undefined || (known.NodeID === "" && known.Services.length === 0)) return;
   const where = known.Node === "" ? `in ${known.Services.join(", ")}` : `on ${known.Node}`;

@@ -1,6 +1,6 @@
 /** Chooses the task that a command reaches when it gets a service's name. */
 
-import type { ApiNode, ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
+import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
@@ -18,7 +18,7 @@ export async function findTask(context: CliContext, name: string): Promise<strin
   const service = await findService(context, name, true);
   if (typeof service === "string") return service;
   const filters = filtersQuery([`service=${service.ID}`, "desired-state=running"]);
-  const tasks = await api.call<readonly ApiTask[]>("/tasks", { query: { filters } });
+  const tasks = await api.call("/tasks", { query: { filters } });
   const running = tasks
     .filter(({ Status }) => Status.State === "running")
     .sort((a, b) => (a.Slot ?? 0) - (b.Slot ?? 0));
@@ -41,7 +41,7 @@ async function firstReachable(
   tasks: readonly ApiTask[],
 ): Promise<ApiTask | undefined> {
   if (tasks.length === 0) return undefined;
-  const nodes = await api().call<readonly ApiNode[]>("/nodes");
+  const nodes = await api().call("/nodes");
   const down = new Set(nodes.filter(({ Status }) => Status.State === "down").map(({ ID }) => ID));
   return tasks.find(({ NodeID = "" }) => !down.has(NodeID));
 }
@@ -59,7 +59,7 @@ async function findService(
   takesContainers: boolean,
 ): Promise<ApiService | string> {
   const [found, hasEngine] = await Promise.all([
-    context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`),
+    context.api().find(`/services/${encodeURIComponent(name)}`),
     takesContainers && isKnownLimited(context).then((isLimited) => !isLimited),
   ]);
   const asTyped = found ?? name;
@@ -79,7 +79,7 @@ async function findService(
 async function isFullTaskName({ api }: CliContext, name: string): Promise<boolean> {
   if (WHOLE_ID.test(name)) return true;
   const [, stem] = /^(.+)\.\d+$/.exec(name) ?? [];
-  const service = stem && (await api().find<ApiService>(`/services/${encodeURIComponent(stem)}`));
+  const service = stem && (await api().find(`/services/${encodeURIComponent(stem)}`));
   return !!service && service.Spec.Name === stem;
 }
 

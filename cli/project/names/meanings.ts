@@ -26,7 +26,7 @@ export async function serviceMeanings(
   name: string,
 ): Promise<readonly NamedService[]> {
   const find = async (full: string): Promise<ApiService | undefined> => {
-    const found = await context.api().find<ApiService>(`/services/${encodeURIComponent(full)}`);
+    const found = await context.api().find(`/services/${encodeURIComponent(full)}`);
     return found?.Spec.Name === full || found?.ID === full ? found : undefined;
   };
   const keyOf = (full: string): string | undefined =>

@@ -34,23 +34,23 @@ export async function projectServiceName(
 
 /** Takes a name of this folder's Compose file too. The cluster's service of that very name comes first. */
 export async function fullServiceName(context: CliContext, name: string): Promise<string> {
-  const service = await context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`);
+  const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
   if (service?.Spec.Name === name || service?.ID === name) return name;
   return (await projectServiceName(context, name)) ?? name;
 }
 
 /** Returns a service of the project by its full name, or says that it is not deployed. */
 export async function deployedService(context: CliContext, name: string): Promise<ApiService> {
-  const service = await context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`);
+  const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
   if (service?.Spec.Name === name) return service;
   const message = `the project's service ${name} is not deployed. \`skep up\` deploys it`;
   throw new CliError(EXIT.notFound, message);
 }
 
 async function servicesOf(context: CliContext, name: string): Promise<readonly ApiService[]> {
-  const service = await context.api().find<ApiService>(`/services/${encodeURIComponent(name)}`);
+  const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
   if (service?.Spec.Name === name) return [service];
-  const members = await listMembers<ApiService>(context, "service", name);
+  const members = await listMembers(context, "service", name);
   if (members.length > 0) return members;
   const own = service?.ID === name ? undefined : await projectServiceName(context, name);
   if (own !== undefined) return [await deployedService(context, own)];

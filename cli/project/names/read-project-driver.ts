@@ -1,7 +1,6 @@
 /** Has `docker compose` read the project of this folder, for its names alone. */
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
@@ -144,7 +143,7 @@ export async function projectForNames(
     if (name === undefined)
       return { project: undefined, isFromFile: false, unreadable: error.message };
   }
-  const members = await listMembers<ApiService>(context, "service", name);
+  const members = await listMembers(context, "service", name);
   const keys = members.map(({ Spec }) => (Spec.Name ?? "").slice(name.length + 1));
   const services = Object.fromEntries(keys.map((key) => [key, {}]));
   return { project: { name, services }, isFromFile: false };

@@ -1,6 +1,5 @@
 /** Lets the volume commands take the names of this folder's Compose file. */
 import { normalize } from "node:path/posix";
-import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { surveyCopies } from "../../api/survey.ts";
 import { withoutRoute } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -26,7 +25,7 @@ export async function fullVolumeName(
     return project ? volumeOfFolder(project.name, normalize(name).replace(/\/$/, "")) : name;
   }
   if (name.includes("/")) return name;
-  const all = await context.api().call<readonly VolumeReport[]>("/skep/v1/volumes");
+  const all = await context.api().call("/skep/v1/volumes");
   const isKnown = all.some(({ Name }) => Name === name);
   if (isKnown && !refusesTwo) return name;
   const project = await folderProject(context, refusesTwo);

@@ -4,7 +4,6 @@ import { lstat, readdir, readFile, readlink } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { packTar, type TarEntry } from "modern-tar";
-import type { ConfigSpec } from "../../../shared/domain/spec.ts";
 import {
   MAX_FOLDER_BYTES,
   MAX_FOLDER_ENTRIES,
@@ -79,9 +78,7 @@ async function readStored(
   const File = parts[0]?.File;
   if (File === undefined) return undefined;
   const configs = await Promise.all(
-    parts.map(({ ConfigID }) =>
-      api().call<{ Spec: ConfigSpec }>(`/configs/${ConfigID}`, { signal }),
-    ),
+    parts.map(({ ConfigID }) => api().call(`/configs/${ConfigID}`, { signal })),
   );
   const data = Buffer.concat(configs.map(({ Spec }) => Buffer.from(Spec.Data ?? "", "base64")));
   return { data, uid: Number(File.UID), gid: Number(File.GID) };

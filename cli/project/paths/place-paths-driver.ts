@@ -3,13 +3,6 @@
 import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import type {
-  ApiInfo,
-  ApiNode,
-  ApiService,
-  ApiTask,
-} from "../../../shared/domain/api/api-types.ts";
-import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
@@ -124,7 +117,7 @@ async function askNode(
   path: string,
 ): Promise<PathReport> {
   if (isLimited) return UNKNOWN_PATH;
-  return api().call<PathReport>(`/skep/v1/path?${new URLSearchParams({ path })}`, { signal });
+  return api().call(`/skep/v1/path?${new URLSearchParams({ path })}`, { signal });
 }
 
 async function askCluster(
@@ -133,16 +126,13 @@ async function askCluster(
 ): Promise<Pick<Facts, "nodes" | "ownNodeId" | "homes" | "tasks">> {
   const api = context.api();
   const { signal } = context;
-  const ofStack = async <Item>(path: string): Promise<readonly Item[]> => {
-    const query = { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) };
-    return running.length === 0 ? [] : await api.call<Item[]>(path, { query, signal });
-  };
+  const query = { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) };
   const [info, nodes, homes, services, tasks] = await Promise.all([
-    api.call<ApiInfo>("/info", { signal }),
-    api.call<ApiNode[]>("/nodes", { signal }),
-    api.call<VolumeReport[]>("/skep/v1/volumes", { signal }),
-    ofStack<ApiService>("/services"),
-    ofStack<ApiTask>("/tasks"),
+    api.call("/info", { signal }),
+    api.call("/nodes", { signal }),
+    api.call("/skep/v1/volumes", { signal }),
+    running.length === 0 ? [] : api.call("/services", { query, signal }),
+    running.length === 0 ? [] : api.call("/tasks", { query, signal }),
   ]);
   return {
     nodes: nodes.map(nodeFrom),

@@ -7,7 +7,7 @@ import type {
   BackupStart,
 } from "../../../shared/features/volume-backups/backup-report.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -28,7 +28,7 @@ function managerNamed(tx: ReadTx, typed: string): Node {
 }
 
 /** Starts a backup unless one is under way, and answers with the run's id. */
-export const backUpCluster: ClusterAction = (document) => {
+export const backUpCluster: AnsweringAction<BackupStart> = (document) => {
   const { Node, Cancel, NewRepository } = conform(document, BACK_UP, "");
   return (tx, now, { newId }) => {
     const record = requireSchedule(tx);
@@ -38,7 +38,7 @@ export const backUpCluster: ClusterAction = (document) => {
       const ending = { kind: "cancelled", error: "it was cancelled" } as const;
       tx.update("clusterBackup", ended(record, run, ending, now));
     }
-    if (run) return { answer: { Run: run.id, WasUnderWay: true } satisfies BackupStart };
+    if (run) return { answer: { Run: run.id, WasUnderWay: true } };
     const node = Node === undefined ? chooseManager(tx, record) : managerNamed(tx, Node);
     if (!node) refuse("", "no manager's node is ready. Try again", "FAILED_PRECONDITION");
     // A faulty secret refuses the request instead of failing the run.
@@ -46,11 +46,11 @@ export const backUpCluster: ClusterAction = (document) => {
     const begun = { id: newId(), nodeId: node.id, startedMs: now, isManual: true };
     const allowed = NewRepository === true && { makesRepository: true };
     tx.update("clusterBackup", started(tx, record, { ...begun, ...allowed }));
-    return { answer: { Run: begun.id, WasUnderWay: false } satisfies BackupStart };
+    return { answer: { Run: begun.id, WasUnderWay: false } };
   };
 };
 
-export const followClusterBackup: ClusterAction = (document) => {
+export const followClusterBackup: AnsweringAction<BackupProgress> = (document) => {
   const { Run = "" } = conform(document, FOLLOW, "");
   return (tx, _now, { views }) => {
     const { run, outcome, last } = requireSchedule(tx);
@@ -72,7 +72,7 @@ export const followClusterBackup: ClusterAction = (document) => {
 };
 
 /** This action writes nothing. Who may call it may download the whole state too. */
-export const makeSheet: ClusterAction = (document) => {
+export const makeSheet: AnsweringAction<Sheet> = (document) => {
   const { WithSecrets = false } = conform(document, SHEET, "");
   return (tx) => {
     const { secrets } = requireSchedule(tx);

@@ -2,17 +2,17 @@
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { type Handler, json, type Route, read } from "../../api/route.ts";
+import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { backupFamilies } from "../volume-backups/metrics.ts";
 import { backUpCluster, followClusterBackup, makeSheet } from "./actions.ts";
 import { startClusterBackups } from "./backups-loop.ts";
 import { backupOf, lastInPlace, requireSchedule } from "./record.ts";
 import { checkSecret, removeSchedule, reportOf, setSchedule } from "./schedule.ts";
 
-const showSchedule: Handler = ({ signal, now }, ports) =>
+const showSchedule: HandlerOf<"GET /skep/v1/backup/schedule"> = ({ signal, now }, ports) =>
   read(ports, signal, (tx) => json(reportOf(tx, requireSchedule(tx), now)));
 
-const followRun: Handler = async ({ query, signal }, ports) => {
+const followRun: HandlerOf<"GET /skep/v1/backup/run"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Run: query.get("run") });
   return json(await askLeader(ports, { action: "follow-cluster-backup", argumentsJson }, signal));
 };

@@ -1,16 +1,20 @@
 /** Sets, shows and removes the schedule of the cluster's backups. */
 
+import type { Done } from "../../../shared/contract/common.ts";
 import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { BackupSecrets, ClusterBackup } from "../../../shared/domain/objects.ts";
-import type { ScheduleReport } from "../../../shared/features/cluster-backups/schedule-report.ts";
+import type {
+  ScheduleChange,
+  ScheduleReport,
+} from "../../../shared/features/cluster-backups/schedule-report.ts";
 import { SECRET_ROLES } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
 import { bareText } from "../../../shared/util/typed-text.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import type { SecretWrite } from "../../api/feature.ts";
 import { cleanValue } from "../../control/respell-labels.ts";
 import { newMeta } from "../../store/new-meta.ts";
@@ -81,8 +85,7 @@ export function cleanTimes(
   return { expression, timezone: zone ?? inSchedule };
 }
 
-/** What the request leaves out stays as it is. An empty name removes a secret from the schedule. */
-export const setSchedule: ClusterAction = (document) => {
+export const setSchedule: AnsweringAction<ScheduleChange> = (document) => {
   const given = conform(document, SET, "");
   const { expression, timezone } = cleanTimes(SCHEDULE_LABEL, given.Schedule, given.Timezone);
   const keep = cleanOption("Keep", KEEP_LABEL, given.Keep);
@@ -172,7 +175,7 @@ function mergeSecrets(stored: BackupSecrets = {}, given: BackupSecrets = {}): Ba
 }
 
 /** A backup that is under way ends. The snapshots stay. */
-export const removeSchedule: ClusterAction = () => (tx) => {
+export const removeSchedule: AnsweringAction<Done> = () => (tx) => {
   const { id, servesTeams, servesStacks } = requireSchedule(tx);
   if (servesTeams || servesStacks) {
     const users = servesTeams ? "teams" : "stacks";

@@ -50,7 +50,9 @@ import { historyOfStack } from "./versions.ts";
 
 const RENEWAL_LENGTH = 8;
 
-export function deployStack(document: unknown): ClusterAct {
+export function deployStack(
+  document: unknown,
+): ClusterAct<{ answer: StackResult & { IsCheck: boolean } }> {
   const deploy = parseDeploy(document);
   return (tx, now, context) => {
     checkStackName(context.subject);

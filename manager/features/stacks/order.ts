@@ -3,11 +3,15 @@
  * A command leaves a record only with its write, so one that is killed blocks nobody.
  */
 
-import { type CommandStart, ORDER_LEVEL } from "../../../shared/domain/api/stack.ts";
+import {
+  type CommandStart,
+  ORDER_LEVEL,
+  type StackResult,
+} from "../../../shared/domain/api/stack.ts";
 import type { Service, StackCommand } from "../../../shared/domain/objects.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import { clientName } from "../../control/service-writes.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
@@ -33,12 +37,12 @@ interface Asked {
 /** Need not survive this process, because the next leader begins with a greater index. */
 let begun = 0;
 
-export const beginCommand: ClusterAction = () => {
+export const beginCommand: AnsweringAction<CommandStart> = () => {
   const Count = ++begun;
-  return (tx) => ({ answer: { Index: tx.index, Count } satisfies CommandStart });
+  return (tx) => ({ answer: { Index: tx.index, Count } });
 };
 
-export const announceRemoval: ClusterAction = () => (tx, _now, context) => {
+export const announceRemoval: AnsweringAction<StackResult> = () => (tx, _now, context) => {
   const answer = allOrNothing(tx, context, false, (write) => {
     // The docker CLI makes stacks with names that no deploy can have.
     if (STACK_NAME.test(write.stack))

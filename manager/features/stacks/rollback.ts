@@ -73,7 +73,7 @@ type Arguments = TypeOf<typeof ARGUMENTS>;
 export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
 export const checkStackRollback: ClusterAction = (document) => rollingBack(document, true);
 
-function rollingBack(document: unknown, isCheck: boolean): ClusterAct {
+function rollingBack(document: unknown, isCheck: boolean): ClusterAct<{ answer: StackRollback }> {
   const given = conform(document, ARGUMENTS, "");
   const steps = (write: StackWrite): StackRollback => ({
     ...(isCheck ? check : apply)(write, given),

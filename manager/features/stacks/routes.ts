@@ -1,5 +1,6 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
 
+import type { CommandStart, StackRollback } from "../../../shared/domain/api/stack.ts";
 import { guardRefusal } from "../../../shared/domain/api/guard.ts";
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
@@ -18,7 +19,16 @@ import { parseJson, refuse, show } from "../../../shared/util/document.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
-import { type Handler, idOf, json, type Route, read } from "../../api/route.ts";
+import {
+  type Handler,
+  type HandlerOf,
+  type Denial,
+  idOf,
+  type JsonAnswer,
+  json,
+  type Route,
+  read,
+} from "../../api/route.ts";
 import { awaitChange } from "./change-driver.ts";
 import { differenceOf, withoutPrivateValues } from "./difference.ts";
 import { stackOf } from "./members.ts";
@@ -27,13 +37,17 @@ import { historyOfStack } from "./versions.ts";
 const FORBIDDEN = 403;
 
 /** The leader answers with its refusals as data, because gRPC has little room for an error's text. */
-export function actingOnStack(action: string): Handler {
+export function actingOnStack<Result extends StackResult>(
+  action: string,
+): Handler<JsonAnswer<Result> | Denial, never>;
+export function actingOnStack(action: string): Handler<JsonAnswer<StackResult> | Denial, never> {
   return async (request, ports) => {
     const subject = idOf(request);
     const asked = { action, subject, argumentsJson: request.body };
     const { answerJson } = await ports.control.actOnCluster(asked, request.signal);
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
-    if (result.Refusals.length === 0 || IsCheck) return json(audited(ports, asked, result));
+    if (result.Refusals.length === 0 || IsCheck)
+      return json<StackResult>(audited(ports, asked, result));
     const refusals = result.Refusals.filter(({ IsGuarded }) => !IsGuarded);
     const doubts = result.Refusals.map((one) => one.Message);
     if (refusals.length === 0) throw guardRefusal(doubts, "INVALID_ARGUMENT");
@@ -42,34 +56,32 @@ export function actingOnStack(action: string): Handler {
     if (!result.Refusals.some(isDenial)) return refuse("", message, "INVALID_ARGUMENT", reason);
     // The audit would record a thrown text whole, and the other refusals may quote a variable.
     audited(ports, asked, result);
-    return json({ message }, FORBIDDEN);
+    return json<Denial["value"], typeof FORBIDDEN>({ message }, FORBIDDEN);
   };
 }
 
 const isDenial = ({ IsDenied }: StackRemark): boolean => IsDenied === true;
 
 /** Records the denials, which the audit would miss in an answer. */
-function audited(
+function audited<Result extends StackResult>(
   { audit }: GatewayPorts,
   { action, subject }: { readonly action: string; readonly subject: string },
-  result: StackResult,
-): StackResult {
+  result: Result,
+): Result {
   const denials = result.Refusals.filter(isDenial);
   if (denials.length > 0) audit?.({ action, subject, refusal: refusalText(subject, denials) });
   return result;
 }
 
-const checkRollback: Handler = async (request, ports) => {
+const checkRollback: HandlerOf<"GET /skep/v1/stacks/:id/rollback"> = async (request, ports) => {
   const to = request.query.get("to");
   if (to !== null && !/^\d{1,15}$/.test(to)) refuse("to", `${show(to)}: expected a version`);
   const argumentsJson = jsonBytes(to === null ? {} : { To: Number(to) });
   const asked = { action: "check-stack-rollback", subject: idOf(request), argumentsJson };
-  return json(
-    audited(ports, asked, (await askLeader(ports, asked, request.signal)) as StackResult),
-  );
+  return json(audited(ports, asked, await askLeader<StackRollback>(ports, asked, request.signal)));
 };
 
-const listStacks: Handler = (request, ports) =>
+const listStacks: HandlerOf<"GET /skep/v1/stacks"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const names = new Set([...tx.all("service")].flatMap((service) => stackOf(service) ?? []));
     const stacks = [...names].sort().map((Name): StackSummary => {
@@ -79,7 +91,7 @@ const listStacks: Handler = (request, ports) =>
     return json(stacks);
   });
 
-const listVersions: Handler = (request, ports) =>
+const listVersions: HandlerOf<"GET /skep/v1/stacks/:id/history"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const stack = idOf(request);
     const { versions } = historyOfStack(tx, stack);
@@ -100,13 +112,15 @@ const listVersions: Handler = (request, ports) =>
   });
 
 /** An earlier version may have a password that is a secret today, so read-only logins get less. */
-function comparing(shown: (difference: ServiceDifference) => ServiceDifference): Handler {
+function comparing(
+  shown: (difference: ServiceDifference) => ServiceDifference,
+): Handler<JsonAnswer<readonly ServiceDifference[]>, "from" | "to"> {
   return (request, ports) =>
     read(ports, request.signal, (tx) => {
       const stack = idOf(request);
       const { versions } = historyOfStack(tx, stack);
       if (versions.length === 0) refuseMissing("stack", stack);
-      const versionIn = (name: string): StackVersion => {
+      const versionIn = (name: "from" | "to"): StackVersion => {
         const text = request.query.get(name) ?? refuse(name, "missing: expected a version");
         const found = versions.find(({ version }) => String(version) === text);
         return found ?? refuse(name, `${stack} has no version ${show(text)}`, "NOT_FOUND");
@@ -116,9 +130,9 @@ function comparing(shown: (difference: ServiceDifference) => ServiceDifference):
 }
 
 /** The read barrier keeps a leader that was cut off from answering with an old place. */
-const tellStart: Handler = async (request, ports) => {
+const tellStart: HandlerOf<"GET /skep/v1/command-start"> = async (request, ports) => {
   await read(ports, request.signal, () => {});
-  return asking("begin-command")(request, ports);
+  return asking<CommandStart>("begin-command")(request, ports);
 };
 
 export const STACK_ROUTES: readonly Route[] = [

@@ -17,7 +17,7 @@ import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts"
 import { isMarked } from "../../../shared/domain/volumes/volume-identity.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { boolean, conform, list, object, string } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { canAnswer, copiesOf } from "../../volumes/copies.ts";
 import { isReachable } from "../../volumes/home.ts";
@@ -41,7 +41,7 @@ interface Scene {
   readonly external: readonly string[];
 }
 
-export const listStackVolumes: ClusterAction = (document) => {
+export const listStackVolumes: AnsweringAction<StackVolumes> = (document) => {
   const { Refresh = false, Declared = [], External = [] } = conform(document, REQUEST, "");
   return (tx, _now, { subject: stack, views }) => {
     checkStackName(stack);
@@ -62,7 +62,7 @@ export const listStackVolumes: ClusterAction = (document) => {
         Volumes,
         Unlisted: unlistedNodes(tx, stack),
         ...(Repository && { Repository }),
-      } satisfies StackVolumes,
+      },
     };
   };
 };

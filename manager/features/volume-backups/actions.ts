@@ -1,5 +1,6 @@
 /** What the leader does for `skep volume backup` and `skep volume snapshots`. */
 
+import type { Done } from "../../../shared/contract/common.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
@@ -23,7 +24,7 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import { warningOf } from "./event.ts";
@@ -72,7 +73,7 @@ function jobOf(tx: ReadTx, name: string): BackupJob {
 }
 
 /** Starts a backup unless one is under way, and answers with the run's id. */
-export const backUpVolume: ClusterAction = (document) => {
+export const backUpVolume: AnsweringAction<BackupStart> = (document) => {
   const { Name, Cancel, NewRepository } = conform(document, BACK_UP, "");
   return (tx, now, { newId }) => {
     const name = homeNamed(tx, Name);
@@ -84,7 +85,7 @@ export const backUpVolume: ClusterAction = (document) => {
       endRun(tx, running.id, names, { kind: "cancelled", error: "it was cancelled" }, now);
     }
     if (running !== undefined) {
-      return { answer: { Run: running.id, WasUnderWay: true } satisfies BackupStart };
+      return { answer: { Run: running.id, WasUnderWay: true } };
     }
     const [node, obstacle] = [nodeOf(tx, job), obstacleOf(tx, job)];
     if (node === undefined || obstacle !== undefined) {
@@ -95,12 +96,12 @@ export const backUpVolume: ClusterAction = (document) => {
     const id = newId();
     const allowed = NewRepository === true && { makesRepository: true };
     startRun(tx, job, { id, nodeId: node.id, startedMs: now, isManual: true, ...allowed });
-    return { answer: { Run: id, WasUnderWay: false, Volumes: names } satisfies BackupStart };
+    return { answer: { Run: id, WasUnderWay: false, Volumes: names } };
   };
 };
 
 /** The operator says that a drop in size, or the end of a volume's backups, is intended. */
-export const acceptChange: ClusterAction = (document) => {
+export const acceptChange: AnsweringAction<Done> = (document) => {
   const { Name, Change } = conform(document, ACCEPT, "");
   if (Change === undefined) refuse("Change", "expected size or stop");
   return (tx) => {
@@ -137,7 +138,7 @@ export function progressOf(report: BackupReport | undefined): BackupProgress {
   };
 }
 
-export const followBackup: ClusterAction = (document) => {
+export const followBackup: AnsweringAction<BackupProgress> = (document) => {
   const { Name, Run = "" } = conform(document, FOLLOW, "");
   return (tx, _now, { views }) => {
     const record = tx.get("volumeBackup", homeNamed(tx, Name));
@@ -186,7 +187,7 @@ function othersDrops(tx: ReadTx, job: BackupJob | undefined, name: string): read
 }
 
 /** The client repeats the request with the answer's `Query`, until the answer has `Snapshots` or `Error`. */
-export const listSnapshots: ClusterAction = (document) => {
+export const listSnapshots: AnsweringAction<SnapshotList> = (document) => {
   const { Name, Node, Secrets, Prefix = "", UntilMs, Query } = conform(document, LIST, "");
   if (!/^[0-9a-f]{0,64}$/.test(Prefix))
     refuse("Prefix", `${show(Prefix)}: expected a snapshot's id`);
@@ -203,14 +204,13 @@ export const listSnapshots: ClusterAction = (document) => {
     const until = UntilMs !== undefined && { untilMs: UntilMs };
     const order = { action: "list", access, prefix: Prefix, ...accepted, ...until } as const;
     const report = views.read(BACKUPS_VIEW)?.list(id, { nodeId: node.id, order });
-    if (report === undefined) return { answer: { Query: id } satisfies SnapshotList };
+    if (report === undefined) return { answer: { Query: id } };
     const home = tx.get("volumeHome", name);
     // A manager that runs no tasks may lack restic, or the folder of the backups.
     const isStandIn = Node === undefined && node.id !== home?.nodeId && !report.snapshots?.length;
     const hint = isStandIn ? ". With --node, another node reads the repository" : "";
     const message = `${hostnameOf(node)}: ${report.message}${hint}`;
-    if (report.state === "failed")
-      return { answer: { Query: id, Error: message } satisfies SnapshotList };
+    if (report.state === "failed") return { answer: { Query: id, Error: message } };
     const Snapshots = (report.snapshots ?? []).map(({ id: ID, takenMs, bytes, series, how }) => ({
       ID,
       Time: new Date(takenMs).toISOString(),
@@ -223,8 +223,6 @@ export const listSnapshots: ClusterAction = (document) => {
     const drops = report.drops ?? [];
     const dropped = drops.length > 0 && { Drops: drops.map(reportDrop) };
     const dump = reliesOnDump(askedFor(tx, tx.all("service")).get(name)) && { ReliesOnDump: true };
-    return {
-      answer: { Query: id, Snapshots, ...dropped, ...dump, ...warning } satisfies SnapshotList,
-    };
+    return { answer: { Query: id, Snapshots, ...dropped, ...dump, ...warning } };
   };
 };

@@ -15,9 +15,9 @@ import { conform, object, refuse, show, string } from "../../../shared/util/docu
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import { askLeader } from "../../api/ask-leader.ts";
-import type { Handler } from "../../api/route.ts";
+import type { HandlerOf } from "../../api/route.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import { homeNamed, readerOf, SECRETS, secretsOf } from "./request.ts";
 
@@ -32,7 +32,7 @@ interface Extraction {
   readonly order: ExtractOrder;
 }
 
-export const planExtraction: ClusterAction = (document) => {
+export const planExtraction: AnsweringAction<Extraction> = (document) => {
   const { Name, ID = "", Path = "", Node, Secrets } = conform(document, EXTRACT, "");
   if (!isSnapshotId(ID)) refuse("ID", `${show(ID)}: expected a snapshot's whole id`);
   const names = namesIn(Path);
@@ -42,16 +42,21 @@ export const planExtraction: ClusterAction = (document) => {
     const node = readerOf(tx, name, Node);
     const hostname = hostnameOf(node);
     const order = { access, snapshot: ID, names };
-    return { answer: { nodeId: node.id, hostname, order } satisfies Extraction };
+    return { answer: { nodeId: node.id, hostname, order } };
   };
 };
 
-export const extract: Handler = async ({ query, signal }, ports) => {
-  const [Name, ID, Path, Node] = ["name", "id", "path", "node"].map((key) => query.get(key));
+export const extract: HandlerOf<"GET /skep/v1/volumes/extract"> = async (
+  { query, signal },
+  ports,
+) => {
+  const [Name, ID, Path, Node] = (["name", "id", "path", "node"] as const).map((key) =>
+    query.get(key),
+  );
   const Secrets = Object.fromEntries(SECRET_ROLES.map((role) => [role, query.get(role)]));
   const argumentsJson = jsonBytes({ Name, ID, Path, Node, Secrets });
   const asked = { action: "plan-extraction", argumentsJson };
-  const { nodeId, hostname, order } = (await askLeader(ports, asked, signal)) as Extraction;
+  const { nodeId, hostname, order } = await askLeader<Extraction>(ports, asked, signal);
   const stream = (await ports.reachNode?.(nodeId, signal)) ?? refuse("", "a plan has no snapshots");
   signal.addEventListener("abort", () => stream.destroy(), { once: true });
   const client = new DockerClient({ address: { kind: "dial", dial: async () => stream } });

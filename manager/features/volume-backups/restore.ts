@@ -1,5 +1,6 @@
 /** Begins a restore, which is a move whose data come from snapshots (../volume-moves). */
 
+import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MoveSnapshot, Service } from "../../../shared/domain/objects.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
@@ -19,7 +20,7 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
@@ -31,11 +32,9 @@ import { findJob } from "./jobs.ts";
 import { homeNamed, SECRETS, secretsOf } from "./request.ts";
 
 const RESTORE = object({
-  /** The fields beside `Name` and `From` are those of a row of the list of snapshots. */
   Volumes: list(
     object({
       Name: string,
-      /** The volume whose snapshot it is, if that is another one. */
       From: string,
       ID: string,
       Time: string,
@@ -50,7 +49,7 @@ const RESTORE = object({
 });
 const MAX_VOLUMES = 100;
 
-export const restoreVolumes: ClusterAction = (document) => {
+export const restoreVolumes: AnsweringAction<MoveReport> = (document) => {
   const { Volumes = [], Node, Secrets, HomeIsOff, DryRun = false } = conform(document, RESTORE, "");
   if (Volumes.length === 0 || Volumes.length > MAX_VOLUMES) {
     refuse("Volumes", `expected 1 to ${MAX_VOLUMES} volumes, each with a snapshot`);

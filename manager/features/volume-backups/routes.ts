@@ -2,10 +2,10 @@
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { EXTRACT_PATH } from "../../../shared/features/volume-backups/extract.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
-import { type Handler, json, type Route } from "../../api/route.ts";
+import { type HandlerOf, json, type Route } from "../../api/route.ts";
 import { extract } from "./extract-driver.ts";
 
-const followBackup: Handler = async ({ query, signal }, ports) => {
+const followBackup: HandlerOf<"GET /skep/v1/volumes/backup"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Name: query.get("name"), Run: query.get("run") });
   return json(await askLeader(ports, { action: "follow-backup", argumentsJson }, signal));
 };

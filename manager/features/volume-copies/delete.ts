@@ -16,7 +16,7 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import type { ErrorReason } from "../../../shared/util/error-reason.ts";
-import type { ClusterAction, ClusterActionContext } from "../../api/action.ts";
+import type { AnsweringAction, ClusterActionContext } from "../../api/action.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { awaitsSetAside, copiesOf, newCopy, shortCopyId } from "../../volumes/copies.ts";
@@ -59,7 +59,7 @@ function requireNoTask(view: VolumeView, copy: VolumeCopy): void {
     );
 }
 
-function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[]): object {
+function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[]): DeletionReport {
   for (const copy of copies) {
     requireAtRest(view, copy);
     requireNoTask(view, copy);
@@ -73,10 +73,10 @@ function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[]): obj
     Node: hostname,
     Name: name,
   }));
-  return { Copies } satisfies DeletionReport;
+  return { Copies };
 }
 
-export const discardOldCopies: ClusterAction =
+export const discardOldCopies: AnsweringAction<DeletionReport> =
   () =>
   (tx, _now, { subject }) => {
     const view = VolumeView.of(tx);
@@ -86,7 +86,7 @@ export const discardOldCopies: ClusterAction =
     return refuse("", `${message}; \`skep volume ls\` lists them`, "NOT_FOUND");
   };
 
-export const discardCopies: ClusterAction = (document) => {
+export const discardCopies: AnsweringAction<DeletionReport> = (document) => {
   const { Copies = [] } = conform(document, DISCARD, "");
   if (Copies.length === 0) refuse("Copies", "expected the id of a copy");
   return (tx, _now, { subject }) => {
@@ -97,7 +97,7 @@ export const discardCopies: ClusterAction = (document) => {
   };
 };
 
-export const removeVolume: ClusterAction = (document) => {
+export const removeVolume: AnsweringAction<DeletionReport> = (document) => {
   const { Node, DryRun = false } = conform(document, REMOVE, "");
   return (tx, _now, context) => {
     const { subject: name } = context;
@@ -112,7 +112,7 @@ export const removeVolume: ClusterAction = (document) => {
     if (view.backups.get(name)?.run !== undefined)
       blocked(`a backup of ${name} is under way; \`skep volume backup --cancel ${name}\` ends it`);
     const copy = copyToRemove(tx, view, Node, context);
-    const write = (): object => {
+    const write = (): DeletionReport => {
       if (tx.get("volumeCopy", copy.id) === undefined) tx.create("volumeCopy", copy);
       return doom(tx, view, [tx.get("volumeCopy", copy.id) as VolumeCopy]);
     };

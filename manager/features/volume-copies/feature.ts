@@ -2,14 +2,14 @@
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { type Handler, json, type Route } from "../../api/route.ts";
+import { type HandlerOf, json, type Route } from "../../api/route.ts";
 import { VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { CopiesLoop } from "./copies-loop.ts";
 import { discardCopies, discardOldCopies, removeVolume } from "./delete.ts";
 import { showDeletion, surveyCopies } from "./report.ts";
 import { useCopies } from "./use.ts";
 
-const listCopies: Handler = async ({ query, signal }, ports) => {
+const listCopies: HandlerOf<"GET /skep/v1/volume-copies"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Refresh: ["1", "true"].includes(query.get("refresh") ?? "") });
   const subject = query.get("volume") ?? "";
   return json(await askLeader(ports, { action: "survey-copies", subject, argumentsJson }, signal));

@@ -13,7 +13,7 @@ import type {
   DeletionProgress,
 } from "../../../shared/features/volume-copies/copy-report.ts";
 import { boolean, conform, object } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import { copiesOf, isHomesCopy } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, engineOf, isAt, isReachable } from "../../volumes/home.ts";
@@ -111,7 +111,7 @@ function faultOfHome(
 }
 
 /** The subject is a volume's name, or empty for all volumes that have a record. */
-export const surveyCopies: ClusterAction = (document) => {
+export const surveyCopies: AnsweringAction<CopySurvey> = (document) => {
   const { Refresh = false } = conform(document, SURVEY, "");
   return (tx, _now, { subject, views }) => {
     const copies = views.read(COPIES_VIEW);
@@ -129,23 +129,19 @@ export const surveyCopies: ClusterAction = (document) => {
             ...faultOfHome(view, copies, Name),
           },
     );
-    return { answer: { IsDone: !copies?.isRefreshing(only), Volumes } satisfies CopySurvey };
+    return { answer: { IsDone: !copies?.isRefreshing(only), Volumes } };
   };
 };
 
 /** The subject is a copy's id. Once the record is gone, or has no fate any more, the node has answered. */
-export const showDeletion: ClusterAction =
+export const showDeletion: AnsweringAction<DeletionProgress> =
   () =>
   (tx, _now, { subject, views }) => {
     const error = views.read(COPIES_VIEW)?.failureOf(subject);
     const copy = tx.get("volumeCopy", subject);
     if (copy?.fate !== undefined && !isReachable(tx.get("node", copy.nodeId)))
-      return { answer: { IsDone: true, IsDeferred: true } satisfies DeletionProgress };
+      return { answer: { IsDone: true, IsDeferred: true } };
     const isPending = copy?.fate !== undefined && (error === undefined || copy.role === "other");
     const failure = copy === undefined ? error : (error ?? "the managers' log says why");
-    return {
-      answer: isPending
-        ? { IsDone: false }
-        : ({ IsDone: true, Error: failure } satisfies DeletionProgress),
-    };
+    return { answer: isPending ? { IsDone: false } : { IsDone: true, Error: failure } };
   };

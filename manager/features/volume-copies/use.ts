@@ -5,7 +5,7 @@ import type { MovedVolume, Node, VolumeCopy } from "../../../shared/domain/objec
 import { meansFolder, shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { UseReport } from "../../../shared/features/volume-copies/copy-report.ts";
 import { conform, list, object, refuse, show, string } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction } from "../../api/action.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { awaitsSetAside, copiesOf, isHomesCopy, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
@@ -24,7 +24,7 @@ const MAX_VOLUMES = 100;
 
 type Choice = Required<Pick<MovedVolume, "copy" | "bytes">>;
 
-export const useCopies: ClusterAction = (document) => {
+export const useCopies: AnsweringAction<UseReport> = (document) => {
   const { Names: all = [], Node = "", Copies = [] } = conform(document, USE, "");
   const Names = all.filter((name) => !meansFolder(name));
   if (all.length === 0 || all.length > MAX_VOLUMES || new Set(all).size < all.length)
@@ -57,7 +57,7 @@ export const useCopies: ClusterAction = (document) => {
       else given.set(name, choiceOf(name, choice));
     }
     const [name] = given.keys();
-    if (name === undefined) return { answer: report satisfies UseReport };
+    if (name === undefined) return { answer: report };
     if (new Set([...given.keys()].map((one) => currentHome(view, one)?.nodeId ?? "")).size > 1)
       refuse(
         "",
@@ -66,7 +66,7 @@ export const useCopies: ClusterAction = (document) => {
     const move = beginMove(tx, { name, target, cause: "use", given }, context);
     const isSilent = view.nodeOf(move.sourceId)?.status.state === "down";
     const Move = reportMove(VolumeView.of(tx), move);
-    return { answer: { ...report, Move, IsHomeDown: isSilent } satisfies UseReport };
+    return { answer: { ...report, Move, IsHomeDown: isSilent } };
   };
 };
 

@@ -1,8 +1,9 @@
 /** What the leader does for the routes of moves. */
 
+import type { MoveReport, SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
-import type { ClusterAction } from "../../api/action.ts";
+import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasOtherData } from "../../volumes/copies.ts";
@@ -15,10 +16,9 @@ import { canGiveUp, givenUp } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
 import { writeFailure } from "./writes.ts";
 
-/** With `AnyNode` instead of `Node`, the best node for the volume's services is taken. */
 const MOVE = object({ Name: string, Node: string, AnyNode: boolean, DryRun: boolean });
 
-const move: ClusterAction = (document) => {
+const move: AnsweringAction<MoveReport> = (document) => {
   const { Name = "", Node = "", AnyNode = false, DryRun = false } = conform(document, MOVE, "");
   if (Name === "") refuse("Name", "expected the name of a volume");
   if (Node === "" && !AnyNode) refuse("Node", "expected the name or the id of a node");
@@ -45,18 +45,18 @@ function lookUpMove(tx: ReadTx, subject: string): VolumeMove {
   return refuse("", `${message}; \`skep volume moves\` lists them`, "NOT_FOUND");
 }
 
-const showMoves: ClusterAction =
+const showMoves: AnsweringAction<MoveReport | readonly MoveReport[]> =
   () =>
   (tx, _now, { subject, views }) => {
     const moves = views.read(MOVES);
     const view = VolumeView.of(tx);
-    const report = (one: VolumeMove): object => reportMove(view, one, moves?.progressOf(one));
+    const report = (one: VolumeMove): MoveReport => reportMove(view, one, moves?.progressOf(one));
     if (subject !== "") return { answer: report(lookUpMove(tx, subject)) };
     const all = [...tx.all("volumeMove")].filter(({ isDryRun }) => !isDryRun);
     return { answer: all.sort((a, b) => a.meta.createdMs - b.meta.createdMs).map(report) };
   };
 
-const cancel: ClusterAction =
+const cancel: AnsweringAction<MoveReport> =
   () =>
   (tx, now, { subject }) => {
     const found = lookUpMove(tx, subject);
@@ -72,7 +72,7 @@ const cancel: ClusterAction =
     return { answer: reportMove(view, cancelled) };
   };
 
-const measure: ClusterAction =
+const measure: AnsweringAction<SizeReport> =
   () =>
   (tx, _now, { subject, views }) => ({ answer: views.read(MOVES)?.sizeOf(tx, subject) ?? {} });
 

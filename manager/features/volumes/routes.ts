@@ -1,12 +1,11 @@
 /** The routes that list and forget the homes of local volumes, and get and set their policy. */
-import type { VolumePolicy } from "../../../shared/domain/api/volume-report.ts";
 import { acting } from "../../api/ask-leader.ts";
-import { type Handler, json, type Route, read } from "../../api/route.ts";
+import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { clusterWaits } from "../../volumes/policy.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { reportVolumes } from "./report.ts";
 
-const listVolumes: Handler = (request, ports) =>
+const listVolumes: HandlerOf<"GET /skep/v1/volumes"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const view = VolumeView.of(tx);
     const service = request.query.get("service");
@@ -14,10 +13,8 @@ const listVolumes: Handler = (request, ports) =>
     return json(rows.filter(({ Services }) => service === null || Services.includes(service)));
   });
 
-const getPolicy: Handler = (request, ports) =>
-  read(ports, request.signal, (tx) =>
-    json({ Policy: clusterWaits(tx) ? "home" : "anywhere" } satisfies VolumePolicy),
-  );
+const getPolicy: HandlerOf<"GET /skep/v1/volumes/policy"> = (request, ports) =>
+  read(ports, request.signal, (tx) => json({ Policy: clusterWaits(tx) ? "home" : "anywhere" }));
 
 export const VOLUME_ROUTES: readonly Route[] = [
   {

@@ -154,7 +154,7 @@ export interface StackResult {
   /** The leader's time at a deploy. Its clock also gives tasks their `UpdatedAt`. Absent before 0.4.0. */
   readonly DeployedAt?: string;
   /** Only for a `Check`: the git repository that has last deployed the stack, or left its volumes. */
-  readonly Repository?: GitRepository;
+  readonly Repository?: GitRepository | undefined;
   readonly Changes: readonly StackChange[];
   /** What a wait must find running, by the service's id. Only for `Began` or `WithSpecs`. */
   readonly Specs?: Readonly<Record<string, ServiceSpec>>;

@@ -73,9 +73,7 @@ async function drill(context: CliContext, options: DrillOptions): Promise<void> 
   if (Timezone !== undefined && Schedule === undefined)
     throw new CliError(EXIT.usage, "--timezone needs --schedule");
   const body = { Node, Scratch, Schedule, Timezone, Cancel };
-  let status = await context
-    .api()
-    .call<DrillStatus>(DRILL_PATH, options.last ? {} : { method: "POST", body });
+  let status = await context.api().call(DRILL_PATH, options.last ? {} : { method: "POST", body });
   const isSetting = Schedule !== undefined || Cancel === true;
   if (!isSetting && !options.last) status = await follow(context, status);
   const last = isSetting ? undefined : status.Last;

@@ -5,7 +5,6 @@ import type { Command } from "commander";
 import { shownName } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   MissingVolume,
-  Replacement,
   Survey,
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import type { SecretTexts } from "../../../../shared/features/volume-backups/repository.ts";
@@ -175,7 +174,7 @@ export async function recover(
   options: RecoverOptions,
 ): Promise<(() => void) | undefined> {
   const { dryRun: DryRun } = options;
-  let survey = await callRecovery<Survey>(context, "survey", { Sheet, Snapshot, Take, DryRun });
+  let survey = await callRecovery(context, "survey", { Sheet, Snapshot, Take, DryRun });
   checkVolumeNames(context, survey, [...Object.keys(Take), ...(options.start ?? [])]);
   checkChoices(survey, options);
   const agreed = planNodes(survey.Nodes, options);
@@ -215,7 +214,7 @@ export async function recover(
     context.write("Restored the state: this machine is the cluster's only manager.\n");
     await warnOfRestoredLogins(context);
     if (survey.HasAutolock) say(context, `${UNLOCK_KEY_NOTE}\n`);
-    survey = await callRecovery<Survey>(context, "survey", { Take });
+    survey = await callRecovery(context, "survey", { Take });
   }
   return takeOver(context, survey, agreed, options);
 }
@@ -235,7 +234,7 @@ async function takeOver(
   const alive = agreed.awaited.map(({ ID }) => ID);
   const nodes = planNodes(survey.Nodes, { ...choices, alive });
   const Node = survey.Self?.ID ?? "";
-  const { Labels } = await callRecovery<Replacement>(context, "nodes", {
+  const { Labels } = await callRecovery(context, "nodes", {
     Node,
     Lost: nodes.losing.map(({ ID }) => ID),
     // A node that is awaited may have what a lost one had, and meet its constraints.

@@ -1,12 +1,14 @@
 /** Brings the volumes and folders back, one after the other. One that fails keeps no other away. */
+import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
+import type { FinishedRecovery } from "../../../../shared/contract/cluster-state.ts";
+import type { AnswerAt } from "../../../connection/api-client.ts";
+import type { BodyOf } from "../../../../shared/contract/lookup.ts";
 import { titleOf } from "../../../../shared/domain/volumes/folders.ts";
-import type { PathReport } from "../../../../shared/domain/volumes/path-report.ts";
 import {
   type MissingVolume,
   RECOVERY_PATH,
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
-import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { EXIT, RefusalError } from "../../../base/exit.ts";
@@ -16,14 +18,22 @@ import { MOVES_PATH } from "../../volume-moves/follow-move.ts";
 import { sourceOf, twinOf, type VolumeStep } from "./plan.ts";
 import { choiceText, dumpText, type Waiting } from "./words.ts";
 
+type RecoveryCall = "survey" | "state" | "folder" | "nodes" | "volume";
+type RecoveryRoute<Call extends RecoveryCall = RecoveryCall> = `POST /skep/v1/recovery/${Call}`;
+
 /** A restore takes as long as its data need. skepd ends one that makes no progress. */
-export function callRecovery<Answer>(
+export function callRecovery<Call extends RecoveryCall>(
   context: CliContext,
-  call: string,
-  body: object,
-): Promise<Answer> {
+  call: Call,
+  body: BodyOf<RecoveryRoute<Call>>,
+): Promise<AnswerAt<"POST", `/skep/v1/recovery/${Call}`>>;
+export function callRecovery(
+  context: CliContext,
+  call: RecoveryCall,
+  body: BodyOf<RecoveryRoute>,
+): Promise<unknown> {
   const options = { method: "POST", body, signal: context.signal, timeoutMs: 0 } as const;
-  return context.api().call<Answer>(`${RECOVERY_PATH}/${call}`, options);
+  return context.api().call(`${RECOVERY_PATH}/${call}`, options);
 }
 
 export interface VolumesJob {
@@ -86,11 +96,12 @@ async function prepare(
     return `it is inside ${titleOf(step.inside)}, which is not back`;
   if (step.kind === "folder" && sourceOf(step, job.steps) === undefined) {
     context.note(`${escapedLine(`Restoring ${titleOf(Name)}`)}\n`);
-    await callRecovery(context, "folder", { Name, Snapshot: Snapshot?.ID, Without: step.without });
+    const body = { Name, Snapshot: Snapshot?.ID ?? "", Without: step.without };
+    await callRecovery(context, "folder", body);
   }
   if (step.kind !== "part" && step.kind !== "read-only") return undefined;
   // A backup has an empty folder where another disk was mounted.
-  const { HasContent } = await context.api().call<PathReport>("/skep/v1/path", { query: { path } });
+  const { HasContent } = await context.api().call("/skep/v1/path", { query: { path } });
   if (HasContent) return undefined;
   return step.kind === "part"
     ? `it has no backup, and that of ${titleOf(step.inside)} has no files there`
@@ -108,7 +119,7 @@ async function take(
   const Start = job.mayStart(volume);
   const From = sourceOf(step, job.steps);
   const FromHow = job.steps.find((one) => one.volume.Name === From)?.volume.Snapshot?.How;
-  const tell = <Answer>(): Promise<Answer> =>
+  const tell = (): Promise<MoveReport | FinishedRecovery> =>
     callRecovery(context, "volume", {
       Node: job.node,
       Name,
@@ -122,9 +133,13 @@ async function take(
   // An earlier run may have begun the restore without the word to start.
   let isHeld = Dump !== undefined && Snapshot !== undefined && (!Start || Move !== undefined);
   if (kind === "restore") {
-    const error = await follow(context, volume, Move ?? (await tell<MoveReport>()).ID);
+    const begun = Move === undefined ? await tell() : { ID: Move };
+    const error = "ID" in begun ? await follow(context, volume, begun.ID) : undefined;
     if (error !== undefined) return error;
-  } else isHeld = (await tell<{ readonly IsHeld?: boolean }>()).IsHeld === true;
+  } else {
+    const answer = await tell();
+    isHeld = "IsHeld" in answer && answer.IsHeld === true;
+  }
   context.write(`${escapedLine(doneText(step, twinOf(step, job.steps)))}\n`);
   return isHeld ? dumpText(volume) : undefined;
 }
@@ -140,7 +155,7 @@ async function follow(
   const { signal } = context;
   try {
     const last = await pollPatiently(context, hint, {
-      ask: () => context.api().call<MoveReport>(`${MOVES_PATH}/${id}`, { signal }),
+      ask: () => context.api().call(`${MOVES_PATH}/${id}`, { signal }),
       until: (move) =>
         move.Error !== undefined || ["starting", "keeping", "discarding"].includes(move.Step),
       meanwhile: (move) => {

@@ -1,5 +1,4 @@
 /** `skep node reboot --cancel` gives up an unfinished run. It needs no ssh to the machines. */
-import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { queuedRebootOf, withoutReboot } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { getNode, updateNode } from "../../../api/node-calls.ts";
@@ -10,7 +9,7 @@ import { nameOf } from "../nodes.ts";
 export async function cancelReboot(context: CliContext, names: readonly string[]): Promise<void> {
   const nodes =
     names.length === 0
-      ? await context.api().call<readonly ApiNode[]>("/nodes")
+      ? await context.api().call("/nodes")
       : await Promise.all(names.map((name) => getNode(context, name)));
   const taken = nodes.filter(({ Spec }) => queuedRebootOf(Spec) !== undefined);
   if (taken.length === 0) context.write("Nothing to change. No reboot is unfinished.\n");

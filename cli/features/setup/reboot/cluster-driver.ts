@@ -3,8 +3,7 @@
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { atStep, type Reboot } from "../../../../shared/domain/nodes/node-reboot.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
-import { INDISPENSABLE_PATH, type Indispensable } from "../../../../shared/features/plan/loss.ts";
-import type { AddressesReport } from "../../../../shared/features/sites/floating/address-report.ts";
+import { INDISPENSABLE_PATH } from "../../../../shared/features/plan/loss.ts";
 import { updateNode } from "../../../api/node-calls.ts";
 import { asCliError, EXIT } from "../../../base/exit.ts";
 import { inPlan } from "../rehearsal-driver.ts";
@@ -15,9 +14,9 @@ export class RebootManagers extends Managers {
   async facts(): Promise<Facts> {
     const { signal } = this.context;
     const rest = await this.ask(async (api) => ({
-      volumes: await get<Facts["volumes"]>(api, "/skep/v1/volumes", signal),
-      addresses: (await get<AddressesReport>(api, "/skep/v1/http/addresses", signal)).Addresses,
-      backsUp: await get<{ IsRunning: boolean }>(api, "/skep/v1/backup/schedule", signal).then(
+      volumes: await get(api, "/skep/v1/volumes", signal),
+      addresses: (await get(api, "/skep/v1/http/addresses", signal)).Addresses,
+      backsUp: await get(api, "/skep/v1/backup/schedule", signal).then(
         ({ IsRunning }) => IsRunning,
         (error: unknown) => asCliError(error)?.exitCode !== EXIT.notFound && Promise.reject(error),
       ),
@@ -34,7 +33,7 @@ export class RebootManagers extends Managers {
       ),
     );
     const { soleImages } = await this.ask((api) =>
-      get<Indispensable>(api, INDISPENSABLE_PATH, this.context.signal),
+      get(api, INDISPENSABLE_PATH, this.context.signal),
     );
     return forecastOf(facts, node, services, soleImages);
   }

@@ -72,7 +72,7 @@ async function carryOut(
   const pending = new Set(machines.keys());
   const nodes = inRebootOrder(cluster, pending);
   const { UnlockKey: key } = await managers.ask((api) =>
-    get<{ UnlockKey: string }>(api, "/swarm/unlockkey", context.signal),
+    get(api, "/swarm/unlockkey", context.signal),
   );
   const { unlockKeyFile: file } = options;
   const given = file && (await readPassword(file, "--unlock-key-file: expected a key")).trim();

@@ -119,7 +119,7 @@ async function findOld(
   name: string,
   login: string | undefined,
 ): Promise<ApiNode | undefined> {
-  const nodes = await context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal });
+  const nodes = await context.api().call("/nodes", { signal: context.signal });
   const logins = knownLogins(process.env);
   const member = nodes.find((node) => logins.get(node.ID) === login && isReady(node));
   const isGone = (error: unknown): undefined => {

@@ -1,7 +1,6 @@
 /** Reads the sources of a lost node's volumes, and brings the volumes back from them. */
 
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
-import type { UseReport } from "../../../../shared/features/volume-copies/copy-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { surveyCopies } from "../../../api/survey.ts";
@@ -141,23 +140,24 @@ async function takeStep(
       `the ${titleOf(step.volume)} would lose more than the plan said`,
     );
   }
-  const post = <Answer>(action: string, body: object): Promise<Answer> =>
-    context.api().call(`${VOLUMES}/${action}`, { method: "POST", body });
   const used = group.find((step) => step.kind === "use");
   const restored = group.filter((step) => step.kind === "restore");
   if (used !== undefined) {
     const { NodeID: Node, Copy } = used.copy;
     const body = { Names: [used.volume.Name], Node, Copies: Copy === undefined ? [] : [Copy] };
-    const { Move } = await post<UseReport>("use", body);
+    const { Move } = await context.api().call(`${VOLUMES}/use`, { method: "POST", body });
     if (Move === undefined)
       throw new CliError(EXIT.failed, `the copy on ${used.copy.Node} is gone`);
     await followToSwitch(context, Move);
   } else if (restored.length > 0) {
     const Volumes = restored.map(({ volume, snapshot }) => ({ ...snapshot, Name: volume.Name }));
     const Node = anchorOf(facts, group)?.NodeID ?? successorId;
-    await followToSwitch(context, await post("restore", { Volumes, Node, HomeIsOff: true }));
+    const body = { Volumes, Node, HomeIsOff: true };
+    const move = await context.api().call(`${VOLUMES}/restore`, { method: "POST", body });
+    await followToSwitch(context, move);
   } else {
-    await post("forget", { Names: group.flatMap(({ volume }) => volume.Homes ?? volume.Name) });
+    const body = { Names: group.flatMap(({ volume }) => volume.Homes ?? volume.Name) };
+    await context.api().call(`${VOLUMES}/forget`, { method: "POST", body });
     for (const { kind, volume } of group) {
       const how = kind === "refill" ? ", and the other replicas fill it" : "";
       context.write(`${escapedLine(`The ${titleOf(volume)} starts empty${how}`)}.\n`);
@@ -171,7 +171,7 @@ async function followToSwitch(context: CliContext, { ID }: MoveReport): Promise<
   const progress = new MoveProgress();
   const { signal } = context;
   const move = await pollPatiently(context, AGAIN, {
-    ask: () => context.api().call<MoveReport>(`${MOVES_PATH}/${ID}`, { signal }),
+    ask: () => context.api().call(`${MOVES_PATH}/${ID}`, { signal }),
     until: ({ Step, Error: error }) =>
       error !== undefined || ["starting", "keeping", "discarding"].includes(Step),
     meanwhile: (now) => show(now.Step, progress.lineOf(now, context.now())),

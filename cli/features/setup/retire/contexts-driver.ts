@@ -68,7 +68,7 @@ async function findManager(
   retiredId: string,
   successorId: string | undefined,
 ): Promise<{ readonly login: string; readonly api: ApiClient } | undefined> {
-  const nodes = await context.api().call<ApiNode[]>("/nodes", { signal: context.signal });
+  const nodes = await context.api().call("/nodes", { signal: context.signal });
   const logins = readKnownClusters(process.env).machines;
   const managers = nodes
     .filter((node) => isManager(node) && isReady(node))

@@ -1,15 +1,10 @@
 /** Asks the managers and the node what `skep node retire` must know. It changes nothing. */
 
-import type {
-  ApiInfo,
-  ApiMount,
-  ApiNode,
-  ApiService,
-  ApiTask,
-  ApiVolume,
-} from "../../../../shared/domain/api/api-types.ts";
-import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
-import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
+import type { Prefix } from "../../../api/node-calls.ts";
+import type { EnginePath } from "../../../../shared/contract/docker.ts";
+import type { AnswerAt } from "../../../connection/api-client.ts";
+import type { KnownPath } from "../../../../shared/contract/lookup.ts";
+import type { ApiMount, ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
@@ -44,15 +39,15 @@ interface EngineImage {
 }
 
 export async function readCluster(context: CliContext, nodeId: string): Promise<ClusterFacts> {
-  const get = <Answer>(path: string): Promise<Answer> =>
-    context.api().call(path, { signal: context.signal });
+  const get = <Path extends string>(path: KnownPath<"GET", Path>): Promise<AnswerAt<"GET", Path>> =>
+    context.api().call<Path>(path, { signal: context.signal });
   const [nodes, info, services, tasks, volumes, http] = await Promise.all([
-    get<ApiNode[]>("/nodes"),
-    get<ApiInfo>("/info"),
-    get<ApiService[]>("/services"),
-    get<ApiTask[]>("/tasks"),
-    get<VolumeReport[]>("/skep/v1/volumes"),
-    get<HttpReport>("/skep/v1/http"),
+    get("/nodes"),
+    get("/info"),
+    get("/services"),
+    get("/tasks"),
+    get("/skep/v1/volumes"),
+    get("/skep/v1/http"),
   ]);
   const node = nodes.find(({ ID }) => ID === nodeId);
   if (node === undefined) throw new CliError(EXIT.notFound, `node ${nodeId} was removed meanwhile`);
@@ -70,7 +65,7 @@ export async function readHoldings(context: CliContext, facts: ClusterFacts): Pr
     mounts: await readMounts(context, facts),
     builtImages: await readBuiltImages(context, facts),
     repositories: await readRepositories(context, ID),
-    keptImages: await context.api().call<string[]>(`/skep/v1/images/missing?node=${ID}`),
+    keptImages: await context.api().call(`/skep/v1/images/missing?node=${ID}`),
   };
 }
 
@@ -79,7 +74,7 @@ export async function readRepositories(
   { api }: CliContext,
   nodeId: string,
 ): Promise<readonly FolderRepository[]> {
-  const all = await api().call<FolderRepository[]>("/skep/v1/volumes/backup/folders");
+  const all = await api().call("/skep/v1/volumes/backup/folders");
   return all.filter(({ NodeID }) => NodeID === nodeId);
 }
 
@@ -87,7 +82,7 @@ export async function readRepositories(
 async function askEngine<Answer>(
   context: CliContext,
   nodeId: string,
-  path: string,
+  path: EnginePath,
 ): Promise<Answer | undefined> {
   try {
     return await engineOfNode(context.api(), nodeId).call<Answer>(path, { signal: context.signal });
@@ -176,7 +171,7 @@ export function rehearse(
   const caller = { ...context, cancel: context.signal };
   return inPlan(context.api(), context.signal, async (prefix) => {
     const moved = await rehearseMoves(context, facts, prefix, successorId);
-    for (const Availability of wasDrained ? ["active", "drain"] : ["drain"]) {
+    for (const Availability of wasDrained ? (["active", "drain"] as const) : (["drain"] as const)) {
       await updateNode(caller, facts.node.ID, (spec) => ({ ...spec, Availability }), prefix);
     }
     return moved;
@@ -186,7 +181,7 @@ export function rehearse(
 async function rehearseMoves(
   { api, signal }: CliContext,
   facts: ClusterFacts,
-  prefix: string,
+  prefix: Prefix,
   successorId: string | undefined,
 ): Promise<Pick<Rehearsal, "moves" | "refusals">> {
   const moves: MoveReport[] = [];

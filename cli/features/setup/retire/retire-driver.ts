@@ -179,7 +179,7 @@ async function move(
   planned: MoveReport,
   DryRun: boolean,
 ): Promise<MoveReport> {
-  const body = { Name: planned.Volumes[0], Node: planned.ToID, DryRun };
+  const body = { Name: planned.Volumes[0] ?? "", Node: planned.ToID, DryRun };
   const { signal } = context;
   signal.throwIfAborted();
   return followMove(context, await context.api().call(MOVES_PATH, { method: "POST", body }));

@@ -1,9 +1,8 @@
 /** Asks a machine for its facts, and a manager for those of its cluster. */
 import { lookup } from "node:dns/promises";
-import type { ApiNode, ApiSwarm } from "../../../../shared/domain/api/api-types.ts";
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import { isEncrypted } from "../../../../shared/domain/network/encrypted.ts";
-import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { BRIEF, runProgram } from "../../../../shared/node/programs/run.ts";
 import { bareHost } from "../../../../shared/util/host-port.ts";
 import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
@@ -49,10 +48,10 @@ async function outsideAddress({ destination }: MachineAddress): Promise<string> 
 export async function readCluster(api: ApiClient, signal: AbortSignal): Promise<ClusterFacts> {
   const query = { filters: filtersQuery(["scope=swarm"]) };
   const [swarm, nodes, networks, services] = await Promise.all([
-    api.call<ApiSwarm>("/swarm", { signal }),
-    api.call<readonly ApiNode[]>("/nodes", { signal }),
-    api.call<readonly NetworkSpec[]>("/networks", { query, signal }),
-    api.call<readonly unknown[]>("/services", { signal }),
+    api.call("/swarm", { signal }),
+    api.call("/nodes", { signal }),
+    api.call("/networks", { query, signal }),
+    api.call("/services", { signal }),
   ]);
   return {
     nodes: nodes.map(clusterNode),

@@ -1,13 +1,8 @@
 /** Reads the cluster from whichever manager answers, because each one restarts in turn. */
 
-import type {
-  ApiNode,
-  ApiService,
-  ApiTask,
-  SwarmInfo,
-} from "../../../../shared/domain/api/api-types.ts";
-import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
-import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
+import type { AnswerAt } from "../../../connection/api-client.ts";
+import type { KnownPath } from "../../../../shared/contract/lookup.ts";
+import type { SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
 import { verdictsOf } from "../../../api/api-verdict.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
@@ -20,12 +15,16 @@ const RETRY_MS = 1_000;
 /** A manager that restarts is back by then. */
 const PATIENCE_MS = 30_000;
 
-export function get<Answer>(api: ApiClient, path: string, signal: AbortSignal): Promise<Answer> {
-  return api.call(path, { signal, timeoutMs: ANSWER_MS });
+export function get<Path extends string>(
+  api: ApiClient,
+  path: KnownPath<"GET", Path>,
+  signal: AbortSignal,
+): Promise<AnswerAt<"GET", Path>> {
+  return api.call<Path>(path, { signal, timeoutMs: ANSWER_MS });
 }
 
 export async function readInfo(api: ApiClient, signal: AbortSignal): Promise<Partial<SwarmInfo>> {
-  return (await get<{ Swarm?: Partial<SwarmInfo> } | null>(api, "/info", signal))?.Swarm ?? {};
+  return (await get(api, "/info", signal))?.Swarm ?? {};
 }
 
 /** Runs `ask` again for a while if nobody answers. */
@@ -75,10 +74,10 @@ export class Managers {
   read(): Promise<Cluster> {
     const { signal } = this.context;
     return this.ask(async (api) => {
-      const nodes = await get<ApiNode[]>(api, "/nodes", signal);
-      const services = await get<ApiService[]>(api, "/services", signal);
-      const tasks = await get<ApiTask[]>(api, "/tasks", signal);
-      const list = await get<ProblemList>(api, "/skep/v1/problems", signal);
+      const nodes = await get(api, "/nodes", signal);
+      const services = await get(api, "/services", signal);
+      const tasks = await get(api, "/tasks", signal);
+      const list = await get(api, "/skep/v1/problems", signal);
       return {
         nodes,
         services,
@@ -87,7 +86,7 @@ export class Managers {
         problems: list.problems.filter(({ kind }) => kind !== "mixed-versions"),
         isSettling: list.settling === true,
         atMs: list.atMs,
-        http: await get<HttpReport>(api, "/skep/v1/http", signal),
+        http: await get(api, "/skep/v1/http", signal),
       };
     });
   }

@@ -84,7 +84,7 @@ async function identify(context: CliContext, machine: Machine): Promise<Reached>
 async function findCluster(context: CliContext, given: readonly Reached[]): Promise<Entry> {
   const { signal } = context;
   const enter = async (api: ApiClient): Promise<Entry> => {
-    const nodes = await get<ApiNode[]>(api, "/nodes", signal);
+    const nodes = await get(api, "/nodes", signal);
     if (!given.some(({ machine }) => machine.api === api)) context.nameCluster?.();
     return { api, nodes, given, selfId: (await readInfo(api, signal)).NodeID };
   };

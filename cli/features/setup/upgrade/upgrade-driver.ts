@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
-import type { ApiNode, ApiSwarm } from "../../../../shared/domain/api/api-types.ts";
+import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -125,7 +125,7 @@ async function carryOut(
   const left = old.filter((node) => !taken.includes(node));
   if (taken.length === 0) throw leftOut(left, version);
 
-  const { Spec } = await managers.ask((api) => get<ApiSwarm>(api, "/swarm", context.signal));
+  const { Spec } = await managers.ask((api) => get(api, "/swarm", context.signal));
   const isAutolocked = Spec?.EncryptionConfig?.AutoLockManagers === true;
   const chosen = new Map([...targets].filter(([id]) => taken.some(({ ID }) => ID === id)));
   const addresses = new Map([...chosen].map(([id, { machine }]) => [id, machine.address.text]));

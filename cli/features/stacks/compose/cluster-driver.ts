@@ -1,14 +1,7 @@
 /** Asks the cluster what the conversion of a project depends on. */
 
-import type {
-  ApiInfo,
-  ApiNetwork,
-  ApiNode,
-  ApiService,
-  ApiVolume,
-} from "../../../../shared/domain/api/api-types.ts";
+import type { ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import type { FoundVolumes } from "../../../../shared/domain/api/stack.ts";
-import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import { GPU } from "../../../../shared/domain/devices/node-devices.ts";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
@@ -27,15 +20,13 @@ import { existingVolumes, unlocatedVolumes, volumeNamesOf } from "./existing-vol
 
 async function runningSpecs(context: CliContext, stack: string): Promise<readonly ServiceSpec[]> {
   const query = { filters: filtersQuery([`label=${STACK_LABEL}=${stack}`]) };
-  const services = await context
-    .api()
-    .call<readonly ApiService[]>("/services", { query, signal: context.signal });
+  const services = await context.api().call("/services", { query, signal: context.signal });
   return services.map(({ Spec }) => Spec);
 }
 
 export async function clusterFacts(context: CliContext, stack: string): Promise<ClusterFacts> {
   const [nodes, limited, running] = await Promise.all([
-    context.api().call<readonly ApiNode[]>("/nodes", { signal: context.signal }),
+    context.api().call("/nodes", { signal: context.signal }),
     isLimited(context),
     runningSpecs(context, stack),
   ]);
@@ -68,9 +59,7 @@ export async function externalNetworkRemarks(
   const used = new Set(Object.values(project.services ?? {}).flatMap(networkKeysOf));
   const external = [...used].filter((key) => project.networks?.[key]?.external === true);
   if (external.length === 0) return [];
-  const networks = await context
-    .api()
-    .call<readonly ApiNetwork[]>("/networks", { signal: context.signal });
+  const networks = await context.api().call("/networks", { signal: context.signal });
   return external.flatMap((key): readonly Remark[] => {
     const name = fullName(project, key, project.networks?.[key]);
     const found = networks.filter(({ Name }) => Name === name);
@@ -95,9 +84,9 @@ export async function findVolumes(
   const api = context.api();
   const { signal } = context;
   const [info, all, homes] = await Promise.all([
-    api.call<ApiInfo>("/info", { signal }),
-    api.call<readonly ApiService[]>("/services", { signal }),
-    api.call<readonly VolumeReport[]>("/skep/v1/volumes", { signal }),
+    api.call("/info", { signal }),
+    api.call("/services", { signal }),
+    api.call("/skep/v1/volumes", { signal }),
   ]);
   const known = new Set([
     ...homes.map(({ Name }) => Name),
@@ -105,7 +94,7 @@ export async function findVolumes(
   ]);
   if (cluster.isLimited) return { remarks: unlocatedVolumes({ project, services, known }) };
   const [node, onNode] = await Promise.all([
-    api.call<ApiNode>(`/nodes/${info.Swarm.NodeID}`, { signal }).then(nodeFrom),
+    api.call(`/nodes/${info.Swarm.NodeID}`, { signal }).then(nodeFrom),
     engineVolumes(context),
   ]);
   const { names, remarks } = existingVolumes({ project, services, node, onNode, known });

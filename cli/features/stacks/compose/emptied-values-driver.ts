@@ -1,6 +1,5 @@
 /** Has Compose read the project again, to find the values that unset variables would empty. */
 import type { StackSpec } from "../../../../shared/domain/api/stack.ts";
-import type { ConfigSpec } from "../../../../shared/domain/spec.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { listMembers } from "../../../api/stack-api.ts";
 import type { CliContext } from "../../../context/context.ts";
@@ -23,9 +22,7 @@ export async function emptiedValueDoubts(
   const { project, warnings = "" } = resolved;
   const inline = Object.values(project.configs ?? {}).filter((one) => !one.file && !one.external);
   const configs =
-    warnings !== "" && inline.length > 0
-      ? await listMembers<{ readonly Spec: ConfigSpec }>(context, "config", project.name)
-      : [];
+    warnings !== "" && inline.length > 0 ? await listMembers(context, "config", project.name) : [];
   const Services = cluster.running.filter(({ Name }) =>
     spec.Services.some((one) => one.Name === Name),
   );

@@ -122,7 +122,7 @@ async function down(
     if (deletes) throw new CliError(EXIT.usage, "--volumes: a plan can't try to delete volumes");
     return removeStack(context, stack, timeoutMs);
   }
-  const services = await listMembers<ApiService>(context, "service", stack);
+  const services = await listMembers(context, "service", stack);
   if (deletes && services.length === 0 && (project === undefined || isDoubtful))
     throw needsFile(stack);
   const kinds = ["network", "secret", "config"] as const;
@@ -154,7 +154,7 @@ async function down(
     // From here on the leader ends all tasks, even if this command is killed.
     await changeServices({ ...context, write() {} }, "stop", stop, guards);
     // The stop may have named anonymous volumes.
-    const stopped = await listMembers<ApiService>(context, "service", stack);
+    const stopped = await listMembers(context, "service", stack);
     if (countMounts(stopped) > countMounts(services)) listed = await read();
   }
   const { unseen } = await readLeft(context, members);

@@ -15,7 +15,7 @@ import {
   string,
 } from "../../../../shared/util/document.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
-import type { ClusterAction } from "../../../api/action.ts";
+import type { AnsweringAction } from "../../../api/action.ts";
 import { timestamp } from "../../../api/json.ts";
 import { lookUpNode } from "../../../api/lookup.ts";
 import { newMeta } from "../../../store/new-meta.ts";
@@ -30,7 +30,6 @@ import { driller, drillOf, nextDrillMs, orderOf } from "./plan-drill.ts";
 const REQUEST = object({
   Node: string,
   Scratch: string,
-  /** A cron expression, or `off`. Without it, a drill starts now. */
   Schedule: string,
   Timezone: string,
   Cancel: boolean,
@@ -38,7 +37,7 @@ const REQUEST = object({
 const MAX_CHANGED = 100;
 
 /** Starts a drill unless one is under way, cancels that one, or sets the schedule. */
-export const changeDrill: ClusterAction = (document) => {
+export const changeDrill: AnsweringAction<DrillStatus> = (document) => {
   const { Node, Scratch, Schedule, Timezone, Cancel } = conform(document, REQUEST, "");
   if (Scratch !== undefined && !/^\/[^\0]{0,4000}$/.test(Scratch))
     refuse("Scratch", `${show(Scratch)}: expected an absolute path`);
@@ -91,7 +90,7 @@ export const changeDrill: ClusterAction = (document) => {
   };
 };
 
-export const showDrill: ClusterAction =
+export const showDrill: AnsweringAction<DrillStatus> =
   () =>
   (tx, now, { views }) => ({ answer: statusOf(tx, views, now) });
 

@@ -1,5 +1,7 @@
 /** What the leader does for `skep recover`. Each action checks again that no node has newer data. */
 
+import type { FinishedRecovery } from "../../../../shared/contract/cluster-state.ts";
+import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { AwaitedVolume, Node } from "../../../../shared/domain/objects.ts";
 import { parseFolderName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
@@ -21,7 +23,7 @@ import {
   show,
   string,
 } from "../../../../shared/util/document.ts";
-import type { ClusterAction } from "../../../api/action.ts";
+import type { AnsweringAction } from "../../../api/action.ts";
 import { lookUpNode } from "../../../api/lookup.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
@@ -50,18 +52,15 @@ const VOLUME = object({
     How: choice(...HOWS),
   }),
   Secrets: SECRETS,
-  /** The folder whose backup has brought the files of this one. */
   From: string,
-  /** How that backup was taken. */
   FromHow: choice(...HOWS),
-  /** Lets the tasks start on files of which only the dump is reliable. */
   Start: boolean,
 });
 
 const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
 
 /** Declares the nodes in `Lost` off for good, and lets `Node` stand in for those in `Replaced`. */
-export const replaceNodes: ClusterAction = (document) => {
+export const replaceNodes: AnsweringAction<Replacement> = (document) => {
   const { Node = "", Lost = [], Replaced = [] } = conform(document, NODES, "");
   return (tx, now) => {
     for (const id of Lost) declareLost(tx, lookUpNode(tx, id), now);
@@ -72,7 +71,7 @@ export const replaceNodes: ClusterAction = (document) => {
     });
     const Labels = { ...self.spec.Labels, ...Object.fromEntries(labels) };
     if (labels.length > 0) tx.update("node", { ...self, spec: { ...self.spec, Labels } });
-    return { answer: { Labels: [...new Set(labels.map(([name]) => name))] } satisfies Replacement };
+    return { answer: { Labels: [...new Set(labels.map(([name]) => name))] } };
   };
 };
 
@@ -80,7 +79,7 @@ export const replaceNodes: ClusterAction = (document) => {
  * Begins a volume's restore on `Node`, and answers with the move. A folder must be on that node's disk
  * already, and gets it as its home.
  */
-export const recoverVolume: ClusterAction = (document) => {
+export const recoverVolume: AnsweringAction<MoveReport | FinishedRecovery> = (document) => {
   const {
     Node = "",
     Name: name = "",

@@ -4,7 +4,6 @@ import { markOf } from "../../../../../shared/domain/images/own-builds.ts";
 import {
   BUILDS_PATH,
   type BuildRequest,
-  type BuildsReport,
   type SharedBuild,
 } from "../../../../../shared/domain/images/shared-build.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../../../../api/stack-api.ts";
@@ -24,11 +23,6 @@ export interface Pin {
   readonly platforms: SharedBuild["Platforms"];
 }
 
-interface EngineInfo {
-  readonly Architecture?: string;
-  readonly DriverStatus?: readonly (readonly string[])[] | null;
-}
-
 /** From this level on, skepd removes old builds. A mark would hide them from `docker image prune`. */
 const MARKS_LEVEL = 5;
 
@@ -41,7 +35,7 @@ export function managersEngine(context: CliContext, cluster: ClusterFacts): Buil
   return {
     run: { usesEngine: true, env: process.env },
     choosePlatforms: async (listed) => {
-      const { Architecture = "", DriverStatus } = await api.call<EngineInfo>("/info");
+      const { Architecture = "", DriverStatus } = await api.call("/info");
       const nodes = architecturesOf(cluster);
       const preferred = architectureFor(imageArchitectureOf(Architecture), nodes);
       // Only the containerd image store holds an image for several platforms.
@@ -51,7 +45,7 @@ export function managersEngine(context: CliContext, cluster: ClusterFacts): Buil
     find: (name) => api.find(`/images/${name}/json`),
     ...(cluster.level >= MARKS_LEVEL && { mark }),
     ranOutOfMemory: (withinMs) =>
-      api.call<BuildsReport>(BUILDS_PATH).then(
+      api.call(BUILDS_PATH).then(
         ({ OutOfMemoryAgoMs = Number.POSITIVE_INFINITY }) => OutOfMemoryAgoMs <= withinMs,
         // The build's own error stands, also where an older skepd lacks the route.
         () => false,
@@ -82,7 +76,7 @@ export async function shareBuild(
   // The service has this build from a registry. The classic store may give a copy another digest.
   const isPushed = digest !== Id && RepoDigests?.includes(name.replace(/:[^:]+$/, `@${digest}`));
   if (isPushed && storedName === name) return stored;
-  const asked = context.api().call<SharedBuild>(BUILDS_PATH, {
+  const asked = context.api().call(BUILDS_PATH, {
     method: "POST",
     body: { Name: name, ID: Id } satisfies BuildRequest,
     signal: context.signal,

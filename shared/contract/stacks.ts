@@ -1,0 +1,69 @@
+/** The routes that deploy stacks, and list and bring back their versions. */
+import type { DeployQuery, GuardQuery } from "./common.ts";
+import type { ServiceDifference } from "../domain/api/settings-report.ts";
+import type {
+  CommandStart,
+  OwnDeploy,
+  StackDeploy,
+  StackResult,
+  StackRollback,
+  StackSummary,
+  StackVersionReport,
+} from "../domain/api/stack.ts";
+import type { StackVolumes, StackVolumesRequest } from "../domain/api/stack-volumes.ts";
+
+export interface StackRollbackRequest {
+  /** The version to bring back. By default, it is the one before. */
+  readonly To?: number | undefined;
+  /** Stops the steps that run, instead of waiting for their end. */
+  readonly EndSteps?: boolean;
+  /** Asks for `Specs` in the answer. */
+  readonly WithSpecs?: boolean;
+  readonly Undoes?: OwnDeploy;
+}
+
+export interface StackComparison {
+  query: {
+    /** The version to compare from. */
+    from: number;
+    /** The version to compare with. */
+    to: number;
+  };
+  answer: readonly ServiceDifference[];
+}
+
+export interface StackRoutes {
+  "GET /skep/v1/command-start": { answer: CommandStart };
+  "GET /skep/v1/stacks": { answer: readonly StackSummary[] };
+  "GET /skep/v1/stacks/:id/history": { answer: readonly StackVersionReport[] };
+  "GET /skep/v1/stacks/:id/change": {
+    query: {
+      /** A `Version.Index` that the client has seen. */
+      after?: number;
+      /** How long to wait for a change, up to 10000 milliseconds. */
+      ms?: number;
+    };
+    answer: { IsChanged: boolean };
+  };
+  "GET /skep/v1/stacks/:id/difference": StackComparison;
+  "GET /skep/v1/stacks/:id/difference/whole": StackComparison;
+  "POST /skep/v1/stacks/:id/deploy": {
+    query: DeployQuery;
+    body: StackDeploy;
+    answer: StackResult;
+  };
+  "GET /skep/v1/stacks/:id/rollback": {
+    query: GuardQuery & {
+      /** The version to bring back. By default, it is the one before. */
+      to?: number;
+    };
+    answer: StackRollback;
+  };
+  "POST /skep/v1/stacks/:id/rollback": {
+    query: GuardQuery;
+    body: StackRollbackRequest;
+    answer: StackRollback;
+  };
+  "POST /skep/v1/stacks/:id/removal": { answer: StackResult };
+  "POST /skep/v1/stacks/:id/volumes": { body: StackVolumesRequest; answer: StackVolumes };
+}
