@@ -126,7 +126,7 @@ const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ["program"],
     ["daily.ts", "skep.ts"],
   ],
-  shared: [["raft-ts", "util"], ["domain"], ["features"], ["node"]],
+  shared: [["raft-ts", "util"], ["domain"], ["features"], ["contract"], ["node"]],
 };
 
 /** The imports that run upward, each with its reason. */
@@ -145,7 +145,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
 
 /**
  * The files of shared/features that code outside the features may import, each with its reason. The
- * page and the CLI's commands are no core: they put features together.
+ * page, the CLI's commands and the API's contract are no core: they put features together.
  */
 const FOR_THE_CORE: Readonly<Record<string, string>> = {
   "access/api.ts": "skepd's page takes logins, and the CLI asks what its login may do",
@@ -190,7 +190,7 @@ const ownImportsOf = (file: string): readonly string[] =>
 
 test("the core imports only the listed files of shared/features", () => {
   const imported = product
-    .filter((file) => !/\/features\/|^web\/|^cli\/commands\//.test(file))
+    .filter((file) => !/\/features\/|^web\/|^cli\/commands\/|^shared\/contract\//.test(file))
     .flatMap(ownImportsOf)
     .flatMap((target) => /^shared\/features\/(.+)/.exec(target)?.[1] ?? []);
   expect([...new Set(imported)].sort()).toEqual(Object.keys(FOR_THE_CORE).sort());

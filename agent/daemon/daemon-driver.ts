@@ -1,5 +1,6 @@
 /** Assembles skepd: all that runs whether or not the node is in a cluster. */
 
+import type { NodePage } from "../../shared/contract/node.ts";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
@@ -36,7 +37,7 @@ import type { LocalNodeStatus, RunningAgent, StartAgent } from "../membership/li
 import { NetworkSupport } from "../network/support/support-driver.ts";
 import { NodeLifecycle } from "../node/node-loop.ts";
 import { findEnding } from "../node/stop-reason-driver.ts";
-import { type NodePage, serveNodePage } from "../page/node-page-driver.ts";
+import { serveNodePage } from "../page/node-page-driver.ts";
 import { chooseRuntime } from "../runtime/choose-driver.ts";
 import { FakeRuntime } from "../runtime/fake/fake-runtime.ts";
 import { bootName } from "../runtime/process/task-folder-driver.ts";

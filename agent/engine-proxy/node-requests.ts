@@ -1,5 +1,7 @@
 /** Parses the bodies of calls that the node itself answers. */
 
+import type { RestoreAddresses } from "../../shared/contract/node.ts";
+import type { QueryReader } from "../../shared/node/docker-query.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
 import {
@@ -147,7 +149,7 @@ export function parseUnlock(document: unknown): string {
 }
 
 /** The body is the backup itself. */
-export function parseRestore(query: URLSearchParams): RestoreRequest {
+export function parseRestore(query: QueryReader<keyof RestoreAddresses>): RestoreRequest {
   return {
     listenAddr: query.get("listenAddr") || DEFAULT_LISTEN,
     advertiseAddr: query.get("advertiseAddr") ?? "",

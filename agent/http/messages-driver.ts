@@ -1,4 +1,5 @@
 /** Reads request bodies and sends answers. */
+import type { Empty } from "../../shared/contract/media.ts";
 import type { IncomingMessage, ServerOptions, ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import { parseJson } from "../../shared/util/document.ts";
@@ -78,7 +79,17 @@ function receiveBody(incoming: IncomingMessage): Promise<Uint8Array> {
   });
 }
 
-export function sendJson(response: ServerResponse, value: unknown, status = 200): void {
+/** A response that takes only this answer. A plain `ServerResponse` takes any. */
+export interface ResponseFor<Answer> extends ServerResponse {
+  /** Never set: it only carries the type. */
+  readonly takes?: (answer: Answer) => void;
+}
+
+export function sendJson<Answer>(
+  response: ResponseFor<Answer>,
+  value: NoInfer<Answer>,
+  status = 200,
+): void {
   const text = `${JSON.stringify(value)}\n`;
   response.writeHead(status, {
     "Content-Type": "application/json",
@@ -95,7 +106,7 @@ export function sendText(response: ServerResponse, text: string): void {
   response.end(text);
 }
 
-export function sendEmpty(response: ServerResponse, status = 200): void {
+export function sendEmpty(response: ResponseFor<Empty>, status = 200): void {
   response.writeHead(status, { "Content-Length": 0 }).end();
 }
 

@@ -1,4 +1,5 @@
 /** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
+import type { AnswerOf, KnownPath, RouteAt } from "../../shared/contract/lookup.ts";
 import type { Readable } from "node:stream";
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import type { ApiNode } from "../../shared/domain/api/api-types.ts";
@@ -58,6 +59,16 @@ export class Nodes {
    * @param document makes the call a POST
    * @throws NOT_FOUND, UNAVAILABLE, or the manager's refusal of a caller
    */
+  api<Path extends `/skep/${string}`>(
+    target: KnownPath<"GET", Path>,
+    headers: Readonly<Record<string, string>>,
+  ): Promise<AnswerOf<RouteAt<"GET", Path>>>;
+  /** For Docker's routes and those below /agent, the caller says what they answer. */
+  api<T>(
+    target: string,
+    headers: Readonly<Record<string, string>>,
+    document?: object,
+  ): Promise<NoInfer<T>>;
   async api<T>(
     target: string,
     headers: Readonly<Record<string, string>>,

@@ -2,7 +2,6 @@
 
 import { type ApiCaller, AS_SKEPD, callerHeaders } from "../../shared/domain/api/api-caller.ts";
 import { AGENT_HEADER } from "../../shared/domain/api/docker-api.ts";
-import type { ServiceVersion } from "../../shared/domain/api/service-report.ts";
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
@@ -225,9 +224,7 @@ export class ServiceImages {
   ): Promise<RunningImage> {
     const { images, nodes, signal } = this.#options;
     const digest = pinOf(image, name) ?? "";
-    const history = await nodes
-      .api<readonly ServiceVersion[]>(`/skep/v1/services/${id}/history`, AS_SKEPD)
-      .catch(orIfNew([]));
+    const history = await nodes.api(`/skep/v1/services/${id}/history`, AS_SKEPD).catch(orIfNew([]));
     const first = history.findLast((version) => pinOf(version.Image, name) === digest);
     const found = wordOf(answer);
     const isOther = found.kind === "image" ? found.digest !== digest : answer?.isUnsupported;

@@ -135,7 +135,10 @@ export class ServiceVolumes {
     signal: AbortSignal,
   ): Promise<Paths | undefined> {
     const image = imageOf(survey.spec);
-    const able = await this.#nodesFor(survey.spec, this.#options.nodes.api("/nodes", AS_SKEPD));
+    const able = await this.#nodesFor(
+      survey.spec,
+      this.#options.nodes.api<readonly ClusterNode[]>("/nodes", AS_SKEPD),
+    );
     const node = able.length === 1 ? able[0] : able.find(({ ID }) => ID === task?.NodeID);
     const pull = { credentials: await survey.credentials() };
     for (const puller of new Set([node, undefined])) {

@@ -1,4 +1,5 @@
 /** This node's web page at `--ui-addr`, in a thread of its own. */
+import type { NodePage } from "../../shared/contract/node.ts";
 import { rmSync } from "node:fs";
 import type { Server } from "node:http";
 import { join } from "node:path";
@@ -26,13 +27,6 @@ export interface NodePageOptions {
   /** Answers the page's calls. Does not listen yet. */
   readonly api: Server;
   readonly logger: Logger;
-}
-
-/** As `skep ui token create` shows it. */
-export interface NodePage {
-  readonly Address: string;
-  /** SHA-256 of the certificate. */
-  readonly Fingerprint: string;
 }
 
 /** Other programs renew certificates. */

@@ -122,7 +122,9 @@ type GivenQuery<Declared> = { readonly [Name in keyof Declared]: Declared[Name] 
 type GivenBody<Body> = Body extends Bytes<string> ? Readable : Body;
 
 /** What `call` resolves with. */
-export type AnswerAt<M extends Method, Path extends string> = Parsed<AnswerOf<RouteAt<M, Path>>>;
+export type AnswerAt<M extends Method, Path extends string> = string extends Path
+  ? unknown
+  : Parsed<AnswerOf<RouteAt<M, Path>>>;
 
 /** What is no JSON document stays text. An empty one has no field of the route's other answers. */
 type Parsed<Answer, Field extends string = KeyOf<Answer>> = Answer extends Empty

@@ -23,7 +23,7 @@ import {
 import { encodeEvent, eventMatches } from "./event-filter.ts";
 import { specOf } from "./render-task.ts";
 
-function logOptions(request: ApiRequest): LogOptions {
+function logOptions(request: ApiRequest<string>): LogOptions {
   const { query } = request;
   const stdout = booleanOf(query, "stdout");
   const stderr = booleanOf(query, "stderr");
@@ -38,7 +38,7 @@ function logOptions(request: ApiRequest): LogOptions {
 }
 
 function streamLogs(
-  request: ApiRequest,
+  request: ApiRequest<string>,
   ports: GatewayPorts,
   source: { readonly selector: LogSelector; readonly tty: boolean },
   options: LogOptions,

@@ -36,12 +36,25 @@ export type RouteAt<M extends Method, Path extends string> = M extends unknown
   ? RouteFor<`${M} ${WithoutPlan<WithoutQuery<Path>>}`>
   : never;
 
-/** Makes a request that no route matches a compile error that says so. */
+/** Makes a request with an unknown route or parameter a compile error that says so. */
 export type KnownPath<M extends Method, Path extends string> = Path extends unknown
   ? [RouteAt<M, Path>] extends [never]
     ? `shared/contract has no route ${M} ${Path}`
-    : Path
+    : [Undeclared<M, Path>] extends [never]
+      ? Path
+      : `${RouteAt<M, Path>} has no parameter ${Undeclared<M, Path>}`
   : never;
+
+type Undeclared<M extends Method, Path extends string> = Path extends `${string}?${infer Query}`
+  ? Exclude<NamesIn<Query>, ParameterOf<RouteAt<M, Path>>>
+  : never;
+
+/** Skips the parts of a query that the compiler knows only as a string. */
+type NamesIn<Query> = Query extends `${infer Pair}&${infer Rest}`
+  ? NamesIn<Pair> | NamesIn<Rest>
+  : Query extends `${infer Name}=${string}`
+    ? Name
+    : never;
 
 type WithoutQuery<Path extends string> = Path extends `${infer Before}?${string}` ? Before : Path;
 

@@ -3,6 +3,10 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
+import type { AnswerOf, ParameterOf } from "../../../shared/contract/lookup.ts";
+import type { NodePage, NodeRoutes } from "../../../shared/contract/node.ts";
+import type { QueryReader } from "../../../shared/node/docker-query.ts";
+import type { ResponseFor } from "../../http/messages-driver.ts";
 import {
   type ApiCaller,
   callerHeaders,
@@ -25,7 +29,6 @@ import { endToEnd, forward } from "../../http/forward-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import { type NodeLife, swarmHeader } from "../../membership/lifecycle.ts";
-import type { NodePage } from "../../page/node-page-driver.ts";
 import { buildPruneQuery, loweredTarget } from "../lowering.ts";
 import type { HostInfo } from "../swarm-info.ts";
 import type { BuildWatch } from "./build-watch.ts";
@@ -57,9 +60,12 @@ export interface EngineProxyOptions {
 }
 
 /** Each gets a request's body, and resolves with the answer's. */
-export type RecoveryCalls = Readonly<
-  Record<"survey" | "state" | "folder", (document: unknown, signal: AbortSignal) => Promise<object>>
->;
+export type RecoveryCalls = {
+  readonly [Call in "survey" | "state" | "folder"]: (
+    document: unknown,
+    signal: AbortSignal,
+  ) => Promise<AnswerOf<`POST /skep/v1/recovery/${Call}`>>;
+};
 
 export type ContainerAttachments = Pick<Attachments, "attach" | "overlay" | "look" | "settled">;
 
@@ -90,12 +96,32 @@ export interface Exchange {
   readonly signal: AbortSignal;
 }
 
-/** A route that skepd answers by itself. */
-export interface NodeRoute extends RouteFacts {
-  readonly handler: (parts: ProxyParts, exchange: Exchange) => Promise<void>;
+/** An exchange on one of Skep's own routes, with the query and the answer of the contract. */
+export interface ExchangeOf<Name extends keyof NodeRoutes> extends Omit<Exchange, "query"> {
+  readonly response: ResponseFor<AnswerOf<Name>>;
+  readonly query: QueryReader<ParameterOf<Name>>;
+}
+
+interface Declaration<Method, Path extends string, Given> extends Omit<RouteFacts, "method"> {
+  readonly method: Method;
+  readonly path: Path;
+  readonly handler: (parts: ProxyParts, exchange: Given) => Promise<void>;
   /** True if the request is held while the node's manager starts. */
   readonly waitsForManager?: true;
 }
+
+type SkepRoute<Name = keyof NodeRoutes> = Name extends `${infer Method} ${infer Path}`
+  ? Declaration<Method, Path, ExchangeOf<Name & keyof NodeRoutes>>
+  : never;
+
+/** Docker's routes, the probes, and the route that only passes requests on to a node. */
+type OtherPath =
+  | `/${"_ping" | "healthz" | "info" | "readyz" | "version"}`
+  | `/${"distribution" | "swarm"}/${string}`
+  | "/skep/v1/migration/nodes/:id/*";
+
+/** A route that skepd answers by itself. */
+export type NodeRoute = SkepRoute | Declaration<RouteFacts["method"], OtherPath, Exchange>;
 
 export interface ProxyParts extends EngineProxyOptions {
   readonly engineUpstream: Upstream | undefined;

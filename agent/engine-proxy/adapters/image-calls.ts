@@ -1,5 +1,6 @@
 /** Answers calls about images, and gives each service that is written its image. */
 
+import type { LineOf } from "../../../shared/contract/lookup.ts";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import { taggedImage } from "../../../shared/domain/images/image-name.ts";
@@ -21,6 +22,7 @@ import {
   announce,
   askManager,
   type Exchange,
+  type ExchangeOf,
   engineOf,
   type NodeRoute,
   type ProxyParts,
@@ -104,29 +106,44 @@ function requireManager({ life }: ProxyParts): void {
   if (refusal !== undefined) throw refusal;
 }
 
-async function describeBuilds({ builds, now }: ProxyParts, { response }: Exchange): Promise<void> {
+async function describeBuilds(
+  { builds, now }: ProxyParts,
+  { response }: ExchangeOf<"GET /skep/v1/images/builds">,
+): Promise<void> {
   const { lastKillMs } = builds;
   const report: BuildsReport =
     lastKillMs === undefined ? {} : { OutOfMemoryAgoMs: now() - lastKillMs };
   sendJson(response, report);
 }
 
-async function listImages(parts: ProxyParts, { response }: Exchange): Promise<void> {
+async function listImages(
+  parts: ProxyParts,
+  { response }: ExchangeOf<"GET /skep/v1/images">,
+): Promise<void> {
   requireManager(parts);
   sendJson(response, (await parts.images?.()?.list()) ?? []);
 }
 
-async function listMissing(parts: ProxyParts, exchange: Exchange): Promise<void> {
+async function listMissing(
+  parts: ProxyParts,
+  exchange: ExchangeOf<"GET /skep/v1/images/missing">,
+): Promise<void> {
   requireManager(parts);
   const node = (exchange.query.get("node") || refuse("node", "expected a node's id")) as NodeId;
   sendJson(exchange.response, (await parts.images?.()?.keptOnlyBy(node, exchange.signal)) ?? []);
 }
 
-async function listProgress(parts: ProxyParts, exchange: Exchange): Promise<void> {
+async function listProgress(
+  parts: ProxyParts,
+  exchange: ExchangeOf<"GET /skep/v1/images/progress">,
+): Promise<void> {
   sendJson(exchange.response, (await parts.images?.()?.progress(limitedCallerOf(parts))) ?? []);
 }
 
-async function shareBuild(parts: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+async function shareBuild(
+  parts: ProxyParts,
+  { incoming, response }: ExchangeOf<"POST /skep/v1/images/builds">,
+): Promise<void> {
   requireManager(parts);
   const {
     Name = "",
@@ -139,13 +156,16 @@ async function shareBuild(parts: ProxyParts, { incoming, response }: Exchange): 
   sendJson(response, shared ?? { Platforms: [], Warnings: [] });
 }
 
-async function pruneImages(parts: ProxyParts, { response, signal }: Exchange): Promise<void> {
+async function pruneImages(
+  parts: ProxyParts,
+  { response, signal }: ExchangeOf<"POST /skep/v1/images/prune">,
+): Promise<void> {
   requireManager(parts);
   // The first node's line sends the status, so that an earlier failure can send its own.
   response.setHeader("Content-Type", "application/json");
   for await (const node of parts.images?.()?.prune() ?? []) {
     signal.throwIfAborted();
-    response.write(`${JSON.stringify(node)}\n`);
+    response.write(`${JSON.stringify(node satisfies LineOf<"POST /skep/v1/images/prune">)}\n`);
   }
   response.end();
 }

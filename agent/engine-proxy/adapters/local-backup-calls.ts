@@ -7,7 +7,7 @@ import { LocalBackupFiles } from "../../../shared/node/local-backups.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import { leaveForRestore } from "../local-restore.ts";
-import type { Exchange, NodeRoute, ProxyParts } from "./exchange.ts";
+import type { ExchangeOf, NodeRoute, ProxyParts } from "./exchange.ts";
 
 const EXPORT = object({ Name: string, UnlockKey: string });
 
@@ -15,7 +15,10 @@ function filesOf({ host }: ProxyParts): LocalBackupFiles {
   return new LocalBackupFiles(join(host.dataRoot, "swarm"));
 }
 
-async function exportBackup(parts: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+async function exportBackup(
+  parts: ProxyParts,
+  { incoming, response }: ExchangeOf<"POST /skep/v1/backup/local/export">,
+): Promise<void> {
   const { document } = await readDocument(incoming);
   const { Name = "", UnlockKey } = conform(document ?? {}, EXPORT, "");
   const key = UnlockKey ? parseUnlockKey(UnlockKey) : new Uint8Array();

@@ -5,7 +5,6 @@ import {
   createRouteFinder,
   withoutTrailingSlashes,
 } from "../../../shared/domain/routes/route-finder.ts";
-import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
@@ -21,7 +20,13 @@ import {
   parseUnlock,
 } from "../node-requests.ts";
 import { auditNote } from "./audit-notes.ts";
-import { type Exchange, type NodeRoute, type ProxyParts, toManager } from "./exchange.ts";
+import {
+  type Exchange,
+  type ExchangeOf,
+  type NodeRoute,
+  type ProxyParts,
+  toManager,
+} from "./exchange.ts";
 import { IMAGE_ROUTES } from "./image-calls.ts";
 import { LOCAL_BACKUP_ROUTES } from "./local-backup-calls.ts";
 import { managerToStart } from "./manager-wait.ts";
@@ -141,24 +146,36 @@ async function unlock({ life }: ProxyParts, { incoming, response }: Exchange): P
   sendEmpty(response);
 }
 
-async function restore({ life }: ProxyParts, exchange: Exchange): Promise<void> {
+async function restore(
+  { life }: ProxyParts,
+  exchange: ExchangeOf<"POST /skep/v1/restore">,
+): Promise<void> {
   const nodeId = await life.restore(parseRestore(exchange.query), exchange.incoming);
   sendJson(exchange.response, nodeId);
 }
 
-async function reconnect({ life }: ProxyParts, { incoming, response }: Exchange): Promise<void> {
+async function reconnect(
+  { life }: ProxyParts,
+  { incoming, response }: ExchangeOf<"POST /skep/v1/reconnect">,
+): Promise<void> {
   const { document } = await readDocument(incoming);
   await life.reconnect(parseReconnect(document ?? {}));
   sendEmpty(response);
 }
 
-async function resumeManager({ life }: ProxyParts, { response }: Exchange): Promise<void> {
+async function resumeManager(
+  { life }: ProxyParts,
+  { response }: ExchangeOf<"POST /skep/v1/raft/resume">,
+): Promise<void> {
   await life.resumeManager();
   sendEmpty(response);
 }
 
 /** This agent answers, because the path to the managers may be broken. */
-async function networkDoctor(parts: ProxyParts, { response }: Exchange): Promise<void> {
+async function networkDoctor(
+  parts: ProxyParts,
+  { response }: ExchangeOf<"GET /skep/v1/network/doctor">,
+): Promise<void> {
   const networks = parts.networks?.();
   if (networks === undefined) {
     throw new ClusterError("UNAVAILABLE", "This node is not part of a swarm");
@@ -166,7 +183,10 @@ async function networkDoctor(parts: ProxyParts, { response }: Exchange): Promise
   sendJson(response, await networks.doctor());
 }
 
-async function describePath(parts: ProxyParts, exchange: Exchange): Promise<void> {
+async function describePath(
+  parts: ProxyParts,
+  exchange: ExchangeOf<"GET /skep/v1/path">,
+): Promise<void> {
   const path = exchange.query.get("path") ?? "";
   if (!path.startsWith("/") || path.includes("\0")) {
     refuse("path", `${show(path)}: expected an absolute path`);
@@ -176,10 +196,13 @@ async function describePath(parts: ProxyParts, exchange: Exchange): Promise<void
   const root = parts.engine === undefined ? "" : hostRoot();
   const seen = isRemote ? UNKNOWN_PATH : await lookAt({ root, path }, exchange.signal);
   const { birth: _, ...report } = seen;
-  sendJson(exchange.response, report satisfies PathReport);
+  sendJson(exchange.response, report);
 }
 
-async function describePage(parts: ProxyParts, { response }: Exchange): Promise<void> {
+async function describePage(
+  parts: ProxyParts,
+  { response }: ExchangeOf<"GET /skep/v1/ui">,
+): Promise<void> {
   const page = parts.page?.();
   const why = "this node has no web page: start skepd with --ui-addr";
   if (page === undefined) throw new ClusterError("NOT_FOUND", why);

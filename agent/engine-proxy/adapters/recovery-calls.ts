@@ -2,8 +2,9 @@
 import { RECOVERY_PATH } from "../../../shared/features/cluster-backups/recovery.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
-import type { NodeRoute, RecoveryCalls } from "./exchange.ts";
+import type { Exchange, NodeRoute, ProxyParts, RecoveryCalls } from "./exchange.ts";
 
+/** `RecoveryCalls` ties the answers to the contract. */
 function route(call: keyof RecoveryCalls, about: string): NodeRoute {
   return {
     method: "POST",
@@ -11,7 +12,10 @@ function route(call: keyof RecoveryCalls, about: string): NodeRoute {
     access: "admin",
     waitsForManager: true,
     about: `${about} (\`skep recover\`).`,
-    async handler({ recovery }, { incoming, response, signal }) {
+    async handler(
+      { recovery }: ProxyParts,
+      { incoming, response, signal }: Omit<Exchange, "query">,
+    ) {
       if (recovery === undefined)
         throw new ClusterError("UNIMPLEMENTED", "this skepd recovers no cluster");
       const { document } = await readDocument(incoming);

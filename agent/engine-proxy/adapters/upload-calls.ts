@@ -6,7 +6,7 @@ import type { Uploads } from "../../images/teams/uploads-driver.ts";
 import { refusalOfSwarmRoute } from "../../membership/swarm-refusal.ts";
 import { decodedName } from "../network-name.ts";
 import { notingRefusal } from "./audit-notes.ts";
-import type { Exchange, NodeRoute, ProxyParts } from "./exchange.ts";
+import type { Exchange, ExchangeOf, NodeRoute, ProxyParts } from "./exchange.ts";
 
 export const UPLOAD_ROUTES: readonly NodeRoute[] = [
   {
@@ -29,7 +29,10 @@ export const UPLOAD_ROUTES: readonly NodeRoute[] = [
   },
 ];
 
-async function addImage(parts: ProxyParts, exchange: Exchange): Promise<void> {
+async function addImage(
+  parts: ProxyParts,
+  exchange: ExchangeOf<"POST /skep/v1/uploads/:id">,
+): Promise<void> {
   const { incoming, response } = exchange;
   const [stack = ""] = namesIn(exchange);
   const { document } = await readDocument(incoming);
@@ -41,7 +44,10 @@ async function addImage(parts: ProxyParts, exchange: Exchange): Promise<void> {
   );
 }
 
-async function addLayer(parts: ProxyParts, exchange: Exchange): Promise<void> {
+async function addLayer(
+  parts: ProxyParts,
+  exchange: ExchangeOf<"PUT /skep/v1/uploads/:id/layers/:digest">,
+): Promise<void> {
   const { incoming, response } = exchange;
   const [stack = "", , digest = ""] = namesIn(exchange);
   await uploadsOf(parts)
@@ -50,7 +56,7 @@ async function addLayer(parts: ProxyParts, exchange: Exchange): Promise<void> {
   sendJson(response, {});
 }
 
-function namesIn({ target }: Exchange): readonly string[] {
+function namesIn({ target }: Pick<Exchange, "target">): readonly string[] {
   return target.path.slice(`${UPLOADS_PATH}/`.length).split("/").map(decodedName);
 }
 

@@ -2,7 +2,7 @@
 
 import type { IncomingMessage } from "node:http";
 import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { AnswerOf, KnownPath, RouteAt } from "../../../shared/contract/lookup.ts";
 import { verifiedBytes } from "../../../shared/node/backup-file.ts";
 import { isRefusal, readRefusal, readText } from "../../../shared/node/docker-client/answers.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
@@ -29,12 +29,14 @@ export class LocalManager {
   }
 
   async usedImages(signal: AbortSignal): Promise<UsedImages> {
-    const json = <Answer>(target: string): Promise<Answer> =>
+    const json = <Path extends string>(
+      target: KnownPath<"GET", Path>,
+    ): Promise<AnswerOf<RouteAt<"GET", Path>>> =>
       this.#patiently(signal, async () => {
         const answer = await this.#ask(target, signal);
         return JSON.parse(await readText(answer).catch(brokenOff));
       });
-    const services = await json<readonly { readonly Spec: ServiceSpec }[]>("/services");
+    const services = await json("/services");
     return {
       all: await json("/skep/v1/used-images"),
       current: services.flatMap(({ Spec }) => Spec.TaskTemplate?.ContainerSpec?.Image ?? []),

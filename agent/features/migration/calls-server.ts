@@ -1,5 +1,6 @@
 /** Answers the calls that `skep migrate` makes on this node, through a manager. */
 
+import type { AnswerOf } from "../../../shared/contract/lookup.ts";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
@@ -32,7 +33,11 @@ export class MigrationCalls {
   };
 
   async #answer(call: string, request: IncomingMessage, response: ServerResponse): Promise<void> {
-    if (call === NODE_CALLS.ports) return sendJson(response, this.takenOver());
+    if (call === NODE_CALLS.ports)
+      return sendJson(
+        response,
+        this.takenOver() satisfies AnswerOf<"GET /skep/v1/migration/nodes/:id/ports">,
+      );
     if (call === NODE_CALLS.lock) return this.#lock(response);
     if (!call.startsWith(`${NODE_CALLS.engine}/`)) {
       throw noRoute();

@@ -43,7 +43,7 @@ export function teamStacks(
   caller: ApiCaller,
   stack: string | undefined,
 ): Promise<readonly StackUploads[]> {
-  const query = stack === undefined ? "" : `?${new URLSearchParams({ stack })}`;
+  const query = stack === undefined ? "" : (`?${new URLSearchParams({ stack })}` as const);
   return nodes.api(`${UPLOADS_PATH}${query}`, callerHeaders(caller));
 }
 

@@ -18,7 +18,7 @@ import {
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
-import type { TimelineEvent } from "../../../shared/features/live/protocol.ts";
+import type { StateLine, TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import type { Ciphers } from "../../raft/log/cipher.ts";
 import type { KeptProblems } from "../problems/source.ts";
@@ -34,7 +34,6 @@ import {
   expiredSegments,
   parseSegmentName,
   type Segment,
-  type StateLine,
   segmentAt,
   segmentName,
   stateAt,

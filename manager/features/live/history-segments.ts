@@ -7,10 +7,9 @@ import {
   liveMaps,
   liveState,
 } from "../../../shared/features/live/live-tables.ts";
-import type { LiveLine } from "../../../shared/features/live/protocol.ts";
+import type { LiveLine, StateLine } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 
-export type StateLine = Extract<LiveLine, { kind: "state" }>;
 export type ChangesLine = Extract<LiveLine, { kind: "changes" }>;
 
 /** Begins with a whole state, and ends where the next begins. */

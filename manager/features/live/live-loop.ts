@@ -7,6 +7,7 @@ import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { applyChanges, emptyMaps } from "../../../shared/features/live/live-tables.ts";
 import type {
   LiveChanges,
+  StateLine,
   Timeline,
   TimelineEvent,
 } from "../../../shared/features/live/protocol.ts";
@@ -19,7 +20,7 @@ import { ChangeGroup } from "./change-group.ts";
 import { countEvents, EventLog, REPEAT_MS } from "./event-log.ts";
 import type { LiveBatch, ManagersSeen, ToLive } from "./feed-messages.ts";
 import type { History } from "./history-driver.ts";
-import type { ChangesLine, StateLine } from "./history-segments.ts";
+import type { ChangesLine } from "./history-segments.ts";
 import { LiveCluster } from "./live-cluster.ts";
 import { LiveLogins } from "./live-logins.ts";
 import { encodeLine, LiveStream } from "./live-stream-server.ts";

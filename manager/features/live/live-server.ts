@@ -3,6 +3,9 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import { gzipSync } from "node:zlib";
+import type { LiveRoutes } from "../../../shared/contract/live.ts";
+import type { AnswerOf, ParameterOf } from "../../../shared/contract/lookup.ts";
+import type { QueryReader } from "../../../shared/node/docker-query.ts";
 import {
   type ApiCaller,
   CALLER_HEADER,
@@ -40,20 +43,26 @@ const MAX_READ_MS = 60_000;
 /** The state of a large cluster takes megabytes. */
 const COMPRESSED_BYTES = 64 << 10;
 
-interface LiveRequest {
+interface Asked {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
-  readonly query: URLSearchParams;
   readonly caller: ApiCaller;
   readonly ports: LivePorts;
 }
 
-type Handler = (request: LiveRequest) => void | Promise<void>;
-
-interface LiveRoute extends RouteFacts {
-  readonly method: "GET";
-  readonly handler: Handler;
+interface LiveRequest<Name extends keyof LiveRoutes> extends Asked {
+  readonly query: QueryReader<ParameterOf<Name>>;
+  /** Never set: it tells `sendJson` the type of the answer. */
+  readonly takes?: (answer: AnswerOf<Name>) => void;
 }
+
+type LiveRoute<Name = keyof LiveRoutes> = Name extends `GET ${infer Path}`
+  ? RouteFacts & {
+      readonly method: "GET";
+      readonly path: Path;
+      readonly handler: (request: LiveRequest<Name & keyof LiveRoutes>) => void | Promise<void>;
+    }
+  : never;
 
 const STATE_ROUTES: readonly LiveRoute[] = [
   {
@@ -168,7 +177,13 @@ async function inTurn(
   }
 }
 
-function streamLive({ request, response, query, caller, ports: { loop } }: LiveRequest): void {
+function streamLive({
+  request,
+  response,
+  query,
+  caller,
+  ports: { loop },
+}: LiveRequest<"GET /skep/v1/live">): void {
   const since = query.has("since") ? numberIn(query, "since") : undefined;
   const after = since !== undefined && loop.mayResume(caller, since) ? since : undefined;
   if (loop.stream.isFull) {
@@ -179,7 +194,7 @@ function streamLive({ request, response, query, caller, ports: { loop } }: LiveR
   else loop.stream.add(response, after, () => loop.limitsOf(caller));
 }
 
-async function sendPast(asked: LiveRequest): Promise<void> {
+async function sendPast(asked: LiveRequest<"GET /skep/v1/live/at">): Promise<void> {
   const { query, ports } = asked;
   const { loop } = ports;
   const time = numberIn(query, "time");
@@ -191,10 +206,10 @@ async function sendPast(asked: LiveRequest): Promise<void> {
     throw new ClusterError("OUT_OF_RANGE", message);
   }
   const rights = loop.limitsOf(asked.caller);
-  sendJson(asked, rights === undefined ? line : (new OwnLines(rights).of(line) ?? {}));
+  sendJson(asked, rights === undefined ? line : new OwnLines(rights).of(line));
 }
 
-function sendTimeline(asked: LiveRequest): void {
+function sendTimeline(asked: LiveRequest<"GET /skep/v1/live/timeline">): void {
   const { query, ports } = asked;
   const { from, to } = rangeIn(query, DAY_MS);
   const buckets = numberIn(query, "buckets", 100);
@@ -204,7 +219,7 @@ function sendTimeline(asked: LiveRequest): void {
   sendJson(asked, ports.loop.timeline(from, to, buckets, ports.loop.limitsOf(asked.caller)));
 }
 
-async function sendUsage(asked: LiveRequest): Promise<void> {
+async function sendUsage(asked: LiveRequest<"GET /skep/v1/live/usage">): Promise<void> {
   const { query, ports } = asked;
   sendJson(
     asked,
@@ -212,7 +227,7 @@ async function sendUsage(asked: LiveRequest): Promise<void> {
   );
 }
 
-async function sendActivity(asked: LiveRequest): Promise<void> {
+async function sendActivity(asked: LiveRequest<"GET /skep/v1/live/activity">): Promise<void> {
   const { query, ports } = asked;
   const id = query.get("service") ?? refuse("service", "missing: expected the id of a service");
   const own = ownId(id, servicesFor(asked));
@@ -220,7 +235,7 @@ async function sendActivity(asked: LiveRequest): Promise<void> {
 }
 
 /** Undefined for a reader that sees everything. */
-function servicesFor({ caller, ports: { loop } }: LiveRequest): ReadonlySet<string> | undefined {
+function servicesFor({ caller, ports: { loop } }: Asked): ReadonlySet<string> | undefined {
   const rights = loop.limitsOf(caller);
   return rights && loop.servicesOf(rights);
 }
@@ -230,14 +245,17 @@ function ownId(id: string, only: ReadonlySet<string> | undefined): string {
   return only === undefined || only.has(id) ? id : "-";
 }
 
-function chartRangeIn(query: URLSearchParams): ChartRange {
+function chartRangeIn(query: QueryReader<"from" | "to" | "points">): ChartRange {
   const { from: fromMs, to: toMs } = rangeIn(query, HOUR_MS);
   const points = numberIn(query, "points", 100);
   if (points < 1 || points > MAX_POINTS) refuse("points", `${points}: expected 1 to ${MAX_POINTS}`);
   return { fromMs, toMs, points };
 }
 
-function chartOf(query: URLSearchParams, only: ReadonlySet<string> | undefined): ChartOf {
+function chartOf(
+  query: QueryReader<"by" | "node" | "service" | "tasks">,
+  only: ReadonlySet<string> | undefined,
+): ChartOf {
   const by = query.get("by");
   if (by === "node") return { kind: "nodes" };
   if (by === "service") return { kind: "services", only };
@@ -250,7 +268,7 @@ function chartOf(query: URLSearchParams, only: ReadonlySet<string> | undefined):
 }
 
 function rangeIn(
-  query: URLSearchParams,
+  query: QueryReader<"from" | "to">,
   usualMs: number,
 ): { readonly from: Instant; readonly to: Instant } {
   const to = numberIn(query, "to", Date.now());
@@ -259,7 +277,10 @@ function rangeIn(
   return { from, to };
 }
 
-function sendJson({ request, response }: LiveRequest, value: object): void {
+function sendJson<Answer>(
+  { request, response }: Asked & { readonly takes?: (answer: Answer) => void },
+  value: NoInfer<Answer>,
+): void {
   const plain = Buffer.from(`${JSON.stringify(value)}\n`);
   const accepted = String(request.headers["accept-encoding"] ?? "");
   const isCompressed = plain.length > COMPRESSED_BYTES && /\bgzip\b(?!;q=0)/.test(accepted);
@@ -275,7 +296,11 @@ function sendJson({ request, response }: LiveRequest, value: object): void {
 }
 
 /** Required without `usual`. */
-function numberIn(query: URLSearchParams, name: string, usual?: number): number {
+function numberIn<Name extends string>(
+  query: QueryReader<NoInfer<Name>>,
+  name: Name,
+  usual?: number,
+): number {
   const text = query.get(name);
   if (text === null && usual !== undefined) return usual;
   const value = Number(text);

@@ -207,6 +207,8 @@ export type LiveLine =
       readonly hasLeader: boolean;
     };
 
+export type StateLine = Extract<LiveLine, { kind: "state" }>;
+
 /** `GET /skep/v1/live/at?time=MS` answers with a `state` line of that time. */
 
 /** `GET /skep/v1/live/timeline?from=MS&to=MS&buckets=N` */

@@ -3,6 +3,8 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
+import type { AnswerOf } from "../../../../shared/contract/lookup.ts";
+import type { RecoveryCalls } from "../../../engine-proxy/adapters/exchange.ts";
 import type {
   Inventory,
   InventoryVolume,
@@ -41,7 +43,7 @@ export interface RecoveryHost extends ResticHost {
   readonly images: Pick<Images, "keepSaved">;
 }
 
-type Call = (document: unknown, signal: AbortSignal) => Promise<object>;
+type Call<Answer> = (document: unknown, signal: AbortSignal) => Promise<Answer>;
 
 const LISTINGS_AT_ONCE = 4;
 const PROBES_AT_ONCE = 64;
@@ -52,7 +54,7 @@ const IN_A_CLUSTER =
   "this machine is in a cluster, and a recovery needs one that is in none. --dry-run reads the backups anywhere. " +
   "If that cluster is new and holds nothing, run `skep leave --force` on each of its machines first";
 
-export function recoveryCalls(host: RecoveryHost): Record<"survey" | "state" | "folder", Call> {
+export function recoveryCalls(host: RecoveryHost): RecoveryCalls {
   // The work for a client that was interrupted may not have ended when the next one calls.
   const turn = new Slots(1);
   const { dataRoot } = host.config;
@@ -60,7 +62,7 @@ export function recoveryCalls(host: RecoveryHost): Record<"survey" | "state" | "
   // A cache that outlived the call would hide damage, or keep it after the repository's repair.
   const working = { ...host, config: { dataRoot: scratch } };
   const inTurn =
-    (call: Call): Call =>
+    <Answer>(call: Call<Answer>): Call<Answer> =>
     (document, signal) =>
       turn.run(signal, async () => {
         await makeScratch(scratch);
@@ -221,7 +223,7 @@ async function restoreState(
   host: RecoveryHost,
   request: BackupRequest,
   signal: AbortSignal,
-): Promise<object> {
+): Promise<AnswerOf<"POST /skep/v1/recovery/state">> {
   if (host.life.status().state !== "inactive") throw refusal(IN_A_CLUSTER);
   const { restic, backup, bytes } = await openBackup(host, request, signal);
   if (request.withImages) await restoreImages(host, restic, backup, signal);
@@ -253,7 +255,7 @@ async function recoverFolder(
   notes: string,
   document: unknown,
   signal: AbortSignal,
-): Promise<object> {
+): Promise<AnswerOf<"POST /skep/v1/recovery/folder">> {
   const { name, snapshot: wanted, without } = parseFolderRequest(document);
   const { volumes, restored } = await presentInventory(host, signal);
   const volume = volumes.find((one) => one.name === name);

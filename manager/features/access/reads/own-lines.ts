@@ -4,6 +4,7 @@ import { isGranted } from "../../../../shared/features/access/grants.ts";
 import type {
   LiveChanges,
   LiveLine,
+  StateLine,
   LiveService,
   LiveState,
   LiveTask,
@@ -52,6 +53,8 @@ export class OwnLines {
   }
 
   /** Returns undefined if nothing of the line is left. */
+  of(line: StateLine): StateLine;
+  of(line: LiveLine): LiveLine | undefined;
   of(line: LiveLine): LiveLine | undefined {
     switch (line.kind) {
       case "state": {
