@@ -1,5 +1,7 @@
 /** Talks to the page server: logs in, calls the API, and opens streams that reconnect. */
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { AnswerOf, BodyOf, KnownPath, Method, RouteAt } from "../shared/contract/lookup.ts";
+import type { Empty } from "../shared/contract/media.ts";
 import { type Backoff, backoffMs } from "../shared/util/backoff.ts";
 import type { Instant } from "../shared/util/clock.ts";
 import { rngFrom } from "../shared/util/rng.ts";
@@ -51,16 +53,21 @@ export function takeToken(): string | undefined {
   return token;
 }
 
+/** What `api` resolves with. */
+export type AnswerAt<M extends Method, Path extends string> = Parsed<AnswerOf<RouteAt<M, Path>>>;
+
+type Parsed<Answer> = Answer extends Empty ? undefined : Answer;
+
 /** Calls the API; the path is that of the Docker API, without a version. */
-export async function api<T>(
-  method: "GET" | "POST" | "DELETE",
-  path: string,
+export async function api<M extends Method, Path extends string>(
+  method: M,
+  path: KnownPath<NoInfer<M>, Path>,
   options: {
-    readonly body?: unknown;
+    readonly body?: NoInfer<BodyOf<RouteAt<M, Path>>>;
     readonly signal?: AbortSignal;
     readonly waitMs?: number;
   } = {},
-): Promise<T> {
+): Promise<AnswerAt<M, Path>> {
   const { body, signal, waitMs } = options;
   const init = {
     method,
@@ -76,7 +83,7 @@ export async function api<T>(
     throw error;
   });
   const text = await response.text();
-  return (text === "" ? undefined : JSON.parse(text)) as T;
+  return (text === "" ? undefined : JSON.parse(text)) as AnswerAt<M, Path>;
 }
 
 /** Opens a WebSocket to the page server, and sends the session as a subprotocol. */
@@ -106,7 +113,11 @@ const REFUSED = 4000;
  * Reads a streaming GET, such as logs, until the signal aborts. It calls `path` before each
  * connection, so that the caller can resume after what it has read.
  */
-export function openStream(path: () => string, reader: StreamReader, until: AbortSignal): void {
+export function openStream<Path extends string>(
+  path: () => KnownPath<"GET", Path>,
+  reader: StreamReader,
+  until: AbortSignal,
+): void {
   let failures = 0;
   const connect = (): void => {
     if (until.aborted) return;

@@ -83,7 +83,8 @@ function tick(): void {
 
 function followStream(until: AbortSignal): void {
   let lines = new LineReader<LiveLine>();
-  const path = (): string => `/skep/v1/live${index === undefined ? "" : `?since=${index}`}`;
+  const path = () =>
+    `/skep/v1/live${index === undefined ? "" : (`?since=${index}` as const)}` as const;
   const reader = {
     silenceMs: SILENCE_MS,
     opened: () => {
@@ -164,8 +165,7 @@ function showPast(at: Instant): () => void {
 
 async function fetchPast(at: Instant, signal: AbortSignal): Promise<void> {
   try {
-    const line = await api<LiveLine>("GET", `/skep/v1/live/at?time=${at}`, { signal });
-    if (line.kind !== "state") throw new Error(`expected a state, got ${line.kind}`);
+    const line = await api("GET", `/skep/v1/live/at?time=${at}`, { signal });
     const then = new LiveObjects();
     then.replace(line.state);
     showAll(then.tables);

@@ -31,7 +31,7 @@ export function followVisitor(): void {
 
 async function ask(signal: AbortSignal): Promise<void> {
   try {
-    self.value = await api<SelfReport>("GET", SELF_PATH, { signal });
+    self.value = await api("GET", SELF_PATH, { signal });
   } catch (error) {
     const isFinal = signal.aborted || (error instanceof ApiError && error.status < 500);
     if (!isFinal) setTimeout(() => void ask(signal), RETRY_MS);

@@ -1,8 +1,9 @@
 /** Lets a view fetch data from the API that the live state does not include. */
 
 import { useEffect, useState } from "preact/hooks";
+import type { KnownPath } from "../../shared/contract/lookup.ts";
 import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
-import { ApiError, api } from "../api-client.ts";
+import { type AnswerAt, ApiError, api } from "../api-client.ts";
 
 export interface Answer<T> {
   /** The latest answer. It stays while a newer one is being fetched. */
@@ -21,12 +22,14 @@ const RETRY_MS = 5_000;
  * @param everyMs also fetches it again this long after each answer. A fixed timer would cut off
  * every request while the manager waits for a leader, and no error would ever show.
  */
-export function useAnswer<T>(
-  path: string | undefined,
+export function useAnswer<Path extends string>(
+  path: KnownPath<"GET", Path> | undefined,
   changed: unknown,
   everyMs?: number,
-): Answer<T> {
-  const [answer, setAnswer] = useState<Answer<T> & { readonly path?: string | undefined }>({});
+): Answer<AnswerAt<"GET", Path>> {
+  const [answer, setAnswer] = useState<
+    Answer<AnswerAt<"GET", Path>> & { readonly path?: string | undefined }
+  >({});
   useEffect(() => {
     if (path === undefined) return;
     const stop = new AbortController();
@@ -34,7 +37,7 @@ export function useAnswer<T>(
     const ask = async (): Promise<void> => {
       let againMs = everyMs;
       try {
-        setAnswer({ path, value: await api<T>("GET", path, { signal }) });
+        setAnswer({ path, value: await api<"GET", Path>("GET", path, { signal }) });
       } catch (error) {
         if (!signal.aborted) setAnswer({ path, problem: reasonOf(error) });
         if (!(error instanceof ApiError) || error.status >= 500) againMs ??= RETRY_MS;

@@ -18,9 +18,10 @@ const MAX_RECORDS = 1_000;
 const REFRESH_MS = 5_000;
 
 export function AuditView(): JSX.Element {
-  const until = moment.value === undefined ? "" : `&until=${(moment.value / 1_000).toFixed(3)}`;
-  const path = `${AUDIT_PATH}?limit=${MAX_RECORDS}${until}`;
-  const { value, problem } = useAnswer<AuditReport>(path, undefined, REFRESH_MS);
+  const until =
+    moment.value === undefined ? "" : (`&until=${(moment.value / 1_000).toFixed(3)}` as const);
+  const path = `${AUDIT_PATH}?limit=${MAX_RECORDS}${until}` as const;
+  const { value, problem } = useAnswer(path, undefined, REFRESH_MS);
   const records = value?.Records.toReversed() ?? [];
   const found = records.filter((one) =>
     isFound(one.Who, one.From, headlineOf(one), ...one.Stacks, ...detailsOf(one)),

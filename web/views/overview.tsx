@@ -2,7 +2,7 @@
 import { computed } from "@preact/signals";
 import type { JSX } from "preact";
 import { coverageText } from "../../shared/features/cluster-backups/coverage.ts";
-import { INDISPENSABLE_PATH, type Indispensable } from "../../shared/features/plan/loss.ts";
+import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
 import { formatShortBytes } from "../../shared/util/size.ts";
 import { moment } from "../address-client.ts";
 import { nodes, problemList, shownAt, tasks, usageOf } from "../cluster.ts";
@@ -85,7 +85,7 @@ function Headline({ summary }: { readonly summary: Summary }): JSX.Element {
 function FailoverNotice(): JSX.Element | null {
   const path = moment.value === undefined && !isStale.value ? INDISPENSABLE_PATH : undefined;
   const changed = `${nodes.ids.value.length} ${serviceRows.value.length} ${problems.value.length}`;
-  const { value } = useAnswer<Indispensable>(path, changed, FAILOVER_EVERY_MS);
+  const { value } = useAnswer(path, changed, FAILOVER_EVERY_MS);
   return value === undefined ? null : <p class="muted">Failover: {value.text}.</p>;
 }
 

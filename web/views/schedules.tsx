@@ -25,11 +25,7 @@ import { byTrouble, troubleText } from "./trouble-first.ts";
 const MOST_RUNS = 10;
 
 export function SchedulesView(): JSX.Element {
-  const { value, problem } = useAnswer<readonly Schedule[]>(
-    "/skep/v1/schedules",
-    undefined,
-    REFRESH_MS,
-  );
+  const { value, problem } = useAnswer("/skep/v1/schedules", undefined, REFRESH_MS);
   const rows = (value ?? [])
     .map((schedule) => ({ schedule, tone: toneOf(schedule) }))
     .sort((a, b) => byTrouble(a, b) || compareNames(a.schedule.Name, b.schedule.Name));

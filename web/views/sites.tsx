@@ -34,7 +34,7 @@ import { troubleText } from "./trouble-first.ts";
 const REFRESH_MS = 5_000;
 
 export function SitesView(): JSX.Element {
-  const { value, problem } = useAnswer<HttpReport>("/skep/v1/http", undefined, REFRESH_MS);
+  const { value, problem } = useAnswer("/skep/v1/http", undefined, REFRESH_MS);
   const all = siteRows(value?.Routes ?? [], "");
   const summary = `${formatCount(all.length, "route")}${troubleText(all.map(({ state }) => state))}`;
   return (

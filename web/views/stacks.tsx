@@ -52,7 +52,7 @@ export function StacksView({ name }: { readonly name: string }): JSX.Element {
 function StackList({ stacks }: { readonly stacks: readonly StackRow[] }): JSX.Element {
   // The API has only the present versions.
   const isLive = moment.value === undefined;
-  const { value = [] } = useAnswer<readonly StackSummary[]>(
+  const { value = [] } = useAnswer(
     isLive ? "/skep/v1/stacks" : undefined,
     stacks.length,
     REFRESH_MS,

@@ -1,6 +1,5 @@
 /** The usage view shows the CPU and memory of nodes, services and tasks, now and over time. */
 import type { JSX } from "preact";
-import type { TopEntry } from "../../shared/domain/api/node-reports.ts";
 import { address, moment, query, setParams } from "../address-client.ts";
 import { nodes, services, shownAt, tasks, usageOf } from "../cluster.ts";
 import { Card } from "../parts/card.tsx";
@@ -66,7 +65,7 @@ const REPORT_MS = 10_000;
 function Tasks(): JSX.Element {
   const path = moment.value === undefined ? "/skep/v1/top?by=task" : undefined;
   const changed = Math.floor(shownAt.value / REPORT_MS);
-  const { value, problem } = useAnswer<readonly TopEntry[]>(path, changed);
+  const { value, problem } = useAnswer(path, changed);
   if (moment.value !== undefined)
     return <p class="empty">The managers keep the past usage of nodes and services only.</p>;
   if (problem !== undefined) return <p class="empty problem">{problem}</p>;

@@ -19,7 +19,7 @@ import { useVolumes, VolumeTable } from "./volumes/volume-table.tsx";
 const REFRESH_MS = 3_000;
 
 export function VolumesView(): JSX.Element {
-  const moves = useAnswer<readonly MoveReport[]>("/skep/v1/volume-moves", undefined, REFRESH_MS);
+  const moves = useAnswer("/skep/v1/volume-moves", undefined, REFRESH_MS);
   const { value, problem } = useVolumes(moves.value?.map(({ Step }) => Step).join());
   const rows = volumeRows(value ?? [], moves.value);
   const found = rows.filter(({ volume }) => isFound(volume.Name, volume.Node, ...volume.Services));

@@ -2,9 +2,11 @@
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import { LOG_SEARCH_PATH, type PlacedTask } from "../../../shared/features/logs/search.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { ApiError, openSocket, openStream } from "../../api-client.ts";
 import { FoundLines } from "./log-found.ts";
 import { LogLines, MOST_LINES, newestOf, type Page, wholePage } from "./log-lines.ts";
+import type { LogPath } from "./log-source.ts";
 import { type LogBatch, LogParser, type ShownLine } from "./log-stream.ts";
 
 export type LogReadState =
@@ -45,7 +47,7 @@ export class LogClient {
   #search: PageSearch | undefined;
   /** The first page has all wanted lines up to this time. */
   #searchedMs: Instant = 0;
-  #sources: readonly string[] = [];
+  #sources: readonly LogPath[] = [];
   #pending: ShownLine[] = [];
   #drawing: ReturnType<typeof setTimeout> | undefined;
 
@@ -87,9 +89,8 @@ export class LogClient {
 
   /**
    * Starts to read these sources. Call it again to add a source, such as a new task of the slot.
-   * @param sources API paths like `/services/ID`
    */
-  async read(sources: readonly string[]): Promise<void> {
+  async read(sources: readonly LogPath[]): Promise<void> {
     const added = sources.filter((source) => !this.#sources.includes(source));
     const isFirst = this.#state.peek().kind === "loading";
     this.#sources = [...this.#sources, ...added];
@@ -142,7 +143,7 @@ export class LogClient {
     if (this.#search === undefined) return undefined;
     const { params, last } = this.#search;
     const found = new FoundLines();
-    const path = `${LOG_SEARCH_PATH}?${new URLSearchParams(params)}&last=${last}${until}`;
+    const path = `${LOG_SEARCH_PATH}?${new URLSearchParams(params)}&last=${last}${until}` as const;
     await readAll(path, (bytes) => found.push(bytes), this.#closed.signal);
     if (!found.hasEnded) throw new Error("the search broke off");
     this.#searchedMs ||= found.startMs;
@@ -155,9 +156,9 @@ export class LogClient {
   /** Reads the tasks that the cluster lists, through Docker's API. */
   async #listedPage(until: string): Promise<Page> {
     const batches: LogBatch[] = [];
-    const read = (source: string): Promise<void> => {
+    const read = (source: LogPath): Promise<void> => {
       const parser = new LogParser();
-      const path = `${source}/logs?${QUERY}&tail=${this.#tail}${until}`;
+      const path = `${source}/logs?${QUERY}&tail=${this.#tail}${until}` as const;
       return readAll(path, (bytes) => batches.push(parser.push(bytes)), this.#closed.signal);
     };
     await Promise.all(this.#sources.map(read));
@@ -168,11 +169,11 @@ export class LogClient {
     );
   }
 
-  #follow(source: string): void {
+  #follow(source: LogPath): void {
     let parser = new LogParser();
     let newest = newestOf([]);
     let pagedMs = 0;
-    const path = (): string => {
+    const path = () => {
       this.#draw();
       parser = new LogParser();
       newest = newestOf(this.lines.all);
@@ -180,7 +181,7 @@ export class LogClient {
       pagedMs = this.#isComplete.peek() ? 0 : (this.lines.all[0]?.atMs ?? 0);
       const last = Math.max(this.#searchedMs, ...newest.values());
       const since = last === 0 ? "" : `&since=${Math.floor(Math.max(0, last - LAG_MS)) / 1000}`;
-      return `${source}/logs?${QUERY}&follow=1${since}`;
+      return `${source}/logs?${QUERY}&follow=1${since}` as const;
     };
     const chunk = (bytes: Uint8Array): void => {
       const { lines, warnings } = parser.push(bytes);
@@ -229,8 +230,8 @@ const REFUSED = 4000;
 const NOT_FOUND = 404;
 
 /** Reads a log that is not followed, and resolves when the stream ends. */
-function readAll(
-  path: string,
+function readAll<Path extends string>(
+  path: KnownPath<"GET", Path>,
   take: (bytes: Uint8Array) => void,
   until: AbortSignal,
 ): Promise<void> {

@@ -5,6 +5,9 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { serviceNamed, services, taskName, tasks } from "../../cluster.ts";
 import { tasksOf } from "../service-tasks.ts";
 
+/** The path of a service or a task in the API. */
+export type LogPath = `/${"services" | "tasks"}/${string}`;
+
 export interface LogSource {
   readonly kind: "stack" | "service" | "tasks";
   /** The name of the stack or the service. A narrow screen leaves it out of the tasks' names. */
@@ -13,7 +16,7 @@ export interface LogSource {
   readonly leftOut?: number;
   readonly tasks: readonly LiveTask[];
   /** The API paths whose logs are read: `/services/ID`, or `/tasks/ID` for each task. */
-  readonly paths: readonly string[];
+  readonly paths: readonly LogPath[];
   /** The parameters that make a search read these logs, and those of removed tasks. */
   readonly scope: Readonly<Record<string, string>>;
 }
@@ -37,7 +40,7 @@ export function logSource(name: string): LogSource | undefined {
   }
   const found = tasksNamed(name);
   const owner = services.get(found[0]?.service ?? "");
-  const paths = found.map(({ id }) => `/tasks/${id}`).sort();
+  const paths = found.map(({ id }) => `/tasks/${id}` as const).sort();
   const [first] = found;
   if (owner === undefined || first === undefined) return undefined;
   const place = first.slot > 0 ? { slot: `${first.slot}` } : { node: first.node };
@@ -75,7 +78,7 @@ function stackSource(stack: string): LogSource | undefined {
   };
 }
 
-function pathOf({ id }: LiveService): string {
+function pathOf({ id }: LiveService): LogPath {
   return `/services/${id}`;
 }
 

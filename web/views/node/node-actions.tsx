@@ -1,6 +1,5 @@
 /** The buttons that drain a node and make it active again. Each first says what it will do. */
 import type { JSX } from "preact";
-import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
 import type { LiveNode } from "../../../shared/features/live/protocol.ts";
 import { api } from "../../api-client.ts";
 import { nodes, tasks } from "../../cluster.ts";
@@ -39,7 +38,7 @@ export function NodeActions({ node }: { readonly node: LiveNode }): JSX.Element 
 }
 
 async function setAvailability(id: string, availability: LiveNode["availability"]): Promise<void> {
-  const { Version, Spec } = await api<ApiNode>("GET", `/nodes/${id}`);
+  const { Version, Spec } = await api("GET", `/nodes/${id}`);
   const body = { ...Spec, Availability: availability };
   await api("POST", `/nodes/${id}/update?version=${Version.Index}`, { body });
 }

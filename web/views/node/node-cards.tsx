@@ -1,18 +1,8 @@
 /** Shows a node's disks, network and evidence. The live state lacks them, so the page asks. */
 import type { JSX } from "preact";
-import type { ApiNode } from "../../../shared/domain/api/api-types.ts";
-import type { TopEntry } from "../../../shared/domain/api/node-reports.ts";
-import {
-  type EvidenceList,
-  type EvidenceState,
-  evidenceLines,
-} from "../../../shared/domain/verdict/evidence.ts";
+import { type EvidenceState, evidenceLines } from "../../../shared/domain/verdict/evidence.ts";
 import type { LiveNode } from "../../../shared/features/live/protocol.ts";
-import {
-  type DiskList,
-  type NodeDisk,
-  percentUsed,
-} from "../../../shared/features/problems/disks-topic.ts";
+import { type NodeDisk, percentUsed } from "../../../shared/features/problems/disks-topic.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatShortBytes } from "../../../shared/util/size.ts";
 import { moment } from "../../address-client.ts";
@@ -21,6 +11,8 @@ import { Card } from "../../parts/card.tsx";
 import { Fact, Facts, Stat } from "../../parts/facts.tsx";
 import { Meter } from "../../parts/meter.tsx";
 import type { Tone } from "../../service-state.ts";
+import type { KnownPath } from "../../../shared/contract/lookup.ts";
+import type { AnswerAt } from "../../api-client.ts";
 import { type Answer, useAnswer } from "../answer-client.ts";
 
 interface NodeProps {
@@ -35,12 +27,14 @@ const DISK_NAMES = {
 const POLL_MS = 10_000;
 
 /** The managers keep no past of these answers. */
-function usePresent<T>(path: string): Answer<T> {
-  return useAnswer<T>(moment.value === undefined ? path : undefined, undefined, POLL_MS);
+function usePresent<Path extends string>(
+  path: KnownPath<"GET", Path>,
+): Answer<AnswerAt<"GET", Path>> {
+  return useAnswer<Path>(moment.value === undefined ? path : undefined, undefined, POLL_MS);
 }
 
 export function DiskStats({ node }: NodeProps): JSX.Element {
-  const { value, problem } = usePresent<DiskList>("/skep/v1/disks");
+  const { value, problem } = usePresent("/skep/v1/disks");
   const disks = value?.nodes[node.id] ?? [];
   if (disks.length === 0)
     return (
@@ -81,7 +75,7 @@ const EVIDENCE_TONES: Readonly<Record<EvidenceState, Tone>> = {
 };
 
 export function EvidenceCard({ node }: NodeProps): JSX.Element | null {
-  const { value, problem } = usePresent<EvidenceList>(`/skep/v1/nodes/${node.id}/evidence`);
+  const { value, problem } = usePresent(`/skep/v1/nodes/${node.id}/evidence`);
   if (moment.value !== undefined) return null;
   // An earlier answer would show as green what nobody sees now.
   const lines = evidenceLines(problem === undefined ? (value?.evidence ?? []) : []);
@@ -102,8 +96,8 @@ export function EvidenceCard({ node }: NodeProps): JSX.Element | null {
 }
 
 export function NetworkCard({ node }: NodeProps): JSX.Element {
-  const inspected = usePresent<ApiNode>(`/nodes/${node.id}`).value;
-  const top = usePresent<readonly TopEntry[]>("/skep/v1/top?by=node");
+  const inspected = usePresent(`/nodes/${node.id}`).value;
+  const top = usePresent("/skep/v1/top?by=node");
   const traffic = top.value?.find(({ Name }) => Name === inspected?.Description?.Hostname);
   return (
     <Card title="Network">

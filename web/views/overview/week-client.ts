@@ -1,7 +1,7 @@
 /** Fetches the last week's events and problems once, and adds what the page learns after that. */
 import { useMemo } from "preact/hooks";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
-import type { Timeline, TimelineEvent } from "../../../shared/features/live/protocol.ts";
+import type { TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { connection, now, recentEvents } from "../../cluster.ts";
@@ -19,12 +19,10 @@ export interface Week {
 
 export function useWeek(): Week {
   const today = Math.floor(now.peek() / DAY_MS) * DAY_MS;
-  const path = `/skep/v1/live/timeline?from=${today - 7 * DAY_MS}&to=${today + DAY_MS}&buckets=1`;
+  const path =
+    `/skep/v1/live/timeline?from=${today - 7 * DAY_MS}&to=${today + DAY_MS}&buckets=1` as const;
   // The stream tells neither when a problem ended, nor what happened while it was lost.
-  const { value, problem } = useAnswer<Timeline>(
-    path,
-    `${connection.value.kind} ${lastingIds.value}`,
-  );
+  const { value, problem } = useAnswer(path, `${connection.value.kind} ${lastingIds.value}`);
   const added = recentEvents.value;
   return useMemo(
     () => ({

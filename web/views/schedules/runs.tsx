@@ -1,6 +1,6 @@
 /** Shows a job's schedule, and how each of its runs ended. */
 import type { JSX } from "preact";
-import type { Schedule, ScheduledRun } from "../../../shared/domain/api/service-report.ts";
+import type { ScheduledRun } from "../../../shared/domain/api/service-report.ts";
 import type { LiveService, LiveTask } from "../../../shared/features/live/protocol.ts";
 import { link } from "../../address-client.ts";
 import { formatMoment } from "../../format.ts";
@@ -18,8 +18,8 @@ import { resultOf, scheduleText, timeOf, tookOf } from "./schedule-words.ts";
 export const REFRESH_MS = 3_000;
 
 export function Runs({ service }: { readonly service: LiveService }): JSX.Element {
-  const path = `/skep/v1/schedules/${service.id}`;
-  const { value, problem } = useAnswer<Schedule>(path, service.nextRunMs, REFRESH_MS);
+  const path = `/skep/v1/schedules/${service.id}` as const;
+  const { value, problem } = useAnswer(path, service.nextRunMs, REFRESH_MS);
   const [shown, more] = useFirst(value?.Runs.toReversed() ?? [], "run", 10);
   const tasks = tasksOf(service);
   const aside =

@@ -2,8 +2,6 @@
 
 import { useSignal } from "@preact/signals";
 import type { ComponentType, JSX } from "preact";
-import type { ApiService } from "../../../shared/domain/api/api-types.ts";
-import type { Schedule, ServiceVersion } from "../../../shared/domain/api/service-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatMoment } from "../../format.ts";
@@ -114,7 +112,7 @@ function Unpin({ service: { id, name }, close }: ActionProps): JSX.Element {
 
 /** Fetches the service's spec when the form opens, and leaves out its invalid labels. */
 function useSpec({ id, invalidLabels = [] }: LiveService) {
-  const { value, problem } = useAnswer<ApiService>(`/services/${id}`, undefined);
+  const { value, problem } = useAnswer(`/services/${id}`, undefined);
   const labels = Object.entries(value?.Spec.Labels ?? {});
   const Labels = Object.fromEntries(labels.filter(([label]) => !invalidLabels.includes(label)));
   return { spec: value && { ...value.Spec, Labels }, problem };
@@ -175,7 +173,7 @@ function Update({ service, tasks, close }: ActionProps): JSX.Element {
 function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
   const { id, name, version } = service;
   const { spec, problem } = useSpec(service);
-  const history = useAnswer<readonly ServiceVersion[]>(`/skep/v1/services/${id}/history`, version);
+  const history = useAnswer(`/skep/v1/services/${id}/history`, version);
   const chosen = useSignal<number | undefined>(undefined);
   if (spec === undefined || history.value === undefined)
     return <Unready problem={problem ?? history.problem} close={close} />;
@@ -240,7 +238,7 @@ export function Run({ service: { id, name }, close }: Omit<ActionProps, "tasks">
 }
 
 function PauseSchedule({ service: { id, name }, close }: ActionProps): JSX.Element {
-  const { value, problem } = useAnswer<Schedule>(`/skep/v1/schedules/${id}`, undefined);
+  const { value, problem } = useAnswer(`/skep/v1/schedules/${id}`, undefined);
   if (value === undefined) return <Unready problem={problem} close={close} />;
   const next = value.NextRun === undefined ? 0 : Date.parse(value.NextRun) - Date.now();
   const soon = next > 0 ? ` The next one would be in ${formatDuration(next)}.` : "";

@@ -110,9 +110,9 @@ function useCharts(
     Math.max(0, endMs - spanMs, Math.min(createdMs, endMs - LEAST_SPAN_MS)),
   );
   const toMs = Math.ceil(isLive ? endMs + everyMs : at);
-  const query = `service=${id}&from=${fromMs}&to=${toMs}&points=${POINTS}`;
-  const activity = useAnswer<ActivityChart>(`/skep/v1/live/activity?${query}`, undefined);
-  const usage = useAnswer<UsageChart>(`/skep/v1/live/usage?${query}`, undefined);
+  const query = `service=${id}&from=${fromMs}&to=${toMs}&points=${POINTS}` as const;
+  const activity = useAnswer(`/skep/v1/live/activity?${query}`, undefined);
+  const usage = useAnswer(`/skep/v1/live/usage?${query}`, undefined);
   const range = { fromMs, toMs: endMs };
   const last = useRef<readonly [Charts | undefined, string | undefined]>([undefined, undefined]);
   const problem = activity.problem ?? usage.problem;

@@ -1,6 +1,5 @@
 /** Shows who changed what in each version of a service. */
 import type { JSX } from "preact";
-import type { ServiceVersion } from "../../../shared/domain/api/service-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { shownAt } from "../../cluster.ts";
 import { Card } from "../../parts/card.tsx";
@@ -11,11 +10,8 @@ import { capitalized, changeWords, shortImage } from "./change-words.ts";
 
 export function Versions({ service }: { readonly service: LiveService }): JSX.Element | null {
   const { id, version, update } = service;
-  const path = `/skep/v1/services/${id}/history`;
-  const { value, problem } = useAnswer<readonly ServiceVersion[]>(
-    path,
-    `${version} ${update?.state}`,
-  );
+  const path = `/skep/v1/services/${id}/history` as const;
+  const { value, problem } = useAnswer(path, `${version} ${update?.state}`);
   // In the past, the later versions did not exist yet.
   const versions = value?.filter(({ Version }) => Version <= version);
   if (versions?.length === 0) return null;

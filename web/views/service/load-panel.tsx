@@ -16,7 +16,7 @@ export const followsLoad = ({ labels, invalidLabels = [] }: LiveService): boolea
   labels[LABELS.scale.name] !== undefined && !invalidLabels.includes(LABELS.scale.name);
 
 export function LoadPanel({ service }: { readonly service: LiveService }): JSX.Element {
-  const { value, problem } = useAnswer<ScaleDetails>(
+  const { value, problem } = useAnswer(
     `/skep/v1/scale/${service.id}`,
     service.replicas,
     REFRESH_MS,

@@ -1,6 +1,6 @@
 /** Changes a service through the API: updates its spec, or runs an action on it. */
 
-import type { ApiService } from "../../../shared/domain/api/api-types.ts";
+import type { BodyOf } from "../../../shared/contract/lookup.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { api } from "../../api-client.ts";
@@ -9,19 +9,17 @@ import { templateOf } from "./spec-change.ts";
 /** The time limit for an update to a new image. The API answers once most managers have it. */
 const NEW_IMAGE_MS = 30 * 60_000;
 
-type Answer = { readonly Warnings: readonly string[] | null } | undefined;
-
 /** Applies `change` to the service's current spec. Returns the API's warnings. */
 export async function changeSpec(
   id: string,
   change: (spec: ServiceSpec) => ServiceSpec,
 ): Promise<readonly string[]> {
-  const { Version, Spec } = await api<ApiService>("GET", `/services/${id}`);
+  const { Version, Spec } = await api("GET", `/services/${id}`);
   const body = change(Spec);
-  const path = `/services/${id}/update?version=${Version.Index}`;
+  const path = `/services/${id}/update?version=${Version.Index}` as const;
   const answer = await (templateOf(body).image === templateOf(Spec).image
-    ? api<Answer>("POST", path, { body })
-    : api<Answer>("POST", `${path}&${RESOLVE_IMAGE}=always`, { body, waitMs: NEW_IMAGE_MS }));
+    ? api("POST", path, { body })
+    : api("POST", `${path}&${RESOLVE_IMAGE}=always`, { body, waitMs: NEW_IMAGE_MS }));
   return answer?.Warnings ?? [];
 }
 
@@ -32,8 +30,8 @@ export async function changeSpec(
 export async function actOn(
   id: string,
   action: string,
-  body: object = {},
+  body: BodyOf<"POST /skep/v1/services/:id/:action"> = {},
 ): Promise<readonly string[]> {
-  const path = `/skep/v1/services/${id}/${action}?warnings=1`;
-  return (await api<Answer>("POST", path, { body }))?.Warnings ?? [];
+  const path = `/skep/v1/services/${id}/${action}?warnings=1` as const;
+  return (await api("POST", path, { body }))?.Warnings ?? [];
 }

@@ -25,8 +25,8 @@ export const NAMED_BY_USER: readonly SettingGroup[] = [
 ];
 
 export function Spec({ service }: { readonly service: LiveService }): JSX.Element {
-  const path = `/skep/v1/services/${service.id}/settings`;
-  const { value, problem } = useAnswer<readonly Setting[]>(path, service.version);
+  const path = `/skep/v1/services/${service.id}/settings` as const;
+  const { value, problem } = useAnswer(path, service.version);
   const [showsAll, setShowsAll] = useState(false);
   const hides = value?.some((one) => withoutPasswords(one, one.Value) !== one.Value);
   const aside = (

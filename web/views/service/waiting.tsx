@@ -1,11 +1,7 @@
 /** Shows why tasks wait, node by node, as `skep why` does. */
 
 import type { JSX } from "preact";
-import type {
-  NodeAnswer,
-  WaitingTasks,
-  WhyReport,
-} from "../../../shared/domain/api/plan-report.ts";
+import type { NodeAnswer, WaitingTasks } from "../../../shared/domain/api/plan-report.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { moment } from "../../address-client.ts";
 import { formatCount } from "../../format.ts";
@@ -30,7 +26,7 @@ export function Waiting({ service, rows }: WaitingProps): JSX.Element | null {
   );
   // The managers can explain only the present. For the past, the tasks' own messages must do.
   const asks = waiting.length > 0 && moment.value === undefined;
-  const { value, problem } = useAnswer<WhyReport>(
+  const { value, problem } = useAnswer(
     asks ? `/skep/v1/why/${service.name}` : undefined,
     waiting.map(({ id, message }) => `${id} ${message}`).join(),
   );

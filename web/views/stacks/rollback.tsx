@@ -15,7 +15,7 @@ import { Difference } from "./difference.tsx";
 interface RollBackProps {
   readonly stack: string;
   /** The stack's path in the API. */
-  readonly path: string;
+  readonly path: `/skep/v1/stacks/${string}`;
   /** The newest comes first. */
   readonly versions: readonly StackVersionReport[];
   readonly close: () => void;
@@ -27,13 +27,14 @@ const LIST = new Intl.ListFormat("en-GB");
 export function RollBack({ stack, path, versions, close }: RollBackProps): JSX.Element {
   // Until the user chooses, the leader does: it skips a version whose update has failed.
   const [chosen, setChosen] = useState<number>();
-  const asked = `${path}/rollback${chosen === undefined ? "" : `?to=${chosen}`}`;
-  const { value: check, problem } = useAnswer<StackRollback>(asked, versions[0]?.Version);
+  const asked =
+    `${path}/rollback${chosen === undefined ? "" : (`?to=${chosen}` as const)}` as const;
+  const { value: check, problem } = useAnswer(asked, versions[0]?.Version);
   const to = chosen ?? check?.To;
   const { Refusals = [], Warnings = [], Difference: difference = [] } = check ?? {};
   const plan = check && Refusals.length === 0 ? planOf(check) : "";
   const run = async (): Promise<readonly string[]> => {
-    const done = await api<StackRollback>("POST", `${path}/rollback`, { body: { To: to } });
+    const done = await api("POST", `${path}/rollback`, { body: { To: to } });
     return done.Warnings.map(remarkText).filter((text) => !Warnings.map(remarkText).includes(text));
   };
   return (

@@ -1,6 +1,5 @@
 /** Shows one stack: its problems, its services, its versions and its volumes. */
 import type { JSX } from "preact";
-import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
 import { link, moment } from "../../address-client.ts";
 import { shownAt } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";
@@ -32,12 +31,12 @@ export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element 
   const { name, word, tone } = stack;
   const problems = [...new Set(stack.services.flatMap((service) => service.problems))];
   const services = stack.services.map(({ service }) => service);
-  const path = `/skep/v1/stacks/${encodeURIComponent(name)}`;
+  const path = `/skep/v1/stacks/${encodeURIComponent(name)}` as const;
   const specs = services
     .map(({ id, version }) => `${id} ${version}`)
     .sort()
     .join();
-  const { value, problem } = useAnswer<readonly StackVersionReport[]>(
+  const { value, problem } = useAnswer(
     PLAIN_NAME.test(name) ? `${path}/history` : undefined,
     specs,
     REFRESH_MS,

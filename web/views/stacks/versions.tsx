@@ -1,6 +1,5 @@
 /** Lists a stack's versions, and shows the difference between any two. The address names the two. */
 import type { JSX } from "preact";
-import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
 import { commitText, type StackVersionReport } from "../../../shared/domain/api/stack.ts";
 import { address, setParams } from "../../address-client.ts";
 import { session } from "../../api-client.ts";
@@ -16,7 +15,7 @@ import { changesText } from "./stack-words.ts";
 interface VersionsProps {
   readonly stack: string;
   /** The stack's path in the API. */
-  readonly path: string;
+  readonly path: `/skep/v1/stacks/${string}`;
   /** The newest comes first. */
   readonly versions: readonly StackVersionReport[];
   /** Changes with every service's spec, which the newest version may follow under one number. */
@@ -30,8 +29,9 @@ export function Versions({ stack, path, versions, specs }: VersionsProps): JSX.E
   const to = named("to") ?? numbers[0] ?? 0;
   const from = named("from") ?? numbers.find((one) => one < to);
   const route = session.value?.role === "operator" ? "difference/whole" : "difference";
-  const asked = from === undefined ? undefined : `${path}/${route}?from=${from}&to=${to}`;
-  const { value, problem } = useAnswer<readonly ServiceDifference[]>(asked, specs);
+  const asked =
+    from === undefined ? undefined : (`${path}/${route}?from=${from}&to=${to}` as const);
+  const { value, problem } = useAnswer(asked, specs);
   const choice = (
     <>
       <Choice label="Compare" param="from" value={from} numbers={numbers} />

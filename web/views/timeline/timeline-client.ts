@@ -79,9 +79,9 @@ export function followTimeline(): void {
 
 async function fetchTimeline(window: Window, signal: AbortSignal): Promise<void> {
   const { fromMs, toMs, buckets } = window;
-  const path = `/skep/v1/live/timeline?from=${fromMs}&to=${toMs}&buckets=${buckets}`;
+  const path = `/skep/v1/live/timeline?from=${fromMs}&to=${toMs}&buckets=${buckets}` as const;
   try {
-    const timeline = await api<Timeline>("GET", path, { signal });
+    const timeline = await api("GET", path, { signal });
     fetched.value = { window, timeline };
     timelineProblem.value = undefined;
   } catch (error) {

@@ -162,13 +162,13 @@ function useChart(subject: ChartSubject, rangeMs: number): ChartAnswer {
   const stepMs = rangeMs / POINTS;
   const until = moment.value ?? Math.ceil(shownAt.value / stepMs) * stepMs;
   const range = `from=${Math.round(until - rangeMs)}&to=${Math.round(until)}&points=${POINTS}`;
-  const path = `/skep/v1/live/usage?${range}&${subjectQuery(subject)}`;
+  const path = `/skep/v1/live/usage?${range}&${subjectQuery(subject)}` as const;
   // Until the cluster's state has loaded, the page cannot tell a node's id from a service's.
   const isLoaded = nodes.ids.value.length > 0;
   useEffect(() => {
     if (!isLoaded) return;
     const stop = new AbortController();
-    api<UsageChart>("GET", path, { signal: stop.signal }).then(
+    api("GET", path, { signal: stop.signal }).then(
       (chart) => setAnswer({ chart }),
       (error: Error) => {
         if (!stop.signal.aborted) setAnswer({ problem: error.message });

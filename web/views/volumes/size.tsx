@@ -14,8 +14,8 @@ const POLL_MS = 700;
 export function Size({ row: { volume, size } }: { readonly row: VolumeRow }): JSX.Element {
   const [measured, setMeasured] = useState<SizeReport>();
   const isBusy = measured !== undefined && (measured.Bytes ?? measured.Error) === undefined;
-  const path = `/skep/v1/volumes/${encodeURIComponent(volume.Name)}/size`;
-  const { value, problem } = useAnswer<SizeReport>(isBusy ? path : undefined, undefined, POLL_MS);
+  const path = `/skep/v1/volumes/${encodeURIComponent(volume.Name)}/size` as const;
+  const { value, problem } = useAnswer(isBusy ? path : undefined, undefined, POLL_MS);
   // A further question would start another measurement.
   if (problem !== undefined) setMeasured({ Error: problem });
   else if (value !== undefined && (value.Bytes ?? value.Error) !== undefined) setMeasured(value);

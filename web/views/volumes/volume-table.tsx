@@ -23,7 +23,7 @@ const REFRESH_MS = 10_000;
 
 export function useVolumes(changed: unknown, service?: string): Answer<readonly VolumeReport[]> {
   const ready = nodes.all.value.filter(({ state }) => state === "ready").length;
-  const query = service === undefined ? "" : `?service=${encodeURIComponent(service)}`;
+  const query = service === undefined ? "" : (`?service=${encodeURIComponent(service)}` as const);
   return useAnswer(`/skep/v1/volumes${query}`, `${ready} ${changed}`, REFRESH_MS);
 }
 
