@@ -18,7 +18,8 @@ test("names each image of a lost node's services that nobody else has", async ()
     if (/\/c\/.*own:1|\/off\/|^\/distribution\/postgres:17/.test(path)) return {};
     throw new RefusalError(EXIT.notFound, "no such image");
   };
-  const context = { api: () => ({ call }), signal: new AbortController().signal };
+  const callBelow = (engine: string) => (path: string) => call(engine + path);
+  const context = { api: () => ({ call, callBelow }), signal: new AbortController().signal };
   expect(await readLostImages(context, facts)).toMatchObject([
     { text: expect.stringContaining("The image shop:1 of web, jobs,"), isOnlyCopy: false },
   ]);
