@@ -169,7 +169,6 @@ const FOR_THE_CORE: Readonly<Record<string, string>> = {
   "plan/loss.ts": "a part of the list of problems, and an answer of the gateway's plans",
   "sites/floating/address-report.ts":
     "a plan of a node's loss is told which edges hold the addresses",
-  "sites/http-report.ts": "a deploy ends with the warnings of its sites",
   "sites/labels.ts": "a service with routes gets addresses, and other rules for its updates",
   "sites/route-text.ts": "a deploy ends with the addresses of its sites",
   "sites/rule-labels.ts": "no update or rollback may open a site that its rules protect",
