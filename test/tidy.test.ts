@@ -150,6 +150,7 @@ const EXCEPTIONS: Readonly<Record<string, string>> = {
 const FOR_THE_CORE: Readonly<Record<string, string>> = {
   "access/api.ts": "skepd's page takes logins, and the CLI asks what its login may do",
   "access/port-topic.ts": "a port of the features' interface carries these reports",
+  "access/ui-tokens.ts": "the gateway keeps the tokens that skepd's page takes",
   "access/uploads.ts": "the agent's store of images keeps each team's apart",
   "audit/api.ts": "skepd notes the commands that its proxy passes to the engine",
   "autoscale/count.ts": "a new spec and its number of replicas are one write",

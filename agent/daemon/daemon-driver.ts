@@ -1,8 +1,8 @@
 /** Assembles skepd: all that runs whether or not the node is in a cluster. */
 
-import type { NodePage } from "../../shared/contract/node.ts";
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
+import type { NodePage } from "../../shared/contract/node.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { systemClock as clock, systemRng } from "../../shared/node/clock.ts";

@@ -1,9 +1,9 @@
 /** Parses the bodies of calls that the node itself answers. */
 
 import type { RestoreAddresses } from "../../shared/contract/node.ts";
-import type { QueryReader } from "../../shared/node/docker-query.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { parseSwarmSpec } from "../../shared/domain/swarm-spec.ts";
+import type { QueryReader } from "../../shared/node/docker-query.ts";
 import {
   anything,
   boolean,

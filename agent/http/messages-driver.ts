@@ -1,7 +1,8 @@
 /** Reads request bodies and sends answers. */
-import type { Empty } from "../../shared/contract/media.ts";
+
 import type { IncomingMessage, ServerOptions, ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
+import type { Empty } from "../../shared/contract/media.ts";
 import { parseJson } from "../../shared/util/document.ts";
 import { ClusterError, type Refusal } from "../../shared/util/errors.ts";
 

@@ -1,6 +1,7 @@
 /** A manager's calls to its own API, and to the `node-images-server.ts` of other nodes. */
-import type { AnswerOf, KnownPath, RouteAt } from "../../shared/contract/lookup.ts";
+
 import type { Readable } from "node:stream";
+import type { AnswerOf, KnownPath, RouteAt } from "../../shared/contract/lookup.ts";
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";

@@ -1,8 +1,9 @@
 /** This node's web page at `--ui-addr`, in a thread of its own. */
-import type { NodePage } from "../../shared/contract/node.ts";
+
 import { rmSync } from "node:fs";
 import type { Server } from "node:http";
 import { join } from "node:path";
+import type { NodePage } from "../../shared/contract/node.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { messageOf } from "../../shared/util/errors.ts";

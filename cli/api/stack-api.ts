@@ -8,10 +8,10 @@ import type {
   StackResult,
   StackRollback,
 } from "../../shared/domain/api/stack.ts";
-import type { AnswerAt } from "../connection/api-client.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { isBecause } from "../../shared/util/error-reason.ts";
 import { CliError, EXIT } from "../base/exit.ts";
+import type { AnswerAt } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
 
 /** skepd may have to copy a new image to the other managers first. */

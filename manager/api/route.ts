@@ -69,7 +69,8 @@ export type Handler<Answer extends ApiAnswer = ApiAnswer, Parameter extends stri
 /** A handler that audits a refusal returns it, because the audit would record a thrown one again. */
 export type Denial = JsonAnswer<{ readonly message: string }, 401 | 403>;
 
-type DenyingRoute = `POST /skep/v1/${"access/oidc" | `stacks/:id/${"deploy" | "rollback" | "run"}`}`;
+type DenyingRoute =
+  `POST /skep/v1/${"access/oidc" | `stacks/:id/${"deploy" | "rollback" | "run"}`}`;
 
 /** The handler of one of Skep's own routes, such as `HandlerOf<"GET /skep/v1/task-limit">`. */
 export type HandlerOf<Name extends keyof SkepRoutes> = Handler<

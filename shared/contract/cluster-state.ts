@@ -1,5 +1,5 @@
 /** The routes that compare, repair, back up and recover the cluster's state. */
-import type { Done } from "./common.ts";
+
 import type { RaftStatus } from "../domain/api/raft-report.ts";
 import type { ApiComparison } from "../domain/api/state-comparison.ts";
 import type { BackupSecrets } from "../domain/objects.ts";
@@ -13,6 +13,7 @@ import type {
 import type { BackupProgress, BackupStart } from "../features/volume-backups/backup-report.ts";
 import type { How } from "../features/volume-backups/backups-topic.ts";
 import type { MoveReport } from "../features/volume-moves/move-report.ts";
+import type { Done } from "./common.ts";
 import type { Bytes } from "./media.ts";
 import type { BackupOptions } from "./volumes.ts";
 

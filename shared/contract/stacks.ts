@@ -1,5 +1,5 @@
 /** The routes that deploy stacks, and list and bring back their versions. */
-import type { DeployQuery, GuardQuery } from "./common.ts";
+
 import type { ServiceDifference } from "../domain/api/settings-report.ts";
 import type {
   CommandStart,
@@ -11,6 +11,7 @@ import type {
   StackVersionReport,
 } from "../domain/api/stack.ts";
 import type { StackVolumes, StackVolumesRequest } from "../domain/api/stack-volumes.ts";
+import type { DeployQuery, GuardQuery } from "./common.ts";
 
 export interface StackRollbackRequest {
   /** The version to bring back. By default, it is the one before. */

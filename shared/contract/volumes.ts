@@ -1,5 +1,5 @@
 /** The routes of volumes: their homes, copies, moves and backups. */
-import type { Done, Warned } from "./common.ts";
+
 import type { VolumePolicy, VolumeReport } from "../domain/api/volume-report.ts";
 import type { BackupSecrets } from "../domain/objects.ts";
 import type {
@@ -16,6 +16,7 @@ import type {
   UseReport,
 } from "../features/volume-copies/copy-report.ts";
 import type { MoveReport, SizeReport } from "../features/volume-moves/move-report.ts";
+import type { Done, Warned } from "./common.ts";
 import type { Bytes } from "./media.ts";
 
 export interface UseRequest {

@@ -5,8 +5,6 @@ import type { Duplex } from "node:stream";
 import type { TLSSocket } from "node:tls";
 import type { AnswerOf, ParameterOf } from "../../../shared/contract/lookup.ts";
 import type { NodePage, NodeRoutes } from "../../../shared/contract/node.ts";
-import type { QueryReader } from "../../../shared/node/docker-query.ts";
-import type { ResponseFor } from "../../http/messages-driver.ts";
 import {
   type ApiCaller,
   callerHeaders,
@@ -20,12 +18,14 @@ import {
 import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
+import type { QueryReader } from "../../../shared/node/docker-query.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { Attachments } from "../../attachments/attachments-loop.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";
+import type { ResponseFor } from "../../http/messages-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import { type NodeLife, swarmHeader } from "../../membership/lifecycle.ts";

@@ -1,8 +1,8 @@
 /** Reads what a backup needs from this node's manager, also through an election or its restart. */
 
 import type { IncomingMessage } from "node:http";
-import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { AnswerOf, KnownPath, RouteAt } from "../../../shared/contract/lookup.ts";
+import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { verifiedBytes } from "../../../shared/node/backup-file.ts";
 import { isRefusal, readRefusal, readText } from "../../../shared/node/docker-client/answers.ts";
 import { sleep } from "../../../shared/node/sleep.ts";

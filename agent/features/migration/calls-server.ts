@@ -1,7 +1,7 @@
 /** Answers the calls that `skep migrate` makes on this node, through a manager. */
 
-import type { AnswerOf } from "../../../shared/contract/lookup.ts";
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { AnswerOf } from "../../../shared/contract/lookup.ts";
 import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";

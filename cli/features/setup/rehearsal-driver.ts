@@ -1,6 +1,7 @@
 /** Tries changes in a plan, which is a copy of the cluster. */
-import type { Prefix } from "../../api/node-calls.ts";
+
 import type { PlannedService } from "../../../shared/domain/api/plan-report.ts";
+import type { Prefix } from "../../api/node-calls.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 
 /** @param change gets the prefix of the plan's paths */

@@ -1,7 +1,7 @@
 /** `skep volume use`, `discard` and `rm`, and what `skep volume ls` says of copies. */
 
-import type { BodyOf } from "../../../shared/contract/lookup.ts";
 import type { Command } from "commander";
+import type { BodyOf } from "../../../shared/contract/lookup.ts";
 import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
 import type {
   CopyReport,

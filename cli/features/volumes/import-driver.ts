@@ -2,13 +2,14 @@
  * `skep volume import` copies a folder of this machine into a new volume. The volume gets its home
  * only when it is whole, and a deploy goes by the home, so no task starts with half of a copy.
  */
-import type { NodeEnginePath } from "../../../shared/contract/docker.ts";
+
 import { once } from "node:events";
 import { realpath, stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { Readable } from "node:stream";
 import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
+import type { NodeEnginePath } from "../../../shared/contract/docker.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";

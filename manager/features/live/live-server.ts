@@ -5,7 +5,6 @@ import { finished } from "node:stream/promises";
 import { gzipSync } from "node:zlib";
 import type { LiveRoutes } from "../../../shared/contract/live.ts";
 import type { AnswerOf, ParameterOf } from "../../../shared/contract/lookup.ts";
-import type { QueryReader } from "../../../shared/node/docker-query.ts";
 import {
   type ApiCaller,
   CALLER_HEADER,
@@ -15,6 +14,7 @@ import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ChartRange } from "../../../shared/features/live/usage-lines.ts";
+import type { QueryReader } from "../../../shared/node/docker-query.ts";
 import type { PageFiles } from "../../../shared/node/page-server/page-files.ts";
 import type { Slots } from "../../../shared/node/slots.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

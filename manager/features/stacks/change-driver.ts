@@ -1,8 +1,8 @@
 /** Holds a request until a stack changes, so that a distant client need not ask again and again. */
 
-import type { QueryReader } from "../../../shared/node/docker-query.ts";
 import { MAX_CHANGE_WAIT_MS } from "../../../shared/domain/api/stack.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
+import type { QueryReader } from "../../../shared/node/docker-query.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { refuse, show } from "../../../shared/util/document.ts";

@@ -1,10 +1,10 @@
 /** The routes that deploy and roll back a stack, and list stacks and their versions. */
 
-import type { CommandStart, StackRollback } from "../../../shared/domain/api/stack.ts";
 import { guardRefusal } from "../../../shared/domain/api/guard.ts";
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
+import type { CommandStart, StackRollback } from "../../../shared/domain/api/stack.ts";
 import {
   refusalText,
   START_PATH,
@@ -20,9 +20,9 @@ import { asking, askLeader } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
 import {
+  type Denial,
   type Handler,
   type HandlerOf,
-  type Denial,
   idOf,
   type JsonAnswer,
   json,

@@ -1,6 +1,5 @@
 /** Begins a restore, which is a move whose data come from snapshots (../volume-moves). */
 
-import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MoveSnapshot, Service } from "../../../shared/domain/objects.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
@@ -10,6 +9,7 @@ import {
   isBoundSeries,
   repositoryName,
 } from "../../../shared/features/volume-backups/repository.ts";
+import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import {
   boolean,
   conform,

@@ -1,7 +1,7 @@
 /** What the leader does for the routes of moves. */
 
-import type { MoveReport, SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
+import type { MoveReport, SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";

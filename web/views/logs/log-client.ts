@@ -1,8 +1,8 @@
 /** Reads the logs of a service or task: the last lines, what follows, and older ones on demand. */
 import { type ReadonlySignal, type Signal, signal } from "@preact/signals";
+import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { LOG_SEARCH_PATH, type PlacedTask } from "../../../shared/features/logs/search.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { ApiError, openSocket, openStream } from "../../api-client.ts";
 import { FoundLines } from "./log-found.ts";
 import { LogLines, MOST_LINES, newestOf, type Page, wholePage } from "./log-lines.ts";

@@ -1,18 +1,18 @@
 /** Shows a node's disks, network and evidence. The live state lacks them, so the page asks. */
 import type { JSX } from "preact";
+import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { type EvidenceState, evidenceLines } from "../../../shared/domain/verdict/evidence.ts";
 import type { LiveNode } from "../../../shared/features/live/protocol.ts";
 import { type NodeDisk, percentUsed } from "../../../shared/features/problems/disks-topic.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatShortBytes } from "../../../shared/util/size.ts";
 import { moment } from "../../address-client.ts";
+import type { AnswerAt } from "../../api-client.ts";
 import { Badge } from "../../parts/badge.tsx";
 import { Card } from "../../parts/card.tsx";
 import { Fact, Facts, Stat } from "../../parts/facts.tsx";
 import { Meter } from "../../parts/meter.tsx";
 import type { Tone } from "../../service-state.ts";
-import type { KnownPath } from "../../../shared/contract/lookup.ts";
-import type { AnswerAt } from "../../api-client.ts";
 import { type Answer, useAnswer } from "../answer-client.ts";
 
 interface NodeProps {

@@ -2,9 +2,8 @@
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
-import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type { AnswerOf } from "../../../../shared/contract/lookup.ts";
-import type { RecoveryCalls } from "../../../engine-proxy/adapters/exchange.ts";
+import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   Inventory,
   InventoryVolume,
@@ -19,6 +18,7 @@ import { sleep } from "../../../../shared/node/sleep.ts";
 import { Slots } from "../../../../shared/node/slots.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
+import type { RecoveryCalls } from "../../../engine-proxy/adapters/exchange.ts";
 import type { Images } from "../../../images/images-driver.ts";
 import type { NodeLife } from "../../../membership/lifecycle.ts";
 import { refusalOfSwarmRoute } from "../../../membership/swarm-refusal.ts";

@@ -1,7 +1,6 @@
 /** Brings the volumes and folders back, one after the other. One that fails keeps no other away. */
-import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
+
 import type { FinishedRecovery } from "../../../../shared/contract/cluster-state.ts";
-import type { AnswerAt } from "../../../connection/api-client.ts";
 import type { BodyOf } from "../../../../shared/contract/lookup.ts";
 import { titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import {
@@ -9,9 +8,11 @@ import {
   RECOVERY_PATH,
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
+import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { EXIT, RefusalError } from "../../../base/exit.ts";
+import type { AnswerAt } from "../../../connection/api-client.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { pollPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 import { MOVES_PATH } from "../../volume-moves/follow-move.ts";

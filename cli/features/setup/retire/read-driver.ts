@@ -1,17 +1,17 @@
 /** Asks the managers and the node what `skep node retire` must know. It changes nothing. */
 
-import type { Prefix } from "../../../api/node-calls.ts";
 import type { EnginePath } from "../../../../shared/contract/docker.ts";
-import type { AnswerAt } from "../../../connection/api-client.ts";
 import type { KnownPath } from "../../../../shared/contract/lookup.ts";
 import type { ApiMount, ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
+import type { Prefix } from "../../../api/node-calls.ts";
 import { updateNode } from "../../../api/node-calls.ts";
 import { surveyCopies } from "../../../api/survey.ts";
 import { CliError, EXIT, RefusalError } from "../../../base/exit.ts";
+import type { AnswerAt } from "../../../connection/api-client.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { engineOfNode } from "../../migration/nodes-driver.ts";
 import { MOVES_PATH } from "../../volume-moves/follow-move.ts";

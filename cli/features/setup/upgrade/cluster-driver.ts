@@ -1,12 +1,11 @@
 /** Reads the cluster from whichever manager answers, because each one restarts in turn. */
 
-import type { AnswerAt } from "../../../connection/api-client.ts";
 import type { KnownPath } from "../../../../shared/contract/lookup.ts";
 import type { SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
 import { verdictsOf } from "../../../api/api-verdict.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
-import type { ApiClient } from "../../../connection/api-client.ts";
+import type { AnswerAt, ApiClient } from "../../../connection/api-client.ts";
 import type { CliContext } from "../../../context/context.ts";
 import type { Cluster } from "./plan.ts";
 

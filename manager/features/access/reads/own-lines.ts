@@ -4,11 +4,11 @@ import { isGranted } from "../../../../shared/features/access/grants.ts";
 import type {
   LiveChanges,
   LiveLine,
-  StateLine,
   LiveService,
   LiveState,
   LiveTask,
   Patch,
+  StateLine,
   TimelineEvent,
   UsageTotals,
 } from "../../../../shared/features/live/protocol.ts";

@@ -1,7 +1,6 @@
 /** What the leader does for `skep recover`. Each action checks again that no node has newer data. */
 
 import type { FinishedRecovery } from "../../../../shared/contract/cluster-state.ts";
-import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { AwaitedVolume, Node } from "../../../../shared/domain/objects.ts";
 import { parseFolderName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
@@ -12,6 +11,7 @@ import {
   hasOnlyDump,
   isSnapshotId,
 } from "../../../../shared/features/volume-backups/backups-topic.ts";
+import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import {
   boolean,
   choice,
