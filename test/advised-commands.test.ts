@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import { type Command, CommanderError } from "commander";
 import { describe, expect, test } from "vitest";
 import { EXAMPLES } from "../cli/program/examples.ts";
+import { withNamedCommands } from "../cli/program/named-commands.ts";
 import { programFor } from "../cli/program/program.ts";
 import { sh } from "../shared/util/command-line.ts";
 import { projectFiles } from "./lib/project-files.ts";
@@ -97,6 +98,25 @@ describe("advice", () => {
     });
     expect(wrong).toEqual([]);
   }, 60_000);
+
+  test("names the node of each command that the cluster can't answer", () => {
+    const users = SOURCES.filter(({ code }) => code.includes("/command-line.ts"));
+    // A sentence that has a command as a value says itself where that runs.
+    const placed = /[\w`./{-]|\bon(?:System|Skepd)\((?:[^()]|\([^()]*\))*(?:inOrder\([^()]*)?/;
+    const unplaced = new RegExp(`sh\`(?<!(?:${placed.source})sh\`)([^\`]*)\``, "g");
+    const commands = matchesOf(users, unplaced).map(({ text }) => text);
+    expect(commands).toContain("skep volume ls");
+    const ofCluster = /^(?:skep (?!network doctor|backup ls)|docker (?:service|network|swarm) )/;
+    expect(commands.filter((text) => !ofCluster.test(text))).toEqual([]);
+  });
+});
+
+test("a command that a message sends to another machine gets no way to the cluster", () => {
+  const sent = matchesOf(SOURCES, /`((?:skep|docker) [^`\n]*?)\\?` (?:there|on)\b/g);
+  expect(sent.map(({ text }) => text)).toContain("skep unlock");
+  const addressed = sent.filter(({ text }) => withNamedCommands(text, () => "") !== text);
+  // "There" is the cluster that was asked.
+  expect(addressed).toEqual([{ file: "cli/api/stack-api.ts", text: "docker stack deploy" }]);
 });
 
 test.for(Object.values(EXAMPLES).flat())("the CLI parses the help's example `%s`", ([line]) => {

@@ -81,7 +81,8 @@ async function noteChoices(
     warn(context, `the advice on volumes is missing: ${error.message}`);
   });
   const own = volumes?.filter(({ Services }) => Services.some((name) => names.includes(name)));
-  for (const choice of choicesOf(own ?? [])) context.note(choiceText("warning: ", choice));
+  for (const choice of choicesOf(own ?? []))
+    context.note(choiceText("warning: ", choice, context.address));
 }
 
 /** A task that has lost a child process still shows as running, and has no error. */

@@ -1,6 +1,7 @@
 /** What every command receives. */
+
 import { type Command, Option } from "commander";
-import type { Subject } from "../../shared/domain/verdict/problem.ts";
+import type { Address } from "../../shared/domain/advice.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import type { OutputOptions } from "../base/output.ts";
 import { FORMATS, type Parse } from "../base/units.ts";
@@ -14,8 +15,10 @@ export interface CliContext {
   readonly dockerFlags: () => Promise<readonly string[]>;
   /** Names the cluster that `api` has reached, if it is remote and not named yet. */
   readonly nameCluster?: () => void;
-  /** Makes a message's commands work from here, or one for the system of `node`. `note` calls it. */
-  readonly advise?: (text: string, node?: Subject) => string;
+  /** Makes an advised command work from here. */
+  readonly address: Address;
+  /** Does so for the cluster's commands that a message names. `note` calls it. */
+  readonly advise?: (text: string) => string;
   /** From now on, advice is about the cluster of this docker context. */
   readonly adviseFor?: (name: string) => void;
   /** Removes control characters on a terminal. */

@@ -90,6 +90,13 @@ test.each([
   expect((await explain(words, message)).slice(-end.length)).toBe(end);
 });
 
+test("a locked manager is unlocked by the way that has reached it", async () => {
+  const remote = { ...context, address: (line) => line.replace("skep", "skep -H ssh://b") };
+  const refusal = errorOf(refusalIn(SWARM_TEXTS.locked, 400));
+  const text = await explainRefusal(remote, refusal, programFor(remote));
+  expect(text).toContain("`skep -H ssh://b unlock`");
+});
+
 test("a file's error has none of Node's codes", () => {
   const reasonFor = (path: string): string | undefined => {
     try {

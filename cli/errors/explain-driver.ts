@@ -21,7 +21,7 @@ export async function explainRefusal(
   const named = await namerFor(context, refusal.message);
   const reason = parseReason(refusal.reason, named);
   const text = inTypedWords(named(refusal.message), reason, command);
-  return withNextStep(text, reason, command, await hintsFor(context, reason));
+  return withNextStep(text, reason, command, await hintsFor(context, reason), context.address);
 }
 
 function typedCommand(command: Command): TypedCommand {

@@ -1,5 +1,6 @@
 /** Adds the next step to refusals whose texts are Docker's, and therefore have none. */
 
+import type { Address } from "../../shared/domain/advice.ts";
 import { ON_A_WORKER } from "../../shared/domain/api/swarm-errors.ts";
 import type { ErrorReason, ReasonKind } from "../../shared/util/error-reason.ts";
 import { NO_CLUSTER_YET } from "../base/system-errors.ts";
@@ -49,13 +50,18 @@ export function withNextStep(
   reason: ErrorReason | undefined,
   command: TypedCommand,
   hints: Hints,
+  address: Address = (line) => line,
 ): string {
   if (reason?.kind === "is-worker") return workerText(command, hints.managers ?? []);
   if (isNoTask(reason, command)) {
     const [name] = command.operands;
     return `there is no service or running task ${name}. \`skep ps\` lists the tasks.`;
   }
-  const text = message.replace(DOCKER_COMMAND, "`skep $1`");
+  // The machine that has refused is the one to unlock.
+  const text = message.replace(
+    DOCKER_COMMAND,
+    (_, name: string) => `\`${name === "unlock" ? address("skep unlock") : `skep ${name}`}\``,
+  );
   const step = reason && stepFor(reason, hints);
   return step === undefined ? text : `${text.replace(/\.$/, "")}. ${step}.`;
 }

@@ -1,6 +1,7 @@
 /** Runs a command line of `skep`, a client of skepd's Docker API, and ends with its exit code. */
 
 import { type Command, CommanderError } from "commander";
+import type { Address } from "../../shared/domain/advice.ts";
 import { tooOldText } from "../../shared/domain/live-peers.ts";
 import { waitForFarServers } from "../../shared/node/far-servers.ts";
 import { escapedLine, plainText } from "../../shared/util/plain-text.ts";
@@ -23,7 +24,8 @@ import type { CliContext } from "../context/context.ts";
 import { warn } from "../context/context.ts";
 import { withStrayVariable } from "../context/default-context.ts";
 import { explainRefusal } from "../errors/explain-driver.ts";
-import { type Advise, adviserFor } from "./advice-target.ts";
+import { addressFrom } from "./advice-target.ts";
+import { withNamedCommands } from "./named-commands.ts";
 import { wordsOf } from "./root-command.ts";
 
 /**
@@ -54,11 +56,13 @@ function contextFor(
   const { env } = process;
   const choice = (): Choice => chooseEndpoint(options(), env);
   const name = (): string => wordsOf(running()).join(" ");
-  let adviser: Advise | undefined;
+  let fromHere: Address | undefined;
   const adviseWith = (flags: GlobalOptions): void => {
-    adviser = adviserFor(flags, env, process.stderr.isTTY, name().startsWith("migrate"));
+    fromHere = addressFrom(flags, env, process.stderr.isTTY);
   };
-  const advise: Advise = (text, node) => adviser?.(text, node) ?? text;
+  const address: Address = (command, runsOn) => fromHere?.(command, runsOn) ?? command;
+  const advise = (text: string): string =>
+    withNamedCommands(text, address, name().startsWith("migrate"));
   const nameCluster = (): void => {
     if (unnamed === undefined) return;
     const reached = choiceText({ ...unnamed, endpoint: { host: api().target.name } });
@@ -90,6 +94,7 @@ function contextFor(
     chosen: () => chosen,
     dockerFlags: () => dockerFlagsOf(choice().endpoint, api()),
     nameCluster,
+    address,
     advise,
     adviseFor: (context) => adviseWith({ context }),
     write: (text) => {

@@ -207,7 +207,7 @@ async function failure(
       const found = await readEvidence(context, name, task);
       const advice = problems
         .filter((problem) => names(problem, id))
-        .flatMap((one) => adviceLines(one, context.advise));
+        .flatMap((one) => adviceLines(one, context));
       return [id, { ...found, advice }] as const;
     }),
   );

@@ -198,7 +198,7 @@ async function follow(
   throw failure(context, `not converged within the time given${why}. ${next}`, problems);
 }
 
-function failure({ advise }: CliContext, message: string, problems: readonly Problem[]): CliError {
-  const lines = problems.flatMap((one) => [plainLine(one.title), ...adviceLines(one, advise)]);
+function failure(context: CliContext, message: string, problems: readonly Problem[]): CliError {
+  const lines = problems.flatMap((one) => [plainLine(one.title), ...adviceLines(one, context)]);
   return new CliError(EXIT.notConverged, [message, ...lines].join("\n"));
 }

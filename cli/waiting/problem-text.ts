@@ -1,5 +1,6 @@
 /** Words one problem: its title, and below it since when, why, the evidence and the next step. */
 
+import { targetOfOldCommand } from "../../shared/domain/old-texts/advice.ts";
 import {
   adviceOf,
   type Evidence,
@@ -23,6 +24,7 @@ export interface Style {
   readonly columns: number;
   /** Leaves out the evidence and the consequences, where a terminal has no room for them. */
   readonly isBrief?: boolean;
+  readonly address?: CliContext["address"];
   readonly advise?: CliContext["advise"];
 }
 
@@ -60,16 +62,17 @@ export function problemLines(problem: Problem, nowMs: Instant, style: Style): re
 /** The cause and the next step, for a command whose wait has met the problem. */
 export function adviceLines(
   { cause, next, nodes }: Problem,
-  advise?: Style["advise"],
+  { address, advise }: CliContext,
 ): readonly string[] {
-  const style = { hasColours: false, columns: Number.POSITIVE_INFINITY, advise };
+  const style = { hasColours: false, columns: Number.POSITIVE_INFINITY, address, advise };
   return [...labelled("Cause", wrapped(cause, style)), ...nextLines(next, style, nodes[0])];
 }
 
 function nextLines(next: NextStep, style: Style, node?: Subject): readonly string[] {
   const lines = choiceLines(adviceOf(next), {
     wrap: (text, indent) => wrapped(text, { ...style, columns: style.columns - indent }),
-    highlight: (command) => painted(style, "cyan", style.advise?.(command, node) ?? command),
+    highlight: (command, runsOn = targetOfOldCommand(command, node)) =>
+      painted(style, "cyan", style.address?.(command, runsOn) ?? command),
   });
   return labelled("Next", lines);
 }

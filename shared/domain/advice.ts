@@ -8,8 +8,43 @@ export interface Advice {
   readonly alternatives: readonly Alternative[];
 }
 
-export interface Alternative {
+interface NamedNode {
+  readonly id: string;
+  readonly name: string;
+}
+
+/**
+ * Where a command must run.
+ *
+ * - `cluster`: on any client of the cluster.
+ * - `manager-root`: on a client that reaches a manager as root, and not with a login.
+ * - `skepd`: on a client of the node's own skepd.
+ * - `system`: in root's shell on the node, where `docker` is a client of the node's engine.
+ */
+export type CommandTarget =
+  | { readonly kind: "cluster" }
+  | { readonly kind: "manager-root" }
+  | { readonly kind: "skepd" | "system"; readonly node: NamedNode | undefined };
+
+export interface AdvisedCommand {
   readonly command: CommandLine;
+  /** An author may leave it out for the cluster. A problem's commands have it since 0.6.0. */
+  readonly runsOn?: CommandTarget;
+}
+
+/** Returns the command line as the reader can paste it. Without a target, it is for the cluster. */
+export type Address = (command: string, runsOn?: CommandTarget) => string;
+
+/** @param node undefined if the cluster no longer knows it */
+export function onSystem(node: NamedNode | undefined, command: CommandLine): AdvisedCommand {
+  return { command, runsOn: { kind: "system", node } };
+}
+
+export function onSkepd(node: NamedNode | undefined, command: CommandLine): AdvisedCommand {
+  return { command, runsOn: { kind: "skepd", node } };
+}
+
+export interface Alternative extends AdvisedCommand {
   /** What the command does, in whole sentences. */
   readonly text: string;
   /** The data that the command gives up, like "what was written to data after 04:00". */
@@ -19,11 +54,11 @@ export interface Alternative {
 /** For readers of plain text: each alternative's sentences, with a number if there is a choice. */
 export function numbered({
   alternatives,
-}: Advice): readonly { readonly mark: string; readonly text: string; readonly command: string }[] {
-  return alternatives.map(({ command, text, loses }, at) => ({
+}: Advice): readonly (AdvisedCommand & { readonly mark: string; readonly text: string })[] {
+  return alternatives.map(({ text, loses, ...command }, at) => ({
     mark: alternatives.length > 1 ? `${at + 1}. ` : "",
     text: loses === undefined ? text : `${text} This loses ${loses}.`,
-    command,
+    ...command,
   }));
 }
 

@@ -48,7 +48,7 @@ export function registerPlan(program: Command, context: CliContext): void {
       const path = `/skep/v1/why/${encodeURIComponent(await fullTaskName(context, name))}` as const;
       const why = await context.api().call(path, { signal: context.signal });
       if (options.json === true) context.write(json(why));
-      else say(context, whyText(why, context.now()));
+      else say(context, whyText(why, context.now(), context.address));
     });
 }
 

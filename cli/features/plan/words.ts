@@ -1,5 +1,6 @@
 /** Plans and explanations for people. */
 
+import type { Address } from "../../../shared/domain/advice.ts";
 import type {
   FieldChange,
   NodeAnswer,
@@ -157,14 +158,14 @@ function someOf(names: readonly string[], count: number): string {
   return more > 0 ? `${shown} and ${more} more` : shown;
 }
 
-function waitingText(what: string, waiting: WaitingTasks): string {
+function waitingText(what: string, waiting: WaitingTasks, address?: Address): string {
   const { Tasks, Count, Reason, Cause = Reason, Choice, Nodes = [] } = waiting;
   const refused = Nodes.filter(({ Refusal }) => Refusal !== undefined);
   const width = Math.max(...refused.map(({ Node }) => Node.length));
   const nodes = refused.map(
     ({ Node, Refusal = "" }) => `      ${Node.padEnd(width)}  ${Refusal}\n`,
   );
-  return `  ! ${someOf(Tasks, Count)} ${what}: ${Cause}\n${someLines(nodes)}${Choice ? choiceText("    ", Choice) : ""}`;
+  return `  ! ${someOf(Tasks, Count)} ${what}: ${Cause}\n${someLines(nodes)}${Choice ? choiceText("    ", Choice, address) : ""}`;
 }
 
 function summary({ Objects }: PlanReport): string {
@@ -191,14 +192,14 @@ function summary({ Objects }: PlanReport): string {
   return `Plan: ${told.join("; ")}. Nothing was changed.`;
 }
 
-export function whyText(given: WhyReport, now: number): string {
+export function whyText(given: WhyReport, now: number, address?: Address): string {
   const why = escapedTexts(given);
   const { Name, Kind, Update, Running, Wanted, Waiting, Nodes, Tasks } = why;
   const text: string[] = [];
   if (Kind === "service") text.push(`${Name}: ${Running} of ${Wanted} tasks run\n`);
   if (Kind === "service" && Update !== undefined) text.push(`Update ${Update}\n`);
-  for (const waiting of Waiting) text.push(waitingText("waits", waiting));
-  if (why.Next !== undefined) text.push(choiceText("Next: ", why.Next));
+  for (const waiting of Waiting) text.push(waitingText("waits", waiting, address));
+  if (why.Next !== undefined) text.push(choiceText("Next: ", why.Next, address));
   if (why.IsStopped)
     text.push(`${stoppedText(Kind === "service" ? Name : Name.replace(/\.[^.]*$/, ""))}.\n`);
   else if (why.Limit !== undefined) text.push(`${capital(why.Limit)}.\n`);
@@ -211,7 +212,7 @@ export function whyText(given: WhyReport, now: number): string {
       (why.Volumes ?? []).map((volume) => volumeText(volume, now)),
       "volumes",
     ),
-    ...choicesOf(why.Volumes ?? []).map((choice) => choiceText("  ! ", choice)),
+    ...choicesOf(why.Volumes ?? []).map((choice) => choiceText("  ! ", choice, address)),
   );
   if (Nodes !== undefined) {
     const { Node = "" } = Tasks.find((one) => isWanted(one.DesiredState) && one.Node !== "") ?? {};

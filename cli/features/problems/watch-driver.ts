@@ -21,9 +21,9 @@ const [HOME, CLEAR_RIGHT, CLEAR_BELOW] = ["\u001b[H", "\u001b[K", "\u001b[J"];
 /** A line that wrapped unexpectedly would push the verdict off the screen. */
 const [NO_WRAP, WRAP] = ["\u001b[?7l", "\u001b[?7h"];
 
-export function styleOf({ screen, advise }: CliContext): Style {
+export function styleOf({ screen, address, advise }: CliContext): Style {
   const columns = screen === "none" ? Number.POSITIVE_INFINITY : process.stdout.columns || 80;
-  return { hasColours: screen === "colour", columns, advise };
+  return { hasColours: screen === "colour", columns, address, advise };
 }
 
 /** The first request must succeed, so that a wrong address is an error. */

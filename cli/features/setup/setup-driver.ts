@@ -1,4 +1,5 @@
 /** The course that `skep setup`, `skep node add` and `skep recover` share: survey, plan, ask, apply. */
+import { plainText } from "../../../shared/util/plain-text.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { updateKnownClusters } from "../../connection/known-clusters.ts";
@@ -98,7 +99,12 @@ export async function planMachines(
   const wanted = { ...options, version };
   const plan = planSetup(survey.machines, survey.cluster?.facts, survey.probes, wanted);
   const refusals = new Map([...survey.refusals, ...plan.refusals]);
-  for (const [login, reason] of refusals) context.note(`✘ ${login}: ${reason}.\n`);
+  for (const [login, reason] of refusals) {
+    const line = `✘ ${login}: ${reason}.\n`;
+    // Its commands are for the other cluster, so they must not get the way to this one.
+    if (survey.foreign.includes(login)) context.rawNote(plainText(line));
+    else context.note(line);
+  }
   return { plan, jobs: jobsOf(plan, survey, packages), refusals };
 }
 

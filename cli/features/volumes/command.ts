@@ -41,7 +41,8 @@ export function registerVolume(program: Command, context: CliContext): void {
     }));
     context.write(volumeList(rows, volumes, options, context.screen));
     for (const warning of volumes.flatMap(volumeWarnings)) warn(context, warning);
-    for (const choice of choicesOf(volumes)) context.note(choiceText("warning: ", choice));
+    for (const choice of choicesOf(volumes))
+      context.note(choiceText("warning: ", choice, context.address));
   });
   registerMoves(volume, context);
   registerCopies(volume, context);

@@ -1,5 +1,6 @@
 /** Finds certificates of sites, of nodes and of the cluster that are missing or about to expire. */
 
+import { onSystem } from "../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
@@ -126,7 +127,7 @@ function nodeFindings({ now }: Scene, nodes: readonly Node[], validityOf: Validi
     startedMs: Math.round(first.lateMs),
     next: {
       text: `On ${names}, check the clock, and read why the renewal fails.`,
-      command: sh`journalctl -u skepd`,
+      ...onSystem(nodeSubject(first.node), sh`journalctl -u skepd`),
     },
     nodes: late.map(({ node }) => nodeSubject(node)),
   };

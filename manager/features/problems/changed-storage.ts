@@ -1,4 +1,5 @@
 /** Finds the running tasks whose next start would mount other storage than they have. */
+import { onSystem } from "../../../shared/domain/advice.ts";
 import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
@@ -170,13 +171,13 @@ function nextStepOf(changed: Changed): NextStep {
     case "hidden":
       return {
         text: `On ${node.name}, mount the earlier file system again, or unmount what covers it. ${orRestart}`,
-        command: sh`cat /proc/mounts`,
+        ...onSystem(node, sh`cat /proc/mounts`),
       };
     case "moved":
       return (
         deployOfMovedProject(changed) ?? {
           text: `On ${node.name}, put it back at ${source}, or change the mount to ${movedTo}. ${orRestart}`,
-          command: sh`ls -ld ${[source, movedTo]}`,
+          ...onSystem(node, sh`ls -ld ${[source, movedTo]}`),
         }
       );
   }
@@ -199,6 +200,6 @@ function deployOfMovedProject({
   if (!before.includes(name) || [folder, ...tail].join("/") !== movedTo) return undefined;
   return {
     text: `Move it back. Or, if the whole project has moved, deploy it from its new folder on ${node.name}.`,
-    command: inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack} --yes`]),
+    ...onSystem(node, inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack} --yes`])),
   };
 }

@@ -1,5 +1,6 @@
 /** Finds engines that answer, but can't start processes or have lost their firewall rules. */
 
+import { onSystem } from "../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
@@ -63,7 +64,10 @@ function noProcesses(node: Node, { error = "" }: EngineFault): Words & Pick<Find
     ],
     next: {
       text: `On ${name}, see what the engine lacks. An upgrade of runc, crun or containerd may be unfinished. Don't restart the engine before that is fixed: its containers would not start again.`,
-      command: sh`journalctl --unit docker --unit containerd --unit podman --lines 50`,
+      ...onSystem(
+        nodeSubject(node),
+        sh`journalctl --unit docker --unit containerd --unit podman --lines 50`,
+      ),
     },
   };
 }
@@ -86,12 +90,15 @@ function repairOf({ tx }: Scene, node: Node, { repair }: EngineFault): NextStep 
   const name = hostnameOf(node);
   if (repair === "reload") {
     const text = `On ${name}, have Podman write its rules again. That stops no container.`;
-    return { text, command: sh`podman network reload --all` };
+    return { text, ...onSystem(nodeSubject(node), sh`podman network reload --all`) };
   }
   const tasks = tx.by("task", "node", node.id).filter(({ status }) => status.state === "running");
   const cost =
     repair === "live-restart"
       ? "It has live-restore, so that stops no container."
       : `That stops all containers there, with ${counted(tasks.length, "task")}, and Skep then starts the tasks again.`;
-  return { text: `On ${name}, restart the engine. ${cost}`, command: sh`systemctl restart docker` };
+  return {
+    text: `On ${name}, restart the engine. ${cost}`,
+    ...onSystem(nodeSubject(node), sh`systemctl restart docker`),
+  };
 }

@@ -4,6 +4,7 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
 import type { Problem, ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
@@ -54,6 +55,11 @@ export interface Scene {
 
 export function nodeSubject(node: Node): Subject {
   return { id: node.id, name: hostnameOf(node) };
+}
+
+export function subjectOfNode(tx: ReadTx, id: NodeId): Subject | undefined {
+  const node = tx.get("node", id);
+  return node && nodeSubject(node);
 }
 
 export function serviceSubject({ id, spec, owner }: Service): Subject {

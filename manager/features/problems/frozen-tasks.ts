@@ -1,4 +1,5 @@
 /** Finds the tasks that count as running, but are paused or stopped by a signal. */
+import { onSystem } from "../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
@@ -83,7 +84,7 @@ function explanationOf({ task, node, how }: Frozen): Pick<Finding, "cause" | "ne
       cause: "A signal like SIGSTOP has stopped the container's processes.",
       next: {
         text: `On ${hostnameOf(node)}, list them, and run kill -CONT for each one in the state T.`,
-        command: sh`docker top ${container} -o pid,stat,comm`,
+        ...onSystem(nodeSubject(node), sh`docker top ${container} -o pid,stat,comm`),
       },
     };
   }
@@ -92,6 +93,6 @@ function explanationOf({ task, node, how }: Frozen): Pick<Finding, "cause" | "ne
       how === "paused"
         ? "The container is paused, and not by Skep."
         : "The container was paused or stopped when its node last looked.",
-    next: { text, command: sh`docker unpause ${container}` },
+    next: { text, ...onSystem(nodeSubject(node), sh`docker unpause ${container}`) },
   };
 }

@@ -1,5 +1,6 @@
 /** Finds disks that are full, or almost. */
 
+import { onSystem } from "../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import {
@@ -49,7 +50,7 @@ function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
     ? `has used ${disk.inodesUsed}% of its inodes`
     : `is ${percentUsed(disk)}% full: ${formatBytes(disk.freeBytes)} of ${size} are free`;
   const users = lacksInodes ? [] : (disk.users ?? []);
-  const use = spaceUse(tx, users, name, disk.path);
+  const use = spaceUse(tx, users, nodeSubject(node), disk.path);
   return {
     key: `disk ${node.id}`,
     kind: "disk",
@@ -61,7 +62,10 @@ function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
     consequences: avoidanceOf([node]),
     next: use?.next ?? {
       text: `On ${name}, see what takes the room, and remove it or enlarge the disk.`,
-      command: sh`du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${disk.path}`,
+      ...onSystem(
+        nodeSubject(node),
+        sh`du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${disk.path}`,
+      ),
     },
     services: [],
     nodes: [nodeSubject(node)],

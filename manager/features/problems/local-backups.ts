@@ -1,5 +1,6 @@
 /** Finds the managers whose local backups keep failing. */
 
+import { onSkepd } from "../../../shared/domain/advice.ts";
 import { NOT_TRIED } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -41,7 +42,7 @@ export function localBackupFindings(scene: Scene): readonly Finding[] {
       consequences: [{ text: "The backups on that manager lack the latest changes" }],
       next: {
         text: `Fix the cause on ${subject.name}. The manager tries again every minute.`,
-        command: sh`skep backup ls`,
+        ...onSkepd(subject, sh`skep backup ls`),
       },
       services: [],
       nodes: [subject],

@@ -24,7 +24,11 @@ export function waitingLoginFindings({ tx, now }: Scene): readonly Finding[] {
   const cause = `The cluster has gone back to an older state, which lacks any later removal or change of ${namesOf(names)}.`;
   const text =
     "Remove those that should be gone with skep access rm. Then confirm the others, as root on a manager or over ssh.";
-  const next = { text, command: sh`skep access confirm` };
+  const next = {
+    text,
+    command: sh`skep access confirm`,
+    runsOn: { kind: "manager-root" },
+  } as const;
   return [{ ...WARNING, key: kind, kind, title, cause, startedMs, next, needsAction: true }];
 }
 

@@ -1,4 +1,5 @@
 /** Finds the running tasks that a change of a mount's owner or mode has locked out. */
+import { onSystem } from "../../../shared/domain/advice.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { sh } from "../../../shared/util/command-line.ts";
@@ -23,7 +24,7 @@ export function lostAccessFindings(scene: Scene): readonly Finding[] {
       consequences: [],
       next: {
         text: `On ${node.name}, give it and its files the earlier owner and mode again. If the change is right, restart the service.`,
-        command: sh`ls -lan ${source}`,
+        ...onSystem(node, sh`ls -lan ${source}`),
       },
       ...subjectsOf(service, all),
     };

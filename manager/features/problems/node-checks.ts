@@ -1,5 +1,6 @@
 /** Finds silent engines, broken edges and mixed versions. */
 
+import { onSystem } from "../../../shared/domain/advice.ts";
 import { EDGE_LABEL } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
@@ -49,7 +50,7 @@ export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): reado
     ],
     next: {
       text: `On ${names}, see what happened to the engine, and start it again.`,
-      command: sh`systemctl status --all 'docker.*' 'podman.*'`,
+      ...onSystem(nodes.map(nodeSubject)[0], sh`systemctl status --all 'docker.*' 'podman.*'`),
     },
     services: [],
     nodes: nodes.map(nodeSubject),

@@ -10,10 +10,10 @@ import type { ReadTx } from "../../store/types.ts";
 import {
   type Finding,
   keyFor,
-  nodeSubject,
   ownedBy,
   type Scene,
   serviceSubject,
+  subjectOfNode,
 } from "./finding.ts";
 import { quotesOthers } from "./quoted-others.ts";
 import { type CheckedService, isWaiting } from "./service-check.ts";
@@ -131,10 +131,9 @@ function findingOf(
   const output = witness && outputs.get(witness);
   const deploy = deployBefore(scene, service, specVersion, sinceMs);
   const nodeIds = new Set(members.flatMap((one) => one.trouble.nodeId ?? []));
-  const nodes = [...nodeIds].flatMap((id) => tx.get("node", id) ?? []).map(nodeSubject);
+  const nodes = [...nodeIds].flatMap((id) => subjectOfNode(tx, id) ?? []);
   const ports = [...new Set(members.flatMap((one) => one.trouble.port ?? []))];
-  const hostnames = nodes.map(({ name }) => name);
-  const { cause, next } = ports.length > 1 ? portsTaken(ports, hostnames) : trouble;
+  const { cause, next } = ports.length > 1 ? portsTaken(ports, nodes) : trouble;
   const all = [...members, ...followers];
   return {
     key,

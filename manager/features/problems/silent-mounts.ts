@@ -1,8 +1,9 @@
 /** Finds the mounts of running tasks that do not answer. Tasks that wait for one share its problem. */
 
+import { onSystem } from "../../../shared/domain/advice.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
-import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
+import type { NextStep, Subject } from "../../../shared/domain/verdict/problem.ts";
 import { isAtOrIn } from "../../../shared/domain/volumes/folders.ts";
 import type { SilentMount } from "../../../shared/features/problems/mounts-topic.ts";
 import { sh } from "../../../shared/util/command-line.ts";
@@ -32,11 +33,11 @@ function keyOf(nodeId: NodeId, path: string): string {
   return `mount ${nodeId} ${path}`;
 }
 
-export function checkTheMount(where: string): NextStep {
+export function checkTheMount(node: Subject | undefined): NextStep {
   return {
-    text: `On ${where}, find that path's mount, and check the disk or the server behind it.`,
+    text: `On ${node?.name ?? "its node"}, find that path's mount, and check the disk or the server behind it.`,
     // It reads the kernel's table, so it does not hang too.
-    command: sh`cat /proc/mounts`,
+    ...onSystem(node, sh`cat /proc/mounts`),
   };
 }
 
@@ -82,7 +83,7 @@ function findingOf(scene: Scene, mount: UsedMount, waiting?: Finding): Finding |
   const all = new Map([...running, ...(waiting?.services ?? [])].map((one) => [one.id, one]));
   const names = namesOf([...all.values()].map(({ name }) => name));
   const host = nodeSubject(node);
-  const next = checkTheMount(host.name);
+  const next = checkTheMount(host);
   return {
     key,
     aliases: [key, ...(waiting?.aliases ?? [])],

@@ -1,3 +1,4 @@
+import { withAlternatives } from "../../../shared/domain/verdict/problem.ts";
 import { expect, test } from "vitest";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
 import { SPACE_KINDS } from "../../../shared/features/problems/space-users.ts";
@@ -6,7 +7,8 @@ import { spaceUse } from "./space-use.ts";
 const MIB = 2 ** 20;
 const tx = { get: (_, id) => (id === "s1" ? { spec: { Name: "web" } } : undefined) };
 const parse = (users) => DISKS_TOPIC.parseReport({ users }, "engine").users;
-const useOf = (...users) => spaceUse(tx, parse(users), "alpha", "/var/lib/docker");
+const node = { id: "n1", name: "alpha" };
+const useOf = (...users) => spaceUse(tx, parse(users), node, "/var/lib/docker");
 
 test("names the users by size, and says what emptying a log loses", () => {
   const { text, next } = useOf(
@@ -17,6 +19,10 @@ test("names the users by size, and says what emptying a log loses", () => {
   expect(text).toBe("The space goes to logs of web (240 MiB), volume data (6.00 MiB).");
   expect(next.command).toBe("skep logs --tail 20 web");
   expect(next.text).toMatch(/`truncate -s 0 '\/a b.log'` on alpha .* lost\.$/);
+  expect(withAlternatives(next).alternatives.map(({ runsOn }) => runsOn)).toEqual([
+    { kind: "cluster" },
+    { kind: "system", node },
+  ]);
 });
 
 test("names the command for a build cache that is not the largest user", () => {

@@ -1,6 +1,7 @@
 /** Says what takes a full disk's space, and what to do about the largest user. */
 
-import { adviceOf, type NextStep } from "../../../shared/domain/verdict/problem.ts";
+import { type Alternative, onSystem } from "../../../shared/domain/advice.ts";
+import { adviceOf, type NextStep, type Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { SpaceKind, SpaceUser } from "../../../shared/features/problems/space-users.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
@@ -35,7 +36,7 @@ const TITLES: { readonly [Kind in SpaceKind]: (user: NamedUser) => string } = {
 export function spaceUse(
   tx: ReadTx,
   users: readonly SpaceUser[],
-  host: string,
+  node: Subject,
   diskPath: string,
 ): { readonly text: string; readonly next: NextStep } | undefined {
   const named = users.slice(0, MAX_SHOWN).map((user) => ({
@@ -47,55 +48,55 @@ export function spaceUse(
   const shown = named.filter(({ bytes }) => bytes >= largest.bytes * MIN_SHARE);
   const parts = shown.map((user) => `${TITLES[user.kind](user)} (${formatBytes(user.bytes)})`);
   const text = `The space goes to ${parts.join(", ")}.`;
-  const next = stepFor(largest, host, diskPath);
+  const next = stepFor(largest, node, diskPath);
   // Skep never empties the build cache, because it is the user's too.
   if (!shown.slice(1).some(({ kind }) => kind === "build-cache")) return { text, next };
-  const cache = emptyBuildCache(host);
-  const also = `${next.text} \`${cache.command}\` on ${host} empties the build cache.`;
+  const cache = emptyBuildCache(node);
+  const also = `${next.text} \`${cache.command}\` on ${node.name} empties the build cache.`;
   const alternatives = [...adviceOf(next).alternatives, cache];
   return { text, next: { ...next, text: also, alternatives } };
 }
 
-function emptyBuildCache(host: string): Required<Pick<NextStep, "text" | "command">> {
+function emptyBuildCache(node: Subject): Alternative {
   return {
-    text: `On ${host}, empty the build cache. The next builds then take longer.`,
-    command: sh`docker builder prune --all --force`,
+    text: `On ${node.name}, empty the build cache. The next builds then take longer.`,
+    ...onSystem(node, sh`docker builder prune --all --force`),
   };
 }
 
 /** INVARIANT: no `command` can lose data. A text that names such a command says what is lost. */
-function stepFor(user: NamedUser, host: string, diskPath: string): NextStep {
+function stepFor(user: NamedUser, node: Subject, diskPath: string): NextStep {
   const { kind, service, name, path } = user;
-  const du = sh`du -x -h -d 2 -- ${path || diskPath}`;
+  const du = onSystem(node, sh`du -x -h -d 2 -- ${path || diskPath}`);
   switch (kind) {
     case "logs": {
       const why = `why ${ownerOf(user)} prints so much.`;
       const read =
         service === undefined
           ? {
-              text: `On ${host}, see ${why}`,
-              command: name ? sh`docker logs --tail 20 ${name}` : du,
+              text: `On ${node.name}, see ${why}`,
+              ...(name ? onSystem(node, sh`docker logs --tail 20 ${name}`) : du),
             }
           : { text: `See ${why}`, command: sh`skep logs --tail 20 ${service}` };
       if (path === "") return read;
       const empty = {
-        command: sh`truncate -s 0 ${path}`,
-        text: `To make room at once, empty the largest log on ${host}.`,
+        ...onSystem(node, sh`truncate -s 0 ${path}`),
+        text: `To make room at once, empty the largest log on ${node.name}.`,
         loses: "the lines of that log",
       };
-      const text = `${read.text} To make room at once, \`${empty.command}\` on ${host} empties the largest log, whose lines are then lost.`;
+      const text = `${read.text} To make room at once, \`${empty.command}\` on ${node.name} empties the largest log, whose lines are then lost.`;
       return { ...read, text, alternatives: [read, empty] };
     }
     case "layer":
       return {
-        text: `On ${host}, see which files ${ownerOf(user)} has written. They are lost with their container, so copy what you need before you remove that.`,
-        command: name ? sh`docker diff ${name}` : du,
+        text: `On ${node.name}, see which files ${ownerOf(user)} has written. They are lost with their container, so copy what you need before you remove that.`,
+        ...(name ? onSystem(node, sh`docker diff ${name}`) : du),
       };
     case "volume":
     case "folder":
       return {
-        text: `Enlarge the disk of ${host}, or see there what grows in ${TITLES[kind](user)}.`,
-        command: du,
+        text: `Enlarge the disk of ${node.name}, or see there what grows in ${TITLES[kind](user)}.`,
+        ...du,
       };
     case "old-copy":
       return {
@@ -104,16 +105,16 @@ function stepFor(user: NamedUser, host: string, diskPath: string): NextStep {
       };
     case "images":
       return {
-        text: `On ${host}, see which images no container uses. \`docker image rm\` removes one, which is lost if no registry or other node has it.`,
-        command: sh`docker system df --verbose`,
+        text: `On ${node.name}, see which images no container uses. \`docker image rm\` removes one, which is lost if no registry or other node has it.`,
+        ...onSystem(node, sh`docker system df --verbose`),
       };
     case "build-cache":
-      return emptyBuildCache(host);
+      return emptyBuildCache(node);
     case "skepd":
     case "other":
       return {
-        text: `Enlarge the disk of ${host}, or see there what takes the room.`,
-        command: du,
+        text: `Enlarge the disk of ${node.name}, or see there what takes the room.`,
+        ...du,
       };
   }
 }

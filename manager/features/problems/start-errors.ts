@@ -1,11 +1,13 @@
 /** Explains the errors of tasks that never began to run. */
 
+import { onSystem } from "../../../shared/domain/advice.ts";
 import { isLoginRefused, isRateLimited } from "../../../shared/domain/images/registry-refusals.ts";
-import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { takenPortOf } from "../../../shared/domain/tasks/taken-port.ts";
+import type { Subject } from "../../../shared/domain/verdict/problem.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { repairOfEngine } from "./engine-faults.ts";
+import { nodeSubject } from "./finding.ts";
 import type { Failure } from "./streak.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { gistOf, namesOf, printedIn, reasonText } from "./wording.ts";
@@ -20,23 +22,23 @@ const MAX_IMAGE = 200;
 export function cannotStart(scene: ServiceScene, failure: Failure): Omit<Trouble, "sinceMs"> {
   const { err, reason, nodeId, taskId } = failure;
   const node = scene.tx.get("node", nodeId);
-  const where = node === undefined ? "its node" : hostnameOf(node);
+  const subject = node && nodeSubject(node);
   const base = { kind: "rejected-tasks", says: ["cannot start", "cannot start"] } as const;
   const withError = { task: taskId, logLines: [plainLine(err)] };
   if (reason?.kind === "no-image") {
     const image = reason.image.replace(/@.*/, "");
-    const advice = noImage(scene, plainLine(image, MAX_IMAGE), reason.detail ?? "");
+    const advice = noImage(scene, subject, plainLine(image, MAX_IMAGE), reason.detail ?? "");
     return { ...base, ...advice, sharedKey: `image ${image}`, evidence: withError };
   }
   const port = takenPortOf(reason)?.port?.toString();
   if (port !== undefined) {
-    const advice = portsTaken([port], [where]);
+    const advice = portsTaken([port], subject ? [subject] : []);
     return { ...base, ...advice, sharedKey: "port", port, evidence: { task: taskId } };
   }
   return {
     ...base,
     sharedKey: `start ${gistOf(err)}`,
-    cause: `Its task does not start on ${where}: ${reasonText(err || "no reason given")}`,
+    cause: `Its task does not start on ${subject?.name ?? "its node"}: ${reasonText(err || "no reason given")}`,
     next: (node && repairOfEngine(scene, node)) ?? {
       text: "Fix what the error names.",
       command: showTasks(scene),
@@ -49,7 +51,12 @@ function showTasks({ name }: ServiceScene): CommandLine {
   return sh`skep service ps --no-trunc ${name}`;
 }
 
-function noImage(scene: ServiceScene, image: string, words: string): Advice {
+function noImage(
+  scene: ServiceScene,
+  node: Subject | undefined,
+  image: string,
+  words: string,
+): Advice {
   const lacks = `The node does not have the image ${image}`;
   const check = "Check the image's name and tag";
   const command = showTasks(scene);
@@ -73,21 +80,21 @@ function noImage(scene: ServiceScene, image: string, words: string): Advice {
   }
   if (UNREACHABLE.test(words)) {
     const text = `${check}, and try to pull it on the node.`;
-    const next = { text, command: sh`docker pull ${image}` };
+    const next = { text, ...onSystem(node, sh`docker pull ${image}`) };
     return { cause: `${lacks}, and cannot reach its registry.`, next };
   }
   const why = UNKNOWN.test(words) ? "its registry has no such name or tag" : "cannot pull it";
   return { cause: `${lacks}, and ${why}.`, next: { text: `${check}.`, command } };
 }
 
-export function portsTaken(ports: readonly string[], hostnames: readonly string[]): Advice {
-  const where = namesOf(hostnames) || "its node";
+export function portsTaken(ports: readonly string[], nodes: readonly Subject[]): Advice {
+  const where = namesOf(nodes.map(({ name }) => name)) || "its node";
   const isOne = ports.length === 1;
   return {
     cause: `${isOne ? "Port" : "Ports"} ${namesOf(ports)} ${isOne ? "is" : "are"} already in use on ${where}.`,
     next: {
       text: `On ${where}, find the program that listens there and stop it, or publish another port.`,
-      command: isOne ? sh`ss -lntup ${`sport = :${ports[0]}`}` : sh`ss -lntup`,
+      ...onSystem(nodes[0], sh`ss -lntup ${isOne ? [`sport = :${ports[0]}`] : []}`),
     },
   };
 }

@@ -1,7 +1,7 @@
 /** Finds services whose tasks say that they wait for something that may not come. */
 
+import { onSystem } from "../../../shared/domain/advice.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
-import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { withoutLastResorts } from "../../../shared/domain/old-texts/task.ts";
 import { blamesContainer } from "../../../shared/domain/old-texts/volume.ts";
@@ -36,6 +36,7 @@ import { emptyStartOf } from "../../volumes/recovery.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { waitText } from "../volume-moves/wait-text.ts";
 import { readLogs } from "./failure-cause.ts";
+import { subjectOfNode } from "./finding.ts";
 import { checkTheMount, mountKeyOf } from "./silent-mounts.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
 import { gistOf, reasonText, sentence } from "./wording.ts";
@@ -160,19 +161,19 @@ function absentStorage(scene: ServiceScene, task: Task, fault: string, noteFile:
   const text =
     "Mount the storage or put the folder back, and the task starts. " +
     `To start with what is there now, run \`${sh`rm ${noteFile}`}\` on that node.`;
-  const next = { text, command: sh`cat /proc/mounts` };
+  const next = { text, ...onSystem(subjectOfNode(scene.tx, task.nodeId), sh`cat /proc/mounts`) };
   return { ...waitsForVolume(scene, task, `the ${fault.replace(/\.$/, "")}`), next };
 }
 
 function deadMount(scene: ServiceScene, task: Task, path: string): Trouble | undefined {
   if (!scene.hasLasted("waiting-volume", scene.service.id, OBSTACLE_MS, task.id)) return undefined;
-  const node = scene.tx.get("node", task.nodeId);
-  const where = node === undefined ? "its node" : hostnameOf(node);
+  const node = subjectOfNode(scene.tx, task.nodeId);
+  const where = node?.name ?? "its node";
   return {
     ...waitsForVolume(scene, task, `the path ${path} on ${where} does not answer`),
     sharedKey: mountKeyOf(scene, task.nodeId, path),
     says: ["waits for a mount", "wait for a mount"],
-    next: checkTheMount(where),
+    next: checkTheMount(node),
   };
 }
 

@@ -6,8 +6,7 @@
 import type { BackupCoverage } from "../../features/cluster-backups/coverage.ts";
 import type { Indispensable } from "../../features/plan/loss.ts";
 import type { Instant } from "../../util/clock.ts";
-import type { CommandLine } from "../../util/command-line.ts";
-import type { Advice } from "../advice.ts";
+import type { Advice, AdvisedCommand, Alternative } from "../advice.ts";
 import type { Verdict } from "./verdict.ts";
 
 export const PROBLEM_KINDS = [
@@ -168,25 +167,30 @@ export interface Consequence {
   readonly service?: string;
 }
 
-/** Read it with `adviceOf`, because a manager of 0.4.0 sends no alternatives. */
-export interface NextStep extends Partial<Advice> {
+/**
+ * Read it with `adviceOf`, because a manager of 0.4.0 sends no alternatives. Its own command is the
+ * one to begin with.
+ */
+export interface NextStep extends Partial<Advice>, Partial<AdvisedCommand> {
   /** The advice as one paragraph, in whole sentences. */
   readonly text: string;
-  /** One command to begin with. */
-  readonly command?: CommandLine;
 }
 
 /** A step without alternatives is its own only one. */
-export function adviceOf({ text, command, intro, alternatives }: NextStep): Advice {
+export function adviceOf({ text, command, runsOn, intro, alternatives }: NextStep): Advice {
   if (alternatives !== undefined) return { ...(intro && { intro }), alternatives };
   return command === undefined
     ? { intro: text, alternatives: [] }
-    : { alternatives: [{ command, text }] };
+    : { alternatives: [{ command, ...(runsOn && { runsOn }), text }] };
 }
 
-/** Completes a step for the API, where each has its list. */
+/** Completes a step for the API, where each has its list, and each command of that its target. */
 export function withAlternatives(next: NextStep): NextStep {
-  return { ...next, ...adviceOf(next) };
+  const advice = adviceOf(next);
+  const alternatives = advice.alternatives.map(
+    (one): Alternative => ({ ...one, runsOn: one.runsOn ?? { kind: "cluster" } }),
+  );
+  return { ...next, ...advice, alternatives };
 }
 
 /** Services that write one storage with the same image and command, as after a rename. */

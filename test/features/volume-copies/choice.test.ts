@@ -73,7 +73,9 @@ test("JSON has the list beside the paragraph, which a leader of 0.4.0 sends alon
   const [{ Advice, Choice, ...volume }] = await operator.terminal.api.call("/skep/v1/volumes");
   const [{ next }] = JSON.parse(await printed("status --json")).problems;
   const commands = Choice.alternatives.map(({ command }) => command);
-  expect(next.alternatives).toEqual(Choice.alternatives);
+  expect(next.alternatives).toEqual(
+    Choice.alternatives.map((one) => ({ ...one, runsOn: { kind: "cluster" } })),
+  );
   expect(Advice.match(/(?<=`)skep [^`]+/g)).toEqual(commands);
   expect([next.command, next.text]).toEqual([
     "skep volume ls",

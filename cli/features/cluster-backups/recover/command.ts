@@ -246,7 +246,7 @@ async function takeOver(
     mayStart: (volume) => isCalled(volume, choices.start),
   });
   return () => {
-    say(context, closingText(survey, nodes, Labels, waiting));
+    say(context, closingText(survey, nodes, Labels, waiting, context.address));
     if (waiting.length + nodes.awaited.length > 0)
       throw new CliError(EXIT.notConverged, "the cluster runs, but its recovery is not complete");
   };

@@ -1,4 +1,5 @@
 /** What `skep recover` prints before and after its work. */
+import type { Address } from "../../../../shared/domain/advice.ts";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   MissingVolume,
@@ -145,7 +146,7 @@ export function managerObstacle({ awaited }: NodePlan): string | undefined {
   );
 }
 
-function awaitedText({ awaited }: NodePlan, addr: string): readonly string[] {
+function awaitedText({ awaited }: NodePlan, addr: string, address: Address): readonly string[] {
   if (awaited.length === 0) return [];
   const answering = awaited.filter(({ State }) => State === "answers");
   return [
@@ -153,7 +154,7 @@ function awaitedText({ awaited }: NodePlan, addr: string): readonly string[] {
     "No backup of a volume was used, because these nodes may have newer data:",
     ...awaited.map(({ Hostname, WasManager }) =>
       WasManager
-        ? `  ${Hostname}: run the command that \`skep join-token worker\` prints here. Its volumes stay`
+        ? `  ${Hostname}: run the command that \`${address("skep join-token worker")}\` prints here. Its volumes stay`
         : `  ${Hostname}: run \`skep reconnect ${addr}\` there. Its volumes stay, and its tasks go on`,
     ),
     "Then run `skep recover` here again.",
@@ -181,6 +182,7 @@ export function closingText(
   nodes: NodePlan,
   labels: readonly string[],
   waiting: readonly Waiting[],
+  address: Address,
 ): string {
   const { Self: { ID = "", Addr = "" } = {}, Nodes, Hosts, FloatingAddresses } = survey;
   const lost = Nodes.filter((node) => !nodes.awaited.includes(node));
@@ -204,7 +206,7 @@ export function closingText(
   const isWhole = waiting.length + nodes.awaited.length === 0;
   return lines([
     ...(isWhole ? ["", "The cluster is recovered, and no task waits for its data."] : []),
-    ...awaitedText(nodes, Addr),
+    ...awaitedText(nodes, Addr, address),
     ...waitingText(waiting),
     ...(nodes.awaited.length > 0 ? [] : ["", "Next:", ...steps.map((step) => `  ${step}`)]),
   ]);

@@ -78,7 +78,8 @@ async function carryOut(
   const given = file && (await readPassword(file, "--unlock-key-file: expected a key")).trim();
   // Without a quorum nobody can ask for the key, so the operator must show that it is at hand.
   if (key !== "" && (given ? given !== key : hasFewManagers(cluster) && nodes.some(isManager))) {
-    refuse(["Autolock is on. Save what `skep unlock-key -q` prints, and add --unlock-key-file."]);
+    const print = context.address("skep unlock-key -q");
+    refuse([`Autolock is on. Save what \`${print}\` prints, and add --unlock-key-file.`]);
   }
   const turns = [];
   for (const node of nodes) {

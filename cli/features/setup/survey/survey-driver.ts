@@ -26,6 +26,8 @@ export interface Survey {
   readonly probes: readonly Probe[];
   /** The others, by login. */
   readonly refusals: ReadonlyMap<string, string>;
+  /** The logins of those that are in another cluster. */
+  readonly foreign: readonly string[];
   readonly warnings: readonly string[];
 }
 
@@ -79,7 +81,10 @@ export async function surveyMachines(
     const { probes, failures } = await probePorts(newcomers, senders, cluster?.facts);
     for (const { address, why } of failures) refuse(address.text, why);
     for (const { login } of usable()) progress.set(login, "examined", "done");
-    return { machines: usable(), cluster, probes, refusals, warnings: checked.warnings };
+    const foreign = named
+      .filter((one) => one.facts.membership?.state === "active" && !members.includes(one))
+      .map(({ login }) => login);
+    return { machines: usable(), cluster, probes, refusals, foreign, warnings: checked.warnings };
   } finally {
     progress.finish();
   }

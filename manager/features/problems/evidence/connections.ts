@@ -1,5 +1,6 @@
 /** Reports each service whose ready tasks don't answer the connections of other tasks. */
 
+import { onSystem } from "../../../../shared/domain/advice.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
 import { UNANSWERED } from "../../../../shared/features/problems/network-causes.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
@@ -77,7 +78,7 @@ function findingOf(scene: Scene, key: string, calls: readonly Call[]): Finding |
     ],
     next: {
       text: `On ${listed(nodes)}, look for a firewall rule that drops this port, as in the chain DOCKER-USER. If there is none, see in the log of ${service.name} why it accepts no connections.`,
-      command: sh`nft list ruleset`,
+      ...onSystem(nodes[0], sh`nft list ruleset`),
     },
     services: [{ ...service, isUnreachable: true }],
     nodes,

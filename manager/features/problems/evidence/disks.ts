@@ -1,10 +1,11 @@
 /** Finds the nodes with a disk that takes no writes. */
 
+import { onSystem } from "../../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import { hasFailingEngineDisk } from "../../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../../shared/domain/objects.ts";
 import { isWanted } from "../../../../shared/domain/task-state.ts";
-import type { NextStep } from "../../../../shared/domain/verdict/problem.ts";
+import type { NextStep, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import {
   DISK_FAULT_GRACE_MS,
   DISK_HANG_MS,
@@ -108,7 +109,7 @@ function findingOf({ tx, now }: Scene, node: Node, disks: readonly FailingDisk[]
     startedMs: now - DISK_FAULT_GRACE_MS - (fault === "hang" ? DISK_HANG_MS : 0),
     evidence: {},
     consequences: [...texts.flatMap((text) => (text ? { text } : [])), ...avoidanceOf([node])],
-    next: repairOf(name, fault),
+    next: repairOf(nodeSubject(node), fault),
     services,
     nodes: [nodeSubject(node)],
     ...(hitsSkepd && node.manager !== undefined && { lostManagers: [node.id] }),
@@ -119,14 +120,14 @@ function describeDisk({ use, about = [], detail = "unknown error" }: FailingDisk
   return `The disk of ${about[0] ?? "a folder"}, with ${CONTENTS[use]}, takes no writes (${detail}).`;
 }
 
-function repairOf(name: string, fault: DiskFault): NextStep {
+function repairOf(node: Subject, fault: DiskFault): NextStep {
   const repair =
     fault === "hang"
       ? "Reconnect its storage, or thaw a file system that a snapshot has left frozen (fsfreeze --unfreeze). The node then recovers automatically."
       : "Fix the disk or its connection, and reboot the machine to mount the file system again.";
   return {
-    text: `On ${name}, read what the kernel says about the disk. ${repair}`,
+    text: `On ${node.name}, read what the kernel says about the disk. ${repair}`,
     // The journal may be stored on that disk.
-    command: sh`dmesg --ctime`,
+    ...onSystem(node, sh`dmesg --ctime`),
   };
 }

@@ -1,5 +1,6 @@
 /** Reports the parts of Skep that keep failing: a problem if a service needs one, else a notice. */
 
+import { onSystem } from "../../../../shared/domain/advice.ts";
 import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
@@ -82,7 +83,7 @@ function findingOf(
     ],
     next: {
       text: `On ${hostnameOf(node)}, fix what the error names. The log of skepd may say more.`,
-      command: sh`journalctl --unit skepd --lines 50`,
+      ...onSystem(nodeSubject(node), sh`journalctl --unit skepd --lines 50`),
     },
     services,
     nodes: [nodeSubject(node)],

@@ -1,5 +1,6 @@
 /** Gives each fault of a node's networks its title and its steps. */
 
+import { onSkepd, onSystem } from "../../../../shared/domain/advice.ts";
 import type { Network } from "../../../../shared/domain/objects.ts";
 import type { NextStep, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import type { NetworkCause } from "../../../../shared/features/problems/network-causes.ts";
@@ -30,32 +31,35 @@ const WORDINGS: Readonly<Record<HarmfulCause, (where: string, harmed: Harmed) =>
     consequences: [{ text: "Names outside the cluster don't resolve there, so pulls fail too" }],
     services: [],
   }),
-  "not-applied": (where) => ({
+  "not-applied": (where, { nodes }) => ({
     title: `A part of the networks cannot be set up on ${where}`,
     next: {
       text: `Fix what the error names. Skep keeps trying. On ${where}, the doctor lists all that is missing.`,
-      command: sh`skep network doctor`,
+      ...onSkepd(nodes[0], sh`skep network doctor`),
     },
   }),
-  forwarding: (where) => ({
+  forwarding: (where, { nodes }) => ({
     title: `Forwarding of packets is switched off on ${where}`,
     next: {
       text: `On ${where}, set it to 1 with \`sysctl -w\`, and find what has switched it off.`,
-      command: sh`grep -ri forward /etc/sysctl.conf /etc/sysctl.d /etc/systemd/network`,
+      ...onSystem(
+        nodes[0],
+        sh`grep -ri forward /etc/sysctl.conf /etc/sysctl.d /etc/systemd/network`,
+      ),
     },
   }),
-  firewall: (where) => ({
+  firewall: (where, { nodes }) => ({
     title: `A firewall drops the packets of tasks on ${where}`,
     next: {
       text: `On ${where}, find the rule, and let the firewall forward packets from and to the devices skb*.`,
-      command: sh`nft list ruleset`,
+      ...onSystem(nodes[0], sh`nft list ruleset`),
     },
   }),
-  names: (where) => ({
+  names: (where, { nodes }) => ({
     title: `Tasks on ${where} cannot resolve the names of services`,
     next: {
       text: `Skep restarts a name server that has ended or hangs. On ${where}, see why that does not help, or whether a firewall drops the queries.`,
-      command: sh`skep network doctor`,
+      ...onSkepd(nodes[0], sh`skep network doctor`),
     },
   }),
   "task-link": (where, { services }) => ({
@@ -69,7 +73,7 @@ const WORDINGS: Readonly<Record<HarmfulCause, (where: string, harmed: Harmed) =>
     title: `Large packets of tasks are lost on ${where}`,
     next: {
       text: `The MTU of the node's device was lowered while its tasks ran. On ${nodes[0]?.name}, set it back. To keep it, give all nodes that MTU, and create the networks again.`,
-      command: sh`ip link show`,
+      ...onSystem(nodes[0], sh`ip link show`),
     },
   }),
 };

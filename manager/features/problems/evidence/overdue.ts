@@ -1,5 +1,6 @@
 /** Finds nodes that count as ready although a probe of theirs has stopped reporting. */
 
+import { onSystem } from "../../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../../shared/domain/objects.ts";
 import { PROBE_KINDS, type ProbeKind } from "../../../../shared/domain/verdict/evidence.ts";
@@ -43,7 +44,7 @@ export function checkOverdue({ tx, now, hasLasted }: Scene, board: EvidenceBoard
       consequences: kinds.map((kind) => ({ text: `It is unknown whether ${QUESTIONS[kind]}` })),
       next: {
         text: `On ${name}, read the log of skepd. Restarting skepd stops no container.`,
-        command: sh`journalctl --unit skepd --lines 50`,
+        ...onSystem(nodeSubject(node), sh`journalctl --unit skepd --lines 50`),
       },
       services: [],
       nodes: [nodeSubject(node)],

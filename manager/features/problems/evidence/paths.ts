@@ -1,5 +1,6 @@
 /** Joins the broken paths between nodes into one problem, which names the nodes at fault. */
 
+import { onSkepd } from "../../../../shared/domain/advice.ts";
 import { isEncrypted } from "../../../../shared/domain/network/encrypted.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Network, Node } from "../../../../shared/domain/objects.ts";
@@ -153,7 +154,7 @@ function findingOf(
     consequences: [{ text: `Connections of ${listed(services)} between these nodes fail or hang` }],
     next: {
       text: `${repairOf(scene, worst)} On ${nodes[0]?.name}, the doctor tries each path.`,
-      command: sh`skep network doctor`,
+      ...onSkepd(nodes[0], sh`skep network doctor`),
     },
     services,
     nodes,

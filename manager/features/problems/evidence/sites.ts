@@ -1,5 +1,6 @@
 /** Finds the sites whose tasks an edge does not reach, and notes those that only fail now and then. */
 
+import { onSkepd } from "../../../../shared/domain/advice.ts";
 import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
@@ -152,7 +153,7 @@ function adviceFor({ service, cause, edges }: Complaint): Finding["next"] {
   };
   const doctor = {
     text: `On ${namesOf(edges.map(hostnameOf))}, check the network.`,
-    command: sh`skep network doctor`,
+    ...onSkepd(edges.map(nodeSubject)[0], sh`skep network doctor`),
   };
   const restart = {
     text: "Or replace its tasks. With a health check, Skep replaces a task that does not answer.",
