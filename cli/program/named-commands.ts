@@ -14,6 +14,8 @@ const NAME = /(?<=^|[ `(])(skep|docker)(?: (?!skep |docker )[\w-]+){1,2}/;
 const ARGUMENT = /(?:(?:^ *|`)(?:skep|docker|ssh) [^`&|(]*|--context )$/;
 const QUOTED_OR_NAME = new RegExp(`${QUOTED.source}|${NAME.source}`, "gm");
 const OF_SKEP = Object.values(HEADINGS).join(" ").split(" ");
+/** No login may run these. */
+const OF_ROOT = ["access confirm"];
 const OF_DOCKER = ["network", "volume create", "volume inspect", "swarm ca", "stack deploy"];
 /**
  * These need no cluster, or may be meant for another machine than the one that was asked. A message
@@ -30,7 +32,7 @@ export function withNamedCommands(text: string, address: Address, isMigration = 
     const before = text.slice(text.lastIndexOf("\n", at) + 1, at);
     if (program === undefined || ARGUMENT.test(before)) return found;
     const name = found.slice(program.length + 1);
-    if (name === "access confirm") return address(found, { kind: "manager-root" });
+    if (isOneOf(name, OF_ROOT)) return address(found, { kind: "manager-root" });
     const isForCluster =
       program === "skep"
         ? isOneOf(name, OF_SKEP) && !isOneOf(name, UNTOUCHED)
