@@ -4,6 +4,7 @@ import { dirname, join, normalize } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { programFor } from "../cli/program/program.ts";
+import { anchorOf } from "./generate/markdown.ts";
 import { CONTEXT } from "./generate/skep-reference.ts";
 import { blocksOf } from "./lib/manual.ts";
 import { projectFiles } from "./lib/project-files.ts";
@@ -12,11 +13,6 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const read = (file: string): string => readFileSync(join(root, file), "utf8");
 /** Without blocks of code. */
 const proseOf = (file: string): string => read(file).replaceAll(/^```[\s\S]*?^```/gm, "");
-const anchorOf = (heading: string): string =>
-  heading
-    .toLowerCase()
-    .replaceAll(/[^\w\- ]/g, "")
-    .replaceAll(" ", "-");
 
 test("links lead to files and headings that exist", () => {
   const anchorsOf = (file: string): readonly string[] =>

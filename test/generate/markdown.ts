@@ -15,3 +15,10 @@ export function table(head: readonly string[], rows: readonly (readonly string[]
 export function prose(help: string): string {
   return help.replaceAll(/`[^`]*`|[*<]/g, (found) => (found.length > 1 ? found : `\\${found}`));
 }
+
+export function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\w\- ]/g, "")
+    .replaceAll(" ", "-");
+}

@@ -1,9 +1,11 @@
 /** Lists the files that `npm run generate` writes from the code. */
 import { renderLabelNames, renderLabelsReference } from "./labels.ts";
+import { renderOpenApi } from "./openapi/document.ts";
 import { renderRouteTable } from "./route-table.ts";
 import { renderRoutesReference } from "./routes-reference.ts";
 import { renderSkepdReference } from "./skepd-reference.ts";
 import { renderSpecReference } from "./spec-reference.ts";
+import { renderTypesReference } from "./types-reference.ts";
 
 export interface Output {
   /** The path from the repository's root. */
@@ -14,7 +16,10 @@ export interface Output {
 
 export const OUTPUTS: readonly Output[] = [
   { file: "shared/domain/gen/routes.ts", render: renderRouteTable },
+  { file: "docs/reference/openapi.json", render: renderOpenApi },
+  // These two read that document.
   { file: "docs/reference/routes.md", render: renderRoutesReference },
+  { file: "docs/reference/api-types.md", render: renderTypesReference },
   { file: "docs/reference/skepd.md", render: renderSkepdReference },
   { file: "docs/reference/spec.md", render: renderSpecReference },
   { file: "shared/domain/gen/labels.ts", render: renderLabelNames },

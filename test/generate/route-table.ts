@@ -10,7 +10,7 @@ import { compareRoutes, createRouteFinder } from "../../shared/domain/routes/rou
 export type DeclaredRoute = RouteRow & RouteFacts;
 
 /** Only an admin reaches a path that no declaration of the manager covers. */
-export const PASSED_ROWS: readonly DeclaredRoute[] = PASSED_ROUTES.map((route) => ({
+const PASSED_ROWS: readonly DeclaredRoute[] = PASSED_ROUTES.map((route) => ({
   ...route,
   access: "admin",
 }));
@@ -31,6 +31,11 @@ export function collectRoutes(): readonly DeclaredRoute[] {
   });
   const rest = ofSkepd.filter((one) => !ofManager.some((other) => compareRoutes(one, other) === 0));
   return [...ofManager, ...rest].sort(compareRoutes);
+}
+
+/** Leaves out the rows that only pass a whole root on, and have no handler. */
+export function handledRoutes(): readonly DeclaredRoute[] {
+  return collectRoutes().filter((route) => !PASSED_ROWS.includes(route));
 }
 
 export function renderRouteTable(): string {
