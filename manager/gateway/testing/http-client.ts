@@ -1,9 +1,10 @@
-/** An HTTP client for tests, over a real socket. */
+/** An HTTP client for tests, over a real socket. It fails on an answer that breaks the contract. */
 import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { buffer } from "node:stream/consumers";
 import { statusOf } from "../../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../../shared/node/docker-client/docker-client.ts";
+import { checkAnswer } from "../../../test/lib/api-contract.ts";
 
 export interface Answer {
   readonly status: number;
@@ -30,31 +31,32 @@ export async function listen(listener: RequestListener): Promise<TestClient> {
   const { port } = server.address() as AddressInfo;
   const client = new DockerClient({ address: { kind: "tcp", host: "127.0.0.1", port } });
   return {
-    ask: async (method, path, body, headers = {}) => {
-      const text = typeof body === "object" ? JSON.stringify(body) : body;
-      const sent = text === undefined ? undefined : Buffer.from(text);
-      const json = sent && { "content-type": "application/json", "content-length": sent.length };
-      const answer = await client.send({
-        method,
-        path,
-        headers: { ...json, ...headers },
-        body: sent,
-      });
-      const bytes = await buffer(answer);
-      return {
-        status: statusOf(answer),
-        headers: answer.headers,
-        bytes,
-        text: bytes.toString(),
-        get json() {
-          return JSON.parse(bytes.toString());
-        },
-      };
-    },
+    ask: askerOf(client),
     close: () =>
       new Promise((resolve) => {
         server.close(() => resolve());
         server.closeAllConnections();
       }),
+  };
+}
+
+export function askerOf(client: DockerClient): TestClient["ask"] {
+  return async (method, path, body, headers = {}) => {
+    const text = typeof body === "object" && !Buffer.isBuffer(body) ? JSON.stringify(body) : body;
+    const sent = text === undefined ? undefined : Buffer.from(text);
+    const json = sent && { "content-type": "application/json", "content-length": sent.length };
+    const incoming = await client.send({ method, path, headers: { ...json, ...headers }, body: sent });
+    const bytes = await buffer(incoming);
+    const answer = {
+      status: statusOf(incoming),
+      headers: incoming.headers,
+      bytes,
+      text: bytes.toString(),
+      get json() {
+        return JSON.parse(bytes.toString());
+      },
+    };
+    checkAnswer(method, path, answer);
+    return answer;
   };
 }

@@ -1,6 +1,7 @@
 /** Writes the OpenAPI document from the routes' declarations and from their contract. */
 import { STATUS_CODES } from "node:http";
 import type { AccessRole } from "../../../shared/domain/objects.ts";
+import { createRouteFinder } from "../../../shared/domain/routes/route-finder.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { type DeclaredRoute, handledRoutes } from "../route-table.ts";
 import type { Schema } from "./json-schema.ts";
@@ -66,7 +67,12 @@ export function renderOpenApi(): string {
 /** Throws if the declarations and the contract have different routes. */
 export function documentOf(routes: readonly DeclaredRoute[], contract: Contract): OpenApiDocument {
   const declared = routes.map(({ method, path }) => `${method} ${path}`);
-  const stale = [...contract.routes.keys()].filter((name) => !declared.includes(name));
+  // The contract also has the calls that the CLI sends through a route for all methods.
+  const passes = createRouteFinder(routes.filter(({ method }) => method === "*"));
+  const stale = [...contract.routes.keys()].filter((name) => {
+    const [method = "", path = ""] = name.split(" ");
+    return !declared.includes(name) && passes(method, path)?.answeredBy !== "node";
+  });
   if (stale.length > 0) throw new Error(`only shared/contract has ${stale.join(", ")}`);
   const paths: Record<string, Record<string, Operation>> = {};
   for (const route of routes.filter(isInDocument)) {
