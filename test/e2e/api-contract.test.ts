@@ -10,12 +10,13 @@ import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
 import { createSigningRequest } from "../../shared/node/pki.ts";
 import { checkAnswer, checkRequest, OPERATION_NAMES, operationAt } from "../lib/api-contract.ts";
 import { TestCluster } from "../lib/cluster.ts";
-import { unavailable } from "../lib/machine.ts";
+import { isRoot, skipBecause, unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
 /** The routes that give no good answer here, by what they would need. Call a new route below. */
 const NOT_REACHED = {};
 
+const DEPLOY = "/stacks/shop/deploy?resolveImage=never";
 const SLEEP = ["sh", "-c", "echo started; exec sleep 100000"];
 const OF_SHOP = { "com.docker.stack.namespace": "shop" };
 const DATA = { Type: "volume", Source: "shop_data", Target: "/mnt" };
@@ -29,7 +30,7 @@ function service(name, { Labels, Mode, ...container } = {}) {
       ContainerSpec: { Image: "host", Args: SLEEP, ...container },
       RestartPolicy: { Delay: 1e8 },
     },
-    UpdateConfig: { Monitor: 1e8 },
+    UpdateConfig: Mode ? undefined : { Monitor: 1e8 },
   };
 }
 
@@ -44,7 +45,9 @@ function shop(release) {
   return { Spec: { Networks: [], Secrets: [file], Configs: [file], Services } };
 }
 
-describe.skipIf(unavailable("root", "docker"))("real answers match the OpenAPI document", () => {
+const cannotRun = unavailable("docker") || skipBecause(isRoot() ? undefined : "volumes need root");
+
+describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
   const reached = new Set();
   let cluster: TestCluster;
   let client: DockerClient;
@@ -76,14 +79,14 @@ describe.skipIf(unavailable("root", "docker"))("real answers match the OpenAPI d
     cluster = await TestCluster.start({ managers: 1, workers: 1, flags });
     client = new DockerClient({ address: { kind: "unix", path: cluster.first.plan.socket } });
     const Began = await get("/command-start");
-    await post("/stacks/shop/deploy", { ...shop(1), Began });
+    await post(DEPLOY, { ...shop(1), Began });
     await Promise.all(["shop_web", "shop_db"].map(runningTaskOf));
   });
   afterAll(() => cluster?.stop());
 
   test("stacks", async () => {
-    await post("/stacks/shop/deploy", { ...shop(2), Check: true });
-    await post("/stacks/shop/deploy?guard=accept", shop(2));
+    await post(DEPLOY, { ...shop(2), Check: true });
+    await post(`${DEPLOY}&guard=accept`, shop(2));
     expect(await get("/stacks")).toHaveLength(1);
     expect(await get("/stacks/shop/history")).toHaveLength(2);
     await get("/stacks/shop/change?after=1&ms=1");
@@ -119,12 +122,12 @@ describe.skipIf(unavailable("root", "docker"))("real answers match the OpenAPI d
     await post(`/runs/${ID}/start`);
     await post(`/runs/${ID}/watch`);
     const { Spec } = shop(1);
-    await post("/stacks/shop/run", { Spec: { ...Spec, Services: [service("web")] }, Run });
+    await post("/stacks/shop/run?resolveImage=never", { Spec: { ...Spec, Services: [service("web")] }, Run });
   });
 
   test("plans", async () => {
     const { ID } = await post("/plans");
-    const planned = `/skep/v1/plans/${ID}/docker/skep/v1/stacks/shop/deploy`;
+    const planned = `/skep/v1/plans/${ID}/docker/skep/v1${DEPLOY}`;
     await cluster.first.api(planned, { method: "POST", body: shop(3) });
     await get(`/plans/${ID}`);
     await remove(`/plans/${ID}`);

@@ -35,6 +35,7 @@ const NEEDED = [
   "package/docs/README.md",
   "package/docs/operations.md",
   "package/docs/reference/compatibility.md",
+  "package/docs/reference/openapi.json",
   "package/proto/raft.proto",
   "package/deploy/systemd/skepd.service",
   "package/deploy/examples/web/server.js",

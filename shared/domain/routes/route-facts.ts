@@ -22,7 +22,7 @@ export interface RouteFacts extends RoutePattern {
    * reads go to the real cluster, and their writes are refused.
    */
   readonly plan?: true;
-  /** What the route does, for docs/reference/routes.md. Every route below /skep/ must say it. */
+  /** What the route does, for the OpenAPI document. Every route below /skep/ must say it. */
   readonly about?: string;
 }
 
