@@ -2,6 +2,7 @@
  * Calls Skep's own routes on a cluster of processes, and checks each request and answer against the
  * OpenAPI document. Unit tests check more answers, through manager/gateway/testing/http-client.ts.
  */
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { receiverForTest } from "../../manager/features/notify/testing.ts";
@@ -14,7 +15,36 @@ import { isRoot, skipBecause, unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
 /** The routes that give no good answer here, by what they would need. Call a new route below. */
-const NOT_REACHED = {};
+const NOT_REACHED = {
+  "an engine": [
+    "POST /images/builds",
+    "POST /uploads/{id}",
+    "PUT /uploads/{id}/layers/{digest}",
+    "DELETE /uploads/{id}",
+  ],
+  "backups in a repository": [
+    "GET /backup/run",
+    "POST /backup/run",
+    "GET /volumes/backup",
+    "POST /volumes/backup",
+    "POST /volumes/backup/accept",
+    "GET /volumes/extract",
+    "POST /volumes/restore",
+    "POST /volumes/snapshots",
+    "POST /recovery/folder",
+    "POST /recovery/state",
+    "POST /recovery/survey",
+    "POST /recovery/volume",
+  ],
+  "old copies of a volume": [
+    "POST /volumes/use",
+    "POST /volumes/{id}/discard",
+    "POST /volumes/{id}/copies/discard",
+  ],
+  "a lost node or cluster": ["POST /recovery/nodes", "POST /raft/resume"],
+  "a network of its own": ["POST /http/addresses", "DELETE /http/addresses/{id}"],
+  "a CI system": ["POST /access/oidc"],
+};
 
 const DEPLOY = "/stacks/shop/deploy?resolveImage=never";
 const SLEEP = ["sh", "-c", "echo started; exec sleep 100000"];
@@ -102,7 +132,8 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/services/shop_web/restart?warnings=1", {});
     await get("/services/shop_web/history");
     await get("/services/shop_web/settings");
-    for (const verb of ["stop", "start", "restart"]) await post(`/${verb}`, { Services: ["shop_web"] });
+    for (const verb of ["stop", "start"]) await post(`/${verb}`, { Services: ["shop_web"] });
+    await post("/restart", { Services: ["shop_db"] });
     for (const kind of ["secrets", "configs"]) {
       const { Spec, Version } = await docker(`/${kind}/shop_file`);
       await post(`/${kind}/shop_file/update?version=${Version.Index}`, { ...Spec, Data: btoa("2") });
@@ -147,8 +178,17 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
   test("backups", async () => {
     await get("/backup");
     await get("/raft/members/manager-1/backup");
+    const Secrets = { repository: "backup_url", password: "backup_password" };
+    const texts = { backup_url: join(cluster.folder, "repository"), backup_password: "secret" };
+    for (const [Name, text] of Object.entries(texts)) {
+      await cluster.first.api("/secrets/create", { method: "POST", body: { Name, Data: btoa(text) } });
+    }
+    await post("/backup/schedule", { Schedule: "@yearly", Secrets });
+    await post("/backup/sheet", { WithSecrets: true });
+    await post("/backup/drill", { Schedule: "@yearly" });
     await get("/backup/schedule");
     await get("/backup/drill");
+    await remove("/backup/schedule");
     const [{ Name }] = await get("/backup/local");
     await post("/backup/local/export", { Name });
   });
@@ -165,6 +205,8 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/http/trust", { Networks: ["192.0.2.0/24"] });
     await post("/http/ca");
     for (const path of ["/http", "/http/addresses", "/http/acme"]) await get(path);
+    // No service has a site, so nothing asks this CA.
+    await post("/http/acme", { Directory: `https://${cluster.first.plan.address}:14000/directory` });
     await remove("/http/acme");
   });
 
@@ -194,8 +236,8 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
   test("migration", async () => {
     const held = { Spec: { ...service("old"), Name: "old", Labels: {} }, SwarmID: "s".repeat(25) };
     await post("/migration/services", { ...held, SwarmDigest: "d".repeat(64) });
-    const [{ ID }] = await get("/migration/services");
-    await post("/migration/stages", [{ ID, HasEnded: true }]);
+    const [{ ID, Migration }] = await get("/migration/services");
+    await post("/migration/stages", [{ ID, Migration }]);
   });
 
   test("problems, logs and usage", async () => {
@@ -253,7 +295,11 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
 
   test("removals", async () => {
     await post("/stacks/shop/removal");
-    await post("/volumes/shop_data/remove", { DryRun: true });
+    await cluster.first.skepOk("stack", "rm", "shop");
+    const { Copies } = await eventually("the volume is free", 15_000, () =>
+      post("/volumes/shop_data/remove", {}),
+    );
+    await get(`/volume-copies/${Copies[0].ID}/deletion`);
     await post("/volumes/forget", { Names: ["shop_data"] });
   });
 

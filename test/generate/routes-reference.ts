@@ -3,7 +3,7 @@ import type { Answerer } from "../../shared/domain/routes/route-facts.ts";
 import { anchorOf, code, prose, table } from "./markdown.ts";
 import { committedDocument } from "./openapi/committed-document.ts";
 import { aboutOf, isInDocument, type Operation, templateOf } from "./openapi/document.ts";
-import { JSON_LINES_TYPE, JSON_TYPE, type Payload } from "./openapi/read-contract.ts";
+import type { Payload } from "./openapi/read-contract.ts";
 import { TAGS } from "./openapi/tags.ts";
 import { type DeclaredRoute, handledRoutes } from "./route-table.ts";
 import { fieldsOf, typeOf } from "./types-reference.ts";
@@ -126,11 +126,10 @@ function sectionOf({ route, operation }: Documented): string {
 }
 
 function payloadOf(title: string, { content = {} }: Payload): readonly string[] {
-  const forms = Object.entries(content).map(([media, { schema }]) => {
-    if (schema === undefined) return code(media);
-    const type = typeOf(schema, TYPES_PAGE);
-    if (media === JSON_LINES_TYPE) return `a stream of ${code(media)}, with ${type} on each line`;
-    return media === JSON_TYPE ? type : `${type} as ${code(media)}`;
+  const forms = Object.entries(content).map(([media, form]) => {
+    if (form.schema === undefined) return code(media);
+    const type = typeOf(form.schema, TYPES_PAGE);
+    return form["x-skep-lines"] ? `a stream of ${code(media)}. Each line is ${type}` : type;
   });
   const tables = Object.values(content).map(({ schema = {} }) => fieldsOf(schema, TYPES_PAGE));
   return [`**${title}:** ${forms.join(", or ") || "empty"}`, ...tables.filter(Boolean)];

@@ -81,6 +81,6 @@ export function checkAnswer(method: string, target: string, { status, headers, t
   const content = response.content?.[media] ?? response.content?.["*/*"];
   if (content === undefined) throw new Error(`${what} is ${media}, unlike in the contract`);
   if (content.schema === undefined) return;
-  const documents = media === "application/json" ? [text] : text.split("\n").filter(Boolean);
+  const documents = content["x-skep-lines"] ? text.split("\n").filter(Boolean) : [text];
   for (const document of documents) requireValid(what, content.schema, JSON.parse(document));
 }

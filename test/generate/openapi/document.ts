@@ -8,7 +8,6 @@ import type { Schema } from "./json-schema.ts";
 import {
   type Contract,
   type ContractEntry,
-  JSON_LINES_TYPE,
   JSON_TYPE,
   type Parameter,
   type Payload,
@@ -113,8 +112,8 @@ function operationOf(route: DeclaredRoute, { query, body, answers }: ContractEnt
   );
   const parameters = [...inPath, ...query];
   const responses = Object.entries(answers).map(([status, answer]) => {
-    const isStream = answer.content?.[JSON_LINES_TYPE] !== undefined;
-    const description = isStream ? "The schema describes each line." : STATUS_CODES[status];
+    const isStream = Object.values(answer.content ?? {}).some((form) => form["x-skep-lines"]);
+    const description = isStream ? "Each line is a JSON document of this schema." : STATUS_CODES[status];
     return [status, { description, ...answer }];
   });
   return {

@@ -3,8 +3,8 @@ import { fileURLToPath } from "node:url";
 import { API, type Project, SymbolFlags, type Type } from "typescript/unstable/sync";
 import { described, type Field, membersOf, type Schema, SchemaWriter } from "./json-schema.ts";
 
-/** By media type. Bytes have no schema. */
-export type Content = Record<string, { readonly schema?: Schema }>;
+/** By media type. Bytes have no schema, and that of a stream of JSON documents is a line's. */
+export type Content = Record<string, { readonly schema?: Schema; readonly "x-skep-lines"?: true }>;
 
 export interface Parameter {
   readonly name: string;
@@ -34,7 +34,7 @@ export interface Contract {
 }
 
 export const JSON_TYPE = "application/json";
-export const JSON_LINES_TYPE = "application/x-ndjson";
+const JSON_LINES_TYPE = "application/x-ndjson";
 const NO_CONTENT = "204";
 
 const beside = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
@@ -112,11 +112,15 @@ function payloadOf({ name, type, description }: Field, route: string, writer: Sc
       documents.push(member);
       continue;
     }
-    const [media, line] = writer
-      .fieldsOf(member)
-      .map((field) => writer.schemaOf(membersOf(field.type), place));
-    if (line !== undefined) content[JSON_LINES_TYPE] = { schema: line };
-    else for (const kind of media?.enum ?? ["*/*"]) if (kind !== "none") content[`${kind}`] = {};
+    const fields = writer.fieldsOf(member);
+    const [media, line, linesType] = ["media", "line", "contentType"].map((name) => {
+      const field = fields.find((found) => found.name === name);
+      return field && writer.schemaOf(membersOf(field.type), place);
+    });
+    const mediaTypes = line ? (linesType?.enum ?? [JSON_LINES_TYPE]) : (media?.enum ?? ["*/*"]);
+    for (const mediaType of mediaTypes.map(String).filter((text) => text !== "none")) {
+      content[mediaType] = line ? { schema: line, "x-skep-lines": true } : {};
+    }
   }
   const json = documents.length > 0 && { [JSON_TYPE]: { schema: writer.schemaOf(documents, place) } };
   const all = { ...json, ...content };
