@@ -15,3 +15,8 @@ export interface JsonLines<Line> {
   readonly media: "json-lines";
   readonly line: Line;
 }
+
+/** Such a stream whose `Content-Type` is not `application/x-ndjson`. */
+export interface JsonLinesAs<Line, Type extends string> extends JsonLines<Line> {
+  readonly contentType: Type;
+}

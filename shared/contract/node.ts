@@ -6,7 +6,7 @@ import type { PathReport } from "../domain/volumes/path-report.ts";
 import type { UploadAnswer, UploadRequest } from "../features/access/uploads.ts";
 import type { LocalBackup } from "../features/cluster-backups/local-backup.ts";
 import type { Survey } from "../features/cluster-backups/recovery.ts";
-import type { Bytes, Empty, JsonLines } from "./media.ts";
+import type { Bytes, Empty, JsonLinesAs } from "./media.ts";
 
 export interface NodePage {
   /** Where the page's server listens. */
@@ -98,7 +98,7 @@ export interface NodeRoutes {
   };
   "GET /skep/v1/images/builds": { answer: BuildsReport };
   "POST /skep/v1/images/builds": { body: BuildRequest; answer: SharedBuild };
-  "POST /skep/v1/images/prune": { answer: JsonLines<PrunedNode> };
+  "POST /skep/v1/images/prune": { answer: JsonLinesAs<PrunedNode, "application/json"> };
   "POST /skep/v1/uploads/:id": { body: UploadRequest; answer: UploadAnswer };
   "PUT /skep/v1/uploads/:id/layers/:digest": {
     body: Bytes<"application/gzip">;

@@ -49,7 +49,9 @@ export const OPERATION_NAMES: readonly string[] = Object.entries(paths).flatMap(
 
 /** Returns undefined for a route that the document does not have, such as Docker's. */
 export function operationAt(method: string, target: string) {
-  const path = routeOf(method, splitTarget(target).path)?.path.replaceAll(/:(\w+)/g, "{$1}");
+  // Tests also send targets that `splitTarget` refuses.
+  const asked = target.replaceAll(/^\/v[\d.]+|\?.*/gs, "");
+  const path = routeOf(method, asked)?.path.replaceAll(/:(\w+)/g, "{$1}");
   const operation = paths[path]?.[method.toLowerCase()];
   return operation && { name: `${method} ${path}`, ...operation };
 }

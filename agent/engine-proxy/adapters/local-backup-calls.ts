@@ -41,7 +41,7 @@ export const LOCAL_BACKUP_ROUTES: readonly NodeRoute[] = [
     path: "/skep/v1/backup/local/export",
     access: "admin",
     handler: exportBackup,
-    about: "Streams one of them, decrypted (`skep backup export`).",
+    about: "Streams a local backup, decrypted (`skep backup export`).",
   },
   {
     method: "POST",
@@ -49,6 +49,6 @@ export const LOCAL_BACKUP_ROUTES: readonly NodeRoute[] = [
     access: "admin",
     handler: async ({ life }, { query, response }) =>
       sendJson(response, await leaveForRestore(life, query)),
-    about: "Leaves the swarm by force, and keeps them (`skep backup restore --local`).",
+    about: "Leaves the swarm by force, and keeps the local backups (`skep backup restore --local`).",
   },
 ];

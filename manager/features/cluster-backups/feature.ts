@@ -31,14 +31,14 @@ const ROUTES: readonly Route[] = [
     path: "/skep/v1/backup/schedule",
     access: "admin",
     handler: asking("set-backup-schedule"),
-    about: "Sets or changes that schedule.",
+    about: "Sets or changes the schedule of the cluster's backups.",
   },
   {
     method: "DELETE",
     path: "/skep/v1/backup/schedule",
     access: "admin",
     handler: asking("remove-backup-schedule"),
-    about: "Removes that schedule. The snapshots stay.",
+    about: "Removes the schedule of the cluster's backups. The snapshots stay.",
   },
   {
     method: "POST",
@@ -52,7 +52,7 @@ const ROUTES: readonly Route[] = [
     path: "/skep/v1/backup/run",
     access: "admin",
     handler: followRun,
-    about: "Shows the progress or the outcome of that backup.",
+    about: "Shows the progress or the outcome of a backup of the cluster.",
   },
   {
     method: "POST",

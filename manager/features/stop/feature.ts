@@ -24,7 +24,7 @@ export const STOP: ManagerFeature = {
       plan: true,
       about:
         "Stops the `Services`, each before those that it depends on, and keeps their specs (`skep " +
-        "stop`). Like a start and a restart, it [keeps anonymous volumes](run-and-stop.md#anonymous-volumes).",
+        "stop`). Like a start and a restart, it keeps anonymous volumes.",
     },
     {
       method: "POST",

@@ -269,7 +269,7 @@ export async function teamsForTest() {
   const verdicts = () =>
     all("service")
       .filter(({ spec }) => spec.Name.endsWith("_web"))
-      .map(({ id, spec }) => ({ id, name: spec.Name, state: "down", reason, problem }));
+      .map(({ id, spec }) => ({ id, name: spec.Name, state: "down", isOk: false, reason, problem }));
   const disks = new Map([[NODE_ID, [{ path: "/", users: [{ name: "boss_data" }] }]]]);
   views.publish(PROBLEMS_VIEW, { list: () => list, verdicts, disks }, life.signal);
   const held = STACKS.map((stack) => [
