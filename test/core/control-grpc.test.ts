@@ -104,7 +104,7 @@ test("a follower forwards writes to the leader and returns its refusals unchange
     message: "update out of sequence",
   });
   const usage = await follower.usage({ sinceMs: 0, untilMs: 1, taskIds: [] }, signal);
-  expect(new TextDecoder().decode(usage)).toBe('{"tasks":[]}');
+  expect(new TextDecoder().decode(usage)).toBe('{"tasks":[],"nodes":[]}');
   const chart = { serviceId: id, fromMs: 1, toMs: 2, points: 0 };
   await expect(follower.liveUsage(chart, signal)).rejects.toThrow("points: expected 1 to 500");
   await follower.remove({ kind: "service", id, force: false }, signal);

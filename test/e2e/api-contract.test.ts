@@ -67,7 +67,10 @@ function service(name, { Labels, Mode, ...container } = {}) {
 function shop(release) {
   const file = { Name: "shop_file", Labels: OF_SHOP, Data: btoa("first") };
   const Services = [
-    service("web", { Env: [`RELEASE=${release}`], Labels: { "skep.scale": "1..2", "skep.scale.cpu": "0.5" } }),
+    service("web", {
+      Env: [`RELEASE=${release}`],
+      Labels: { "skep.scale": "1..2", "skep.scale.cpu": "0.5" },
+    }),
     service("db", { Mounts: [DATA] }),
     service("broken", { Args: ["sh", "-c", "echo no database; exit 3"] }),
     service("report", { Labels: { "skep.cron": "@yearly" }, Mode: { ReplicatedJob: {} } }),
@@ -88,8 +91,11 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     checkRequest(method, target, body);
     const answer = await askerOf(client)(method, target, body);
     expect(answer.status, `${method} ${path}: ${answer.text}`).toBeLessThan(300);
-    reached.add(operationAt(method, target).name);
-    return answer.headers["content-type"] === "application/json" ? answer.json : answer.text;
+    const operation = operationAt(method, target);
+    reached.add(operation.name);
+    const { content } = operation.responses[answer.status];
+    const form = content?.[answer.headers["content-type"]];
+    return form?.schema && !form["x-skep-lines"] ? answer.json : answer.text;
   }
   const get = (path) => call("GET", path);
   const post = (path, body) => call("POST", path, body);
@@ -100,12 +106,18 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
       const { ID } = await docker(`/services/${name}`);
       const tasks = await docker("/tasks");
       return tasks.find(
-        (task) => task.ServiceID === ID && task.DesiredState + task.Status.State === "runningrunning",
+        (task) =>
+          task.ServiceID === ID && task.DesiredState + task.Status.State === "runningrunning",
       );
     });
 
   beforeAll(async () => {
-    const flags = ({ address }) => ["--ui-addr", `${address}:2380`, "--local-backup-interval", "1m"];
+    const flags = ({ address }) => [
+      "--ui-addr",
+      `${address}:2380`,
+      "--local-backup-interval",
+      "1m",
+    ];
     cluster = await TestCluster.start({ managers: 1, workers: 1, flags });
     client = new DockerClient({ address: { kind: "unix", path: cluster.first.plan.socket } });
     const Began = await get("/command-start");
@@ -136,7 +148,10 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/restart", { Services: ["shop_db"] });
     for (const kind of ["secrets", "configs"]) {
       const { Spec, Version } = await docker(`/${kind}/shop_file`);
-      await post(`/${kind}/shop_file/update?version=${Version.Index}`, { ...Spec, Data: btoa("2") });
+      await post(`/${kind}/shop_file/update?version=${Version.Index}`, {
+        ...Spec,
+        Data: btoa("2"),
+      });
       await get(`/${kind}/shop_file/history`);
     }
     expect(await get("/scale")).toHaveLength(1);
@@ -153,7 +168,10 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post(`/runs/${ID}/start`);
     await post(`/runs/${ID}/watch`);
     const { Spec } = shop(1);
-    await post("/stacks/shop/run?resolveImage=never", { Spec: { ...Spec, Services: [service("web")] }, Run });
+    await post("/stacks/shop/run?resolveImage=never", {
+      Spec: { ...Spec, Services: [service("web")] },
+      Run,
+    });
   });
 
   test("plans", async () => {
@@ -181,7 +199,10 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     const Secrets = { repository: "backup_url", password: "backup_password" };
     const texts = { backup_url: join(cluster.folder, "repository"), backup_password: "secret" };
     for (const [Name, text] of Object.entries(texts)) {
-      await cluster.first.api("/secrets/create", { method: "POST", body: { Name, Data: btoa(text) } });
+      await cluster.first.api("/secrets/create", {
+        method: "POST",
+        body: { Name, Data: btoa(text) },
+      });
     }
     await post("/backup/schedule", { Schedule: "@yearly", Secrets });
     await post("/backup/sheet", { WithSecrets: true });
@@ -206,7 +227,10 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/http/ca");
     for (const path of ["/http", "/http/addresses", "/http/acme"]) await get(path);
     // No service has a site, so nothing asks this CA.
-    await post("/http/acme", { Directory: `https://${cluster.first.plan.address}:14000/directory` });
+    await post("/http/acme", {
+      Email: "ops@example.com",
+      Directory: `https://${cluster.first.plan.address}:14000/directory`,
+    });
     await remove("/http/acme");
   });
 
@@ -248,7 +272,8 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await get("/problems?indispensable=1");
     await get(`/trace/${task.ID}`);
     expect(await get("/logs?stack=shop&tail=5")).toContain("started");
-    for (const name of ["shop_broken", "shop_db", "shop_report", "shop_web"]) await get(`/why/${name}`);
+    for (const name of ["shop_broken", "shop_db", "shop_report", "shop_web"])
+      await get(`/why/${name}`);
     for (const by of ["service", "task", "node"]) await get(`/top?by=${by}`);
     const paths = ["/evidence", "/nodes/worker-1/evidence", "/disks", "/usage"];
     for (const path of [...paths, "/prometheus/targets"]) await get(path);
@@ -260,7 +285,11 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/services/shop_web/restart", {});
     const awaited = new Set(["state", "problems", "changes", "usage"]);
     for await (const text of createInterface(stream)) {
-      checkAnswer("GET", "/skep/v1/live", { status: stream.statusCode, headers: stream.headers, text });
+      checkAnswer("GET", "/skep/v1/live", {
+        status: stream.statusCode,
+        headers: stream.headers,
+        text,
+      });
       awaited.delete(JSON.parse(text).kind);
       if (awaited.size === 0) break;
     }
@@ -279,18 +308,31 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/audit", { KeepSeconds: 86_400 });
     await post("/access/port", { Names: ["cluster.example.com"] });
     await post("/access/port/certificate", { CSR });
-    await post("/access/logins", { Name: "jane", Role: "deploy", Stacks: ["blog"], LifetimeSeconds: 86_400, CSR });
+    await post("/access/logins", {
+      Name: "jane",
+      Role: "deploy",
+      Stacks: ["blog"],
+      LifetimeSeconds: 86_400,
+      CSR,
+    });
     await post("/access/logins/jane/update", { Role: "read" });
     await post("/access/stacks/blog/grants", { Grants: ["port=8080"] });
     await post("/stacks/blog/hand-over", {});
     await post("/access/confirm");
-    const token = { Name: "wall", Role: "read-only", LifetimeSeconds: 3600, Digest: "0".repeat(64) };
+    const token = {
+      Name: "wall",
+      Role: "read-only",
+      LifetimeSeconds: 3600,
+      Digest: "0".repeat(64),
+    };
     const { ID } = await post("/ui/tokens", token);
     const [{ ID: login }] = await get("/access/logins");
     await get(`/access/logins/${login}`);
     await get(`/access/tasks/${(await runningTaskOf("shop_db")).ID}?task-ids=1`);
-    for (const path of ["/access/self", "/access/port", "/ui", "/ui/tokens", "/audit"]) await get(path);
-    for (const path of [`/ui/tokens/${ID}`, "/access/logins/jane", "/access/port"]) await remove(path);
+    for (const path of ["/access/self", "/access/port", "/ui", "/ui/tokens", "/audit"])
+      await get(path);
+    for (const path of [`/ui/tokens/${ID}`, "/access/logins/jane", "/access/port"])
+      await remove(path);
   });
 
   test("removals", async () => {

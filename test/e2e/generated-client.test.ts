@@ -23,7 +23,8 @@ test("a generated client lists problems and rolls a stack back", async () => {
   const cluster = await TestCluster.start({ managers: 1, workers: 0, apart: true });
   onTestFinished(() => cluster.stop());
   const node = cluster.first;
-  const deploy = (body) => node.api("/skep/v1/stacks/shop/deploy?resolveImage=never", { method: "POST", body });
+  const deploy = (body) =>
+    node.api("/skep/v1/stacks/shop/deploy?resolveImage=never", { method: "POST", body });
   const running = async () => (await node.api("/tasks")).filter(isRunning);
   await node.skepOk("init", ...addressFlags(node));
   await deploy(shopThatRuns("sleep", "100000"));

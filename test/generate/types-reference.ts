@@ -29,7 +29,8 @@ export function typeOf(schema: Schema, page: string): string {
     const name = $ref.slice(SCHEMAS_PATH.length);
     return `[${name}](${page}#${name.toLowerCase()})`;
   }
-  if (anyOf !== undefined) return [...new Set(anyOf.map((part) => typeOf(part, page)))].join(" or ");
+  if (anyOf !== undefined)
+    return [...new Set(anyOf.map((part) => typeOf(part, page)))].join(" or ");
   if (schema.enum) return schema.enum.map((value) => code(JSON.stringify(value))).join(", ");
   if (prefixItems !== undefined) return `\\[${prefixItems.map(inner).join(", ")}\\]`;
   if (items !== undefined) return `list of ${inner(items)}`;

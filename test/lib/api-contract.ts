@@ -8,7 +8,12 @@ import { routeOf } from "../../shared/domain/routes/route-of.ts";
 import { committedDocument } from "../generate/openapi/committed-document.ts";
 
 const { paths, components } = committedDocument();
-const ajv = new Ajv2020({ validateFormats: false, strictTuples: false, inlineRefs: false });
+const ajv = new Ajv2020({
+  allErrors: true,
+  validateFormats: false,
+  strictTuples: false,
+  inlineRefs: false,
+});
 for (const [name, schema] of Object.entries(components.schemas)) {
   ajv.addSchema(closed(schema), name, undefined, false);
 }

@@ -49,6 +49,7 @@ export const LOCAL_BACKUP_ROUTES: readonly NodeRoute[] = [
     access: "admin",
     handler: async ({ life }, { query, response }) =>
       sendJson(response, await leaveForRestore(life, query)),
-    about: "Leaves the swarm by force, and keeps the local backups (`skep backup restore --local`).",
+    about:
+      "Leaves the swarm by force, and keeps the local backups (`skep backup restore --local`).",
   },
 ];

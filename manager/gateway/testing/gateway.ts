@@ -133,7 +133,7 @@ export async function gatewayForTest(
         unlockKey: new Uint8Array(32).fill(7),
       }),
       prepareRotation: async (ca) => ({ basis: rotationBasis(ca), rotation: NEXT_ROOT }),
-      usage: async () => new TextEncoder().encode('{"tasks":[]}'),
+      usage: async () => new TextEncoder().encode('{"tasks":[],"nodes":[]}'),
       liveUsage: async () => new Uint8Array(),
       sendTaskStream: () => false,
       now,

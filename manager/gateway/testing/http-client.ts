@@ -45,7 +45,12 @@ export function askerOf(client: DockerClient): TestClient["ask"] {
     const text = typeof body === "object" && !Buffer.isBuffer(body) ? JSON.stringify(body) : body;
     const sent = text === undefined ? undefined : Buffer.from(text);
     const json = sent && { "content-type": "application/json", "content-length": sent.length };
-    const incoming = await client.send({ method, path, headers: { ...json, ...headers }, body: sent });
+    const incoming = await client.send({
+      method,
+      path,
+      headers: { ...json, ...headers },
+      body: sent,
+    });
     const bytes = await buffer(incoming);
     const answer = {
       status: statusOf(incoming),

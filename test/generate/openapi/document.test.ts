@@ -15,7 +15,10 @@ test("a stock validator accepts the document", async () => {
 
 test("no two operations or schemas get the same name in a generated client", () => {
   const operations = Object.values(document.paths).flatMap(Object.values);
-  const names = [...operations.map(({ operationId }) => operationId), ...Object.keys(document.components.schemas)];
+  const names = [
+    ...operations.map(({ operationId }) => operationId),
+    ...Object.keys(document.components.schemas),
+  ];
   const lower = names.map((name) => name.toLowerCase());
   expect(names.filter((_, index) => lower.indexOf(lower[index]) !== index)).toEqual([]);
 });

@@ -108,12 +108,19 @@ export function documentOf(routes: readonly DeclaredRoute[], contract: Contract)
 
 function operationOf(route: DeclaredRoute, { query, body, answers }: ContractEntry): Operation {
   const inPath = [...route.path.matchAll(/:(\w+)/g)].map(
-    ([, name = ""]): Parameter => ({ name, in: "path", required: true, schema: { type: "string" } }),
+    ([, name = ""]): Parameter => ({
+      name,
+      in: "path",
+      required: true,
+      schema: { type: "string" },
+    }),
   );
   const parameters = [...inPath, ...query];
   const responses = Object.entries(answers).map(([status, answer]) => {
     const isStream = Object.values(answer.content ?? {}).some((form) => form["x-skep-lines"]);
-    const description = isStream ? "Each line is a JSON document of this schema." : STATUS_CODES[status];
+    const description = isStream
+      ? "Each line is a JSON document of this schema."
+      : STATUS_CODES[status];
     return [status, { description, ...answer }];
   });
   return {
@@ -123,7 +130,10 @@ function operationOf(route: DeclaredRoute, { query, body, answers }: ContractEnt
     "x-skep-role": route.access,
     ...(parameters.length > 0 && { parameters }),
     ...(body && { requestBody: body }),
-    responses: { ...Object.fromEntries(responses), default: { $ref: "#/components/responses/Error" } },
+    responses: {
+      ...Object.fromEntries(responses),
+      default: { $ref: "#/components/responses/Error" },
+    },
   };
 }
 

@@ -102,7 +102,11 @@ function entryOf(route: Field, writer: SchemaWriter): ContractEntry {
 }
 
 /** Tells the types of shared/contract/media.ts from JSON documents. */
-function payloadOf({ name, type, description }: Field, route: string, writer: SchemaWriter): Payload {
+function payloadOf(
+  { name, type, description }: Field,
+  route: string,
+  writer: SchemaWriter,
+): Payload {
   const place = `${route}, ${name}`;
   const content: Content = {};
   const documents: Type[] = [];
@@ -122,7 +126,9 @@ function payloadOf({ name, type, description }: Field, route: string, writer: Sc
       content[mediaType] = line ? { schema: line, "x-skep-lines": true } : {};
     }
   }
-  const json = documents.length > 0 && { [JSON_TYPE]: { schema: writer.schemaOf(documents, place) } };
+  const json = documents.length > 0 && {
+    [JSON_TYPE]: { schema: writer.schemaOf(documents, place) },
+  };
   const all = { ...json, ...content };
   return described(Object.keys(all).length === 0 ? {} : { content: all }, description);
 }

@@ -35,7 +35,10 @@ export const TAGS: Readonly<Record<string, Tag>> = {
     roots: ["images", "used-images", "uploads"],
   },
   Sites: { description: "Configure HTTP routing, certificates and addresses.", roots: ["http"] },
-  Access: { description: "Manage logins and tokens, and read the audit.", roots: ["access", "audit", "ui"] },
+  Access: {
+    description: "Manage logins and tokens, and read the audit.",
+    roots: ["access", "audit", "ui"],
+  },
   Cluster: {
     description: "Check the nodes, the managers and the network between them.",
     roots: [
@@ -48,7 +51,10 @@ export const TAGS: Readonly<Record<string, Tag>> = {
     roots: ["backup", "restore", "recovery"],
   },
   Migration: { description: "Move services from Docker Swarm.", roots: ["migration"] },
-  Live: { description: "Follow the cluster's state, as the web page does.", roots: ["live", "page"] },
+  Live: {
+    description: "Follow the cluster's state, as the web page does.",
+    roots: ["live", "page"],
+  },
 };
 
 export function tagOf(path: string): string {

@@ -184,7 +184,9 @@ function liveThread(store, clock) {
   writeFileSync(`${folder}/index.html`, "page");
   const askUsage = async ({ serviceId }) => {
     const ids = store.view((tx) => Array.from(tx.all("service"), ({ id }) => id));
-    const lines = ids.filter((id) => id === serviceId).map((id) => ({ id: `task${id}` }));
+    const lines = ids
+      .filter((id) => id === serviceId)
+      .map((id) => ({ id: `task${id}`, cpu: [], memoryBytes: [] }));
     const services = Object.fromEntries(ids.map((id) => [id, [1, 1]]));
     return jsonBytes(serviceId === "" ? { nodes: {}, services } : { timesMs: [], lines });
   };
@@ -206,6 +208,19 @@ function liveThread(store, clock) {
   return { loop, serve: server.listeners("request")[0] };
 }
 
+const USAGE = {
+  timestampMs: 0,
+  cpuSeconds: 0,
+  cpuRatio: 1,
+  memoryBytes: 0,
+  memoryLimitBytes: 0,
+  networkRxBytes: 0,
+  networkTxBytes: 0,
+  ioReadBytes: 0,
+  ioWriteBytes: 0,
+  pids: 1,
+};
+
 export async function teamsForTest() {
   const life = new AbortController();
   onTestFinished(() => life.abort());
@@ -221,7 +236,7 @@ export async function teamsForTest() {
   onTestFinished(() => plans.closeAll());
   const live = liveThread(store, clock);
   const kept = [];
-  const sample = ({ id }) => ({ taskId: id, nodeId: NODE_ID, timestampMs: 0, cpuRatio: 1 });
+  const sample = ({ id }) => ({ ...USAGE, taskId: id, nodeId: NODE_ID });
   const ports = {
     ...{ ...gateway.ports, views, plans, events: telemetry.store },
     reachNode: await nodeWithLogs(kept),
@@ -262,15 +277,31 @@ export async function teamsForTest() {
   for (const { id, serviceId, serviceName: service } of all("task")) {
     kept.push({ id, service, serviceId, stack: service.replace(/_[a-z]+$/, "") });
   }
-  const backups = { volumes: 1, unsaved: 1, unsavedNames: ["boss_data"] };
+  const backups = {
+    volumes: 1,
+    unsaved: 1,
+    unsavedNames: ["boss_data"],
+    isClusterScheduled: false,
+  };
   const list = { cluster: "c", atMs: START_MS, problems: problemsOf(all("service")), backups };
   live.loop.handle({ kind: "problems", list, ledger: { open: [], ended: [] } });
   const { title: reason, id: problem } = list.problems[1];
   const verdicts = () =>
     all("service")
       .filter(({ spec }) => spec.Name.endsWith("_web"))
-      .map(({ id, spec }) => ({ id, name: spec.Name, state: "down", isOk: false, reason, problem }));
-  const disks = new Map([[NODE_ID, [{ path: "/", users: [{ name: "boss_data" }] }]]]);
+      .map(({ id, spec }) => ({
+        id,
+        name: spec.Name,
+        state: "down",
+        isOk: false,
+        ready: 0,
+        wanted: 1,
+        reason,
+        problem,
+      }));
+  const users = [{ kind: "volume", bytes: 1, serviceId: "", name: "boss_data", path: "" }];
+  const disk = { use: "engine", path: "/", usedBytes: 1, freeBytes: 1, inodesUsed: 0, users };
+  const disks = new Map([[NODE_ID, [disk]]]);
   views.publish(PROBLEMS_VIEW, { list: () => list, verdicts, disks }, life.signal);
   const held = STACKS.map((stack) => [
     `${stack}_data`,
