@@ -50,6 +50,7 @@ const DEPLOY = "/stacks/shop/deploy?resolveImage=never";
 const SLEEP = ["sh", "-c", "echo started; exec sleep 100000"];
 const OF_SHOP = { "com.docker.stack.namespace": "shop" };
 const DATA = { Type: "volume", Source: "shop_data", Target: "/mnt" };
+const CACHE = { Type: "volume", Source: "shop_cache", Target: "/srv" };
 
 function service(name, { Labels, Mode, ...container } = {}) {
   return {
@@ -71,7 +72,7 @@ function shop(release) {
       Env: [`RELEASE=${release}`],
       Labels: { "skep.scale": "1..2", "skep.scale.cpu": "0.5" },
     }),
-    service("db", { Mounts: [DATA] }),
+    service("db", { Mounts: [DATA, CACHE] }),
     service("broken", { Args: ["sh", "-c", "echo no database; exit 3"] }),
     service("report", { Labels: { "skep.cron": "@yearly" }, Mode: { ReplicatedJob: {} } }),
   ];
@@ -246,7 +247,7 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     const { NodeID } = await runningTaskOf("shop_db");
     const other = (await docker("/nodes")).find(({ ID }) => ID !== NodeID).ID;
     await post("/volumes/policy", await get("/volumes/policy"));
-    expect(await get("/volumes")).toHaveLength(1);
+    expect(await get("/volumes")).toHaveLength(2);
     await get("/volumes/shop_data/size");
     await get("/volumes/backup/folders");
     await get("/volume-copies?refresh=true");
@@ -342,7 +343,7 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
       post("/volumes/shop_data/remove", {}),
     );
     await get(`/volume-copies/${Copies[0].ID}/deletion`);
-    await post("/volumes/forget", { Names: ["shop_data"] });
+    await post("/volumes/forget", { Names: ["shop_cache"] });
   });
 
   test("a restore from the manager's own backup", async () => {
