@@ -78,7 +78,7 @@ export interface ServiceRoutes {
       /** Like `since`. The default is now. */
       until?: string;
       /** The id of a task whose samples are wanted; it can be repeated. The default is all. */
-      task?: string;
+      task?: readonly string[];
     };
     answer: UsageHistory;
   };
