@@ -20,6 +20,8 @@ export type Release = keyof typeof COMMITS;
 /** Oldest first. */
 export const RELEASES: readonly Release[] = Object.keys(COMMITS) as Release[];
 
+export const LAST_RELEASE: Release = RELEASES[RELEASES.length - 1];
+
 /** Test hosts see this folder under the same path. */
 export const RELEASES_FOLDER: string = join(CACHE, "releases");
 
