@@ -143,6 +143,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/comeback/scenario.ts",
       "brings a cluster back from expired certificates, wrong clocks, old managers and old disks",
     ],
+    "old-scripts": [
+      "core/old-scripts/scenario.ts",
+      "plays users' scripts against the last release and today's build, and compares their exit codes",
+    ],
     chaos: [
       "core/chaos/scenario.ts",
       "puts real managers under random faults, and checks that no acknowledged write is lost",

@@ -231,6 +231,7 @@ export const AREAS: Readonly<Record<string, Owner>> = {
   power: { paths: ["agent/engine/writes/", "agent/images/repair/"], tests: e2e("power-cuts") },
   releases: {
     paths: FORMATS,
+    scenarios: ["old-scripts"],
     tests: [...e2e("releases", "rolling-upgrade", "mixed-levels"), ...sim("mixed-levels")],
   },
   seeds: { scenarios: ["properties", "sim", "sim-tests"], tests: sim("bugs", "restarts", "sim") },
