@@ -19,7 +19,7 @@ const {
 } = process.env;
 const isGlobal = globalOption === "true" || locationOption === "global";
 const isTemporaryClone = root.includes("/_cacache/tmp/");
-const hasTools = existsSync(join(root, "node_modules/typescript"));
+const hasTools = existsSync(join(root, "node_modules/esbuild"));
 const isBuilt = existsSync(join(root, "dist/cli/skep.js"));
 
 /** Runs npm on this folder, also during a global install. A failure ends the script. */

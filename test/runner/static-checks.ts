@@ -9,7 +9,8 @@ const CHECKS: Readonly<Record<string, readonly string[]>> = {
 };
 
 export async function staticChecks(steps: Steps): Promise<void> {
-  await steps.run("types and build", ensureBuild);
+  await steps.run("types", () => runCheck(["npm", "run", "--silent", "typecheck"]));
+  await steps.run("build", ensureBuild);
   // No cluster runs yet: these get no second try, and their failures should show soon.
   await Promise.all(
     Object.entries(CHECKS).map(([name, command]) => steps.run(name, () => runCheck(command))),

@@ -4,7 +4,6 @@ import { statfs } from "node:fs/promises";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import Dockerode from "dockerode";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { EngineClient } from "../../../agent/engine/client-driver.ts";
 import { DockerRuntime } from "../../../agent/runtime/docker/docker-driver.ts";
@@ -17,6 +16,7 @@ import {
 import type { ContainerSpec, TaskSpec } from "../../../shared/domain/spec.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import { dockerodeAt, lacksDockerode } from "../../lib/dockerode.ts";
 import {
   BUSYBOX_IMAGE,
   buildTestImages,
@@ -215,15 +215,18 @@ describe.skipIf(unavailable("dockerd", "docker", "busybox", "ip"))("DockerRuntim
       ).toBe("");
     });
 
-    test("the engine client returns the same data as dockerode", async () => {
-      await runtime.prepare(containerTask({ Args: ["true"] }), never);
-      const oracle = new Dockerode({ socketPath: engine.address.slice("unix://".length) });
-      const client = new EngineClient(engine.address);
-      const query = { all: true };
-      const ours = await client.call<unknown>("GET", "/containers/json", { query }, never);
-      expect(ours).toEqual(await oracle.listContainers(query));
-      client.close();
-    });
+    test.skipIf(lacksDockerode())(
+      "the engine client returns the same data as dockerode",
+      async () => {
+        await runtime.prepare(containerTask({ Args: ["true"] }), never);
+        const oracle = dockerodeAt(engine.address.slice("unix://".length));
+        const client = new EngineClient(engine.address);
+        const query = { all: true };
+        const ours = await client.call<unknown>("GET", "/containers/json", { query }, never);
+        expect(ours).toEqual(await oracle.listContainers(query));
+        client.close();
+      },
+    );
 
     test("mounts secrets and configs in memory and removes them with the task", async () => {
       const script = "stat -c '%u %g %a' /run/secrets/token; cat /run/secrets/token /app.conf";

@@ -7,6 +7,7 @@ import { once } from "node:events";
 import { existsSync, readFileSync, realpathSync, symlinkSync } from "node:fs";
 import { homedir } from "node:os";
 import { dirname, join } from "node:path";
+import { installDockerode } from "../dockerode.ts";
 import { cannotInstall, findCommand, install } from "../machine.ts";
 import { prepareReleases } from "../release.ts";
 import { installCondaPackages } from "./conda.ts";
@@ -26,7 +27,8 @@ export async function prepareInside(): Promise<string | undefined> {
   install("mmdebstrap");
   ensureBlankImage();
   const releases = [...Object.values(ENGINES).map(({ release }) => release), TRIXIE, SERVERS];
-  await Promise.all([...releases.map(debianRoot), installCondaPackages(), prepareReleases()]);
+  const others = [installCondaPackages(), installDockerode(), prepareReleases()];
+  await Promise.all([...releases.map(debianRoot), ...others]);
   return undefined;
 }
 
