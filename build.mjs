@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { isBuiltin } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { build } from "esbuild";
-import { writeLicences } from "./deploy/package/licences.mjs";
+import { writeLicences, writePackageList } from "./deploy/package/licences.mjs";
 import { prune } from "./deploy/package/prune.mjs";
 
 const PROGRAMS = [
@@ -92,6 +92,7 @@ const libraries = await build({
 });
 const inputs = { ...metafile.inputs, ...libraries.metafile.inputs };
 writeLicences({ inputs }, "dist/licences.txt");
+writePackageList({ inputs }, "dist/bundled/programs.json");
 const built = new Set([CODE_CACHE]);
 
 /** Leaves an equal file alone, because a program may be starting from it. */

@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
 import { build } from "esbuild";
-import { writeLicences } from "../deploy/package/licences.mjs";
+import { writeLicences, writePackageList } from "../deploy/package/licences.mjs";
 import { terminalStyles } from "./terminal-styles.mjs";
 
 const here = new URL(".", import.meta.url).pathname;
@@ -45,6 +45,7 @@ for (const [file, contents] of built) {
   if (!isEqual) await writeFile(outdir + file, contents);
 }
 writeLicences(metafile, outdir + LICENCES);
+writePackageList(metafile, `${outdir}../bundled/page.json`);
 for (const file of old.filter((one) => !built.has(one) && one !== LICENCES)) {
   await rm(outdir + file, { recursive: true });
 }

@@ -1,5 +1,6 @@
-// Collects the licences of the packages in a bundle.
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+// Lists the packages in a bundle, and collects their licences.
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname } from "node:path";
 
 const PACKAGE = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
 const SECTION = /^#* *Licen[sc]e\n[-=\s]*(.*Copyright.*)/ms;
@@ -17,11 +18,24 @@ function licenceOf(folder) {
 }
 
 /** @param metafile esbuild's */
-export function writeLicences(metafile, file) {
+function packagesIn(metafile) {
   const inputs = Object.keys(metafile.inputs).flatMap((input) => PACKAGE.exec(input) ?? []);
-  const packagesByText = new Map();
-  for (const folder of [...new Set(inputs)].sort()) {
+  return [...new Set(inputs)].sort().map((folder) => {
     const { name, version, license } = JSON.parse(readFileSync(`${folder}/package.json`, "utf8"));
+    return { folder, name, version, license };
+  });
+}
+
+/** Writes a JSON list of `name@version`, from which `npm run package` makes the SBOM. */
+export function writePackageList(metafile, file) {
+  const ids = packagesIn(metafile).map(({ name, version }) => `${name}@${version}`);
+  mkdirSync(dirname(file), { recursive: true });
+  writeFileSync(file, JSON.stringify(ids));
+}
+
+export function writeLicences(metafile, file) {
+  const packagesByText = new Map();
+  for (const { folder, name, version, license } of packagesIn(metafile)) {
     const text = licenceOf(folder);
     const same = packagesByText.get(text) ?? [];
     packagesByText.set(text, [...same, `${name} ${version} (${license})`]);

@@ -1,7 +1,7 @@
-/** Installs and runs the npm package, the Debian packages, the plain archive and the image. */
+/** Checks, installs and runs the files of a release, which `npm run package` builds. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -10,11 +10,13 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vit
 import { inspectPackage } from "../../cli/features/setup/packages/inspect-driver.ts";
 import { INSTALLED } from "../../cli/features/setup/packages/layout.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { expectBundledRuntime, nodesOf, setupCommand, YES } from "../features/setup/operator.ts";
 import { arm64Emulator, layOutArm64Runtime } from "../lib/arm64.ts";
 import { condaRuntime } from "../lib/bundled-package.ts";
 import { type CommandResult, runCommand } from "../lib/cluster.ts";
 import { layOutBusybox } from "../lib/engine.ts";
 import { outputOf } from "../lib/hosts/lan.ts";
+import { type Machines, startMachines } from "../lib/hosts/machines.ts";
 import { StockMachine } from "../lib/hosts/stock-machine.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { expectToRunCluster } from "../lib/installed-skep.ts";
@@ -26,6 +28,9 @@ import { eventually } from "../lib/wait.ts";
 const BUILD_TIMEOUT_MS = 900_000;
 const CONFIG = "/etc/skep/skepd.json";
 const BUNDLED = `skep_${SKEP_VERSION}_amd64.deb`;
+const ARCHIVE = `skep-${SKEP_VERSION}-linux-amd64.tar.gz`;
+const TARBALL = `skep-${SKEP_VERSION}.tgz`;
+const SBOM = `skep-${SKEP_VERSION}.cdx.json`;
 const STATE = "/var/lib/skep";
 const ROOT = fileURLToPath(new URL("../..", import.meta.url));
 const NEEDED = [
@@ -72,7 +77,7 @@ afterAll(async () => {
 });
 
 describe("the npm package", { timeout: 300_000 }, () => {
-  const tarball = (): string => join(folder, `skep-${SKEP_VERSION}.tgz`);
+  const tarball = (): string => join(folder, TARBALL);
   const npx = (...args: readonly string[]): Promise<CommandResult> =>
     runCommand("npx", ["--prefix", join(folder, "place"), "--no-install", ...args]);
 
@@ -103,6 +108,18 @@ describe("the npm package", { timeout: 300_000 }, () => {
     const deb = await here("dpkg-deb", "--contents", join(folder, `skep_${SKEP_VERSION}_all.deb`));
     expect(named(deb, /^-.* \.\/usr\/lib\/skep\/(.*)$/gm)).toEqual(
       named(await here("tar", "-tzf", tarball()), /^package\/(.*)$/gm),
+    );
+  });
+
+  test("has the licence of each package that the SBOM lists, and of no other", async () => {
+    const licences = ["package/dist/licences.txt", "package/dist/web/licences.txt"];
+    const texts = await here("tar", "-xzOf", tarball(), ...licences);
+    const licensed = [...texts.matchAll(/(?:^|\), )([@\w./-]+) (\d+\.\d+\.\d\S*) \(/gm)];
+    const { components } = JSON.parse(readFileSync(join(folder, SBOM), "utf8"));
+    const listed = components.filter(({ type }) => type === "library");
+    expect(listed.map(({ name }) => name)).toEqual(expect.arrayContaining(["pino", "preact"]));
+    expect(new Set(listed.map(({ name, version }) => `${name} ${version}`))).toEqual(
+      new Set(licensed.map(([, name, version]) => `${name} ${version}`)),
     );
   });
 
@@ -273,7 +290,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
   });
 
   test("the manual's commands install and remove the plain archive", LONG, async () => {
-    share(`skep-${SKEP_VERSION}-linux-amd64.tar.gz`);
+    share(ARCHIVE);
     expect(await follow("The plain archive", "skep info")).toMatch(/^Swarm: +inactive$/m);
     const root = `/opt/skep-${SKEP_VERSION}`;
     expect(await programOf(await skepdPid())).toBe(`${root}/runtime/bin/node`);
@@ -329,3 +346,85 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     return `${tree}.deb`;
   }
 });
+
+test("SHA256SUMS has the checksum of every file", { timeout: BUILD_TIMEOUT_MS }, async () => {
+  expect(await built).toEqual([0, null]);
+  const files = [TARBALL, SBOM, `skep_${SKEP_VERSION}_all.deb`];
+  if (IS_LONG) {
+    const forArm = [BUNDLED, ARCHIVE].map((file) => file.replace("amd64", "arm64"));
+    files.push(BUNDLED, ARCHIVE, ...forArm, `skep-${SKEP_VERSION}-image.tar.gz`);
+  }
+  const checked = await here("env", "-C", folder, "LC_ALL=C", "sha256sum", "-c", "SHA256SUMS");
+  expect(checked.split("\n")).toEqual(files.map((file) => `${file}: OK`));
+});
+
+describe.skipIf(unavailable(...HOSTS_NEED))(
+  "on a laptop without a checkout",
+  { ...LONG, timeout: 900_000 },
+  () => {
+    let servers: Machines;
+    /** The laptop's copy of a file of the release. */
+    const download = (file: string): string => join(servers.folder, file);
+
+    beforeAll(async () => {
+      expect(await built).toEqual([0, null]);
+      servers = await startMachines({
+        privateNetwork: true,
+        machines: [
+          { name: "a", system: "prepared" },
+          { name: "b", system: "prepared" },
+        ],
+      });
+      for (const file of [TARBALL, BUNDLED, ARCHIVE, "SHA256SUMS"]) {
+        copyFileSync(join(folder, file), download(file));
+      }
+      // The laptop has mounts of its own, so this hides the checkout only there.
+      await servers.laptop.runOk("mount", "-t", "tmpfs", "tmpfs", ROOT);
+      expect(await servers.laptop.runOk("ls", "-A", ROOT)).toBe("");
+      const [check] = blocksOf("docs/start/installing.md", "Check the files");
+      await servers.laptop.runOk("env", "-C", servers.folder, "sh", "-ec", check);
+    }, 900_000);
+    afterAll(() => servers?.stop());
+
+    const putOnPath = (skep: string): Promise<string> =>
+      servers.laptop.runOk("ln", "-sf", skep, "/usr/local/bin/skep");
+
+    test("the npm package's CLI sets up a machine with the Debian package", async () => {
+      const {
+        laptop,
+        machines: [a],
+      } = servers;
+      // The laptop has Node.js but no npm, so npm writes into the folder that the laptop shares.
+      const prefix = join(servers.folder, "npm");
+      const alone = ["--offline", "--cache", join(folder, "empty"), "--no-audit", "--no-fund"];
+      await here("npm", "install", "--global", "--prefix", prefix, ...alone, download(TARBALL));
+      await putOnPath(join(prefix, "bin/skep"));
+
+      const setup = setupCommand([a], "--package", download(BUNDLED));
+      expect(await laptop.terminal(setup, YES).succeeds()).toContain("The cluster is ready");
+      expect(await nodesOf(laptop)).toEqual([expect.stringMatching(/^a ready manager /)]);
+      await expectBundledRuntime(a);
+    });
+
+    test("the archive's CLI adds a machine with a package of its own files", async () => {
+      const {
+        laptop,
+        machines: [, b],
+      } = servers;
+      await laptop.runOk("tar", "-xzf", download(ARCHIVE), "-C", "/opt");
+      await putOnPath(`/opt/skep-${SKEP_VERSION}/bin/skep`);
+
+      const shown = await laptop.terminal(`skep node add ${b.login}`, YES).succeeds();
+      expect(shown).toContain(`Building ${BUNDLED}`);
+      const nodes = await laptop.runOk(
+        "skep",
+        "node",
+        "ls",
+        "--format",
+        "{{.Status}} {{.SkepVersion}}",
+      );
+      expect(nodes.split("\n")).toEqual(Array(2).fill(`Ready ${SKEP_VERSION}`));
+      await expectBundledRuntime(b);
+    });
+  },
+);

@@ -22,6 +22,8 @@ export interface Skep {
 
 export interface Runtime {
   readonly architecture: Architecture;
+  /** Only Node's own build has a known version. */
+  readonly version?: string;
   /** `bin/node`, `LICENSE`, and in `lib` the libraries that do not come with the system. */
   readonly files: Tree;
 }

@@ -1,18 +1,26 @@
-/** `npm run package`: builds Skep's packages in a checkout, and prints their paths. */
+/** `npm run package`: builds the files of a release in a checkout, and prints their paths. */
 
 import { once } from "node:events";
-import { mkdirSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { Command, InvalidArgumentError } from "commander";
 import { packageFile } from "../../../../shared/node/package-file.ts";
 import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { writeArchive, writeDebian } from "./build-driver.ts";
-import { debianContents } from "./contents.ts";
+import { sha256Of } from "./cache-driver.ts";
+import { debianContents, type Runtime } from "./contents.ts";
 import { type Architecture, architectureOf } from "./layout.ts";
 import { readOwnFiles } from "./own-files-driver.ts";
 import { officialRuntime, readRuntime } from "./runtime-driver.ts";
+import { releaseSbom } from "./sbom.ts";
+
+/** The build writes these lists. */
+const BUNDLED = ["dist/bundled/programs.json", "dist/bundled/page.json"];
+/** Skep's bundled packages are all among its devDependencies. */
+const NPM_SBOM =
+  "npm sbom --sbom-format=cyclonedx --sbom-type=application --package-lock-only --include=dev";
 
 interface Options {
   readonly arch?: readonly Architecture[];
@@ -28,11 +36,19 @@ function addArchitectures(list: string, others: readonly Architecture[] = []): A
   return [...new Set([...others, ...named])];
 }
 
-async function lastLineOf(...words: readonly string[]): Promise<string> {
+function note(text: string): void {
+  process.stderr.write(text);
+}
+
+async function printedBy(words: readonly string[]): Promise<string> {
   const child = startProgram(words, { stdio: ["ignore", "pipe", "inherit"], isOwned: true });
   const [[code], output] = await Promise.all([once(child, "close"), readText(child.stdout)]);
   if (code !== 0) throw new CliError(EXIT.failed, `Command failed: ${words.join(" ")}`);
-  return output.trim().split("\n").at(-1) ?? "";
+  return output;
+}
+
+async function lastLineOf(...words: readonly string[]): Promise<string> {
+  return (await printedBy(words)).trim().split("\n").at(-1) ?? "";
 }
 
 /** The date of all files, so that two builds of a commit are equal. */
@@ -49,29 +65,54 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
   const all = [...arch, ...runtimes.map((one) => one.architecture)];
   const twice = all.find((one, at) => all.indexOf(one) !== at);
   if (twice !== undefined) throw new CliError(EXIT.usage, `two runtimes are for ${twice}`);
-  const note = (text: string): void => void process.stderr.write(text);
   const surroundings = { env: process.env, note, signal: new AbortController().signal };
   for (const one of arch) runtimes.push(await officialRuntime(one, surroundings));
 
   const out = resolve(folder);
   mkdirSync(out, { recursive: true });
+  const sums: string[] = [];
+  for await (const file of writeFiles(runtimes, out, mtime)) {
+    console.log(file);
+    sums.push(`${sha256Of(readFileSync(file))}  ${basename(file)}\n`);
+  }
+  writeFileSync(join(out, "SHA256SUMS"), sums.join(""));
+  console.log(join(out, "SHA256SUMS"));
+}
+
+/** Yields the path of each file as soon as the file is complete. */
+async function* writeFiles(
+  runtimes: readonly Runtime[],
+  out: string,
+  mtime: Date,
+): AsyncIterable<string> {
   // npm builds Skep before it packs.
-  console.log(join(out, await lastLineOf("npm", "pack", "--silent", "--pack-destination", out)));
+  yield join(out, await lastLineOf("npm", "pack", "--silent", "--pack-destination", out));
   const skep = await readOwnFiles();
+  yield await writeSbom(runtimes, join(out, `skep-${skep.version}.cdx.json`), mtime);
   const deb = await writeDebian(debianContents(skep, undefined), out, mtime);
-  console.log(deb);
+  yield deb;
   for (const one of runtimes) {
-    console.log(await writeDebian(debianContents(skep, one), out, mtime));
-    console.log(await writeArchive(skep, one, out, mtime));
+    yield await writeDebian(debianContents(skep, one), out, mtime);
+    yield await writeArchive(skep, one, out, mtime);
   }
   if (process.env["WITHOUT_IMAGE"]) return;
   if (process.platform !== "linux") return note("The image can be built only on Linux.\n");
-  console.log(await lastLineOf(packageFile("deploy/package/image.sh"), deb, out));
+  yield await lastLineOf(packageFile("deploy/package/image.sh"), deb, out);
+}
+
+async function writeSbom(runtimes: readonly Runtime[], file: string, date: Date): Promise<string> {
+  const ofCheckout = JSON.parse(await printedBy(NPM_SBOM.split(" ")));
+  const bundled = BUNDLED.flatMap((list) => JSON.parse(readFileSync(packageFile(list), "utf8")));
+  const sbom = releaseSbom(ofCheckout, bundled, runtimes, date);
+  writeFileSync(file, `${JSON.stringify(sbom, undefined, 2)}\n`);
+  return file;
 }
 
 try {
   await new Command("npm run package --")
-    .description("Build Skep's packages. WITHOUT_IMAGE=1 leaves out the image, which takes longest")
+    .description(
+      "Build Skep's packages, an SBOM and checksums. WITHOUT_IMAGE=1 leaves out the image",
+    )
     .argument("[folder]", "Where to write them", "build")
     .option("--arch <list>", "Also packages with Node's own build: amd64, arm64", addArchitectures)
     .option(

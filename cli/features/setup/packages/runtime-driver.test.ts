@@ -22,6 +22,7 @@ const ARCHIVE = await encodeTarGz(
   new Date(0),
 );
 const RELEASE = { version: "24.1.2", sha256: { amd64: "", arm64: sha256Of(ARCHIVE) } };
+const OFFICIAL = { ...ARM, version: RELEASE.version };
 
 const whole: RequestListener = (_request, response) => void response.end(ARCHIVE);
 const half: RequestListener = (_request, response) =>
@@ -46,7 +47,7 @@ async function mirror(answer: RequestListener) {
 describe("Node's own build", () => {
   test("is downloaded once, and gives only the program and its licence", async () => {
     const { asked, get, cache } = await mirror(whole);
-    expect([await get(), await get()]).toEqual([ARM, ARM]);
+    expect([await get(), await get()]).toEqual([OFFICIAL, OFFICIAL]);
     expect(asked).toEqual([`/dist/v24.1.2/${NAME}`]);
     expect(readdirSync(cache)).toEqual([NAME]);
   });
@@ -56,14 +57,14 @@ describe("Node's own build", () => {
       if (request.url === "/moved") whole(request, response);
       else response.writeHead(302, { location: "/moved" }).end();
     });
-    expect(await get()).toEqual(ARM);
+    expect(await get()).toEqual(OFFICIAL);
   });
 
   test("is downloaded again if the cached file has changed", async () => {
     const { asked, get, cache } = await mirror(whole);
     await get();
     writeFileSync(join(cache, NAME), ARCHIVE.subarray(1));
-    expect([await get(), await get()]).toEqual([ARM, ARM]);
+    expect([await get(), await get()]).toEqual([OFFICIAL, OFFICIAL]);
     expect(asked).toHaveLength(2);
   });
 

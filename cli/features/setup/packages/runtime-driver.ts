@@ -25,7 +25,8 @@ export async function officialRuntime(
   const tar = await promisify(gunzip)(await nodeArchive(release, architecture, surroundings));
   const inner = (path: string): string => path.slice(folder.length + 1);
   const files = await decodeTar(tar, (path) => NEEDED.includes(inner(path)));
-  return parseRuntime(folder, new Map([...files].map(([path, entry]) => [inner(path), entry])));
+  const tree = new Map([...files].map(([path, entry]) => [inner(path), entry]));
+  return { ...parseRuntime(folder, tree), version: release.version };
 }
 
 /** A Node.js that is linked dynamically finds its libraries in the folder's `lib`. */
