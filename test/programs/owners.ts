@@ -240,4 +240,5 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     paths: ["cli/local/", "README.md", "docs/start/cluster.md", "docs/start/production.md"],
     tests: e2e("quickstart", "hosts", "host-disks"),
   },
+  workflows: { paths: [".github/"], tests: conformance("github/workflows") },
 };

@@ -10,6 +10,7 @@ export interface CondaPackage {
 }
 
 export const CONDA = {
+  actionlint: { spec: "actionlint", folder: "conda-actionlint", command: "actionlint" },
   // Debian's build of it starts three times as slowly, and the tests start it thousands of times.
   "docker-cli-28": { spec: "docker-cli=28", folder: "docker-cli-28", command: "docker" },
   "docker-cli": { spec: "docker-cli=29", folder: "docker-cli-29", command: "docker" },
