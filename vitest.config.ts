@@ -5,6 +5,8 @@ import { defineConfig } from "vitest/config";
 import { IS_LONG, LATER_TAGS, LONG_TAG } from "./test/lib/later.ts";
 import { FileReporter } from "./test/runner/file-reporter.ts";
 import { runFolder } from "./test/runner/run-folder.ts";
+import { slowFiles } from "./test/runner/slow-files.ts";
+import UNIT_DURATIONS from "./test/runner/unit-durations.json" with { type: "json" };
 
 const raftSource = fileURLToPath(new URL("./shared/raft-ts/src/index.ts", import.meta.url));
 const oneSeed = fileURLToPath(new URL("./test/lib/one-seed.ts", import.meta.url));
@@ -24,9 +26,11 @@ const SIM = [
   "manager/features/problems/{closed-ports,cluster,handovers,services,stalled,stalls,verdicts}.test.ts",
   "cli/features/migration/move/group-loop.test.ts",
 ];
-const PROCESSES = ["local-cluster", "node-life", "skep-cli"].map(
-  (name) => `test/e2e/${name}.test.ts`,
-);
+const SLOW_PROCESSES = ["test/e2e/node-life.test.ts", "test/e2e/skep-cli.test.ts"];
+const PROCESSES = ["test/e2e/local-cluster.test.ts", ...SLOW_PROCESSES];
+/** Only a plain `npm test` sets the variable. */
+const LEFT_OUT =
+  process.env["SKEP_TEST_QUICK"] === "1" ? [...slowFiles(UNIT_DURATIONS), ...SLOW_PROCESSES] : [];
 const INTEGRATION = [
   "test/{e2e,page,security}/**/*.test.ts",
   "test/conformance/!(raft)/**/*.test.ts",
@@ -61,7 +65,7 @@ const unit = {
     name: "unit",
     // It takes every file that no other project takes, so that no test is forgotten.
     include: ["**/*.test.ts"],
-    exclude: [...BUILT, ...SIM, ...INTEGRATION],
+    exclude: [...BUILT, ...SIM, ...INTEGRATION, ...LEFT_OUT],
     ...inOneProcess,
     // Properties have many examples, and `npm test` runs them at a low priority.
     testTimeout: 240_000,
@@ -99,6 +103,7 @@ const processes = {
   test: {
     name: "processes",
     include: PROCESSES,
+    exclude: LEFT_OUT,
     ...onRealClocks,
     // After the others, which would take the processor from what is timed here.
     sequence: { groupOrder: 2 },

@@ -1,8 +1,8 @@
 /** `npm run verify` runs all of CI's checks: `npm test`, and all the rest. See runner/README.md. */
 import { execFile } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { promisify } from "node:util";
 import { IS_LONG } from "./lib/later.ts";
 import { cannotInstall, skipBecause } from "./lib/machine.ts";
@@ -30,13 +30,12 @@ import {
   runTests,
   STOP,
   say,
+  writeDurations,
 } from "./runner/vitest-driver.ts";
 
 /** All other steps run on the machine's own Node, which in CI is the oldest that Skep supports. */
 const NEWEST_NODE = "node@latest";
 const INSTALL_TIMEOUT_MS = 600_000;
-/** Copy it to test/runner to refresh the recorded durations. */
-const NEW_DURATIONS = `dist/test/${IS_LONG ? "long-" : ""}durations.json`;
 const RECORDED = IS_LONG ? LONG_DURATIONS : DURATIONS;
 
 async function installNewestNode(folder: string): Promise<OtherNode> {
@@ -85,10 +84,9 @@ async function otherTests(after: AfterNpmTest, debian: Promise<boolean>): Promis
   const report = await runTests(lanes, debian);
   const { all, busy } = processorMs();
   const percent = Math.round((100 * (busy - before.busy)) / (all - before.all));
-  mkdirSync(dirname(NEW_DURATIONS), { recursive: true });
   const durations = refreshed(RECORDED, files, report.files);
-  writeFileSync(NEW_DURATIONS, `${JSON.stringify(durations, undefined, 2)}\n`);
-  say(`the processors were ${percent} % busy; the files' durations are in ${NEW_DURATIONS}`);
+  const file = writeDurations(IS_LONG ? "long-durations.json" : "durations.json", durations);
+  say(`the processors were ${percent} % busy; the files' durations are in ${file}`);
   return report;
 }
 

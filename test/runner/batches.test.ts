@@ -36,7 +36,7 @@ function play(lanes: readonly Lane[]): readonly (readonly Batch[])[] {
 function coveredBy(lanes: readonly Lane[]): readonly string[] {
   return play(lanes)
     .flat()
-    .filter(({ repeatsOn }) => repeatsOn === undefined)
+    .filter(({ repeatsOn, isQuick }) => repeatsOn === undefined && !isQuick)
     .flatMap(({ projects, tests, paths }) => projects.flatMap((p) => piecesOf(p, tests, paths)))
     .sort();
 }
@@ -50,9 +50,11 @@ test.each([true, false])("so does npm test with paths, with a Debian: %s", (hasD
   expect(coveredBy(chosenLanes(["a"], queue(), hasDebian))).toEqual(EVERYTHING);
 });
 
-test("a plain npm test leaves out only the simulations", () => {
+test("a plain npm test leaves out only the simulations and the slow files", () => {
   const others = coveredBy(earlyLanes(true)).filter((piece) => !piece.startsWith("sim "));
-  expect(coveredBy(earlyLanes(false))).toEqual(others);
+  const batches = play(earlyLanes(false)).flat();
+  expect(batches.map(({ isQuick }) => isQuick)).toEqual([true, true]);
+  expect(coveredBy([batches.map((batch) => ({ ...batch, isQuick: false }))])).toEqual(others);
 });
 
 test("one lane has all files that use the machine's network", () => {

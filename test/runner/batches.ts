@@ -13,6 +13,8 @@ export interface Batch {
   readonly tests: "early" | "later" | "all";
   /** Vitest takes these as filters. An empty list chooses every file of the projects. */
   readonly paths: readonly string[];
+  /** The batch leaves out the files that slow-files.ts names. */
+  readonly isQuick?: boolean;
   /** The batch runs in the tests' own Debian, if this machine can build one. */
   readonly inDebian?: "with its own network" | "with the machine's network";
   /** The batch yields the processor to tests with real processes, which mostly wait. */
@@ -45,10 +47,14 @@ const LIGHT = /^test\/(conformance|page)\//;
 
 /** `npm test` needs no root and installs nothing. */
 export function earlyLanes(withSimulations: boolean): readonly Lane[] {
-  return lanesOnThisMachine(withSimulations ? ["unit", "sim"] : ["unit"], "early", []);
+  if (withSimulations) return lanesOnThisMachine(["unit", "sim"], { tests: "early", paths: [] });
+  return lanesOnThisMachine(["unit"], { tests: "early", paths: [], isQuick: true });
 }
 
-/** Verify gives `npm test` this option, so that the simulations run before the clusters start. */
+/**
+ * Verify gives `npm test` this option, so that the simulations and the other slow files run before
+ * the clusters start.
+ */
 export const WITH_SIMULATIONS = "--simulations";
 
 /**
@@ -62,7 +68,8 @@ export function chosenLanes(
   hasDebian: boolean,
 ): readonly Lane[] {
   const others = hasDebian ? [integration(queue, isOffline)] : [];
-  return [...lanesOnThisMachine(["unit", "sim"], "all", paths), integration(queue), ...others];
+  const here = lanesOnThisMachine(["unit", "sim"], { tests: "all", paths });
+  return [...here, integration(queue), ...others];
 }
 
 /**
@@ -96,10 +103,9 @@ function isOffline(path: string): boolean {
 
 function lanesOnThisMachine(
   projects: readonly Project[],
-  tests: Batch["tests"],
-  paths: readonly string[],
+  choice: Pick<Batch, "tests" | "paths" | "isQuick">,
 ): readonly Lane[] {
-  return [[{ projects, tests, paths, isNiced: true }], [{ projects: ["processes"], tests, paths }]];
+  return [[{ projects, ...choice, isNiced: true }], [{ projects: ["processes"], ...choice }]];
 }
 
 /** Each file is a batch, and gets a Debian of its own. */

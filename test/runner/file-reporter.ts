@@ -1,6 +1,7 @@
 /**
  * Adds progress to vitest's output, and writes the results to the file in SKEP_TEST_REPORT. Under
  * the runner, it stops the run after a final failure, and ends its own part when the run stops.
+ * The runner prints the totals, so there it lists only failed files and those with real engines.
  */
 import { writeFileSync } from "node:fs";
 import { relative } from "node:path";
@@ -11,13 +12,14 @@ import {
   type TestModule,
   type TestRunEndReason,
   type TestSpecification,
+  type Vitest,
 } from "vitest/node";
 import { IS_LONG, LATER_TAGS, LONG_TAG } from "../lib/later.ts";
 import { type Project, TAGS_FILTERS } from "./batches.ts";
 import { durationOf, type FileResult, type RunReport } from "./report.ts";
 import { runFolder, stopIn } from "./run-folder.ts";
 
-const PROGRESS_MS = 15_000;
+const PROGRESS_MS = 30_000;
 const LOOK_MS = 500;
 const WITH_PROCESSES: readonly string[] = ["processes", "integration"] satisfies Project[];
 /** The runner sets this. Its batches share the terminal, so they draw no live summary. */
@@ -37,10 +39,25 @@ export class FileReporter extends DefaultReporter {
     super({ summary: REPORT === undefined });
   }
 
+  /** Vitest's own method prints a banner. */
+  override onInit(vitest: Vitest): void {
+    if (REPORT === undefined) super.onInit(vitest);
+    else this.ctx = vitest;
+  }
+
+  protected override printTestModule(file: TestModule): void {
+    const isListed = file.state() === "failed" || file.project.name === "integration";
+    if (REPORT === undefined || isListed) super.printTestModule(file);
+  }
+
+  override reportTestSummary(...totals: Parameters<DefaultReporter["reportTestSummary"]>): void {
+    if (REPORT === undefined) super.reportTestSummary(...totals);
+  }
+
   override onTestRunStart(files: readonly TestSpecification[]): void {
     super.onTestRunStart(files);
     this.#startedMs = performance.now();
-    this.#saidMs = files.length > 1 ? 0 : Number.POSITIVE_INFINITY;
+    this.#saidMs = files.length > 1 ? this.#startedMs : Number.POSITIVE_INFINITY;
     this.#looking = setInterval(() => this.#obeyStop(), LOOK_MS).unref();
   }
 

@@ -34,7 +34,7 @@ export interface Verdict {
 
 /** More files than this that pass only in their second run fail the tests. */
 const MOST_SECOND_PASSES = 3;
-const SLOWEST_FILES = 15;
+const SLOWEST_FILES = 5;
 
 export const EMPTY_REPORT: RunReport = { files: [], strayErrors: [] };
 
@@ -111,7 +111,7 @@ export function judge({ files, strayErrors }: RunReport, seconds: number): Verdi
   const ok = failed === 0 && errors.length === 0;
   const sections: readonly (readonly [string, readonly string[]])[] = [
     [`took ${durationOf(seconds)}; the slowest files`, slowest(files)],
-    ["left to `npm run verify`", rowsOf(files, describeLeftOut)],
+    ["left to `npm run verify`", describeLeftOut(files)],
     ["left to `npm run release-check`", describeLeftToRelease(files)],
     ["skipped", rowsOf(files, describeSkipped)],
     ["passed in a second run only, after", secondPasses],
@@ -134,9 +134,11 @@ function rowsOf(
   });
 }
 
-function describeLeftOut({ leftOut }: FileResult): string | undefined {
-  if (leftOut.length === 0) return undefined;
-  return `${leftOut.length} (${[...new Set(leftOut)].join(", ")})`;
+function describeLeftOut(files: readonly FileResult[]): readonly string[] {
+  const reasons = files.flatMap(({ leftOut }) => leftOut);
+  if (reasons.length === 0) return [];
+  const count = `${reasons.length} ${reasons.length === 1 ? "test" : "tests"}`;
+  return [`${count} (${[...new Set(reasons)].join(", ")})`];
 }
 
 function describeLeftToRelease(files: readonly FileResult[]): readonly string[] {

@@ -1,7 +1,7 @@
 /** Starts vitest and the other programs of a test run. */
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { promisify } from "node:util";
 import { prepareInside, runInside } from "../lib/hosts/inside.ts";
@@ -31,6 +31,13 @@ export const LONG_DURATIONS: Durations = readDurations("long-durations.json");
 
 function readDurations(name: string): Durations {
   return JSON.parse(readFileSync(new URL(name, import.meta.url), "utf8"));
+}
+
+/** Returns the file's path. Copy the file to test/runner to refresh the recorded durations. */
+export function writeDurations(name: string, durations: Durations): string {
+  mkdirSync("dist/test", { recursive: true });
+  writeFileSync(`dist/test/${name}`, `${JSON.stringify(durations, undefined, 2)}\n`);
+  return `dist/test/${name}`;
 }
 
 export function say(line: string): void {
@@ -90,6 +97,7 @@ async function runBatch(batch: Batch, debian: Promise<boolean> | undefined): Pro
     ...(batch.isNiced ? NICE : []),
     // Tests reach no other machine, and each of their thousand Node processes would parse the file.
     ...["env", "-u", "NODE_EXTRA_CA_CERTS"],
+    `SKEP_TEST_QUICK=${batch.isQuick ? 1 : 0}`,
     ...[batch.repeatsOn?.program ?? process.execPath, VITEST, "run", ...argumentsOf(batch)],
   ];
   const name = `vitest (${(batch.paths.length === 1 ? batch.paths : batch.projects).join(", ")})`;
