@@ -22,6 +22,8 @@ export const RELEASES: readonly Release[] = Object.keys(COMMITS) as Release[];
 
 export const LAST_RELEASE: Release = RELEASES[RELEASES.length - 1];
 
+export const commitOf = (release: Release): string => COMMITS[release];
+
 /** Test hosts see this folder under the same path. */
 export const RELEASES_FOLDER: string = join(CACHE, "releases");
 

@@ -265,6 +265,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "bench/start/bench.ts",
       "times the start of a daemon, a swarm, a node and `npm start`, beside Docker's own",
     ],
+    "first-run": [
+      "bench/first-run/bench.ts",
+      "times `npm install`, `npm start` and `npm test` in a fresh clone",
+    ],
     footprint: [
       "bench/footprint/bench.ts",
       "measures the CPU and memory of nodes at rest, beside Docker Swarm and Nomad",
