@@ -406,7 +406,19 @@ test("the top level has only the expected folders", () => {
     files.filter((file) => file.includes("/")).map((file) => file.split("/")[0]),
   );
   expect([...folders].sort()).toEqual(
-    [".ci", "agent", "cli", "deploy", "docs", "manager", "proto", "shared", "test", "web"].sort(),
+    [
+      ".ci",
+      ".github",
+      "agent",
+      "cli",
+      "deploy",
+      "docs",
+      "manager",
+      "proto",
+      "shared",
+      "test",
+      "web",
+    ].sort(),
   );
 });
 
