@@ -1,6 +1,7 @@
 /** The course that `skep setup`, `skep node add` and `skep recover` share: survey, plan, ask, apply. */
-import { plainText } from "../../../shared/util/plain-text.ts";
+
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
+import { plainText } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { updateKnownClusters } from "../../connection/known-clusters.ts";
 import { confirm } from "../../context/confirm-driver.ts";

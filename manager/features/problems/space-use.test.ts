@@ -1,5 +1,5 @@
-import { withAlternatives } from "../../../shared/domain/verdict/problem.ts";
 import { expect, test } from "vitest";
+import { withAlternatives } from "../../../shared/domain/verdict/problem.ts";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
 import { SPACE_KINDS } from "../../../shared/features/problems/space-users.ts";
 import { spaceUse } from "./space-use.ts";
