@@ -300,6 +300,7 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await get(`/live/at?time=${Date.now()}`);
     await get("/live/timeline");
     await get("/live/usage?by=service");
+    await get("/live/usage?tasks=");
     await get(`/live/activity?service=${ID}`);
     await get("/page/index.html");
   });

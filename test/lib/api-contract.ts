@@ -76,13 +76,10 @@ export function checkRequest(method: string, target: string, body?: unknown): vo
   if (schema) requireValid(`the body of ${name}`, schema, body);
 }
 
-/** `tasks` must be a service's id. Without one, an admin gets the usage's totals instead of a chart. */
-const OUTSIDE_THE_CONTRACT = /\/live\/usage\?tasks=(&|$)/;
-
 /** Throws if the route is in the document, and its status, media type or body is not. */
 export function checkAnswer(method: string, target: string, { status, headers, text }): void {
   const operation = operationAt(method, target);
-  if (operation === undefined || OUTSIDE_THE_CONTRACT.test(target)) return;
+  if (operation === undefined) return;
   const what = `the answer ${status} of ${operation.name}`;
   const response = status >= 400 ? components.responses.Error : operation.responses[status];
   if (response === undefined) throw new Error(`${what} has a status that the contract lacks`);

@@ -29,8 +29,9 @@ export function taskLimitFacts({
 }: TaskLimitReport): Fact[] {
   const capacity =
     fits && `${fits.Tasks} tasks (${formatBytes(fits.Bytes)} of ${fits.Bound} on ${fits.Manager})`;
+  const limit = MaxTasks === null ? "none" : `${MaxTasks} tasks`;
   return [
-    ["Limit", `${MaxTasks} tasks (${Source === "set" ? "set" : "auto"})`],
+    ["Limit", `${limit} (${Source === "set" ? "set" : "auto"})`],
     ["Services ask for", `${Tasks} tasks`],
     ["Smallest manager", capacity],
   ];

@@ -240,9 +240,9 @@ function servicesFor({ caller, ports: { loop } }: Asked): ReadonlySet<string> | 
   return rights && loop.servicesOf(rights);
 }
 
-/** Another stack's service gets the answer of one that never was. */
+/** Another stack's service gets the answer of one that never was. An empty id would mean all. */
 function ownId(id: string, only: ReadonlySet<string> | undefined): string {
-  return only === undefined || only.has(id) ? id : "-";
+  return id !== "" && (only === undefined || only.has(id)) ? id : "-";
 }
 
 function chartRangeIn(query: QueryReader<"from" | "to" | "points">): ChartRange {
