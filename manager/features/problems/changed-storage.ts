@@ -1,5 +1,5 @@
 /** Finds the running tasks whose next start would mount other storage than they have. */
-import { onSystem } from "../../../shared/domain/advice.ts";
+import { onSkepd, onSystem } from "../../../shared/domain/advice.ts";
 import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
@@ -198,8 +198,9 @@ function deployOfMovedProject({
   const tail = before.slice(before.lastIndexOf(name) + 1);
   const folder = after.slice(0, after.length - tail.length).join("/");
   if (!before.includes(name) || [folder, ...tail].join("/") !== movedTo) return undefined;
+  // Root's shell would lack the user's variables, and `--yes` would agree to their loss.
   return {
-    text: `Move it back. Or, if the whole project has moved, deploy it from its new folder on ${node.name}.`,
-    ...onSystem(node, inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack} --yes`])),
+    text: `Move it back. Or, if the whole project has moved, deploy it from its new folder on ${node.name}, in the shell that you use for its deploys.`,
+    ...onSkepd(node, inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack} --yes`])),
   };
 }
