@@ -1,10 +1,11 @@
-/** `npm run package`: builds the files of a release in a checkout, and prints their paths. */
+/** `npm run package`: builds the files of a release in a checkout, and prints the packages' paths. */
 
 import { once } from "node:events";
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { Command, InvalidArgumentError } from "commander";
+import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { packageFile } from "../../../../shared/node/package-file.ts";
 import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
@@ -16,6 +17,7 @@ import { readOwnFiles } from "./own-files-driver.ts";
 import { officialRuntime, readRuntime } from "./runtime-driver.ts";
 import { releaseSbom } from "./sbom.ts";
 
+const SBOM = `skep-${SKEP_VERSION}.cdx.json`;
 /** The build writes these lists. */
 const BUNDLED = ["dist/bundled/programs.json", "dist/bundled/page.json"];
 /** Skep's bundled packages are all among its devDependencies. */
@@ -70,13 +72,13 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
 
   const out = resolve(folder);
   mkdirSync(out, { recursive: true });
-  const sums: string[] = [];
+  const sums = join(out, "SHA256SUMS");
+  writeFileSync(sums, "");
   for await (const file of writeFiles(runtimes, out, mtime)) {
-    console.log(file);
-    sums.push(`${sha256Of(readFileSync(file))}  ${basename(file)}\n`);
+    appendFileSync(sums, `${sha256Of(readFileSync(file))}  ${basename(file)}\n`);
+    // Scripts read the packages' paths by their lines' numbers, so no other file is named.
+    if (basename(file) !== SBOM) console.log(file);
   }
-  writeFileSync(join(out, "SHA256SUMS"), sums.join(""));
-  console.log(join(out, "SHA256SUMS"));
 }
 
 /** Yields the path of each file as soon as the file is complete. */
@@ -88,7 +90,9 @@ async function* writeFiles(
   // npm builds Skep before it packs.
   yield join(out, await lastLineOf("npm", "pack", "--silent", "--pack-destination", out));
   const skep = await readOwnFiles();
-  yield await writeSbom(runtimes, join(out, `skep-${skep.version}.cdx.json`), mtime);
+  const hasSbom = /\bsbom\b/.test(await printedBy(["npm", "help"]));
+  if (hasSbom) yield await writeSbom(runtimes, join(out, SBOM), mtime);
+  else note("There is no SBOM, because that needs npm 10.2 or later.\n");
   const deb = await writeDebian(debianContents(skep, undefined), out, mtime);
   yield deb;
   for (const one of runtimes) {

@@ -27,6 +27,7 @@ test("lists each bundled package once, and nothing of the machine that built it"
     bomFormat: "CycloneDX",
     metadata: {
       timestamp: "1970-01-01T00:00:00.000Z",
+      lifecycles: [{ phase: "build" }],
       component: { "bom-ref": "skep@1.0.0", name: "skep" },
     },
     components: [

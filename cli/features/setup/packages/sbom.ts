@@ -35,7 +35,12 @@ export function releaseSbom(
   const isBundled = (id: string): boolean => bundled.includes(id);
   return {
     ...ofCheckout,
-    metadata: { ...ofCheckout.metadata, timestamp: date.toISOString(), component: skep },
+    metadata: {
+      ...ofCheckout.metadata,
+      timestamp: date.toISOString(),
+      lifecycles: [{ phase: "build" }],
+      component: skep,
+    },
     components,
     dependencies: [
       { ref: skep["bom-ref"], dependsOn: components.map((component) => component["bom-ref"]) },
