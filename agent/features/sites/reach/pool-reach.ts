@@ -186,8 +186,8 @@ export class PoolReach {
 }
 
 /**
- * A task whose database hangs still answers its other pages. HAProxy also counts a download that its
- * visitor breaks off as abandoned, but that one has an answer.
+ * A task whose database hangs still answers its other pages. HAProxy also counts a download
+ * that its visitor breaks off as abandoned, but that one has an answer.
  */
 function areManyAbandoned(servers: readonly ServerRound[]): boolean {
   const total = (count: keyof RequestCounts): number =>

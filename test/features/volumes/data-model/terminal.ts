@@ -77,10 +77,11 @@ export class Terminal {
     };
   }
 
-  readonly api: Pick<ApiClient, "call" | "find" | "logInEarly" | "target"> = {
+  readonly api: Pick<ApiClient, "call" | "callBelow" | "find" | "logInEarly" | "target"> = {
     target: { name: "the model", address: { kind: "unix", path: "" } },
     logInEarly: () => {},
     call: (path, options = {}) => this.skepd?.call(path, options) ?? this.#call(path, options),
+    callBelow: (engine) => (path, options) => this.api.call(engine + path, options),
     find: (path) =>
       this.api.call(path).catch((error) => {
         if (error.exitCode !== EXIT.notFound) throw error;
