@@ -2,9 +2,11 @@
  * Opens ssh's channels before they are needed. Each connection to the forwarded socket is a channel,
  * and opening one takes a round trip, which can pass while ssh still starts its session.
  */
-import { watch } from "node:fs";
-import { connect, type Socket } from "node:net";
-import { basename, dirname } from "node:path";
+import { once } from "node:events";
+import { existsSync, watch } from "node:fs";
+import { connect, createServer, type Socket } from "node:net";
+import { basename, dirname, join } from "node:path";
+import { joinStreams } from "../../shared/node/join-streams.ts";
 
 /** A shared connection or a forwarding that works says something within this time. */
 export const ANSWER_MS = 5_000;
@@ -12,6 +14,8 @@ export const ANSWER_MS = 5_000;
 export const SPARE_CHANNELS = 6;
 /** skepd closes a connection that sends no request for 30 s. */
 const SPARE_MS = 10_000;
+/** A build makes about ten connections, and at most this many within a round trip. */
+const DOCKER_SPARES = 3;
 
 export class SpareChannels {
   #sockets: Socket[] = [];
@@ -25,7 +29,7 @@ export class SpareChannels {
     let hasSpares = false;
     const probe = async (): Promise<boolean> => {
       const works = await isForwarded(path, () => {
-        if (!hasSpares) this.#open(path);
+        if (!hasSpares) this.#fill(path, SPARE_CHANNELS);
         hasSpares = true;
       });
       if (!works) this.close();
@@ -46,12 +50,27 @@ export class SpareChannels {
     };
   }
 
-  #open(path: string): void {
-    this.close();
-    this.#sockets = Array.from({ length: SPARE_CHANNELS }, () => {
-      const socket = connect(path).unref().setTimeout(SPARE_MS);
-      return socket.on("error", discard).on("timeout", discard);
+  /** Returns a socket for the docker CLI that leads to `path`. Each connection gets a spare channel. */
+  async serveDocker(path: string): Promise<string> {
+    const front = join(dirname(path), "docker.sock");
+    this.#fill(path, DOCKER_SPARES);
+    if (existsSync(front)) return front;
+    const server = createServer({ allowHalfOpen: true }, (client) => {
+      const channel = this.take() ?? connect(path);
+      channel.allowHalfOpen = true;
+      joinStreams(client.unref(), channel.unref());
+      this.#fill(path, DOCKER_SPARES);
     });
+    await once(server.listen(front).unref(), "listening");
+    return front;
+  }
+
+  #fill(path: string, count: number): void {
+    this.#sockets = this.#sockets.filter(({ destroyed }) => !destroyed);
+    while (this.#sockets.length < count) {
+      const socket = connect(path).unref().setTimeout(SPARE_MS);
+      this.#sockets.push(socket.on("error", discard).on("timeout", discard));
+    }
   }
 
   take(): Socket | undefined {

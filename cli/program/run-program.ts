@@ -34,7 +34,7 @@ import { wordsOf } from "./root-command.ts";
  */
 async function dockerFlagsOf(endpoint: DockerEndpoint, api: ApiClient): Promise<readonly string[]> {
   const { tunnel, name: host } = await api.pin();
-  if (tunnel !== undefined) return [`--host=unix://${await tunnel()}`];
+  if (tunnel !== undefined) return [`--host=unix://${await tunnel.spares.serveDocker(await tunnel())}`];
   return Object.entries({ ...endpoint, host }).map(([name, value]) => `--${name}=${value}`);
 }
 
