@@ -50,14 +50,22 @@ export class SpareChannels {
     };
   }
 
-  /** Returns a socket for the docker CLI that leads to `path`. Each connection gets a spare channel. */
-  async serveDocker(path: string): Promise<string> {
+  /**
+   * Returns a socket for the docker CLI that leads to `path`. Each connection gets a spare channel.
+   * @param interrupt ends the open connections, because a stalled upload would keep this process alive
+   */
+  async serveDocker(path: string, interrupt: AbortSignal): Promise<string> {
     const front = join(dirname(path), "docker.sock");
     this.#fill(path, DOCKER_SPARES);
     if (existsSync(front)) return front;
+    const used = new Set<Socket>();
+    interrupt.addEventListener("abort", () => {
+      for (const channel of used) channel.destroy();
+    });
     const server = createServer({ allowHalfOpen: true }, (client) => {
       const channel = this.take() ?? connect(path);
       channel.allowHalfOpen = true;
+      used.add(channel.once("close", () => used.delete(channel)));
       joinStreams(client.unref(), channel.unref());
       this.#fill(path, DOCKER_SPARES);
     });

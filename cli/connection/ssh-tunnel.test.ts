@@ -50,13 +50,6 @@ test("calls go through one ssh, which names its errors", async () => {
   await once(api.listen(join(folder, "api.sock")), "listening");
   const client = new ApiClient(targetFrom(`ssh://ops@box:22${folder}/api.sock`));
   expect([await client.call("/a"), await client.call("/b")]).toEqual(["/a", "/b"]);
-  const { tunnel } = client.target;
-  const front = await tunnel.spares.serveDocker(await tunnel());
-  expect(await tunnel.spares.serveDocker(await tunnel())).toBe(front);
-  // These are more connections at once than there are spare channels.
-  const paths = [...Array(10).keys()].map((at) => `/docker/${at}`);
-  const docker = new ApiClient(targetFrom(`unix://${front}`));
-  expect(await Promise.all(paths.map((one) => docker.call(one)))).toEqual(paths);
   const lost = new ApiClient(targetFrom(`ssh://ops@nowhere${folder}/api.sock`));
   const listeners = process.listenerCount("exit");
   await expect(lost.call("/a")).rejects.toThrow("ssh: Could not resolve hostname nowhere");

@@ -32,9 +32,14 @@ import { wordsOf } from "./root-command.ts";
  * Skep's TLS flags have docker's names. Over ssh, docker uses skep's tunnel: its own way needs
  * docker 24 here, a docker CLI there, a login for each connection and a shell that prints nothing.
  */
-async function dockerFlagsOf(endpoint: DockerEndpoint, api: ApiClient): Promise<readonly string[]> {
+async function dockerFlagsOf(
+  endpoint: DockerEndpoint,
+  api: ApiClient,
+  signal: AbortSignal,
+): Promise<readonly string[]> {
   const { tunnel, name: host } = await api.pin();
-  if (tunnel !== undefined) return [`--host=unix://${await tunnel.spares.serveDocker(await tunnel())}`];
+  if (tunnel !== undefined)
+    return [`--host=unix://${await tunnel.spares.serveDocker(await tunnel(), signal)}`];
   return Object.entries({ ...endpoint, host }).map(([name, value]) => `--${name}=${value}`);
 }
 
@@ -92,7 +97,7 @@ function contextFor(
   return {
     api,
     chosen: () => chosen,
-    dockerFlags: () => dockerFlagsOf(choice().endpoint, api()),
+    dockerFlags: () => dockerFlagsOf(choice().endpoint, api(), signal),
     nameCluster,
     address,
     advise,
