@@ -1,7 +1,7 @@
 /** `npm run package`: builds the files of a release in a checkout, and prints the packages' paths. */
 
 import { once } from "node:events";
-import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { Command, InvalidArgumentError } from "commander";
@@ -17,6 +17,7 @@ import { readOwnFiles } from "./own-files-driver.ts";
 import { officialRuntime, readRuntime } from "./runtime-driver.ts";
 import { releaseSbom } from "./sbom.ts";
 
+const SUMS = "SHA256SUMS";
 const SBOM = `skep-${SKEP_VERSION}.cdx.json`;
 /** The build writes these lists. */
 const BUNDLED = ["dist/bundled/programs.json", "dist/bundled/page.json"];
@@ -72,13 +73,14 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
 
   const out = resolve(folder);
   mkdirSync(out, { recursive: true });
-  const sums = join(out, "SHA256SUMS");
-  writeFileSync(sums, "");
+  const sums: string[] = [];
+  rmSync(join(out, SUMS), { force: true });
   for await (const file of writeFiles(runtimes, out, mtime)) {
-    appendFileSync(sums, `${sha256Of(readFileSync(file))}  ${basename(file)}\n`);
+    sums.push(`${sha256Of(readFileSync(file))}  ${basename(file)}\n`);
     // Scripts read the packages' paths by their lines' numbers, so no other file is named.
     if (basename(file) !== SBOM) console.log(file);
   }
+  writeFileSync(join(out, SUMS), sums.join(""));
 }
 
 /** Yields the path of each file as soon as the file is complete. */
