@@ -54,6 +54,11 @@ test.each([
   expect((await fromLaptop())("skep network doctor", on("skepd", name))).toBe(expected);
 });
 
+test("a command for the user's own shell on a node gets neither ssh nor flags", async () => {
+  const command = "cd /srv && skep up --yes";
+  expect((await fromLaptop())(command, on("user-shell", "b"))).toBe(command);
+});
+
 test("a command for root keeps the way of a reader that has no login", async () => {
   const advised = (await fromLaptop())("skep access confirm", { kind: "manager-root" });
   expect(advised).toBe("skep --context prod access confirm");

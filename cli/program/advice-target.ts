@@ -33,6 +33,7 @@ export function addressFrom(
     if (runsOn.kind === "cluster") return withFlags(command, flags, docker);
     if (runsOn.kind === "manager-root")
       return withFlags(command, loginHost ? { host: `ssh://root@${loginHost}` } : flags);
+    if (runsOn.kind === "user-shell") return command;
     const host = hostOf(runsOn.node);
     if (host === undefined) return withFlags(command, flags);
     if (runsOn.kind === "system") return overSsh(host, command);

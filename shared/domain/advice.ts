@@ -20,11 +20,12 @@ interface NamedNode {
  * - `manager-root`: on a client that reaches a manager as root, and not with a login.
  * - `skepd`: on a client of the node's own skepd.
  * - `system`: in root's shell on the node, where `docker` is a client of the node's engine.
+ * - `user-shell`: in the user's own shell on the node, whose variables the command needs.
  */
 export type CommandTarget =
   | { readonly kind: "cluster" }
   | { readonly kind: "manager-root" }
-  | { readonly kind: "skepd" | "system"; readonly node: NamedNode | undefined };
+  | { readonly kind: "skepd" | "system" | "user-shell"; readonly node: NamedNode | undefined };
 
 export interface AdvisedCommand {
   readonly command: CommandLine;
@@ -42,6 +43,10 @@ export function onSystem(node: NamedNode | undefined, command: CommandLine): Adv
 
 export function onSkepd(node: NamedNode | undefined, command: CommandLine): AdvisedCommand {
   return { command, runsOn: { kind: "skepd", node } };
+}
+
+export function inUserShell(node: NamedNode, command: CommandLine): AdvisedCommand {
+  return { command, runsOn: { kind: "user-shell", node } };
 }
 
 export interface Alternative extends AdvisedCommand {

@@ -1,5 +1,5 @@
 /** Finds the running tasks whose next start would mount other storage than they have. */
-import { onSkepd, onSystem } from "../../../shared/domain/advice.ts";
+import { inUserShell, onSystem } from "../../../shared/domain/advice.ts";
 import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
@@ -201,6 +201,6 @@ function deployOfMovedProject({
   // Root's shell would lack the user's variables, and `--yes` would agree to their loss.
   return {
     text: `Move it back. Or, if the whole project has moved, deploy it from its new folder on ${node.name}, in the shell that you use for its deploys.`,
-    ...onSkepd(node, inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack} --yes`])),
+    ...inUserShell(node, inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack} --yes`])),
   };
 }
