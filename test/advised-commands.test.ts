@@ -102,7 +102,8 @@ describe("advice", () => {
   test("names the node of each command that the cluster can't answer", () => {
     const users = SOURCES.filter(({ code }) => code.includes("/command-line.ts"));
     // A sentence that has a command as a value says itself where that runs.
-    const placed = /[\w`./{-]|\b(?:onSystem|onSkepd|inUserShell)\((?:[^()]|\([^()]*\))*(?:inOrder\([^()]*)?/;
+    const placed =
+      /[\w`./{-]|\b(?:onSystem|onSkepd|inUserShell)\((?:[^()]|\([^()]*\))*(?:inOrder\([^()]*)?/;
     const unplaced = new RegExp(`sh\`(?<!(?:${placed.source})sh\`)([^\`]*)\``, "g");
     const commands = matchesOf(users, unplaced).map(({ text }) => text);
     expect(commands).toContain("skep volume ls");

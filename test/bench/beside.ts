@@ -33,6 +33,13 @@ export const BESIDE_OPTIONS = {
   turns: whole("how often each build runs", 1),
 };
 
+/** For a benchmark whose figures are ratios to another program, so that two runs can be compared. */
+export const RELEASE_OPTION = optional(
+  "measures this release instead",
+  "VERSION",
+  oneOf(COMPARABLE),
+);
+
 /**
  * Lets the other build run until that gives way too. The shorter the steps between, the more alike
  * the machine's speed is for both.

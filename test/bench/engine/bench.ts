@@ -8,7 +8,9 @@ import { startNomad } from "../../lib/hosts/nomad.ts";
 import { processesOf } from "../../lib/hosts/processes.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
 import { some, whole } from "../../lib/options.ts";
+import { releaseProgram } from "../../lib/release.ts";
 import { declare } from "../../programs/program.ts";
+import { RELEASE_OPTION } from "../beside.ts";
 import { median } from "../raft/quantile.ts";
 import {
   engineSteps,
@@ -126,9 +128,11 @@ export const program = declare({
   options: {
     rounds: whole("how often each side runs", 3),
     only: some("the sides", SIDES),
+    release: RELEASE_OPTION,
   },
-  async run({ rounds, only: sides }, run) {
-    const hosts = run.keep(await startHosts({ count: sides.includes("nomad") ? 3 : 2 }));
+  async run({ rounds, only: sides, release }, run) {
+    const program = release && (await releaseProgram(release));
+    const hosts = run.keep(await startHosts({ count: sides.includes("nomad") ? 3 : 2, program }));
     const contenders = await prepare(hosts, sides);
     const all: Round[] = [];
     while (all.length < rounds) {

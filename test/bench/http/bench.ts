@@ -6,10 +6,12 @@ import { appendFileSync } from "node:fs";
 import { loadProgramImage } from "../../lib/hosts/program-image.ts";
 import { type Host, startHosts } from "../../lib/hosts.ts";
 import { type Values, whole } from "../../lib/options.ts";
+import { releaseProgram } from "../../lib/release.ts";
 import { Visitor } from "../../lib/site/visitor.ts";
 import { eventually } from "../../lib/wait.ts";
 import { wrk } from "../../lib/wrk.ts";
 import { declare } from "../../programs/program.ts";
+import { RELEASE_OPTION } from "../beside.ts";
 import { usageOf } from "../cluster/process-usage.ts";
 import { median } from "../raft/quantile.ts";
 import { removeRules, withAllRules } from "./all-rules.ts";
@@ -22,6 +24,7 @@ const OPTIONS = {
   starts: whole("new services that are timed", 10),
   routes: whole("routes in the second half", 1_000),
   mib: whole("the size of an upload", 8),
+  release: RELEASE_OPTION,
 };
 type Settings = Values<typeof OPTIONS>;
 
@@ -185,9 +188,10 @@ export const program = declare({
   needs: "debian",
   options: OPTIONS,
   async run(settings, run) {
-    const { rounds, seconds, starts, routes } = settings;
-    await compareUploads(rounds, settings.mib);
-    const hosts = run.keep(await startHosts({ count: 1 }));
+    const { rounds, seconds, starts, routes, release } = settings;
+    const program = release && (await releaseProgram(release));
+    await compareUploads(rounds, settings.mib, program);
+    const hosts = run.keep(await startHosts({ count: 1, program }));
     const visitor = new Visitor(hosts.client);
     run.atEnd(() => visitor.stop());
     const host = hosts.first;

@@ -7,8 +7,8 @@ import { median } from "../raft/quantile.ts";
 const ROUND_TRIP_MS = 50;
 const SITE = "upload.test";
 
-export async function compareUploads(rounds: number, mib: number): Promise<void> {
-  const hosts = await startHosts({ count: 2, engine: ["docker-28", "docker-20"] });
+export async function compareUploads(rounds: number, mib: number, program?: string): Promise<void> {
+  const hosts = await startHosts({ count: 2, engine: ["docker-28", "docker-20"], program });
   const visitor = new Visitor(hosts.client);
   try {
     const { first } = hosts;
