@@ -17,6 +17,8 @@ mount --rbind /sys/fs/cgroup "$root/sys/fs/cgroup"
 # Podman's crun refuses a mix of both versions of cgroups.
 if mountpoint -q "$root/sys/fs/cgroup/unified"; then umount "$root/sys/fs/cgroup/unified"; fi
 mount --rbind /dev "$root/dev"
+# Podman keeps its locks here, and two that make them at the same time fail.
+mount -t tmpfs tmpfs "$root/dev/shm"
 mount -t tmpfs tmpfs "$root/run"
 mkdir "$root/run/lock"
 mount --bind "$disk/tmp" "$root/tmp"
