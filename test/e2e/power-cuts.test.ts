@@ -142,10 +142,12 @@ function testNewVolumes(): void {
     const { name, archive, payload } = await layeredImage(hosts.folder, MANY_FILES);
     await worker.dockerOk("load", "-i", archive);
     const flags = [`--mount=src=filled,dst=/last-${payload}`, "--no-resolve-image"];
-    await Promise.all([createService("filled", ...flags, name), cutAt(worker, "1001")]);
-    const size = await worker.runOk("stat", "-c%s", `${worker.engineRoot}/volumes/filled/_data/0`);
+    // The engine copies in the order of the folder's hashes, so any of a hundred files will do.
+    await Promise.all([createService("filled", ...flags, name), cutAt(worker, "1[0-9][0-9]1")]);
+    const volume = `${worker.engineRoot}/volumes/filled/_data`;
+    const torn = await worker.runOk("find", volume, "-type", "f", "-empty", "-print", "-quit");
     await resume();
-    expect(size).toBe("0");
+    expect(torn).not.toBe("");
     const bytes = await inTask("filled", "sh", "-c", "cd /last-* && cat * | wc -c");
     expect(Number(bytes)).toBe(MANY_FILES);
   });
