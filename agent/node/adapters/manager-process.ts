@@ -19,8 +19,13 @@ export const STOP_GRACE_MS = 10_000;
 /**
  * Once glibc has freed one large buffer, as each start does, it keeps twice that size unused for
  * every thread. Fixed limits save a fifth of a resting manager's memory. Lower ones cost page faults.
+ * With one arena, the threads reuse each other's free memory, which saves another seventh.
  */
-const ALLOCATOR = { MALLOC_TRIM_THRESHOLD_: "1048576", MALLOC_MMAP_THRESHOLD_: "1048576" };
+const ALLOCATOR = {
+  MALLOC_TRIM_THRESHOLD_: "1048576",
+  MALLOC_MMAP_THRESHOLD_: "1048576",
+  MALLOC_ARENA_MAX: "1",
+};
 /**
  * On a disk that hangs, the log, a snapshot, a backup and an image each block one thread. Name
  * lookups for notifications need the pool too, and it has only four threads by default.
