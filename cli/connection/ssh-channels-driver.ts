@@ -52,7 +52,7 @@ export class SpareChannels {
 
   /**
    * Returns a socket for the docker CLI that leads to `path`. Each connection gets a spare channel.
-   * @param interrupt ends the open connections, because a stalled upload would keep this process alive
+   * @param interrupt ends the open connections, or a stalled upload would keep `skep` alive
    */
   async serveDocker(path: string, interrupt: AbortSignal): Promise<string> {
     const front = join(dirname(path), "docker.sock");
