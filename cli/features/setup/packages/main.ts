@@ -73,18 +73,21 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
 
   const out = resolve(folder);
   mkdirSync(out, { recursive: true });
-  const sums: string[] = [];
+  const files: string[] = [];
   rmSync(join(out, SUMS), { force: true });
-  for await (const file of writeFiles(runtimes, out, mtime)) {
-    sums.push(`${sha256Of(readFileSync(file))}  ${basename(file)}\n`);
-    // Scripts read the packages' paths by their lines' numbers, so no other file is named.
-    if (basename(file) !== SBOM) console.log(file);
+  // Scripts read the packages' paths by their lines' numbers, so no other file is named.
+  for await (const file of writePackages(runtimes, out, mtime)) {
+    files.push(file);
+    console.log(file);
   }
+  if (await hasNpmSbom()) files.push(await writeSbom(runtimes, join(out, SBOM), mtime));
+  else note("There is no SBOM, because that needs npm 10.2 or later.\n");
+  const sums = files.map((file) => `${sha256Of(readFileSync(file))}  ${basename(file)}\n`);
   writeFileSync(join(out, SUMS), sums.join(""));
 }
 
 /** Yields the path of each file as soon as the file is complete. */
-async function* writeFiles(
+async function* writePackages(
   runtimes: readonly Runtime[],
   out: string,
   mtime: Date,
@@ -92,9 +95,6 @@ async function* writeFiles(
   // npm builds Skep before it packs.
   yield join(out, await lastLineOf("npm", "pack", "--silent", "--pack-destination", out));
   const skep = await readOwnFiles();
-  const hasSbom = /\bsbom\b/.test(await printedBy(["npm", "help"]));
-  if (hasSbom) yield await writeSbom(runtimes, join(out, SBOM), mtime);
-  else note("There is no SBOM, because that needs npm 10.2 or later.\n");
   const deb = await writeDebian(debianContents(skep, undefined), out, mtime);
   yield deb;
   for (const one of runtimes) {
@@ -104,6 +104,11 @@ async function* writeFiles(
   if (process.env["WITHOUT_IMAGE"]) return;
   if (process.platform !== "linux") return note("The image can be built only on Linux.\n");
   yield await lastLineOf(packageFile("deploy/package/image.sh"), deb, out);
+}
+
+async function hasNpmSbom(): Promise<boolean> {
+  const version = await lastLineOf("npm", "--version");
+  return version.localeCompare("10.2", "en", { numeric: true }) >= 0;
 }
 
 async function writeSbom(runtimes: readonly Runtime[], file: string, date: Date): Promise<string> {
