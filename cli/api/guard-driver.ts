@@ -63,7 +63,7 @@ export async function guard(
   const asks = !options.yes && mayAsk(context);
   // `--quiet` drops notes, and would leave the person before a question that nobody can see.
   const shown = asks ? { ...context, note: context.rawNote } : context;
-  for (const doubt of doubts) warn(shown, doubt);
+  for (const doubt of doubts) warn(shown, context.advise?.(doubt) ?? doubt);
   if (asks) await confirm(shown, question);
 }
 

@@ -32,6 +32,8 @@ interface TaskRowContext {
   readonly services: readonly ApiService[];
   readonly now: number;
   readonly trunc: boolean;
+  /** For a whole error in the table. */
+  readonly advise: (text: string) => string;
 }
 
 const ERROR_WIDTH = 60;
@@ -51,9 +53,10 @@ export function addTasks<Named>(
       const nodes = await api.call("/nodes");
       const services = await api.call("/services");
       const now = context.now();
-      const rows = taskRows(tasks, { nodes, services, now, trunc: options.trunc });
-      context.write(renderRows(rows, COLUMNS, tasks, options));
       const isTable = !options.json && !options.quiet && options.format === undefined;
+      const advise = (isTable && context.advise) || String;
+      const rows = taskRows(tasks, { nodes, services, now, trunc: options.trunc, advise });
+      context.write(renderRows(rows, COLUMNS, tasks, options));
       if (!isTable) return;
       await noteChoices(context, tasks, services);
       await noteOomKills(context, tasks);
@@ -156,7 +159,10 @@ function taskRow(task: ApiTask, name: string, node: string, context: TaskRowCont
     Node: node,
     DesiredState: capital(task.DesiredState),
     CurrentState: `${capital(task.Status.State)} ${age}`.trimEnd() + servingText(task, context),
-    Error: error === "" ? "" : `"${context.trunc ? shortened(error, ERROR_WIDTH) : error}"`,
+    Error:
+      error === ""
+        ? ""
+        : `"${context.trunc ? shortened(error, ERROR_WIDTH) : context.advise(error)}"`,
     Ports: portsText(task.Status.PortStatus?.Ports),
   };
 }

@@ -9,8 +9,7 @@ import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputOptions } from "../base/output.ts";
 import { type Fact, factLines, renderObject } from "../base/output.ts";
 import { parseInteger } from "../base/units.ts";
-import type { CliContext } from "../context/context.ts";
-import { gather, parsed, withOutput } from "../context/context.ts";
+import { type CliContext, gather, parsed, sayObject, withOutput } from "../context/context.ts";
 
 interface AddressOptions {
   readonly advertiseAddr?: string;
@@ -257,7 +256,7 @@ export async function printUnlockKey(context: CliContext, quiet: boolean): Promi
 
 async function showInfo(context: CliContext, options: OutputOptions): Promise<void> {
   const info = await context.api().call("/info");
-  context.write(renderObject(info, options, () => infoText(info)));
+  sayObject(context, info, options, () => infoText(info));
 }
 
 function infoText({ Name, ServerVersion, Swarm: local }: ApiInfo): string {

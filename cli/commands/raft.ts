@@ -14,7 +14,7 @@ import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderObject } from "../base/output.ts";
 import { reasonOf } from "../base/system-errors.ts";
 import type { AnswerAt, OptionsAt } from "../connection/api-client.ts";
-import { type CliContext, withOutput } from "../context/context.ts";
+import { type CliContext, say, sayObject, withOutput } from "../context/context.ts";
 import { saveBackup } from "../features/cluster-backups/backup-file.ts";
 
 interface RepairOptions {
@@ -74,7 +74,7 @@ async function status(context: CliContext, options: OutputOptions): Promise<void
 async function check(context: CliContext, options: OutputOptions): Promise<void> {
   const { Members: members } = await statusOf(context);
   const comparison = await post(context, "/skep/v1/raft/check");
-  context.write(renderObject(comparison, options, () => comparisonText(comparison, members)));
+  sayObject(context, comparison, options, () => comparisonText(comparison, members));
   failUnlessEqual(comparison);
 }
 
@@ -99,7 +99,7 @@ async function repair(context: CliContext, { from, backupDir }: RepairOptions): 
   });
   const { Repaired, Comparison: after } = await ask({ BackedUp: before.Compared });
   context.write(`Repaired ${objectCount(Repaired)} from ${from}.\n`);
-  context.write(comparisonText(after, members));
+  say(context, comparisonText(after, members));
   failUnlessEqual(after);
 }
 

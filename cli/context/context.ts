@@ -3,9 +3,10 @@
 import { type Command, Option } from "commander";
 import type { Address } from "../../shared/domain/advice.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import type { OutputOptions } from "../base/output.ts";
+import { type OutputOptions, type OutputRow, renderObject } from "../base/output.ts";
 import { FORMATS, type Parse } from "../base/units.ts";
 import type { ApiClient } from "../connection/api-client.ts";
+import type { GlobalOptions } from "../connection/endpoint.ts";
 
 export type Screen = "none" | "plain" | "colour";
 
@@ -19,9 +20,9 @@ export interface CliContext {
   readonly address: Address;
   /** Does so for the cluster's commands that a message names. `note` calls it. */
   readonly advise?: (text: string) => string;
-  /** From now on, advice is about the cluster of this docker context. */
-  readonly adviseFor?: (name: string) => void;
-  /** Removes control characters on a terminal. */
+  /** From now on, advice is about the cluster that these flags lead to. */
+  readonly adviseFor?: (flags: GlobalOptions) => void;
+  /** Removes control characters on a terminal. A text that may name a command needs `say`. */
   readonly write: (text: string) => void;
   /** Writes text unchanged. */
   readonly raw: (text: string) => void;
@@ -50,6 +51,27 @@ export interface CliContext {
 /** Writes a message for people to standard output, or `json` in its place. Data stay as they are. */
 export function say({ write, advise }: CliContext, text: string, json?: object | false): void {
   write(json ? `${JSON.stringify(json, null, 2)}\n` : (advise?.(text) ?? text));
+}
+
+/** Writes a message for people, or the object if the options ask for that. */
+export function sayObject(
+  { write, advise = String }: CliContext,
+  object: unknown,
+  options: OutputOptions,
+  text: () => string,
+): void {
+  write(renderObject(object, options, () => advise(text())));
+}
+
+/** Returns the rows with advice in this column, unless a script asks for them in a format. */
+export function advisedRows(
+  { advise = String }: CliContext,
+  rows: readonly OutputRow[],
+  column: string,
+  { format = "table" }: OutputOptions,
+): readonly OutputRow[] {
+  if (format !== "table") return rows;
+  return rows.map((row) => ({ ...row, [column]: advise(String(row[column] ?? "")) }));
 }
 
 /** A warning may quote a user's text, and stays one line. */

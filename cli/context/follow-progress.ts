@@ -50,7 +50,7 @@ function mayPass(error: unknown): error is CliError {
 export function progressPrinter(context: CliContext): (phase: string, line: string) => void {
   let last = { phase: "", line: "", at: 0 };
   return (phase, text) => {
-    const line = escapedLine(text);
+    const line = escapedLine(context.advise?.(text) ?? text);
     const now = context.now();
     const isNew = phase !== last.phase;
     if (context.interactive) {

@@ -54,6 +54,7 @@ test.each([
   "For docker: docker --context skep stack ls",
   "so skep goes on through ssh://b, and skep info there says why",
   "ssh root@c skep status",
+  "    cd /srv/shop && skep up --yes",
   "  ssh ssh://root@c 'cd /srv && skep up'",
   "`skep network doctor` on c says more",
   "On c, run `skep unlock`",

@@ -7,8 +7,8 @@ import { isOneOf } from "../connection/wrong-target.ts";
 import { LIKE_SKEP } from "./advice-target.ts";
 import { HEADINGS } from "./help.ts";
 
-/** A task's output has a bar before it, a user's value has double quotes, and ssh has its way. */
-const QUOTED = /^ *(?:\||ssh) .*|"[^"\n]*"/;
+/** A task's output has a bar before it, a user's value has double quotes, and ssh and cd name a place. */
+const QUOTED = /^ *(?:\||ssh|cd) .*|"[^"\n]*"/;
 /** A command may begin at any word that is no argument of another command. */
 const NAME = /(?<=^|[ `(])(skep|docker)(?: (?!skep |docker )[\w-]+){1,2}/;
 const ARGUMENT = /(?:(?:^ *|`)(?:skep|docker|ssh) [^`&|(]*|--context )$/;

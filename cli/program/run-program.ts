@@ -62,7 +62,7 @@ function contextFor(
   const choice = (): Choice => chooseEndpoint(options(), env);
   const name = (): string => wordsOf(running()).join(" ");
   let fromHere: Address | undefined;
-  const adviseWith = (flags: GlobalOptions): void => {
+  const adviseFor = (flags: GlobalOptions): void => {
     fromHere = addressFrom(flags, env, process.stderr.isTTY);
   };
   const address: Address = (command, runsOn) => fromHere?.(command, runsOn) ?? command;
@@ -91,7 +91,7 @@ function contextFor(
     const onTooOld = (version: string): void => warn({ note }, tooOldText(endpoint.host, version));
     client = new ApiClient(target, { beforeChange: nameCluster, onTooOld }, failover);
     if (isRemote(endpoint)) unnamed = chosen;
-    adviseWith(options());
+    adviseFor(options());
     return client;
   };
   return {
@@ -101,7 +101,7 @@ function contextFor(
     nameCluster,
     address,
     advise,
-    adviseFor: (context) => adviseWith({ context }),
+    adviseFor,
     write: (text) => {
       const plain = process.stdout.isTTY ? plainText(text) : text;
       process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);

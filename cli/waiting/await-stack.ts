@@ -4,7 +4,7 @@ import { stoppedText } from "../../shared/domain/specs/stopped.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
-import { type CliContext, warn } from "../context/context.ts";
+import { type CliContext, say, warn } from "../context/context.ts";
 import { addressLines } from "./addresses.ts";
 import { delayLine } from "./delays.ts";
 import { ProgressDisplay } from "./display.ts";
@@ -101,7 +101,7 @@ export async function awaitStack(
       await untilWell(watch, new ProgressDisplay(() => {}, false));
     const heads =
       stopped.length === 0 ? [headline] : stopped.map(({ Spec }) => `${stoppedText(Spec.Name)}.`);
-    context.write([...heads, ...addressLines(reaches), ""].join("\n"));
+    say(context, [...heads, ...addressLines(reaches), ""].join("\n"));
     const delay = delayLine(watch.delays, snapshot);
     if (delay !== undefined) context.note(`${delay}\n`);
     for (const warning of await readSiteWarnings(context, snapshot)) {

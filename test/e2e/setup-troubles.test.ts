@@ -107,6 +107,10 @@ describe.skipIf(unavailable(...HOSTS_NEED))("troubles", { ...LONG, timeout: 1_80
     onTestFinished(() => d.runOk("skep", "leave", "--force"));
     const shown = await refused(setupCommand([a, d], "--yes"));
     expect(shown).toMatch(/root@d: it is in another Skep cluster.*skep leave/);
+    // One of the two flags contradicts the cluster.
+    const again = (flag) => laptop.run("skep", "setup", d.login, flag, "--dry-run");
+    const said = [await again("--encrypt"), await again("--no-encrypt")].map((one) => one.stderr);
+    expect(said.join("")).toContain(`skep -H ssh://${d.login} settings set network-encryption`);
   });
 
   describe("with a banner on one machine, and another behind a jump host", () => {

@@ -8,7 +8,7 @@ import {
 } from "../../../shared/node/backup-file.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
-import type { CliContext } from "../../context/context.ts";
+import { type CliContext, say } from "../../context/context.ts";
 import { createFile, describe, UNLOCK_KEY_NOTE } from "./backup-file.ts";
 import { registerDrill } from "./drill/command.ts";
 import { type BackupToRestore, leaveForRestore, registerLocalBackups } from "./local.ts";
@@ -82,7 +82,7 @@ async function restore(context: CliContext, file: string, options: RestoreOption
   );
   await warnOfRestoredLogins(context);
   const { UnlockKey } = await context.api().call("/swarm/unlockkey");
-  if (UnlockKey !== "") context.write(`\n${UNLOCK_KEY_NOTE}\n`);
+  if (UnlockKey !== "") say(context, `\n${UNLOCK_KEY_NOTE}\n`);
 }
 
 async function checked(file: string): Promise<BackupFacts> {

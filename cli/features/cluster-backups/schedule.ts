@@ -17,7 +17,7 @@ import { CliError, EXIT } from "../../base/exit.ts";
 import { escapedTexts, factLines, renderObject } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
 import { confirm } from "../../context/confirm-driver.ts";
-import { type CliContext, warn } from "../../context/context.ts";
+import { type CliContext, sayObject, warn } from "../../context/context.ts";
 import { followBackup } from "../volume-backups/follow-backup.ts";
 import { requireLevel } from "../volume-backups/restore.ts";
 import { sheetText } from "./sheet.ts";
@@ -93,7 +93,7 @@ export function registerSchedule(backup: Command, context: CliContext): void {
     .option("--json", "Print the outcome as JSON")
     .action(async (options: NowOptions) => {
       const { value, text } = await backUp(context, options);
-      context.write(renderObject(value, options, () => `${context.advise?.(text) ?? text}\n`));
+      sayObject(context, value, options, () => `${text}\n`);
     });
   backup
     .command("sheet")
@@ -103,7 +103,7 @@ export function registerSchedule(backup: Command, context: CliContext): void {
     .action(
       async ({ withSecrets = false, json = false }: { withSecrets?: boolean; json?: boolean }) => {
         const sheet = await readSheet(context, withSecrets);
-        context.write(renderObject(sheet, { json }, () => sheetText(sheet)));
+        context.write(renderObject(sheet, { json }, () => sheetText(sheet, context.address)));
       },
     );
 }
@@ -127,7 +127,8 @@ async function schedule(
   }
   const showSchedule = async (more = ""): Promise<void> => {
     const report = await context.api().call(SCHEDULE);
-    print(report, scheduleText(report, context.now()) + more);
+    const text = scheduleText(report, context.now());
+    print(report, (context.advise?.(text) ?? text) + more);
   };
   if (cron === undefined && SETTINGS.every((name) => options[name] === undefined))
     return showSchedule();
@@ -150,7 +151,7 @@ async function schedule(
       "The schedule is set. Fix the cause, and run `skep backup now` and `skep backup sheet`";
     throw new CliError(EXIT.failed, `${error.message.replace(/\.$/, "")}. ${next}`);
   }
-  await showSchedule(`\n${sheetText(sheet)}`);
+  await showSchedule(`\n${sheetText(sheet, context.address)}`);
 }
 
 /** A script gets only the warning, because the option says what it wants. */

@@ -1,4 +1,5 @@
 /** Words the sheet: what the operator must keep outside the cluster, and the command that needs it. */
+import type { Address } from "../../../shared/domain/advice.ts";
 import type { Sheet } from "../../../shared/features/cluster-backups/schedule-report.ts";
 import type { SecretRole } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { plainLine, shellWord } from "../../../shared/util/plain-text.ts";
@@ -19,7 +20,7 @@ const ITEMS: readonly Item[] = [
   { role: "ca", file: "ca", what: "The certificate of the storage's own CA" },
 ];
 
-export function sheetText(sheet: Sheet): string {
+export function sheetText(sheet: Sheet, address: Address): string {
   const { Cluster, ClusterID, Place, Secrets, Texts } = sheet;
   const items = ITEMS.filter(({ role }) => Secrets[role] !== undefined);
   const files = items.flatMap(({ role, file, what }) => [
@@ -37,9 +38,9 @@ export function sheetText(sheet: Sheet): string {
       : []),
     ...(Texts === undefined ? [] : [""]),
     ...files,
-    ...unlockLines(sheet),
+    ...unlockLines(sheet, address),
     ...(Texts === undefined
-      ? ["", "`skep backup sheet --with-secrets` prints these texts too.", ""]
+      ? ["", `\`${address("skep backup sheet --with-secrets")}\` prints these texts too.`, ""]
       : []),
     "On a fresh machine with Skep, Docker and restic, this brings the cluster back:",
     "",
@@ -51,10 +52,10 @@ export function sheetText(sheet: Sheet): string {
   ]);
 }
 
-function unlockLines({ IsAutolocked, UnlockKey }: Sheet): readonly string[] {
+function unlockLines({ IsAutolocked, UnlockKey }: Sheet, address: Address): readonly string[] {
   if (!IsAutolocked) return [];
   const needed = "The unlock key is needed too, because autolock is on";
   return UnlockKey === undefined
-    ? [`${needed}: \`docker swarm unlock-key\` prints it`]
+    ? [`${needed}: \`${address("docker swarm unlock-key")}\` prints it`]
     : [`${needed}:`, UnlockKey, ""];
 }

@@ -23,7 +23,7 @@ export function registerPlan(program: Command, context: CliContext): void {
     .action(async (command: readonly string[], options: PlanOptions) => {
       refuseBareCommand(program, command);
       const report = await withSizes(context, await planOfCommand(context, command));
-      context.write(options.json === true ? json(report) : planText(report));
+      context.write(options.json === true ? json(report) : planText(report, context));
       const waits = report.Objects.filter(isService).filter(({ Waiting }) => Waiting.length > 0);
       if (waits.length > 0) {
         const names = waits.map(({ Name }) => Name).join(", ");

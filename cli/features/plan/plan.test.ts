@@ -103,6 +103,15 @@ Plan: 1 to change; tasks: 1 to replace, 1 that would not run. Nothing was change
 `);
   });
 
+  test("leads the commands of its warnings to the cluster, and leaves the user's values alone", () => {
+    const Changes = [{ Field: "TaskTemplate.ContainerSpec.Dir", To: "skep volume ls" }];
+    const Objects = [{ ...web, Changes, Warnings: ["see skep volume ls"] }];
+    const advise = (text) => text.replace("skep ", "skep -c b ");
+    const text = planText({ Objects, Finished: true }, { advise });
+    expect(text).toContain("(none) → skep volume ls\n");
+    expect(text).toContain("! see skep -c b volume ls\n");
+  });
+
   test("says when nothing would change", () => {
     expect(planText({ Objects: [], Finished: true })).toBe("Nothing would change.\n");
   });

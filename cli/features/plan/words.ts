@@ -19,6 +19,7 @@ import { formatBytes } from "../../../shared/util/size.ts";
 import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { capital, escapedTexts, table } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
+import type { CliContext } from "../../context/context.ts";
 import { lastBackupText, volumeWarnings } from "../volume-backups/backup-words.ts";
 
 const MARKS = { create: "+", update: "~", remove: "-", none: " " } as const;
@@ -38,11 +39,13 @@ export function isService(object: PlannedObject | PlannedService): object is Pla
   return object.Kind === "service";
 }
 
-export function planText(given: PlanReport): string {
+type Reader = Partial<Pick<CliContext, "address" | "advise">>;
+
+export function planText(given: PlanReport, reader: Reader = {}): string {
   const report = escapedTexts(given);
   if (report.Objects.length === 0) return "Nothing would change.\n";
   const objects = report.Objects.map((object) =>
-    isService(object) ? serviceText(object) : objectText(object),
+    isService(object) ? serviceText(object, reader) : objectText(object),
   );
   const late = "The plan stopped simulating the updates early, because they take too long.\n";
   return `${objects.join("")}${report.Finished ? "" : late}\n${summary(report)}\n`;
@@ -84,7 +87,7 @@ function valueText(field: string, value: FieldChange["From"]): string {
   return NANOSECONDS.test(field) ? formatGoDuration(value / 1e6) : String(value);
 }
 
-function serviceText(service: PlannedService): string {
+function serviceText(service: PlannedService, { address, advise = String }: Reader): string {
   const { Action, Changes, Tasks, Started, Replaced, Stopped, Left, Waiting } = service;
   const image = Changes.find(({ Field }) => Field === "TaskTemplate.ContainerSpec.Image")?.To;
   const text = [
@@ -102,8 +105,8 @@ function serviceText(service: PlannedService): string {
     const size = Bytes === undefined ? "size unknown" : formatBytes(Bytes);
     text.push(`    Volume ${Volume} moves from ${From} to ${To} (${size})\n`);
   }
-  for (const waiting of Waiting) text.push(waitingText("would not run", waiting));
-  for (const warning of service.Warnings ?? []) text.push(`  ! ${warning}\n`);
+  for (const waiting of Waiting) text.push(advise(waitingText("would not run", waiting, address)));
+  for (const warning of service.Warnings ?? []) text.push(`  ! ${advise(warning)}\n`);
   const old = `${tasks(Left, "keeps", "keep")} the old spec`;
   if (Left > 0) text.push(`    The update stops there: ${old}\n`);
   return text.join("");

@@ -54,7 +54,7 @@ export function localContextOf(context: CliContext, plan: Plan, wanted?: string)
       if (becomesDefault) await updateKnownClusters(env, (one) => ({ ...one, default: name }));
     },
     check: async () => {
-      context.adviseFor?.(name);
+      context.adviseFor?.({ context: name });
       const target = targetFrom(host);
       await tryContext(context, name, target);
       await learnManagers({ name, host }, target).catch((error: unknown) =>

@@ -87,6 +87,7 @@ async function recoverOnto(
       },
       recover: async ({ own, machine }) => {
         context.write(`\nThe recovery runs on ${own.login}, which it calls "this machine".\n`);
+        context.adviseFor?.({ host: `ssh://${own.login}` });
         const { AdvertiseAddr: advertiseAddr, ListenAddr: listenAddr } = addressesOf(own);
         const placed = { ...options, advertiseAddr, listenAddr };
         conclude = await recover(at(machine.api), request, placed);

@@ -9,7 +9,7 @@ import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, type OutputOptions, renderObject } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
 import { reasonOf } from "../../base/system-errors.ts";
-import { type CliContext, warn, withOutput } from "../../context/context.ts";
+import { type CliContext, sayObject, warn, withOutput } from "../../context/context.ts";
 
 interface AcmeOptions extends OutputOptions {
   readonly email?: string;
@@ -78,7 +78,7 @@ async function acme(context: CliContext, options: AcmeOptions): Promise<void> {
     });
   }
   const text = accountText(status);
-  context.write(renderObject(status, options, () => context.advise?.(text) ?? text));
+  sayObject(context, status, options, () => text);
   if (!isChange || status.State === "registered") return;
   throw new CliError(
     status.State === "failed" ? EXIT.failed : EXIT.notConverged,

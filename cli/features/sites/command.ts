@@ -5,7 +5,7 @@ import type { CertificateStatus } from "../../../shared/features/sites/certifica
 import type { HttpReport, RouteReport } from "../../../shared/features/sites/http-report.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
-import { type CliContext, warn, withOutput } from "../../context/context.ts";
+import { advisedRows, type CliContext, warn, withOutput } from "../../context/context.ts";
 import { registerCertificates } from "./certificates.ts";
 import { registerAddresses } from "./floating/command.ts";
 import { registerPassword } from "./password.ts";
@@ -39,9 +39,8 @@ export function registerHttp(program: Command, context: CliContext): void {
     // The table has the column only where a site has rules.
     const { Rules: _, ...others } = ROUTE_COLUMNS;
     const isShown = options.format !== undefined || Routes.some(({ Rules }) => Rules !== undefined);
-    context.write(
-      renderRows(Routes.map(routeRow), isShown ? ROUTE_COLUMNS : others, Routes, options),
-    );
+    const rows = advisedRows(context, Routes.map(routeRow), "Problem", options);
+    context.write(renderRows(rows, isShown ? ROUTE_COLUMNS : others, Routes, options));
     for (const warning of Warnings) warn(context, warning);
   });
   withOutput(http.command("edges").description("List the nodes that serve the sites")).action(

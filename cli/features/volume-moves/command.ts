@@ -8,7 +8,7 @@ import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
-import { type CliContext, say, withOutput } from "../../context/context.ts";
+import { advisedRows, type CliContext, say, withOutput } from "../../context/context.ts";
 import { fullVolumeName } from "../../project/names/volume-names.ts";
 import { cancelMove, followMove, MOVES_PATH, successText } from "./follow-move.ts";
 import { MoveProgress, volumesText } from "./move-progress.ts";
@@ -57,7 +57,9 @@ export function registerMoves(volume: Command, context: CliContext): void {
         Began: formatAgo(one.CreatedAt, context.now()),
         State: one.Error ? `failed: ${one.Error}` : new MoveProgress().lineOf(one, context.now()),
       }));
-      context.write(renderRows(rows, COLUMNS, moves, options));
+      context.write(
+        renderRows(advisedRows(context, rows, "State", options), COLUMNS, moves, options),
+      );
     },
   );
 }

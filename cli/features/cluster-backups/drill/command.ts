@@ -11,7 +11,7 @@ import { formatBytes } from "../../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { joinLines, table } from "../../../base/output.ts";
 import { formatAgo } from "../../../base/units.ts";
-import type { CliContext } from "../../../context/context.ts";
+import { type CliContext, say } from "../../../context/context.ts";
 import { pollPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 
 interface DrillOptions {
@@ -83,7 +83,7 @@ async function drill(context: CliContext, options: DrillOptions): Promise<void> 
     options.last && !last ? "No drill has ended yet.\n" : "",
     options.last || Schedule !== undefined ? scheduleText(status) : "",
   ];
-  context.write(options.json ? `${JSON.stringify(status, null, 2)}\n` : text.join(""));
+  say(context, text.join(""), options.json && status);
   if (last?.Error !== undefined)
     throw new CliError(EXIT.failed, escapedLine(`the drill has failed: ${last.Error}`));
 }

@@ -4,7 +4,7 @@ import { delimiter, join } from "node:path";
 import type { Command } from "commander";
 import { hostNetworks } from "../../../../shared/node/host-networks.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
-import type { CliContext } from "../../../context/context.ts";
+import { type CliContext, say } from "../../../context/context.ts";
 import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
 import { readSwarmAndFiles } from "../swarm/read-all-driver.ts";
@@ -24,7 +24,7 @@ export function registerCheck(migrate: Command, context: CliContext): void {
       const folders = [...(process.env["PATH"] ?? "").split(delimiter), "/usr/bin"];
       const lacksWg = !folders.some((folder) => existsSync(join(folder, "wg")));
       const report = reportOf({ swarm, hidden, skepNodes, hostSubnets: hostNetworks(), lacksWg });
-      context.write(options.json ? `${JSON.stringify(report, null, 2)}\n` : reportText(report));
+      say(context, reportText(report), options.json && report);
     });
 }
 

@@ -30,7 +30,7 @@ export function registerImport(migrate: Command, context: CliContext): void {
           subnets,
           signal: AbortSignal.any([context.signal, lost]),
           onChange: ({ kind, name, text }) =>
-            context.write(`${plainLine(`${kind} ${name}: ${text}`)}\n`),
+            say(context, `${plainLine(`${kind} ${name}: ${text}`)}\n`),
         }),
       );
       for (const one of warnings) context.note(`warning: ${plainLine(remarkLine(one))}\n`);

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../../base/output.ts";
-import { type CliContext, parsed, withOutput } from "../../../context/context.ts";
+import { advisedRows, type CliContext, parsed, say, withOutput } from "../../../context/context.ts";
 import { type EngineOption, engineFrom, withEngine } from "../engine-option.ts";
 import { locked } from "../nodes-driver.ts";
 import { groupsOf } from "../swarm/groups.ts";
@@ -95,6 +95,8 @@ async function status(context: CliContext, options: EngineOption & OutputOptions
     return;
   }
   const cells = rows.map((row) => ({ ...row }));
-  context.write(renderRows(cells, COLUMNS, rows, options));
-  if (isForPeople) context.write(`\n${adviceOf(rows)}\n`);
+  context.write(
+    renderRows(advisedRows(context, cells, "Description", options), COLUMNS, rows, options),
+  );
+  if (isForPeople) say(context, `\n${adviceOf(rows)}\n`);
 }

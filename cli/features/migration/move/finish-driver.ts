@@ -10,7 +10,7 @@ import {
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { joinLines } from "../../../base/output.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
-import type { CliContext } from "../../../context/context.ts";
+import { type CliContext, say } from "../../../context/context.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
 import { groupsOf } from "../swarm/groups.ts";
 import type { SwarmSnapshot } from "../swarm/snapshot.ts";
@@ -87,7 +87,8 @@ async function prepare(
   const stamp = new Date(context.now()).toISOString().replace(/[-:]|\.\d+/g, "");
   const file = output ?? `swarm-${stamp}.tar.gz`;
   const isLocked = swarm.cluster.Spec.EncryptionConfig?.AutoLockManagers === true;
-  context.write(
+  say(
+    context,
     joinLines([
       `The Swarm's state is saved in ${file}. Then its ${swarm.nodes.length} engines leave it.`,
       ...(isLocked ? ["The copy needs the key that `docker swarm unlock-key` prints now."] : []),

@@ -5,7 +5,7 @@ import { plainLine } from "../../../../shared/util/plain-text.ts";
 import { asCliError, CliError, EXIT, isBrokenOff } from "../../../base/exit.ts";
 import { joinLines } from "../../../base/output.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
-import type { CliContext } from "../../../context/context.ts";
+import { type CliContext, say } from "../../../context/context.ts";
 import { connectNodes } from "../nodes-driver.ts";
 import { type Group, groupsOf } from "../swarm/groups.ts";
 import { type Engine, readSwarm } from "../swarm/swarm-driver.ts";
@@ -77,7 +77,7 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
   if (to === "swarm") return;
   const after = await readSwarm(swarm);
   const counterparts = await counterpartsOf(skep, after.services);
-  context.write(`${adviceOf(statusOf(after, groupsOf(after), counterparts))}\n`);
+  say(context, `${adviceOf(statusOf(after, groupsOf(after), counterparts))}\n`);
 }
 
 async function announce(

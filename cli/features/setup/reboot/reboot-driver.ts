@@ -10,7 +10,7 @@ import {
 import { getNode } from "../../../api/node-calls.ts";
 import { poll } from "../../../base/poll.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
-import { type CliContext, warn } from "../../../context/context.ts";
+import { type CliContext, say, warn } from "../../../context/context.ts";
 import type { Machine } from "../machines/machine.ts";
 import { readPassword } from "../machines/password-driver.ts";
 import { isManager, nameOf } from "../nodes.ts";
@@ -124,5 +124,5 @@ async function carryOut(
       return machine === undefined ? [] : new NodeReboot(context, run, node, machine);
     }),
   );
-  context.write("Done. `skep rebalance` spreads the tasks that have moved.\n");
+  say(context, "Done. `skep rebalance` spreads the tasks that have moved.\n");
 }

@@ -9,7 +9,7 @@ import { surveyCopies } from "../../../api/survey.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { knownLogins } from "../../../connection/known-clusters.ts";
 import { confirm, Declined } from "../../../context/confirm-driver.ts";
-import { type CliContext, warn } from "../../../context/context.ts";
+import { type CliContext, say, warn } from "../../../context/context.ts";
 import { askPatiently, pollPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 import { applyPlan } from "../apply-driver.ts";
 import { type Options, parseAddresses, withNewcomers } from "../command.ts";
@@ -130,7 +130,7 @@ async function findOld(
   if (member === undefined) return old;
   if (old !== undefined && old.ID !== member.ID && isMeant(old, name)) return old;
   const state = `${login} is the node ${nameOf(member)}, and the cluster has no other node ${name}`;
-  context.write(`Nothing to change: ${escapedLine(state)}. \`skep status\` shows its services.\n`);
+  say(context, `Nothing to change: ${escapedLine(state)}. \`skep status\` shows its services.\n`);
   return undefined;
 }
 
@@ -190,7 +190,7 @@ function showPlan(
     contexts: contextsAt(context, facts.node.ID, facts.selfId === facts.node.ID),
   };
   if (hasSteps(own)) context.write(`${planText(plan)}\n${firewallText(plan)}\n`);
-  context.write(replacementText(replacement));
+  say(context, replacementText(replacement));
   return replacement;
 }
 

@@ -15,7 +15,7 @@ import { CliError, EXIT } from "../../../base/exit.ts";
 import { capital } from "../../../base/output.ts";
 import { poll } from "../../../base/poll.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
-import { type CliContext, warn } from "../../../context/context.ts";
+import { type CliContext, say, warn } from "../../../context/context.ts";
 import { askPatiently, progressPrinter } from "../../../context/follow-progress.ts";
 import { followMove, MOVES_PATH, successText } from "../../volume-moves/follow-move.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
@@ -65,7 +65,7 @@ export async function retire(own: CliContext, name: string, options: RetireOptio
   const problems = await readProblems(context);
   const ofCopies = oldCopyObstacles(plan.facts, plan.oldCopies, problems);
   refuse(refusalOf({ obstacles: [...ofCopies, ...obstacles], left: [] }, () => true));
-  context.write(planText(plan, moves) + detour.text);
+  say(context, planText(plan, moves) + detour.text);
   for (const unwell of unwellServices(problems)) warn(context, unwell);
   if (options.dryRun) return;
   if (!options.yes) await confirm(context, `Retire ${hostname}?`);

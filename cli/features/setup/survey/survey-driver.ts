@@ -26,7 +26,7 @@ export interface Survey {
   readonly probes: readonly Probe[];
   /** The others, by login. */
   readonly refusals: ReadonlyMap<string, string>;
-  /** The logins of those that are in another cluster. */
+  /** The logins of those that are in another cluster, or in a Swarm. */
   readonly foreign: readonly string[];
   readonly warnings: readonly string[];
 }
@@ -82,7 +82,10 @@ export async function surveyMachines(
     for (const { address, why } of failures) refuse(address.text, why);
     for (const { login } of usable()) progress.set(login, "examined", "done");
     const foreign = named
-      .filter((one) => one.facts.membership?.state === "active" && !members.includes(one))
+      .filter((one) => !members.includes(one))
+      .filter(
+        ({ facts }) => facts.isInSwarm || (facts.membership?.state ?? "inactive") !== "inactive",
+      )
       .map(({ login }) => login);
     return { machines: usable(), cluster, probes, refusals, foreign, warnings: checked.warnings };
   } finally {
@@ -92,7 +95,7 @@ export async function surveyMachines(
 
 /** Asks only managers that may be meant: another cluster need not even have a quorum. */
 async function findCluster(
-  { signal }: CliContext,
+  { signal, adviseFor }: CliContext,
   machines: readonly Prober[],
   known: KnownLogins,
   accepts: typeof isMeant,
@@ -105,7 +108,9 @@ async function findCluster(
       if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
       throw new CliError(error.exitCode, `${login}: cannot read its cluster: ${error.message}`);
     });
-    if (accepts(found, machines, known)) return { api: machine.api, facts: found };
+    if (!accepts(found, machines, known)) continue;
+    adviseFor?.({ host: `ssh://${login}` });
+    return { api: machine.api, facts: found };
   }
   return undefined;
 }

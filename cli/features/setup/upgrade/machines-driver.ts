@@ -94,7 +94,10 @@ async function findCluster(context: CliContext, given: readonly Reached[]): Prom
   } catch (error) {
     const known = asCliError(error);
     if (known === undefined || signal.aborted) throw error;
-    if (manager !== undefined) return whenAvailable(context, () => enter(manager.machine.api));
+    if (manager !== undefined) {
+      context.adviseFor?.({ host: `ssh://${manager.machine.address.text}` });
+      return whenAvailable(context, () => enter(manager.machine.api));
+    }
     if (known.exitCode !== EXIT.unavailable || context.api().target.address.kind === "unix") {
       throw error;
     }

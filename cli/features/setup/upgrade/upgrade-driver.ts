@@ -8,7 +8,7 @@ import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
-import { type CliContext, warn } from "../../../context/context.ts";
+import { type CliContext, say, warn } from "../../../context/context.ts";
 import { SECRET_WARNING, saveBackup } from "../../cluster-backups/backup-file.ts";
 import type { MachineAddress } from "../machines/address.ts";
 import type { LoginOptions } from "../machines/login-driver.ts";
@@ -129,7 +129,7 @@ async function carryOut(
   const isAutolocked = Spec?.EncryptionConfig?.AutoLockManagers === true;
   const chosen = new Map([...targets].filter(([id]) => taken.some(({ ID }) => ID === id)));
   const addresses = new Map([...chosen].map(([id, { machine }]) => [id, machine.address.text]));
-  context.write(planText({ cluster, version, addresses, backupFile, isAutolocked }));
+  say(context, planText({ cluster, version, addresses, backupFile, isAutolocked }));
   if (options.dryRun) return;
   const count = taken.length === 1 ? "1 node" : `${taken.length} nodes`;
   if (!options.yes) await confirm(context, `Upgrade ${count} to Skep ${version}?`);

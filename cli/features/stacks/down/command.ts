@@ -10,7 +10,7 @@ import { runsOfStack } from "../../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { usageError } from "../../../base/units.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
-import { type CliContext, parsed } from "../../../context/context.ts";
+import { type CliContext, parsed, say } from "../../../context/context.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../../project/convert/lifecycle.ts";
 import { twoMeanings } from "../../../project/names/meanings.ts";
 import { servicesCalled } from "../../../project/names/project-names.ts";
@@ -165,7 +165,7 @@ async function down(
   }
   const spared = await deleteVolumes(context, doomed);
   const kept = [...listed.Volumes.filter((one) => !doomed.includes(one)), ...spared];
-  context.write(keptText(kept, deletes));
+  say(context, keptText(kept, deletes));
   if (deletes) refuseLeftovers({ ...listed, Volumes: kept });
   refuseUnseen(unseen);
 }
