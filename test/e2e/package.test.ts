@@ -349,13 +349,13 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
 
 test("SHA256SUMS has the checksum of every file", { timeout: BUILD_TIMEOUT_MS }, async () => {
   expect(await built).toEqual([0, null]);
-  const files = [TARBALL, `skep_${SKEP_VERSION}_all.deb`];
+  const files = [TARBALL, SBOM, `skep_${SKEP_VERSION}_all.deb`];
   if (IS_LONG) {
     const forArm = [BUNDLED, ARCHIVE].map((file) => file.replace("amd64", "arm64"));
     files.push(BUNDLED, ARCHIVE, ...forArm, `skep-${SKEP_VERSION}-image.tar.gz`);
   }
   const checked = await here("env", "-C", folder, "LC_ALL=C", "sha256sum", "-c", "SHA256SUMS");
-  expect(checked.split("\n")).toEqual([...files, SBOM].map((file) => `${file}: OK`));
+  expect(checked.split("\n")).toEqual(files.map((file) => `${file}: OK`));
 });
 
 describe.skipIf(unavailable(...HOSTS_NEED))(

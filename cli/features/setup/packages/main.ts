@@ -73,15 +73,18 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
 
   const out = resolve(folder);
   mkdirSync(out, { recursive: true });
-  const files: string[] = [];
   rmSync(join(out, SUMS), { force: true });
+  // npm builds Skep before it packs.
+  const tarball = join(out, await lastLineOf("npm", "pack", "--silent", "--pack-destination", out));
   // Scripts read the packages' paths by their lines' numbers, so no other file is named.
+  console.log(tarball);
+  const files = [tarball];
+  if (await hasNpmSbom()) files.push(await writeSbom(runtimes, join(out, SBOM), mtime));
+  else note("There is no SBOM, because that needs npm 10.2 or later.\n");
   for await (const file of writePackages(runtimes, out, mtime)) {
     files.push(file);
     console.log(file);
   }
-  if (await hasNpmSbom()) files.push(await writeSbom(runtimes, join(out, SBOM), mtime));
-  else note("There is no SBOM, because that needs npm 10.2 or later.\n");
   const sums = files.map((file) => `${sha256Of(readFileSync(file))}  ${basename(file)}\n`);
   writeFileSync(join(out, SUMS), sums.join(""));
 }
@@ -92,8 +95,6 @@ async function* writePackages(
   out: string,
   mtime: Date,
 ): AsyncIterable<string> {
-  // npm builds Skep before it packs.
-  yield join(out, await lastLineOf("npm", "pack", "--silent", "--pack-destination", out));
   const skep = await readOwnFiles();
   const deb = await writeDebian(debianContents(skep, undefined), out, mtime);
   yield deb;
