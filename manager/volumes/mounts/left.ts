@@ -11,6 +11,7 @@ import {
   exists,
   givesUp,
   impliedRecords,
+  isSameData,
   ownRecords,
   pinned,
   reaches,
@@ -156,8 +157,4 @@ function unimplied(tx: ReadTx, after: Service, { kept, reached }: History): read
 function isPartOf(whole: MountRecord, part: MountRecord): boolean {
   const isInside = isAtOrIn(part.target, whole.target);
   return isInside && !whole.needsImage && isSamePlace(partAt(whole, part.target), part);
-}
-
-function isSameData(a: MountRecord, b: MountRecord): boolean {
-  return a.target === b.target && isSamePlace(a, b) && !a.nodeIds === !b.nodeIds;
 }

@@ -112,6 +112,10 @@ function isPinned({ name, otherNames = [] }: MountRecord): boolean {
   return otherNames.includes(name);
 }
 
+export function isSameData(a: MountRecord, b: MountRecord): boolean {
+  return a.target === b.target && isSamePlace(a, b) && !a.nodeIds === !b.nodeIds;
+}
+
 /** A team that gets a stack's name learns nothing of the team that had it before. */
 export function mayKnow({ owner }: Service, record: MountRecord): boolean {
   return owner === undefined || record.owner === undefined || record.owner === owner;

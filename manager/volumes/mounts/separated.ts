@@ -18,6 +18,8 @@ import {
   finds,
   givesUp,
   hasOwnData,
+  isSameData,
+  mayKnow,
   newRecord,
   ownRecords,
   reaches,
@@ -142,10 +144,22 @@ export function splitsOf(tx: ReadTx, service: Service): readonly Split[] {
   });
 }
 
+/**
+ * A service that starts beside its predecessor gets copies of that one's records. Returns the
+ * originals whose service is gone by now, which a later service would inherit again.
+ */
+function originalsOf(tx: ReadTx, service: Service, copy: MountRecord): readonly MountRecord[] {
+  return tx
+    .by("mountRecord", "stack", copy.stack)
+    .filter((one) => ["kept", "left"].includes(one.state) && mayKnow(service, one))
+    .filter((one) => one.writer === copy.writer && isSameData(one, copy))
+    .filter((one) => tx.by("service", "name", one.service).length === 0);
+}
+
 /** Returns the records of the data that the service may go on without. */
 export function acceptData(tx: WriteTx, service: Service): readonly MountRecord[] {
   const left = recordsIn(tx, service, "left");
   const split = splitsOf(tx, service).map(({ record }) => record);
-  writeRecords(tx, left, split);
+  writeRecords(tx, [...left, ...left.flatMap((one) => originalsOf(tx, service, one))], split);
   return [...left, ...split];
 }

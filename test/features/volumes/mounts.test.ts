@@ -105,6 +105,23 @@ describe("the problem", () => {
     expect([warned, shop.problems()]).toEqual([expect.stringContaining("volume data"), []]);
   });
 
+  test("stays accepted if a rename with a late prune is undone", async () => {
+    const { shop } = await leftShop();
+    await shop.up([app("pg", ["third:/db"])]);
+    await shop.up([app("pg", ["third:/db"])], { Prune: true });
+    expect(shop.problems()).toHaveLength(1);
+    await shop.accept("shop_pg");
+    const { refused } = await shop.up([app("db", ["third:/db"])], { Prune: true, guard: "refuse" });
+    expect([refused, shop.problems()]).toEqual(["", []]);
+  });
+
+  test("lasts for a service that runs on beside a successor whose data are accepted", async () => {
+    const { shop } = await leftShop();
+    await shop.up([app("pg", ["third:/db"])]);
+    await shop.accept("shop_pg");
+    expect(shop.problems()).toMatchObject([{ title: expect.stringMatching(/^shop_db /) }]);
+  });
+
   test("begins again if accepted data are left for the earlier ones", async () => {
     const { shop } = await leftShop({ guard: "accept" });
     expect((await shop.rollBack()).warned).toContain("They stay in the volume other");

@@ -121,6 +121,11 @@ test.each([
   // The old service's data move, and the old service comes back beside the new one.
   ["up-image: rename-service c 0, move away 3", ["left-data"]],
   ["up-image: rename-service b 1, rename-service home 6", ["left-data"]],
+  // The data are accepted after a rename with a late prune, and the old name comes back.
+  [
+    "up-after-compose: source home 2, source away 5, source c 5, rollback c 11, rename-service home 10, up home 7, accept-data away 3, rename-service a 5",
+    [],
+  ],
   // The problem outlasts an edit and its undoing, a second service, and a stop.
   ["up-after-compose: up, source b 7, source b 6", ["left-data"]],
   ["up-volume: source away 2, rename-service, rename-service", ["left-data"]],
