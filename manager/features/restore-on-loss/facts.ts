@@ -2,7 +2,7 @@
 
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { isHoldingTasksOff, rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
-import type { MoveLoss, Node, VolumeMove } from "../../../shared/domain/objects.ts";
+import type { MoveLoss, Node, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -16,6 +16,7 @@ import { isAt, isReachable } from "../../volumes/home.ts";
 import { RESTORE_LABEL } from "../../volumes/labels.ts";
 import { predatesRestore } from "../../volumes/last-backup.ts";
 import { restoresOnLoss } from "../../volumes/policy.ts";
+import { isTheVolume } from "../../volumes/recovery.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { isBack } from "../volume-moves/automatic-restore.ts";
@@ -63,6 +64,7 @@ export function assess(
   const waitMs = node === undefined ? 0 : Math.max(...services.map(waitMsOf));
   // A node that was removed while it was up may have written until now.
   const downMs = (node === undefined ? volumes[0].record?.homeDownMs : node.downSinceMs) ?? now;
+  const silentMs = Math.max(downMs, ...volumes.flatMap(({ home }) => laterLossesMs(view, home)));
   const failedMs = failures.map(({ releasedMs = 0 }) => releasedMs);
   const namesWhere = (is: (volume: GuardedVolume) => boolean): readonly string[] =>
     volumes.filter(is).map(({ home }) => home.id);
@@ -89,11 +91,19 @@ export function assess(
     isLost,
     isNeeded: group.sharers.some(({ isActive }) => isActive),
     reachedBy: reach.reachedBy,
-    dueMs: endOfWait({ ...reach, waitMs, downMs, failedMs }, now),
+    dueMs: endOfWait({ ...reach, waitMs, downMs: silentMs, failedMs }, now),
   };
   const { reachedMs } = reach;
   const loss = { fromMs: facts.currentMs, untilMs: downMs, ...(reachedMs && { reachedMs }) };
   return { group, facts, verdict: decideRestore(facts, now), target, waitMs, loss, failures };
+}
+
+/** When the home's machine went down again, each time that it had joined as a new node. */
+function laterLossesMs(view: VolumeView, { id }: VolumeHome): readonly Instant[] {
+  return view
+    .recordedCopiesOf(id)
+    .filter((copy) => isTheVolume(view, copy))
+    .flatMap(({ nodeId }) => view.nodeOf(nodeId)?.downSinceMs ?? []);
 }
 
 /** A command that has died leaves its label on a node that has its tasks back, maybe for weeks. */

@@ -37,6 +37,7 @@ test.each([
   "plain: move c, stack-rm, prune c, drain c, deploy",
   "plain: cut-off, stack-rm, jump, deploy, reconnect",
   "swarm: migrate-move, rejoin home 3, migrate-back",
+  "swarm: migrate-move c, move a 3, migrate-move b 9, backup-cluster a 8, backup a 3, restore away 7, migrate-back home 11, restore-cluster home 7",
   "swarm: migrate-move b 6 8, move c 7 8, move a 7 8, docker-run home 2 8, use away 5 8, off home 3 8",
   "plain: docker-run, stack-rm, move c, cut-off c, deploy",
   "anywhere: move away, docker-run a, use a, use c, drain",
@@ -46,6 +47,8 @@ test.each([
   "anywhere: backup-cluster, backup, clients, restore b 1, restore-cluster, clients, crash",
   "restore-on-loss: cut-off, election, election, election, reconnect",
   "restore-on-loss: destroy home 0 25, off home 0 25, on",
+  "restore-on-loss: rejoin home 0 8, rejoin home 6 8, rejoin home 0 8",
+  "restore-on-loss: rejoin home 4 60, destroy b 8 25",
   "restore-on-loss: move away, stack-rm, move away, cut-off b, deploy",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];

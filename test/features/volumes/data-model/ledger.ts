@@ -38,6 +38,8 @@ export class Copy {
   heardMs = 0;
   /** The last time that the manager did not hear the host for a while. */
   silence = { fromMs: 0, untilMs: 0 };
+  /** When its host left the cluster for a reboot, if no task has run with the copy since. */
+  leftMs = Number.POSITIVE_INFINITY;
 }
 
 /** The managers need this long to notice that a node is gone. */
@@ -150,6 +152,7 @@ export class Ledger {
     copy.isGivenUp = false;
     this.#heads.set(volume, copy.writes);
     copy.hasServed = true;
+    copy.leftMs = Number.POSITIVE_INFINITY;
     copy.doomed = new Set();
   }
 
@@ -166,7 +169,7 @@ export class Ledger {
       // The host may return between the switch and the start of the task.
       const isJustBack = now - lost.silence.untilMs < NOTICE_MS;
       const fromMs = isJustBack ? lost.silence.fromMs : lost.heardMs;
-      const isOld = ({ atMs }: Write): boolean => atMs < fromMs - maxAgeMs;
+      const isOld = ({ atMs }: Write): boolean => atMs < Math.min(fromMs, lost.leftMs) - maxAgeMs;
       const lacksOld = [...lost.writes].some((write) => isOld(write) && !copy.writes.has(write));
       return now - fromMs >= waitMs && !lacksOld;
     });

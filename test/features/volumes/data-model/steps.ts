@@ -178,7 +178,11 @@ export const ACTIONS = {
     const reboots = pick([true, false]);
     operator.note(`${host.name} leaves, ${reboots ? "reboots, " : ""}and joins again`);
     await cluster.leave(host);
-    if (reboots) await host.powerOff();
+    if (reboots) {
+      const now = cluster.clock.now();
+      for (const copy of host.machine.copies) copy.leftMs = Math.min(copy.leftMs, now);
+      await host.powerOff();
+    }
     await cluster.addNode(host.letter);
   },
   "node-rm": ({ operator, pick }) => {
