@@ -10,7 +10,7 @@ import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { currentHome } from "../../volumes/current-home.ts";
-import { binds, homeAt, writeHome } from "../../volumes/home.ts";
+import { binds, engineOf, homeAt, isReachable, writeHome } from "../../volumes/home.ts";
 import { hasOutdatedCopy } from "../../volumes/moving.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
@@ -28,7 +28,7 @@ export function checkVolumesRest(
     const doomed = view.recordedCopiesOf(name).filter(({ role, fate }) => role === "other" && fate);
     const isBusy = ({ id }: Node): boolean =>
       hasOutdatedCopy(view, name, id) || doomed.some(({ nodeId }) => nodeId === id);
-    const busy = [...view.nodes()].find(isBusy);
+    const busy = [...view.nodes()].find((node) => isBusy(node) && !hasJoinedAgain(view, node));
     if (busy !== undefined)
       refuse("", `the migration ${putAwayReason(hostnameOf(busy), name)}`, "UNAVAILABLE");
   }
@@ -39,6 +39,13 @@ export function checkVolumesRest(
       kind: "out-of-sequence",
     });
   }
+}
+
+/** True if the node's machine answers as a new node. The old one carries out no more orders. */
+function hasJoinedAgain(view: VolumeView, node: Node): boolean {
+  const engine = engineOf(node);
+  if (isReachable(node) || engine === "") return false;
+  return [...view.nodes()].some((other) => isReachable(other) && engineOf(other) === engine);
 }
 
 /** Gives a home to each volume that has none, on the node where the command has found it. */

@@ -176,3 +176,23 @@ test("the way back does not begin during a volume's move, or on a look from befo
   await expect(back("a")).rejects.toThrow("out of sequence");
   await back("b");
 });
+
+test("the way back waits for a silent node's outdated copy, unless its machine has joined again", async () => {
+  const { cluster, stage } = await arrived();
+  const back = () => stage({ heading: "swarm" });
+  const giveEngine = (id) =>
+    cluster.store.update((tx) => {
+      const node = tx.get("node", id);
+      const engine = { runtime: "docker", engineId: "e", networkHost: "h" };
+      tx.update("node", { ...node, description: { ...node.description, ...engine } });
+    });
+  cluster.disk("a").hanging.add("set-aside");
+  await cluster.move("data", "host-b");
+  await cluster.runTo("keeping");
+  await giveEngine("a");
+  await cluster.setState("a", "down");
+  await expect(back()).rejects.toThrow("waits until host-a has put away its outdated copy");
+  await cluster.addNode("d");
+  await giveEngine("d");
+  await back();
+});
