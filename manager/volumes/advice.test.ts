@@ -273,6 +273,40 @@ test("restored managers offer the snapshot that the repository has, or none", ()
   expect(commandsIn(recoveryAdvice(restoredWith(state, ""), [HOME]))).toEqual([OLD]);
 });
 
+const FAILED = {
+  last: { snapshot: "1a2b3c4d", series: "s", takenMs: 100, endedMs: 101 },
+  outcome: { endedMs: 900, error: "down" },
+  listed: { restoredMs: 900, snapshot: "5e6f7a8b", takenMs: 500 },
+};
+
+function snapshotAdvisedFor(record, updatedMs = 0) {
+  const records = { ...recordsWith({ down: "b" }), backupOf: () => record };
+  return /--snapshot (\w+)/.exec(
+    recoveryAdvice(records, [{ ...HOME, meta: { updatedMs } }]).text,
+  )[1];
+}
+
+test.each([
+  ["the snapshot that it has left", {}, "5e6f7a8b"],
+  ["that snapshot also if it is the first", { last: undefined }, "5e6f7a8b"],
+  [
+    "the last backup until the repository is read",
+    { outcome: { endedMs: 950, error: "down" } },
+    "1a2b3c4d",
+  ],
+  [
+    "the last backup if it has left none",
+    { listed: { restoredMs: 900, snapshot: "", takenMs: 0 } },
+    "1a2b3c4d",
+  ],
+])("after a failed run, the advice names %s", (_name, fields, snapshot) => {
+  expect(snapshotAdvisedFor({ ...FAILED, ...fields })).toBe(snapshot);
+});
+
+test("the advice names no snapshot of a failed run whose data a restore may have replaced", () => {
+  expect(snapshotAdvisedFor(FAILED, 901)).toBe("1a2b3c4d");
+});
+
 test("a dispute whose copy is out of reach offers a later backup before the home", () => {
   const records = restoredWith({ down: "c", copies: [copy({ ...ON_C, isDisputed: true })] });
   const advice = disputeAdvice(records, ["data"]);

@@ -85,7 +85,19 @@ export function predatesRestore({ restored }: BackupRecords, { last }: VolumeBac
   return (last?.endedMs ?? 0) < (restored?.atMs ?? 0);
 }
 
-/** Restored managers go by the repository (../features/volume-backups/relist.ts), once it is read. */
+/**
+ * When the last run ended, if it has failed. It may still have left a good snapshot. That does not
+ * count once the home has changed, because a restore may have replaced its data.
+ */
+export function failedRunMs({ outcome }: VolumeBackup, home: VolumeHome): Instant | undefined {
+  const hasFailed = outcome?.error !== undefined && outcome.endedMs >= home.meta.updatedMs;
+  return hasFailed ? outcome.endedMs : undefined;
+}
+
+/**
+ * Restored managers go by the repository (../features/volume-backups/relist.ts), once it is read.
+ * After a failed run, the repository counts only if it has a later snapshot than the record.
+ */
 export function backupToRestore(records: BackupRecords, home: VolumeHome): BackedUp | undefined {
   const record = records.backupOf(home.id);
   if (record !== undefined && predatesRestore(records, record)) {
@@ -95,6 +107,10 @@ export function backupToRestore(records: BackupRecords, home: VolumeHome): Backe
       return snapshot === "" ? undefined : { home, last: listed, precedesDrop };
     }
     if (home.isRestored === true && drop === undefined) return { home, last: undefined };
+  } else if (record?.listed && record.listed.restoredMs === failedRunMs(record, home)) {
+    const { listed, last } = record;
+    const isLater = listed.takenMs > (last?.endedMs ?? 0);
+    if (isLater) return { home, last: listed, precedesDrop: listed.precedesDrop };
   }
   const last = lastBackupOf(home, record);
   return last && { home, last, precedesDrop: record?.drop !== undefined };

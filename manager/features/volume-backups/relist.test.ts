@@ -24,3 +24,12 @@ test.each([
   );
   expect(listed).toMatchObject({ restoredMs: 900, snapshot, precedesDrop: drops.length > 0 });
 });
+
+test.each([
+  ["the snapshot that it has left", [taken("a", 10), taken("b", 200)], "b"],
+  ["no snapshot of another series", [taken("b", 200, "t")], ""],
+])("after a failed run, the managers find %s", (_name, snapshots, snapshot) => {
+  const record = { last: { snapshot: "a", endedMs: 60 } };
+  const listed = listedOf(record, { series: "s" }, { snapshots }, { atMs: 300 });
+  expect(listed).toMatchObject({ restoredMs: 300, snapshot });
+});

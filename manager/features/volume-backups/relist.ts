@@ -1,6 +1,7 @@
 /**
  * Restored managers don't know the snapshots since the cluster's backup, and those that they know may
- * be gone. When a volume's data are needed, the leader asks its repository, as a restore would.
+ * be gone. No manager knows a snapshot whose node was lost before it could report it. When a
+ * volume's data are needed in either case, the leader asks its repository, as a restore would.
  */
 
 import type { ListedBackup, VolumeBackup, VolumeHome } from "../../../shared/domain/objects.ts";
@@ -10,7 +11,7 @@ import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isDisputed } from "../../volumes/copies.ts";
 import { binds } from "../../volumes/home.ts";
-import { predatesRestore } from "../../volumes/last-backup.ts";
+import { failedRunMs, predatesRestore } from "../../volumes/last-backup.ts";
 import { isLost, recordsOf } from "../../volumes/records.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import type { Listing } from "./listings.ts";
@@ -48,16 +49,17 @@ export class Relister {
     now: Instant,
   ): Relisting {
     const records = recordsOf(tx);
-    const { restored } = records;
     const [earlier, orders] = [this.#questions, new Map<string, Listing>()];
     const writes: Relisting["writes"][number][] = [];
     let wakeAt = Infinity;
     this.#questions = new Map();
-    if (restored === undefined) return { orders, writes, wakeAt };
     for (const record of tx.all("volumeBackup")) {
       const home = records.homeOf(record.id);
-      if (!binds(home) || !predatesRestore(records, record)) continue;
-      const isNeeded = isLost(records, home) || isDisputed(records, home.id);
+      if (!binds(home)) continue;
+      const restored = predatesRestore(records, record) ? records.restored : undefined;
+      const atMs = restored?.atMs ?? failedRunMs(record, home);
+      if (atMs === undefined) continue;
+      const isNeeded = isLost(records, home) || (restored && isDisputed(records, home.id));
       const listing = isNeeded ? listingOf(tx, record) : undefined;
       if (listing === undefined) continue;
       const known = earlier.get(record.id);
@@ -67,8 +69,10 @@ export class Relister {
       const report = question.nextMs === undefined ? reportOf(listing, question.id) : undefined;
       if (report?.state === "failed") question.nextMs = now + RETRY_MS;
       if (report?.state === "done") {
-        const listed = listedOf(record, home, report, restored);
-        if (isSameListed(record.listed, listed)) question.nextMs = Infinity;
+        const listed = listedOf(record, home, report, { ...restored, atMs });
+        // A node that is cut off may still be at work on its snapshot.
+        const againMs = restored === undefined ? now + RETRY_MS : Infinity;
+        if (isSameListed(record.listed, listed)) question.nextMs = againMs;
         else writes.push((next) => writeListed(next, record, listed));
       }
       if (question.nextMs !== undefined) wakeAt = Math.min(wakeAt, question.nextMs);
@@ -91,18 +95,21 @@ function listingOf(tx: ReadTx, { id, acceptedSnapshot }: VolumeBackup): Listing 
   }
 }
 
-/** After the cluster's backup, the volume may have begun a series that the managers don't know. */
+/**
+ * After the cluster's backup, the volume may have begun a series that the managers don't know.
+ * `backupMs` is undefined after a failed run, whose series they know.
+ */
 export function listedOf(
   { last, meta }: VolumeBackup,
   home: VolumeHome,
   { snapshots = [], drops = [] }: BackupReport,
-  { backupMs, atMs }: { readonly backupMs: Instant; readonly atMs: Instant },
+  { backupMs, atMs }: { readonly backupMs?: Instant; readonly atMs: Instant },
 ): ListedBackup {
   const own = snapshots.filter(({ series }) => series === home.series);
   // A run gives the home a series even if it never makes a snapshot.
-  const isOpen = home.isRestored === true || own.length === 0;
+  const isOpen = backupMs !== undefined && (home.isRestored === true || own.length === 0);
   // The cluster's backup may itself be that of restored managers.
-  const knownMs = Math.min(backupMs, last?.endedMs ?? meta.createdMs);
+  const knownMs = Math.min(backupMs ?? Infinity, last?.endedMs ?? meta.createdMs);
   const newest =
     (isOpen ? snapshots : own).findLast(({ takenMs }) => takenMs > knownMs) ??
     own.find(({ id }) => id === last?.snapshot) ??

@@ -34,6 +34,8 @@ test.each([
   "swarm: migrate-move, backup, scale home 0, backup-cluster, scale home 1, backup, migrate-back a 1, restore-cluster, restore away 4, restore-cluster, scale home 1",
   "plain: move away, backup-cluster, backup, restore-cluster, off",
   "plain: backup, destroy home 0 0, move away 0 4",
+  "plain: move away 5 8, off b 2 8, backup c 8 1, cut-off home 1 8, restore a 10 8",
+  "restore-on-loss: cut-off home 10 8, prune home 2 8, reconnect away 11 8, jump away 5 0.5, cut-off c 0 8, off home 9 8",
   "plain: move c, stack-rm, prune c, drain c, deploy",
   "plain: cut-off, stack-rm, jump, deploy, reconnect",
   "swarm: migrate-move, rejoin home 3, migrate-back",
