@@ -3088,9 +3088,9 @@ export function decodeSizeDrop(wire: skep.v1.SizeDrop.$Properties): SizeDrop {
   return value;
 }
 
-/** The snapshot to restore, as restored managers have found it in the repository. */
+/** The snapshot to restore, as the managers have found it in the repository. */
 export interface ListedBackup {
-  /** when the cluster was restored */
+  /** when the cluster was restored, or else the last run failed */
   readonly restoredMs: Instant;
   /** empty: there is none */
   readonly snapshot: string;
