@@ -279,11 +279,11 @@ const FAILED = {
   listed: { restoredMs: 900, snapshot: "5e6f7a8b", takenMs: 500 },
 };
 
-function snapshotAdvisedFor(record, updatedMs = 0) {
-  const records = { ...recordsWith({ down: "b" }), backupOf: () => record };
-  return /--snapshot (\w+)/.exec(
-    recoveryAdvice(records, [{ ...HOME, meta: { updatedMs } }]).text,
-  )[1];
+function snapshotAdvisedFor(record, updatedMs = 0, siblings = []) {
+  const home = { ...HOME, meta: { updatedMs } };
+  const backups = { backupOf: () => record, allBackups: () => [record, ...siblings] };
+  const records = { ...recordsWith({ down: "b" }), ...backups, homeOf: () => home };
+  return /--snapshot (\w+)/.exec(recoveryAdvice(records, [home]).text)[1];
 }
 
 test.each([
@@ -304,7 +304,16 @@ test.each([
 });
 
 test("the advice names no snapshot of a failed run whose data a restore may have replaced", () => {
-  expect(snapshotAdvisedFor(FAILED, 901)).toBe("1a2b3c4d");
+  expect(snapshotAdvisedFor(FAILED, 501)).toBe("1a2b3c4d");
+});
+
+test.each([
+  ["has one too", FAILED, "5e6f7a8b"],
+  ["has none", { ...FAILED, listed: { ...FAILED.listed, takenMs: 100 } }, "1a2b3c4d"],
+  ["is not read yet", { ...FAILED, listed: undefined }, "1a2b3c4d"],
+  ["is of another run", { outcome: { runId: "other", endedMs: 900, error: "down" } }, "5e6f7a8b"],
+])("a failed run has left a snapshot, and a second volume %s", (_name, sibling, snapshot) => {
+  expect(snapshotAdvisedFor(FAILED, 0, [sibling])).toBe(snapshot);
 });
 
 test("a dispute whose copy is out of reach offers a later backup before the home", () => {

@@ -78,20 +78,31 @@ export interface BackedUp {
   readonly precedesDrop?: boolean;
 }
 
-type BackupRecords = Pick<VolumeRecords, "backupOf" | "restored">;
+type BackupRecords = Pick<VolumeRecords, "backupOf" | "allBackups" | "homeOf" | "restored">;
 
 /** True if the cluster was restored, and the volume has had no good backup since. */
 export function predatesRestore({ restored }: BackupRecords, { last }: VolumeBackup): boolean {
   return (last?.endedMs ?? 0) < (restored?.atMs ?? 0);
 }
 
-/**
- * When the last run ended, if it has failed. It may still have left a good snapshot. That does not
- * count once the home has changed, because a restore may have replaced its data.
- */
-export function failedRunMs({ outcome }: VolumeBackup, home: VolumeHome): Instant | undefined {
-  const hasFailed = outcome?.error !== undefined && outcome.endedMs >= home.meta.updatedMs;
-  return hasFailed ? outcome.endedMs : undefined;
+/** When the last run ended, if it has failed. It may still have left a good snapshot. */
+export function failedRunMs({ outcome }: VolumeBackup): Instant | undefined {
+  return outcome?.error === undefined ? undefined : outcome.endedMs;
+}
+
+/** A snapshot from before the home's last change may hold data that a restore has replaced. */
+function hasUnreported(record: VolumeBackup, home: VolumeHome | undefined): boolean {
+  const { listed, last } = record;
+  if (!binds(home) || listed === undefined || listed.restoredMs !== failedRunMs(record))
+    return false;
+  return listed.takenMs > Math.max(last?.endedMs ?? 0, home.meta.updatedMs);
+}
+
+/** A run may have ended between two volumes, and their snapshots must fit together. */
+function hasLeftAll(records: BackupRecords, { outcome }: VolumeBackup): boolean {
+  return [...records.allBackups()]
+    .filter((one) => one.outcome?.runId === outcome?.runId)
+    .every((one) => hasUnreported(one, records.homeOf(one.id)));
 }
 
 /**
@@ -107,10 +118,8 @@ export function backupToRestore(records: BackupRecords, home: VolumeHome): Backe
       return snapshot === "" ? undefined : { home, last: listed, precedesDrop };
     }
     if (home.isRestored === true && drop === undefined) return { home, last: undefined };
-  } else if (record?.listed && record.listed.restoredMs === failedRunMs(record, home)) {
-    const { listed, last } = record;
-    const isLater = listed.takenMs > (last?.endedMs ?? 0);
-    if (isLater) return { home, last: listed, precedesDrop: listed.precedesDrop };
+  } else if (record?.listed && hasUnreported(record, home) && hasLeftAll(records, record)) {
+    return { home, last: record.listed, precedesDrop: record.listed.precedesDrop };
   }
   const last = lastBackupOf(home, record);
   return last && { home, last, precedesDrop: record?.drop !== undefined };

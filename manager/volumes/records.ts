@@ -23,6 +23,7 @@ export interface VolumeRecords {
   nodes(): Iterable<Node>;
   homeOf(name: string): VolumeHome | undefined;
   backupOf(name: string): VolumeBackup | undefined;
+  allBackups(): Iterable<VolumeBackup>;
   movesOf(name: string): readonly VolumeMove[];
   /** The services that keep the volume at a home, ordered by id. It leaves out finished jobs. */
   servicesOf(name: string): readonly Service[];
@@ -49,6 +50,7 @@ export function recordsOf(tx: ReadTx): VolumeRecords {
     nodes: () => tx.all("node"),
     homeOf: (name) => tx.get("volumeHome", name),
     backupOf: (name) => tx.get("volumeBackup", name),
+    allBackups: () => tx.all("volumeBackup"),
     movesOf: (name) => tx.by("volumeMove", "volume", name),
     servicesOf: (name) => viewOf().servicesOf(name),
     isReplicated: (name) => viewOf().isReplicated(name),

@@ -51,6 +51,7 @@ export function recordsWith(state) {
     nodes: () => ["a", "b", "c"].map(nodeOf),
     homeOf: (id) => ({ ...HOME, id, ...(others[id] ?? home) }),
     backupOf: (id) => (backupMs === undefined || id !== "data" ? undefined : { id, last, listed }),
+    allBackups: () => [],
     movesOf: () => moves,
     servicesOf: () => [service],
     isReplicated: () => state.isReplicated ?? false,

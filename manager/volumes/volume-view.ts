@@ -369,6 +369,10 @@ export class VolumeView implements VolumeRecords {
     return this.backups.get(name);
   }
 
+  allBackups(): Iterable<VolumeBackup> {
+    return this.backups.values();
+  }
+
   recordedCopiesOf(name: string): readonly VolumeCopy[] {
     const copies = this.#copies.get(name);
     return copies === undefined

@@ -61,10 +61,12 @@ export function assess(
   const { volumes, services, node } = group;
   const isLost = !isReachable(node);
   const failures = failuresOf(group);
-  const waitMs = node === undefined ? 0 : Math.max(...services.map(waitMsOf));
+  const laterMs = volumes.flatMap(({ home }) => laterLossesMs(view, home));
+  const isRemoved = node === undefined && laterMs.length === 0;
+  const waitMs = isRemoved ? 0 : Math.max(...services.map(waitMsOf));
   // A node that was removed while it was up may have written until now.
   const downMs = (node === undefined ? volumes[0].record?.homeDownMs : node.downSinceMs) ?? now;
-  const silentMs = Math.max(downMs, ...volumes.flatMap(({ home }) => laterLossesMs(view, home)));
+  const silentMs = Math.max(downMs, ...laterMs);
   const failedMs = failures.map(({ releasedMs = 0 }) => releasedMs);
   const namesWhere = (is: (volume: GuardedVolume) => boolean): readonly string[] =>
     volumes.filter(is).map(({ home }) => home.id);

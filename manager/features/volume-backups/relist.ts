@@ -57,7 +57,7 @@ export class Relister {
       const home = records.homeOf(record.id);
       if (!binds(home)) continue;
       const restored = predatesRestore(records, record) ? records.restored : undefined;
-      const atMs = restored?.atMs ?? failedRunMs(record, home);
+      const atMs = restored?.atMs ?? failedRunMs(record);
       if (atMs === undefined) continue;
       const isNeeded = isLost(records, home) || (restored && isDisputed(records, home.id));
       const listing = isNeeded ? listingOf(tx, record) : undefined;
@@ -69,7 +69,10 @@ export class Relister {
       const report = question.nextMs === undefined ? reportOf(listing, question.id) : undefined;
       if (report?.state === "failed") question.nextMs = now + RETRY_MS;
       if (report?.state === "done") {
-        const listed = listedOf(record, home, report, { ...restored, atMs });
+        // After a failed run, a snapshot from a wrong clock must not pass for that run's.
+        const snapshots =
+          report.snapshots?.filter(({ takenMs }) => restored || takenMs <= now) ?? [];
+        const listed = listedOf(record, home, { ...report, snapshots }, { ...restored, atMs });
         // A node that is cut off may still be at work on its snapshot.
         const againMs = restored === undefined ? now + RETRY_MS : Infinity;
         if (isSameListed(record.listed, listed)) question.nextMs = againMs;

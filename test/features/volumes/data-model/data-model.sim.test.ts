@@ -51,6 +51,7 @@ test.each([
   "restore-on-loss: destroy home 0 25, off home 0 25, on",
   "restore-on-loss: rejoin home 0 8, rejoin home 6 8, rejoin home 0 8",
   "restore-on-loss: rejoin home 4 60, destroy b 8 25",
+  "restore-on-loss: rejoin home 0 8, node-rm a 0 8, destroy b 8 25",
   "restore-on-loss: move away, stack-rm, move away, cut-off b, deploy",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
