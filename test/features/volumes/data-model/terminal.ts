@@ -63,6 +63,7 @@ export class Terminal {
     this.#context = {
       api: () => this.api,
       dockerFlags: () => [],
+      address: (command) => command,
       write,
       raw: write,
       note,
