@@ -23,7 +23,9 @@ export async function runShop(hosts: Hosts): Promise<void> {
     const stores = await idsOf(shop, "db", "cache");
     const urls = hosts.nodes.map(({ address }) => `http://${address}:8000/`);
     const before = await countOrders(shop);
-    const { requests, failures } = await askSteadily(hosts.client, urls, () => change(shop));
+    const { requests, failures } = await askSteadily(hosts.client, urls, () => change(shop), {
+      freshPorts: true,
+    });
     expect(failures).toEqual([]);
     // Fewer requests would prove little.
     expect(requests).toBeGreaterThan(100);

@@ -16,8 +16,10 @@ export async function askSteadily(
   from: Station,
   urls: readonly string[],
   during: () => Promise<unknown>,
+  { freshPorts = false } = {},
 ): Promise<Answers> {
-  const [command = "", ...words] = [...from.enter, process.execPath, CLIENT, ...urls];
+  const flags = freshPorts ? ["--fresh-ports"] : [];
+  const [command = "", ...words] = [...from.enter, process.execPath, CLIENT, ...flags, ...urls];
   const child = spawn(command, words, { stdio: ["ignore", "pipe", "inherit"] });
   const printed = text(child.stdout);
   try {
