@@ -83,6 +83,27 @@ describe("new data of a secret", () => {
     expect(usedSecret()).toBe("v1");
   });
 
+  test.each([
+    ["updating", 11_000, []],
+    ["rollback_started", 11_000, []],
+    ["updating", 9_000, ["web"]],
+    ["rollback_completed", 11_000, ["web"]],
+    ["paused", 11_000, ["web"]],
+  ])(
+    "at 10 s, with the status %s since %i ms, rolls out to %j",
+    async (state, startedMs, names) => {
+      await create(using("v1"));
+      await set("v2", "two", 10_000);
+      const updateStatus = { state, startedMs, message: "" };
+      await store.update((tx) =>
+        tx.update("service", { ...tx.get("service", "web"), updateStatus }),
+      );
+      expect(await store.update((tx) => rollOut(tx, 15_000))).toEqual(names);
+      await store.update((tx) => rollOut(tx, 75_000));
+      expect(usedSecret()).toBe("v2");
+    },
+  );
+
   test("comes with the spec when one deploy changes both", async () => {
     await create(using("v1"));
     const read = view()?.meta.versionIndex ?? 0;
