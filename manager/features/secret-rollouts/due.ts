@@ -18,9 +18,6 @@ import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
 import type { ReadTx } from "../../store/types.ts";
 
-/** The longest time that a due rollout waits for a service's update to end. */
-const UPDATE_WAIT_MS = 60_000;
-
 /** A file whose newest version has not reached its services. */
 export interface Rollout {
   readonly kind: FileKind;
@@ -77,18 +74,14 @@ function timesOf(pending: Rollout["pending"], now: Instant): Pick<Rollout, "dueM
 export function followersOf(tx: ReadTx, rollout: Rollout): readonly Follower[] {
   const users = [...rollout.newest.keys()].flatMap((id) => tx.by("service", rollout.kind, id));
   const followers = [...new Set(users)].flatMap((one) => followerOf(tx, rollout, one) ?? []);
-  if (rollout.deploy || !followers.some(isInLaterUpdate)) return followers;
+  if (rollout.deploy || !followers.some(hasJustRolledBack)) return followers;
   // All wait, because an open rollout would undo the rollback of one that went ahead.
-  return followers.map((one) => ({ ...one, dueMs: one.dueMs + UPDATE_WAIT_MS }));
+  return followers.map((one) => ({ ...one, dueMs: one.dueMs + ROLLOUT_DELAY_MS }));
 }
 
-/**
- * True during an update or rollback that began after the data changed. A new spec would make a
- * failing update the target of its own rollback, or hide the rollback from a waiting client. An
- * earlier update does not count, because it may need the new data.
- */
-function isInLaterUpdate({ service: { updateStatus: status }, dueMs }: Follower): boolean {
-  if (status?.state !== "updating" && status?.state !== "rollback_started") return false;
+/** A new spec drops the status, which a client that waits for the failed update must see first. */
+function hasJustRolledBack({ service: { updateStatus: status }, dueMs }: Follower): boolean {
+  if (!status?.state.startsWith("rollback_")) return false;
   return status.startedMs > dueMs - ROLLOUT_DELAY_MS;
 }
 

@@ -84,13 +84,13 @@ describe("new data of a secret", () => {
   });
 
   test.each([
-    ["updating", 11_000, []],
-    ["rollback_started", 11_000, []],
-    ["updating", 9_000, ["web"]],
-    ["rollback_completed", 11_000, ["web"]],
-    ["paused", 11_000, ["web"]],
+    ["rollback_started", 14_900, []],
+    ["rollback_completed", 11_000, []],
+    ["rollback_completed", 9_000, ["web"]],
+    // It may need the new data, such as the key for a certificate that has just rolled out.
+    ["updating", 14_900, ["web"]],
   ])(
-    "at 10 s, with the status %s since %i ms, rolls out to %j",
+    "set at 10 s, with the status %s since %i ms, reaches %j at 15 s",
     async (state, startedMs, names) => {
       await create(using("v1"));
       await set("v2", "two", 10_000);
@@ -99,7 +99,7 @@ describe("new data of a secret", () => {
         tx.update("service", { ...tx.get("service", "web"), updateStatus }),
       );
       expect(await store.update((tx) => rollOut(tx, 15_000))).toEqual(names);
-      await store.update((tx) => rollOut(tx, 75_000));
+      await store.update((tx) => rollOut(tx, 20_000));
       expect(usedSecret()).toBe("v2");
     },
   );

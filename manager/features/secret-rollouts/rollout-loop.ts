@@ -9,8 +9,8 @@ export function startRollouts(options: DutyOptions, signal: AbortSignal): void {
   const { store, clock, logger } = options;
   let isPending = false;
   runDuty(options, signal, {
-    // A rollout ends early when the deploy has updated its last service, or goes on after an update.
-    apply: (change) => hasRollout(change) || (isPending && hasAdvanced(change)),
+    // A rollout ends early when the deploy has updated its last service.
+    apply: (change) => hasRollout(change) || (isPending && hasNewSpec(change)),
     plan: (tx) => {
       const due = nextRollout(tx, clock.now());
       isPending = due !== null;
@@ -33,8 +33,6 @@ function hasRollout({ table, after }: Change): boolean {
   return (table === "secret" || table === "config") && after?.rolloutAtMs !== undefined;
 }
 
-function hasAdvanced({ table, before, after }: Change): boolean {
-  if (table !== "service") return false;
-  const hasNewSpec = before?.specVersion !== after?.specVersion;
-  return hasNewSpec || before?.updateStatus?.state !== after?.updateStatus?.state;
+function hasNewSpec({ table, before, after }: Change): boolean {
+  return table === "service" && before?.specVersion !== after?.specVersion;
 }
