@@ -105,13 +105,15 @@ test.each<[string, ApiService, MarkedTask[], object]>([
 });
 
 /** Waits at managers whose rollback has ended before the first poll. */
-function waitAfterRollback(wait: object): Promise<void> {
+function waitAfterRollback(wait: object, present?: object): Promise<void> {
   const UpdateStatus = { State: "rollback_completed", StartedAt: "2026-01-02T00:00:00Z" };
+  const Cause = "failed update, rollback to version 1";
   const running = [task("running"), task("running")];
   const call = async (path: string, options?: { query: { filters: string } }) => {
     if (path === "/nodes") return [node];
     if (path === "/skep/v1/problems") return { problems: [] };
-    if (path !== "/tasks") return service({ UpdateStatus });
+    if (path.endsWith("/history")) return [{ Cause, CreatedAt: UpdateStatus.StartedAt }];
+    if (path !== "/tasks") return service(present ?? { UpdateStatus });
     const failed = options?.query.filters.includes("up-to-date")
       ? []
       : [task("rejected", "No such image", "shutdown")];
@@ -129,16 +131,27 @@ function waitAfterRollback(wait: object): Promise<void> {
 test.each([undefined, { State: "rollback_completed", StartedAt: "2026-01-01T00:00:00Z" }])(
   "an update fails if it was rolled back between two polls (earlier status: %j)",
   async (earlier) => {
-    await expect(waitAfterRollback({ earlier })).rejects.toThrow(/rolled back.*No such image/);
+    const before = { UpdateStatus: earlier };
+    await expect(waitAfterRollback({ before })).rejects.toThrow(/rolled back.*No such image/);
   },
 );
 
-test.each([{ goesBack: true }, { earlier: { StartedAt: "2026-01-02T00:00:00Z" } }])(
-  "a rollback that was asked for, or came before the command, is no failure: %j",
-  async (wait) => {
-    await expect(waitAfterRollback(wait)).resolves.toBeUndefined();
-  },
-);
+test.each([
+  { goesBack: true },
+  { before: { UpdateStatus: { StartedAt: "2026-01-02T00:00:00Z" } } },
+])("a rollback that was asked for, or came before the command, is no failure: %j", async (wait) => {
+  await expect(waitAfterRollback(wait)).resolves.toBeUndefined();
+});
+
+test("a rollback counts although a secret's new data have replaced its status", async () => {
+  const using = (SecretID) => ({
+    TaskTemplate: { ContainerSpec: { Secrets: [{ SecretID, SecretName: "key" }] } },
+  });
+  const waitSince = (UpdatedAt) =>
+    waitAfterRollback({ before: { Spec: using("v1"), UpdatedAt } }, { Spec: using("v2") });
+  await expect(waitSince("2026-01-01T00:00:00Z")).rejects.toThrow(/rolled back.*No such image/);
+  await expect(waitSince("2026-01-02T00:00:00Z")).resolves.toBeUndefined();
+});
 
 const GONE = {
   id: "gone",

@@ -1,6 +1,8 @@
 /** Waits until a service has converged. */
 
 import type { ApiNode, ApiService } from "../../shared/domain/api/api-types.ts";
+import { revisionOriginIn } from "../../shared/domain/old-texts/service.ts";
+import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
@@ -65,16 +67,31 @@ export function progressOf(
 interface Wait {
   readonly quiet: boolean;
   readonly timeoutMs: number;
-  /** The service's status before the command. */
-  readonly earlier: ApiService["UpdateStatus"];
+  /** What is known of the service before the command. */
+  readonly before?: Partial<ApiService>;
   /** The command has asked for a rollback, or goes on with one. */
   readonly goesBack: boolean;
 }
 
 /** True if a rollback that the command did not ask for has begun since. */
-function isUndone({ UpdateStatus: status }: ApiService, { earlier, goesBack }: Wait): boolean {
+function isUndone({ UpdateStatus: status }: ApiService, { before, goesBack }: Wait): boolean {
   const isBack = status?.State?.startsWith("rollback_") === true;
-  return isBack && !goesBack && status.StartedAt !== earlier?.StartedAt;
+  return isBack && !goesBack && status.StartedAt !== before?.UpdateStatus?.StartedAt;
+}
+
+/** New data of a secret or a config drop a rollback's status, maybe before a poll has seen it. */
+async function wasUndone(context: CliContext, service: ApiService, wait: Wait): Promise<boolean> {
+  const { Spec = {}, UpdatedAt = "" } = wait.before ?? {};
+  const hasNewData = filesOf(service.Spec).some(({ kind, name, id }) =>
+    filesOf(Spec).some((old) => old.kind === kind && old.name === name && old.id !== id),
+  );
+  if (wait.goesBack || !hasNewData) return false;
+  const history = await context.api().call(`/skep/v1/services/${service.ID}/history`);
+  return history.some(
+    ({ Cause, CreatedAt }) =>
+      revisionOriginIn(Cause) === "automatic-rollback" &&
+      Date.parse(CreatedAt) > Date.parse(UpdatedAt),
+  );
 }
 
 /** For a rollback whose own message was not seen: it may end between two polls. */
@@ -164,7 +181,8 @@ async function follow(
       throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
     }
     rolledBack ||= progress.rolledBack;
-    if (isUndone(service, wait)) rolledBack ||= rollbackReason(tasks);
+    const isBack = isUndone(service, wait) || (done && (await wasUndone(context, service, wait)));
+    if (isBack) rolledBack ||= rollbackReason(tasks);
     if (rolledBack !== "" && done) {
       throw new CliError(EXIT.notConverged, `${Name}: ${plainLine(rolledBack)}`);
     }

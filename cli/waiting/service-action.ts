@@ -59,12 +59,17 @@ export function getService(context: CliContext, name: string): Promise<ApiServic
 
 export async function settle(
   context: CliContext,
-  { ID, UpdateStatus: earlier }: Pick<ApiService, "ID" | "UpdateStatus">,
+  before: Pick<ApiService, "ID"> & Partial<ApiService>,
   options: WaitOptions,
   goesBack = false,
 ): Promise<void> {
   // Set by `skep plan`, where the end is reached at once, or never.
   if (options.detach === true || process.env["SKEP_PLAN"] !== undefined) return;
   const { quiet = false, timeout = Number.POSITIVE_INFINITY } = options;
-  await waitUntilConverged(context, ID, { quiet, timeoutMs: timeout / 1e6, earlier, goesBack });
+  await waitUntilConverged(context, before.ID, {
+    quiet,
+    timeoutMs: timeout / 1e6,
+    before,
+    goesBack,
+  });
 }

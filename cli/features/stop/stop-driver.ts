@@ -186,7 +186,7 @@ export async function awaitStarted(
 ): Promise<void> {
   for (const [stack, own] of groupBy(services, ({ Stack }) => Stack)) {
     if (stack === undefined) {
-      const wait = { quiet: false, timeoutMs, earlier: undefined, goesBack: false };
+      const wait = { quiet: false, timeoutMs, goesBack: false };
       for (const { ID, Action } of own)
         await waitUntilConverged(context, ID, { ...wait, goesBack: Action !== "restart" });
       continue;

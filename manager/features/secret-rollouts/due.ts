@@ -73,16 +73,7 @@ function timesOf(pending: Rollout["pending"], now: Instant): Pick<Rollout, "dueM
 /** Returns the services that have yet to take the newest version. */
 export function followersOf(tx: ReadTx, rollout: Rollout): readonly Follower[] {
   const users = [...rollout.newest.keys()].flatMap((id) => tx.by("service", rollout.kind, id));
-  const followers = [...new Set(users)].flatMap((one) => followerOf(tx, rollout, one) ?? []);
-  if (rollout.deploy || !followers.some(hasJustRolledBack)) return followers;
-  // All wait, because an open rollout would undo the rollback of one that went ahead.
-  return followers.map((one) => ({ ...one, dueMs: one.dueMs + ROLLOUT_DELAY_MS }));
-}
-
-/** A new spec drops the status, which a client that waits for the failed update must see first. */
-function hasJustRolledBack({ service: { updateStatus: status }, dueMs }: Follower): boolean {
-  if (!status?.state.startsWith("rollback_")) return false;
-  return status.startedMs > dueMs - ROLLOUT_DELAY_MS;
+  return [...new Set(users)].flatMap((service) => followerOf(tx, rollout, service) ?? []);
 }
 
 function followerOf(tx: ReadTx, rollout: Rollout, service: Service): Follower | undefined {

@@ -83,27 +83,6 @@ describe("new data of a secret", () => {
     expect(usedSecret()).toBe("v1");
   });
 
-  test.each([
-    ["rollback_started", 14_900, []],
-    ["rollback_completed", 11_000, []],
-    ["rollback_completed", 9_000, ["web"]],
-    // It may need the new data, such as the key for a certificate that has just rolled out.
-    ["updating", 14_900, ["web"]],
-  ])(
-    "set at 10 s, with the status %s since %i ms, reaches %j at 15 s",
-    async (state, startedMs, names) => {
-      await create(using("v1"));
-      await set("v2", "two", 10_000);
-      const updateStatus = { state, startedMs, message: "" };
-      await store.update((tx) =>
-        tx.update("service", { ...tx.get("service", "web"), updateStatus }),
-      );
-      expect(await store.update((tx) => rollOut(tx, 15_000))).toEqual(names);
-      await store.update((tx) => rollOut(tx, 20_000));
-      expect(usedSecret()).toBe("v2");
-    },
-  );
-
   test("comes with the spec when one deploy changes both", async () => {
     await create(using("v1"));
     const read = view()?.meta.versionIndex ?? 0;
