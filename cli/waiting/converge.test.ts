@@ -147,10 +147,15 @@ test("a rollback counts although a secret's new data have replaced its status", 
   const using = (SecretID) => ({
     TaskTemplate: { ContainerSpec: { Secrets: [{ SecretID, SecretName: "key" }] } },
   });
-  const waitSince = (UpdatedAt) =>
-    waitAfterRollback({ before: { Spec: using("v1"), UpdatedAt } }, { Spec: using("v2") });
-  await expect(waitSince("2026-01-01T00:00:00Z")).rejects.toThrow(/rolled back.*No such image/);
-  await expect(waitSince("2026-01-02T00:00:00Z")).resolves.toBeUndefined();
+  // The rollback began on January 2.
+  const waitBetween = (from, to) =>
+    waitAfterRollback(
+      { before: { Spec: using("v1"), UpdatedAt: `2026-01-${from}Z` } },
+      { Spec: using("v2"), UpdatedAt: `2026-01-${to}Z` },
+    );
+  await expect(waitBetween("01T00:00", "03T00:00")).rejects.toThrow(/rolled back.*No such image/);
+  await expect(waitBetween("02T00:00", "03T00:00")).resolves.toBeUndefined();
+  await expect(waitBetween("01T00:00", "01T00:01")).resolves.toBeUndefined();
 });
 
 const GONE = {

@@ -87,11 +87,11 @@ async function wasUndone(context: CliContext, service: ApiService, wait: Wait): 
   );
   if (wait.goesBack || !hasNewData) return false;
   const history = await context.api().call(`/skep/v1/services/${service.ID}/history`);
-  return history.some(
-    ({ Cause, CreatedAt }) =>
-      revisionOriginIn(Cause) === "automatic-rollback" &&
-      Date.parse(CreatedAt) > Date.parse(UpdatedAt),
-  );
+  // A time after the service's last change is from a clock that was ahead.
+  return history
+    .filter(({ Cause }) => revisionOriginIn(Cause) === "automatic-rollback")
+    .map(({ CreatedAt }) => Date.parse(CreatedAt))
+    .some((at) => at > Date.parse(UpdatedAt) && at <= Date.parse(service.UpdatedAt ?? ""));
 }
 
 /** For a rollback whose own message was not seen: it may end between two polls. */
