@@ -15,6 +15,12 @@ const PROGRAMS = {
       stranger) echo "Host key verification failed." >&2; exit 255 ;;
       trusting) echo "Warning: Permanently added 'trusting' (ED25519)" >&2 ;;
     esac
+    # A shared connection holds the pipes, and may write to them after this process has ended.
+    case $2$3 in hasty*skep-shell-is-ready*)
+      echo skep-shell-is-ready; echo skep-shell-is-ready >&2; read -r _; printf +
+      grep -aq "GET /_ping"
+      (sleep 0.3; printf 'HTTP/1.1 200 OK\\r\\nContent-Length: 2\\r\\n\\r\\nOK') & exit
+    esac
     echo "A banner" >&2; printf 'A start-up file without a line break'
     exec sh -c "$3"`,
   id: "echo 1000",
@@ -64,6 +70,10 @@ test.each([
   ],
 ])("%s with the password file %s can't be used", async (name, file, message) => {
   expect(await logIn(name, file, (error) => error.message)).toContain(message);
+});
+
+test("an answer of skepd counts although ssh has ended before it arrives", async () => {
+  expect(await logIn("hasty", undefined, (box) => box.api.call("/_ping"))).toBe("OK");
 });
 
 test("warns if ssh's configuration has accepted an unknown key", async () => {

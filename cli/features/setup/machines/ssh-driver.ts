@@ -2,7 +2,7 @@
 import { once, setMaxListeners } from "node:events";
 import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
-import { Duplex, type Readable } from "node:stream";
+import { Duplex, PassThrough, type Readable } from "node:stream";
 import {
   type PipedProgram as Child,
   startProgram,
@@ -182,7 +182,10 @@ export class SshMachine implements Machine {
     const answer = Promise.race([once(child.stdout.resume(), "data"), once(child, "close")]);
     const [first] = await this.#bounded(child, answer, options);
     if (!Buffer.isBuffer(first)) throw new Error(lastLines(stderr()));
-    const stream = Duplex.from({ readable: child.stdout.pause(), writable: child.stdin });
+    // ssh's exit destroys its stdin, which would fail the stream before the answer has been read.
+    const writable = new PassThrough();
+    writable.pipe(child.stdin);
+    const stream = Duplex.from({ readable: child.stdout.pause(), writable });
     const socket = (child.stdout as Socket).on("timeout", () => stream.emit("timeout"));
     // A request reports errors itself. After Ctrl-C during the dial, none listens any more.
     stream.on("error", () => {}).once("close", () => stop(child));
