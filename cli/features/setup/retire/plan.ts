@@ -25,6 +25,8 @@ export interface Retirement {
   readonly rehearsal: Rehearsal;
   /** No flag overrides these. */
   readonly obstacles: readonly string[];
+  /** True if an obstacle ends when the manager that answers has fetched an image. */
+  readonly awaitsImages?: boolean;
   readonly left: readonly LeftData[];
   /** The copies that moves have left on the node. With each, its volume can go back. */
   readonly oldCopies: readonly NodeCopy[];
@@ -45,7 +47,8 @@ export function planRetirement(
   const oldCopies = holdings.copies.filter(
     ({ Role, State }) => Role === "old" && State !== "being deleted",
   );
-  return { facts, rehearsal, obstacles, left: leftData(facts, holdings), oldCopies };
+  const awaitsImages = holdings.keptImages.length > 0;
+  return { facts, rehearsal, obstacles, awaitsImages, left: leftData(facts, holdings), oldCopies };
 }
 
 /**

@@ -241,8 +241,16 @@ class Run {
 
   async #examine(): Promise<Retirement> {
     const context = this.#context;
-    const { successorId } = this.#options;
-    const plan = await askPatiently(context, AGAIN, () => examine(context, this.#id, successorId));
+    const { successorId, timeoutMs } = this.#options;
+    const show = progressPrinter(context);
+    // Each manager fetches in its own time, so the node may have got an image since the last look.
+    const plan = await poll(context, {
+      everyMs: POLL_MS,
+      deadline: context.now() + Math.min(timeoutMs, SUCCESSOR_MS),
+      ask: () => askPatiently(context, AGAIN, () => examine(context, this.#id, successorId)),
+      until: ({ awaitsImages }) => !awaitsImages,
+      meanwhile: () => show("wait", "waiting until another manager has the cluster's images"),
+    }).finally(() => show("", ""));
     const lines = refusalOf(plan, (data) => isAmong(this.#first.left, data));
     if (lines.length === 0) return plan;
     const head = `cannot retire ${escapedLine(nameOf(plan.facts.node))} any more:`;
