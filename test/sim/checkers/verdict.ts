@@ -171,8 +171,9 @@ export class VerdictWitness {
       const isAway = [...shortfall.tasks, ...unready].some(
         ({ nodeId }) => tx.get("node", nodeId)?.status.state === "down",
       );
-      // While the node is down, its problem must name the service. Its return is progress.
-      if (wait.wasAway && !isAway) wait.dueMs = Math.max(wait.dueMs, now + STALL_MS + SLACK_MS);
+      // While the node is down, its problem must name the service. Its return begins the step again.
+      const anewMs = Math.max(...steps.values()) + STALL_MS + SLACK_MS;
+      if (wait.wasAway && !isAway) wait.dueMs = Math.max(wait.dueMs, now + anewMs);
       wait.wasAway = isAway;
       if (awaitsAnother(tx, service)) wait.dueMs = Math.max(wait.dueMs, now + STALL_MS + SLACK_MS);
       if (now > wait.dueMs) overdue.set(service.id, shortfall);
