@@ -184,7 +184,7 @@ export class SshMachine implements Machine {
     if (!Buffer.isBuffer(first)) throw new Error(lastLines(stderr()));
     // ssh's exit destroys its stdin, which would fail the stream before the answer has been read.
     const writable = new PassThrough();
-    writable.pipe(child.stdin);
+    writable.pipe(child.stdin).once("close", () => writable.resume());
     const stream = Duplex.from({ readable: child.stdout.pause(), writable });
     const socket = (child.stdout as Socket).on("timeout", () => stream.emit("timeout"));
     // A request reports errors itself. After Ctrl-C during the dial, none listens any more.
