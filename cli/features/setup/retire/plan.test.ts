@@ -126,6 +126,17 @@ test.each<[string, Given, string]>([
   expect(refusal(given, true)).toContain(words);
 });
 
+test("a retirement waits for images only if nothing else is in the way", () => {
+  const awaits = (keptImages, refusals) =>
+    planRetirement(facts({}), { ...NOTHING, keptImages }, { moves: [], refusals, services: [] })
+      .awaitsImages;
+  expect([awaits(["x"], []), awaits([], []), awaits(["x"], ["no room"])]).toEqual([
+    true,
+    false,
+    false,
+  ]);
+});
+
 test.each<[string, Given, string]>([
   [
     "an old copy with writes",

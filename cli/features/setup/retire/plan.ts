@@ -25,7 +25,7 @@ export interface Retirement {
   readonly rehearsal: Rehearsal;
   /** No flag overrides these. */
   readonly obstacles: readonly string[];
-  /** True if an obstacle ends when the manager that answers has fetched an image. */
+  /** True if all obstacles end when the manager that answers has fetched the images. */
   readonly awaitsImages?: boolean;
   readonly left: readonly LeftData[];
   /** The copies that moves have left on the node. With each, its volume can go back. */
@@ -47,7 +47,7 @@ export function planRetirement(
   const oldCopies = holdings.copies.filter(
     ({ Role, State }) => Role === "old" && State !== "being deleted",
   );
-  const awaitsImages = holdings.keptImages.length > 0;
+  const awaitsImages = obstacles.length > 0 && obstacles.length === holdings.keptImages.length;
   return { facts, rehearsal, obstacles, awaitsImages, left: leftData(facts, holdings), oldCopies };
 }
 
