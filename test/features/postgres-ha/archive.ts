@@ -177,10 +177,12 @@ const deadRepository: Step = async (db) => {
     await eventually("the primary drops files", REPORT_MS, async () =>
       /too much WAL waits for the archive/.test(await logOf(primary)),
     );
-    const count = "ls /data/postgres/pg_wal/archive_status | grep -c ready; :";
     for (const member of await db.members()) {
       await eventually("the queue has its limit", SETTLE_MS, async () => {
-        return Number(await inside(member, "sh", "-c", count)) <= QUEUE_SEGMENTS + 1;
+        const files = await inside(member, "ls", "/data/postgres/pg_wal/archive_status");
+        const queue = files.match(/\S+\.ready/g) ?? [];
+        assert.ok(queue.length <= QUEUE_SEGMENTS + 1, `these wait: ${queue.join(" ")}`);
+        return true;
       });
     }
   } finally {
