@@ -148,11 +148,22 @@ YAML
 }
 
 # A slot that has passed max_slot_wal_keep_size never keeps WAL again, even for a new copy of its
-# member. Patroni creates a slot again once it is gone.
+# member. Patroni creates a slot again once it is gone. A standby that is cut off takes its slot
+# again within milliseconds, so the attempts follow each other closely.
 drop_invalid_slots() {
   psql --quiet --output /dev/null <<'SQL'
-SELECT pg_terminate_backend(active_pid, 1000), pg_drop_replication_slot(slot_name) FROM pg_replication_slots
-WHERE slot_name ~ '^db[0-9]+$' AND invalidation_reason IS NOT NULL
+DO $$ BEGIN
+  FOR attempt IN 1..1000 LOOP
+    BEGIN
+      PERFORM pg_terminate_backend(active_pid), pg_drop_replication_slot(slot_name) FROM pg_replication_slots
+      WHERE slot_name ~ '^db[0-9]+$' AND invalidation_reason IS NOT NULL;
+      RETURN;
+    EXCEPTION WHEN object_in_use THEN
+      IF attempt = 1000 THEN RAISE; END IF;
+      PERFORM pg_sleep(0.002);
+    END;
+  END LOOP;
+END $$
 SQL
 }
 

@@ -43,6 +43,11 @@ const lostSlot: Step = async (db) => {
     await asAdmin(primary, `ALTER SYSTEM ${change}`);
     await asAdmin(primary, "SELECT pg_reload_conf()");
   };
+  // The primary's upkeep waits until the new copy streams, so that it finds the slot in use.
+  const findPause = "grep -las '^sleep.10.$' /proc/[0-9]*/cmdline | cut -d / -f 3";
+  const pause = await eventually("the upkeep is stopped", SETTLE_MS, () =>
+    inside(primary, "bash", "-c", `pid=$(${findPause}); kill -STOP $pid && echo $pid`),
+  );
   const pid = await asAdmin(standbys[0], "SELECT pid FROM pg_stat_wal_receiver");
   await inside(standbys[0], "bash", "-c", `kill -STOP ${pid}`);
   // wal_sender_timeout would do this long before a real limit is reached. A sender whose socket is
@@ -60,6 +65,8 @@ const lostSlot: Step = async (db) => {
   await configure("RESET max_slot_wal_keep_size");
   await inside(standbys[0], "bash", "-c", `kill -CONT ${pid}`);
   await reinit(db, standbys[0]);
+  assert.equal(await slot("active, invalidation_reason"), "t|wal_removed");
+  await inside(primary, "bash", "-c", `kill -CONT ${pause}`);
   await eventually("the slot keeps WAL again", SETTLE_MS, async () => {
     assert.equal(await slot("active, wal_status"), "t|reserved");
     return true;
