@@ -26,7 +26,8 @@ test("only a build's steps get the highest OOM score, and a kill among them is n
     return join(folder, "oom_score_adj");
   });
   writeFileSync(join(proc, "vmstat"), "oom_kill 3\n");
-  const [watch, call] = [new BuildWatch(() => 7, proc), new PassThrough()];
+  let now = 7;
+  const [watch, call] = [new BuildWatch(() => now, proc), new PassThrough()];
   onTestFinished(() => void call.destroy());
   watch.follow("/grpc", call);
   await expect
@@ -35,4 +36,8 @@ test("only a build's steps get the highest OOM score, and a kill among them is n
   expect(watch.lastKillMs).toBeUndefined();
   writeFileSync(join(proc, "vmstat"), "oom_kill 4\n", { flag: "r+" });
   await expect.poll(() => watch.lastKillMs, SLOWLY).toBe(7);
+  now = 8;
+  writeFileSync(join(proc, "vmstat"), "oom_kill 5\n", { flag: "r+" });
+  await watch.countKills();
+  expect(watch.lastKillMs).toBe(8);
 });

@@ -22,6 +22,8 @@ export class BuildWatch {
   readonly #proc: string;
   #open = 0;
   #isWatching = false;
+  #knownKills = 0;
+  #hasStep = false;
 
   constructor(now: () => number, proc = "/proc") {
     this.#now = now;
@@ -36,11 +38,18 @@ export class BuildWatch {
     if (!this.#isWatching) void this.#watch();
   }
 
+  /** Brings `lastKillMs` up to date. A client may ask sooner after a kill than the next look. */
+  async countKills(): Promise<void> {
+    const kills = await this.#kills();
+    if (kills > this.#knownKills && this.#hasStep) this.lastKillMs = this.#now();
+    this.#knownKills = kills;
+  }
+
   async #watch(): Promise<void> {
     this.#isWatching = true;
     /** By pid. A process enters its step's cgroup after its birth, so it gets several looks. */
     let looks = new Map<string, number | "step">();
-    let kills = await this.#kills();
+    await this.countKills();
     while (this.#open > 0) {
       const hadStep = [...looks.values()].includes("step");
       const pids = await readdir(this.#proc).catch(() => []);
@@ -48,12 +57,11 @@ export class BuildWatch {
         .filter(Number)
         .map(async (pid) => [pid, await this.#look(pid, looks.get(pid))] as const);
       looks = new Map(await Promise.all(seen));
+      this.#hasStep = hadStep || [...looks.values()].includes("step");
       await delay(PERIOD_MS, undefined, { ref: false });
-      const before = kills;
-      kills = await this.#kills();
-      if (kills > before && (hadStep || [...looks.values()].includes("step")))
-        this.lastKillMs = this.#now();
+      await this.countKills();
     }
+    this.#hasStep = false;
     this.#isWatching = false;
   }
 

@@ -110,6 +110,7 @@ async function describeBuilds(
   { builds, now }: ProxyParts,
   { response }: ExchangeOf<"GET /skep/v1/images/builds">,
 ): Promise<void> {
+  await builds.countKills();
   const { lastKillMs } = builds;
   const report: BuildsReport =
     lastKillMs === undefined ? {} : { OutOfMemoryAgoMs: now() - lastKillMs };
