@@ -39,17 +39,17 @@ export class BuildWatch {
   }
 
   /** Brings `lastKillMs` up to date. A client may ask sooner after a kill than the next look. */
-  async countKills(): Promise<void> {
+  async countKills(): Promise<number> {
     const kills = await this.#kills();
     if (kills > this.#knownKills && this.#hasStep) this.lastKillMs = this.#now();
-    this.#knownKills = kills;
+    return kills;
   }
 
   async #watch(): Promise<void> {
     this.#isWatching = true;
     /** By pid. A process enters its step's cgroup after its birth, so it gets several looks. */
     let looks = new Map<string, number | "step">();
-    await this.countKills();
+    this.#knownKills = await this.countKills();
     while (this.#open > 0) {
       const hadStep = [...looks.values()].includes("step");
       const pids = await readdir(this.#proc).catch(() => []);
@@ -59,7 +59,7 @@ export class BuildWatch {
       looks = new Map(await Promise.all(seen));
       this.#hasStep = hadStep || [...looks.values()].includes("step");
       await delay(PERIOD_MS, undefined, { ref: false });
-      await this.countKills();
+      this.#knownKills = await this.countKills();
     }
     this.#hasStep = false;
     this.#isWatching = false;
