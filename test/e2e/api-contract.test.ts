@@ -211,7 +211,11 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await get("/backup/schedule");
     await get("/backup/drill");
     await remove("/backup/schedule");
-    const [{ Name }] = await get("/backup/local");
+    const { Name } = await eventually(
+      "the manager has made its first local backup",
+      60_000,
+      async () => (await get("/backup/local"))[0],
+    );
     await post("/backup/local/export", { Name });
   });
 
