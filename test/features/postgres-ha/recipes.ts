@@ -48,25 +48,31 @@ const lostSlot: Step = async (db) => {
   const pause = await eventually("the upkeep is stopped", SETTLE_MS, () =>
     inside(primary, "bash", "-c", `pid=$(${findPause}); kill -STOP $pid && echo $pid`),
   );
-  const pid = await asAdmin(standbys[0], "SELECT pid FROM pg_stat_wal_receiver");
-  await inside(standbys[0], "bash", "-c", `kill -STOP ${pid}`);
-  // wal_sender_timeout would do this long before a real limit is reached. A sender whose socket is
-  // full can't end, and would block the checkpoint.
-  await slot("pg_terminate_backend(active_pid, 10000)");
-  await configure("SET max_slot_wal_keep_size = 16");
-  await eventually("the slot has been invalidated", SETTLE_MS, async () => {
-    await asAdmin(
-      primary,
-      "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal();".repeat(5),
-    );
-    await asAdmin(primary, "CHECKPOINT");
-    return (await logOf(primary)).includes(`invalidating obsolete replication slot "${name}"`);
-  });
-  await configure("RESET max_slot_wal_keep_size");
-  await inside(standbys[0], "bash", "-c", `kill -CONT ${pid}`);
-  await reinit(db, standbys[0]);
-  assert.equal(await slot("active, invalidation_reason"), "t|wal_removed");
-  await inside(primary, "bash", "-c", `kill -CONT ${pause}`);
+  try {
+    const pid = await asAdmin(standbys[0], "SELECT pid FROM pg_stat_wal_receiver");
+    await inside(standbys[0], "bash", "-c", `kill -STOP ${pid}`);
+    // wal_sender_timeout would do this long before a real limit is reached. A sender whose socket is
+    // full can't end, and would block the checkpoint.
+    await slot("pg_terminate_backend(active_pid, 10000)");
+    await configure("SET max_slot_wal_keep_size = 16");
+    await eventually("the slot has been invalidated", SETTLE_MS, async () => {
+      await asAdmin(
+        primary,
+        "SELECT pg_logical_emit_message(false, '', ''), pg_switch_wal();".repeat(5),
+      );
+      await asAdmin(primary, "CHECKPOINT");
+      return (await logOf(primary)).includes(`invalidating obsolete replication slot "${name}"`);
+    });
+    await configure("RESET max_slot_wal_keep_size");
+    await inside(standbys[0], "bash", "-c", `kill -CONT ${pid}`);
+    await reinit(db, standbys[0]);
+    await eventually("the new copy uses the invalid slot", SETTLE_MS, async () => {
+      assert.equal(await slot("active, invalidation_reason"), "t|wal_removed");
+      return true;
+    });
+  } finally {
+    await inside(primary, "bash", "-c", `kill -CONT ${pause}`);
+  }
   await eventually("the slot keeps WAL again", SETTLE_MS, async () => {
     assert.equal(await slot("active, wal_status"), "t|reserved");
     return true;
