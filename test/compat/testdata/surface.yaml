@@ -1,5 +1,5 @@
 # A release's public surface: see ../surface/README.md. Do not edit.
-release: 0.5.0
+release: 0.6.0
 "* /configs/*":
   takes:
     role: '"admin"'
@@ -243,6 +243,7 @@ GET /skep/v1/access/self:
   gives:
     status: "200"
     answer: object
+    answer.Careful: optional boolean
     answer.ExpiresAt: optional string
     answer.Grants: array
     answer.Grants[]: optional string
@@ -257,7 +258,7 @@ GET /skep/v1/access/tasks/{}:
   takes:
     role: '"admin" | "deploy" | "read"'
     query use: optional "attach" | "continue" | "cp" | "exec" | "forward" | "kill" | "read" | "watch"
-    query task-ids: optional "1"
+    query task-ids: optional "0" | "1"
     query program: optional string
   gives:
     status: "200"
@@ -266,12 +267,12 @@ GET /skep/v1/access/tasks/{}:
 GET /skep/v1/audit:
   takes:
     role: '"admin" | "deploy" | "read"'
+    query stack: optional string
+    query who: optional string
     query since: optional string
     query until: optional string
     query refused: optional boolean
     query limit: optional number
-    query who: optional string
-    query stack: optional string
   gives:
     status: "200"
     answer: object
@@ -388,6 +389,7 @@ GET /skep/v1/backup/schedule:
     answer.Secrets.repository: optional string
     answer.Secrets.sshKey: optional string
     answer.Secrets.team: optional string
+    answer.Stacks: optional boolean
     answer.Stopped: optional string
     answer.Teams: optional boolean
     answer.Warning: optional string
@@ -435,6 +437,24 @@ GET /skep/v1/disks:
     answer.nodes.*[].users[].name: string
     answer.nodes.*[].users[].path: string
     answer.nodes.*[].users[].serviceId: string
+GET /skep/v1/evidence:
+  takes:
+    role: '"admin" | "deploy" | "read"'
+  gives:
+    status: "200"
+    answer: object
+    answer.evidence: array
+    answer.evidence[]: optional object
+    answer.evidence[].ageMs: optional number
+    answer.evidence[].detail: optional string
+    answer.evidence[].kind: '"commit" | "disk" | "loop" | "network" | "path" | "site"'
+    answer.evidence[].node: optional object
+    answer.evidence[].node.id: string
+    answer.evidence[].node.isUnreachable: optional boolean
+    answer.evidence[].node.name: string
+    answer.evidence[].node.owner: optional string
+    answer.evidence[].state: '"failing" | "not-checked" | "ok" | "overdue"'
+    answer.evidence[].subject: optional string
 GET /skep/v1/http:
   takes:
     role: '"admin" | "deploy" | "read"'
@@ -506,6 +526,7 @@ GET /skep/v1/http/addresses:
     answer.Addresses: array
     answer.Addresses[]: optional object
     answer.Addresses[].Address: string
+    answer.Addresses[].AskLeader: optional boolean
     answer.Addresses[].Edges: array
     answer.Addresses[].Edges[]: optional object
     answer.Addresses[].Edges[].Node: string
@@ -563,6 +584,11 @@ GET /skep/v1/indispensable-nodes:
     answer: object
     answer.nodes: array
     answer.nodes[]: optional string
+    answer.soleImages: optional array
+    answer.soleImages[]: optional object
+    answer.soleImages[].name: string
+    answer.soleImages[].nodeId: string
+    answer.soleImages[].why: string
     answer.text: string
 GET /skep/v1/live:
   takes:
@@ -577,6 +603,7 @@ GET /skep/v1/live:
     answer.backups.cluster.lacksVolumes: boolean
     answer.backups.cluster.mayBeOnCluster: boolean
     answer.backups.cluster.takenMs: number
+    answer.backups.hasExempt: optional boolean
     answer.backups.isClusterScheduled: boolean
     answer.backups.stopped: optional number
     answer.backups.unsaved: number
@@ -687,6 +714,7 @@ GET /skep/v1/live:
     answer.changes.set.tasks[].reason.network: optional string
     answer.changes.set.tasks[].reason.networkName: optional string
     answer.changes.set.tasks[].reason.node: optional string
+    answer.changes.set.tasks[].reason.noteFile: optional string
     answer.changes.set.tasks[].reason.obstacle: optional object
     answer.changes.set.tasks[].reason.otherPorts: optional array
     answer.changes.set.tasks[].reason.otherPorts[]: optional number
@@ -702,6 +730,7 @@ GET /skep/v1/live:
     answer.changes.set.tasks[].reason.swarmService: optional string
     answer.changes.set.tasks[].reason.task: optional string
     answer.changes.set.tasks[].reason.taskName: optional string
+    answer.changes.set.tasks[].reason.unmounted: optional string
     answer.changes.set.tasks[].reason.volumes: optional array
     answer.changes.set.tasks[].reason.volumes[]: optional string
     answer.changes.set.tasks[].reason.writer: optional string
@@ -734,16 +763,39 @@ GET /skep/v1/live:
     answer.indispensable: optional object
     answer.indispensable.nodes: array
     answer.indispensable.nodes[]: optional string
+    answer.indispensable.soleImages: optional array
+    answer.indispensable.soleImages[]: optional object
+    answer.indispensable.soleImages[].name: string
+    answer.indispensable.soleImages[].nodeId: string
+    answer.indispensable.soleImages[].why: string
     answer.indispensable.text: string
     answer.kind: '"alive" | "changes" | "problems" | "state" | "usage"'
     answer.needReboot: optional array
     answer.needReboot[]: optional object
     answer.needReboot[].id: string
+    answer.needReboot[].isUnreachable: optional boolean
     answer.needReboot[].name: string
     answer.needReboot[].owner: optional string
     answer.nodes: optional object
     answer.nodes.*: optional array
     answer.nodes.*[]: optional number
+    answer.notices: optional array
+    answer.notices[]: optional object
+    answer.notices[].kind: string
+    answer.notices[].nodes: array
+    answer.notices[].nodes[]: optional object
+    answer.notices[].nodes[].id: string
+    answer.notices[].nodes[].isUnreachable: optional boolean
+    answer.notices[].nodes[].name: string
+    answer.notices[].nodes[].owner: optional string
+    answer.notices[].owner: optional string
+    answer.notices[].services: array
+    answer.notices[].services[]: optional object
+    answer.notices[].services[].id: string
+    answer.notices[].services[].isUnreachable: optional boolean
+    answer.notices[].services[].name: string
+    answer.notices[].services[].owner: optional string
+    answer.notices[].text: string
     answer.problems: optional array
     answer.problems[]: optional object
     answer.problems[].cause: string
@@ -768,27 +820,51 @@ GET /skep/v1/live:
     answer.problems[].evidence.outOfMemory: optional boolean
     answer.problems[].evidence.task: optional string
     answer.problems[].id: string
+    answer.problems[].impact: optional object
+    answer.problems[].impact.outages: optional array
+    answer.problems[].impact.outages[]: optional object
+    answer.problems[].impact.outages[].endedMs: optional number
+    answer.problems[].impact.outages[].name: string
+    answer.problems[].impact.outages[].node: optional string
+    answer.problems[].impact.outages[].service: string
+    answer.problems[].impact.outages[].startedMs: number
+    answer.problems[].impact.outlook: string
+    answer.problems[].impact.summary: optional string
     answer.problems[].isExpected: optional boolean
-    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "second-cluster" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].lostManagers: optional array
+    answer.problems[].lostManagers[]: optional string
     answer.problems[].needsAction: optional boolean
     answer.problems[].next: object
     answer.problems[].next.alternatives: optional array
     answer.problems[].next.alternatives[]: optional object
     answer.problems[].next.alternatives[].command: string
     answer.problems[].next.alternatives[].loses: optional string
+    answer.problems[].next.alternatives[].runsOn: optional object
+    answer.problems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.problems[].next.alternatives[].runsOn.node: optional object
+    answer.problems[].next.alternatives[].runsOn.node.id: string
+    answer.problems[].next.alternatives[].runsOn.node.name: string
     answer.problems[].next.alternatives[].text: string
     answer.problems[].next.command: optional string
     answer.problems[].next.intro: optional string
+    answer.problems[].next.runsOn: optional object
+    answer.problems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.problems[].next.runsOn.node: optional object
+    answer.problems[].next.runsOn.node.id: string
+    answer.problems[].next.runsOn.node.name: string
     answer.problems[].next.text: string
     answer.problems[].nodes: array
     answer.problems[].nodes[]: optional object
     answer.problems[].nodes[].id: string
+    answer.problems[].nodes[].isUnreachable: optional boolean
     answer.problems[].nodes[].name: string
     answer.problems[].nodes[].owner: optional string
     answer.problems[].owner: optional string
     answer.problems[].services: array
     answer.problems[].services[]: optional object
     answer.problems[].services[].id: string
+    answer.problems[].services[].isUnreachable: optional boolean
     answer.problems[].services[].name: string
     answer.problems[].services[].owner: optional string
     answer.problems[].severity: '"critical" | "warning"'
@@ -905,6 +981,7 @@ GET /skep/v1/live:
     answer.state.tasks[].reason.network: optional string
     answer.state.tasks[].reason.networkName: optional string
     answer.state.tasks[].reason.node: optional string
+    answer.state.tasks[].reason.noteFile: optional string
     answer.state.tasks[].reason.obstacle: optional object
     answer.state.tasks[].reason.otherPorts: optional array
     answer.state.tasks[].reason.otherPorts[]: optional number
@@ -920,6 +997,7 @@ GET /skep/v1/live:
     answer.state.tasks[].reason.swarmService: optional string
     answer.state.tasks[].reason.task: optional string
     answer.state.tasks[].reason.taskName: optional string
+    answer.state.tasks[].reason.unmounted: optional string
     answer.state.tasks[].reason.volumes: optional array
     answer.state.tasks[].reason.volumes[]: optional string
     answer.state.tasks[].reason.writer: optional string
@@ -945,10 +1023,10 @@ GET /skep/v1/live:
 GET /skep/v1/live/activity:
   takes:
     role: '"admin" | "deploy" | "read"'
-    query service: string
-    query to: optional number
     query from: optional number
+    query to: optional number
     query points: optional number
+    query service: string
   gives:
     status: "200"
     answer: object
@@ -1071,6 +1149,7 @@ GET /skep/v1/live/at:
     answer.state.tasks[].reason.network: optional string
     answer.state.tasks[].reason.networkName: optional string
     answer.state.tasks[].reason.node: optional string
+    answer.state.tasks[].reason.noteFile: optional string
     answer.state.tasks[].reason.obstacle: optional object
     answer.state.tasks[].reason.otherPorts: optional array
     answer.state.tasks[].reason.otherPorts[]: optional number
@@ -1086,6 +1165,7 @@ GET /skep/v1/live/at:
     answer.state.tasks[].reason.swarmService: optional string
     answer.state.tasks[].reason.task: optional string
     answer.state.tasks[].reason.taskName: optional string
+    answer.state.tasks[].reason.unmounted: optional string
     answer.state.tasks[].reason.volumes: optional array
     answer.state.tasks[].reason.volumes[]: optional string
     answer.state.tasks[].reason.writer: optional string
@@ -1105,8 +1185,8 @@ GET /skep/v1/live/at:
 GET /skep/v1/live/timeline:
   takes:
     role: '"admin" | "deploy" | "read"'
-    query to: optional number
     query from: optional number
+    query to: optional number
     query buckets: optional number
   gives:
     status: "200"
@@ -1166,27 +1246,51 @@ GET /skep/v1/live/timeline:
     answer.problems[].evidence.outOfMemory: optional boolean
     answer.problems[].evidence.task: optional string
     answer.problems[].id: string
+    answer.problems[].impact: optional object
+    answer.problems[].impact.outages: optional array
+    answer.problems[].impact.outages[]: optional object
+    answer.problems[].impact.outages[].endedMs: optional number
+    answer.problems[].impact.outages[].name: string
+    answer.problems[].impact.outages[].node: optional string
+    answer.problems[].impact.outages[].service: string
+    answer.problems[].impact.outages[].startedMs: number
+    answer.problems[].impact.outlook: string
+    answer.problems[].impact.summary: optional string
     answer.problems[].isExpected: optional boolean
-    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "second-cluster" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].lostManagers: optional array
+    answer.problems[].lostManagers[]: optional string
     answer.problems[].needsAction: optional boolean
     answer.problems[].next: object
     answer.problems[].next.alternatives: optional array
     answer.problems[].next.alternatives[]: optional object
     answer.problems[].next.alternatives[].command: string
     answer.problems[].next.alternatives[].loses: optional string
+    answer.problems[].next.alternatives[].runsOn: optional object
+    answer.problems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.problems[].next.alternatives[].runsOn.node: optional object
+    answer.problems[].next.alternatives[].runsOn.node.id: string
+    answer.problems[].next.alternatives[].runsOn.node.name: string
     answer.problems[].next.alternatives[].text: string
     answer.problems[].next.command: optional string
     answer.problems[].next.intro: optional string
+    answer.problems[].next.runsOn: optional object
+    answer.problems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.problems[].next.runsOn.node: optional object
+    answer.problems[].next.runsOn.node.id: string
+    answer.problems[].next.runsOn.node.name: string
     answer.problems[].next.text: string
     answer.problems[].nodes: array
     answer.problems[].nodes[]: optional object
     answer.problems[].nodes[].id: string
+    answer.problems[].nodes[].isUnreachable: optional boolean
     answer.problems[].nodes[].name: string
     answer.problems[].nodes[].owner: optional string
     answer.problems[].owner: optional string
     answer.problems[].services: array
     answer.problems[].services[]: optional object
     answer.problems[].services[].id: string
+    answer.problems[].services[].isUnreachable: optional boolean
     answer.problems[].services[].name: string
     answer.problems[].services[].owner: optional string
     answer.problems[].severity: '"critical" | "warning"'
@@ -1200,8 +1304,8 @@ GET /skep/v1/live/usage:
     query node: optional string
     query service: optional string
     query tasks: optional string
-    query to: optional number
     query from: optional number
+    query to: optional number
     query points: optional number
   gives:
     status: "200"
@@ -1218,23 +1322,23 @@ GET /skep/v1/live/usage:
 GET /skep/v1/logs:
   takes:
     role: '"admin" | "deploy" | "read"'
-    query follow: optional boolean
-    query until: optional string
-    query tail: optional string
-    query since: optional string
-    query grep: optional string
+    query name: optional string
+    query name, repeated: optional any
     query stack: optional string
     query stack, repeated: optional any
     query task: optional string
     query task, repeated: optional any
-    query name: optional string
-    query name, repeated: optional any
     query slot: optional number
-    query last: optional number
-    query kept: optional boolean
+    query node: optional string
+    query grep: optional string
     query fixed: optional boolean
     query ignore-case: optional boolean
-    query node: optional string
+    query since: optional string
+    query until: optional string
+    query tail: optional string
+    query last: optional number
+    query kept: optional boolean
+    query follow: optional boolean
   gives:
     status: "200"
     answer: object
@@ -1563,6 +1667,24 @@ GET /skep/v1/network/doctor:
     answer[].level: '"ok" | "problem" | "warning"'
     answer[].message: string
     answer[].subject: string
+GET /skep/v1/nodes/{}/evidence:
+  takes:
+    role: '"admin" | "deploy" | "read"'
+  gives:
+    status: "200"
+    answer: object
+    answer.evidence: array
+    answer.evidence[]: optional object
+    answer.evidence[].ageMs: optional number
+    answer.evidence[].detail: optional string
+    answer.evidence[].kind: '"commit" | "disk" | "loop" | "network" | "path" | "site"'
+    answer.evidence[].node: optional object
+    answer.evidence[].node.id: string
+    answer.evidence[].node.isUnreachable: optional boolean
+    answer.evidence[].node.name: string
+    answer.evidence[].node.owner: optional string
+    answer.evidence[].state: '"failing" | "not-checked" | "ok" | "overdue"'
+    answer.evidence[].subject: optional string
 GET /skep/v1/nodes/{}/loss:
   takes:
     role: '"admin" | "deploy" | "read"'
@@ -1572,7 +1694,7 @@ GET /skep/v1/nodes/{}/loss:
     answer.costs: array
     answer.costs[]: optional object
     answer.costs[].backupMs: optional number
-    answer.costs[].kind: '"degraded" | "down" | "jobs" | "managers" | "replaced" | "sites" | "volumes"'
+    answer.costs[].kind: '"degraded" | "down" | "images" | "jobs" | "managers" | "replaced" | "sites" | "volumes"'
     answer.costs[].left: optional number
     answer.costs[].name: optional string
     answer.costs[].text: string
@@ -1650,6 +1772,11 @@ GET /skep/v1/plans/{}:
     answer.Objects[].Waiting[].Choice.alternatives[]: optional object
     answer.Objects[].Waiting[].Choice.alternatives[].command: string
     answer.Objects[].Waiting[].Choice.alternatives[].loses: optional string
+    answer.Objects[].Waiting[].Choice.alternatives[].runsOn: optional object
+    answer.Objects[].Waiting[].Choice.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.Objects[].Waiting[].Choice.alternatives[].runsOn.node: optional object
+    answer.Objects[].Waiting[].Choice.alternatives[].runsOn.node.id: string
+    answer.Objects[].Waiting[].Choice.alternatives[].runsOn.node.name: string
     answer.Objects[].Waiting[].Choice.alternatives[].text: string
     answer.Objects[].Waiting[].Choice.intro: optional string
     answer.Objects[].Waiting[].Count: number
@@ -1685,6 +1812,7 @@ GET /skep/v1/problems:
     answer.backups.cluster.lacksVolumes: boolean
     answer.backups.cluster.mayBeOnCluster: boolean
     answer.backups.cluster.takenMs: number
+    answer.backups.hasExempt: optional boolean
     answer.backups.isClusterScheduled: boolean
     answer.backups.stopped: optional number
     answer.backups.unsaved: number
@@ -1695,12 +1823,35 @@ GET /skep/v1/problems:
     answer.indispensable: optional object
     answer.indispensable.nodes: array
     answer.indispensable.nodes[]: optional string
+    answer.indispensable.soleImages: optional array
+    answer.indispensable.soleImages[]: optional object
+    answer.indispensable.soleImages[].name: string
+    answer.indispensable.soleImages[].nodeId: string
+    answer.indispensable.soleImages[].why: string
     answer.indispensable.text: string
     answer.needReboot: optional array
     answer.needReboot[]: optional object
     answer.needReboot[].id: string
+    answer.needReboot[].isUnreachable: optional boolean
     answer.needReboot[].name: string
     answer.needReboot[].owner: optional string
+    answer.notices: optional array
+    answer.notices[]: optional object
+    answer.notices[].kind: string
+    answer.notices[].nodes: array
+    answer.notices[].nodes[]: optional object
+    answer.notices[].nodes[].id: string
+    answer.notices[].nodes[].isUnreachable: optional boolean
+    answer.notices[].nodes[].name: string
+    answer.notices[].nodes[].owner: optional string
+    answer.notices[].owner: optional string
+    answer.notices[].services: array
+    answer.notices[].services[]: optional object
+    answer.notices[].services[].id: string
+    answer.notices[].services[].isUnreachable: optional boolean
+    answer.notices[].services[].name: string
+    answer.notices[].services[].owner: optional string
+    answer.notices[].text: string
     answer.problems: array
     answer.problems[]: optional object
     answer.problems[].cause: string
@@ -1725,27 +1876,51 @@ GET /skep/v1/problems:
     answer.problems[].evidence.outOfMemory: optional boolean
     answer.problems[].evidence.task: optional string
     answer.problems[].id: string
+    answer.problems[].impact: optional object
+    answer.problems[].impact.outages: optional array
+    answer.problems[].impact.outages[]: optional object
+    answer.problems[].impact.outages[].endedMs: optional number
+    answer.problems[].impact.outages[].name: string
+    answer.problems[].impact.outages[].node: optional string
+    answer.problems[].impact.outages[].service: string
+    answer.problems[].impact.outages[].startedMs: number
+    answer.problems[].impact.outlook: string
+    answer.problems[].impact.summary: optional string
     answer.problems[].isExpected: optional boolean
-    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "second-cluster" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].kind: '"access-port" | "certificate" | "closed-ports" | "crash-loop" | "differing-states" | "disk" | "edge" | "engine" | "failed-backup" | "failed-job" | "failing-check" | "failing-disk" | "failing-loop" | "frozen-tasks" | "full-audit" | "left-data" | "lost-node" | "lost-rules" | "missing-replicas" | "mixed-versions" | "network" | "no-evidence" | "notifications" | "quorum" | "reboot" | "rejected-tasks" | "restore-on-loss" | "second-cluster" | "stalled-writes" | "unreachable-site" | "update" | "waiting-logins" | "waiting-tasks" | "waiting-volume"'
+    answer.problems[].lostManagers: optional array
+    answer.problems[].lostManagers[]: optional string
     answer.problems[].needsAction: optional boolean
     answer.problems[].next: object
     answer.problems[].next.alternatives: optional array
     answer.problems[].next.alternatives[]: optional object
     answer.problems[].next.alternatives[].command: string
     answer.problems[].next.alternatives[].loses: optional string
+    answer.problems[].next.alternatives[].runsOn: optional object
+    answer.problems[].next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.problems[].next.alternatives[].runsOn.node: optional object
+    answer.problems[].next.alternatives[].runsOn.node.id: string
+    answer.problems[].next.alternatives[].runsOn.node.name: string
     answer.problems[].next.alternatives[].text: string
     answer.problems[].next.command: optional string
     answer.problems[].next.intro: optional string
+    answer.problems[].next.runsOn: optional object
+    answer.problems[].next.runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.problems[].next.runsOn.node: optional object
+    answer.problems[].next.runsOn.node.id: string
+    answer.problems[].next.runsOn.node.name: string
     answer.problems[].next.text: string
     answer.problems[].nodes: array
     answer.problems[].nodes[]: optional object
     answer.problems[].nodes[].id: string
+    answer.problems[].nodes[].isUnreachable: optional boolean
     answer.problems[].nodes[].name: string
     answer.problems[].nodes[].owner: optional string
     answer.problems[].owner: optional string
     answer.problems[].services: array
     answer.problems[].services[]: optional object
     answer.problems[].services[].id: string
+    answer.problems[].services[].isUnreachable: optional boolean
     answer.problems[].services[].name: string
     answer.problems[].services[].owner: optional string
     answer.problems[].severity: '"critical" | "warning"'
@@ -1839,7 +2014,7 @@ GET /skep/v1/raft/status:
     answer.Members[].NodeID: string
     answer.Members[].RaftID: string
     answer.Members[].Reachable: boolean
-    answer.Members[].Role: string
+    answer.Members[].Role: '"follower" | "leader" | "learner"'
     answer.Members[].Version: optional string
     answer.RaftID: string
     answer.Role: '"candidate" | "follower" | "leader" | "learner" | "stopped"'
@@ -1882,7 +2057,7 @@ GET /skep/v1/receivers:
     answer[]: optional object
     answer[].CreatedAt: string
     answer[].Deploys: boolean
-    answer[].Format: '"discord" | "json" | "ntfy" | "slack"'
+    answer[].Format: '"discord" | "heartbeat" | "json" | "ntfy" | "slack"'
     answer[].LastFailure: optional string
     answer[].LastFailureAt: optional string
     answer[].LastSuccessAt: optional string
@@ -2045,11 +2220,20 @@ GET /skep/v1/stacks:
     answer[].Name: string
     answer[].UpdatedAt: optional string
     answer[].Version: optional number
+GET /skep/v1/stacks/{}/change:
+  takes:
+    role: '"admin" | "deploy" | "read"'
+    query after: optional number
+    query ms: optional number
+  gives:
+    status: "200"
+    answer: object
+    answer.IsChanged: boolean
 GET /skep/v1/stacks/{}/difference:
   takes:
     role: '"admin" | "deploy" | "read"'
-    query to: number
     query from: number
+    query to: number
   gives:
     status: "200"
     answer: array
@@ -2068,8 +2252,8 @@ GET /skep/v1/stacks/{}/difference:
 GET /skep/v1/stacks/{}/difference/whole:
   takes:
     role: '"admin" | "deploy"'
-    query to: number
     query from: number
+    query to: number
   gives:
     status: "200"
     answer: array
@@ -2104,8 +2288,8 @@ GET /skep/v1/stacks/{}/history:
 GET /skep/v1/stacks/{}/rollback:
   takes:
     role: '"admin" | "deploy"'
-    query to: optional number
     query guard: optional "accept" | "refuse"
+    query to: optional number
   gives:
     status: "200"
     answer: object
@@ -2462,12 +2646,19 @@ GET /skep/v1/swarm-info:
     answer.Cluster.Spec.CAConfig.ForceRotate: optional number
     answer.Cluster.Spec.CAConfig.NodeCertExpiry: optional number
     answer.Cluster.Spec.CAConfig.SigningCACert: optional string
+    answer.Cluster.Spec.CAConfig.SigningCAKey: optional string
+    answer.Cluster.Spec.ClientDefaults: optional object
+    answer.Cluster.Spec.ClientDefaults.Careful: optional boolean
     answer.Cluster.Spec.Dispatcher: optional object
     answer.Cluster.Spec.Dispatcher.HeartbeatPeriod: optional number
     answer.Cluster.Spec.EncryptionConfig: optional object
     answer.Cluster.Spec.EncryptionConfig.AutoLockManagers: optional boolean
+    answer.Cluster.Spec.ImageCopies: optional object
+    answer.Cluster.Spec.ImageCopies.Off: optional boolean
     answer.Cluster.Spec.Labels: optional object
     answer.Cluster.Spec.Labels.*: optional string
+    answer.Cluster.Spec.MetricsPort: optional object
+    answer.Cluster.Spec.MetricsPort.Open: optional boolean
     answer.Cluster.Spec.Name: optional string
     answer.Cluster.Spec.NetworkDefaults: optional object
     answer.Cluster.Spec.NetworkDefaults.Encrypted: optional boolean
@@ -2513,7 +2704,7 @@ GET /skep/v1/task-limit:
     answer.Capacity.Manager: string
     answer.Capacity.Tasks: number
     answer.MaxTasks: null | number
-    answer.Source: string
+    answer.Source: '"memory" | "set"'
     answer.Tasks: number
     answer.Warnings: array
     answer.Warnings[]: optional string
@@ -2584,7 +2775,7 @@ GET /skep/v1/ui/tokens:
     answer.Tokens: array
     answer.Tokens[]: optional object
     answer.Tokens[].CreatedAt: string
-    answer.Tokens[].Digest: optional string
+    answer.Tokens[].Digest: string
     answer.Tokens[].ExpiresAt: string
     answer.Tokens[].Grants: optional array
     answer.Tokens[].Grants[]: optional string
@@ -2622,8 +2813,8 @@ GET /skep/v1/uploads:
 GET /skep/v1/usage:
   takes:
     role: '"admin" | "deploy" | "read"'
-    query until: optional string
     query since: optional string
+    query until: optional string
     query task: optional string
     query task, repeated: optional any
   gives:
@@ -2661,8 +2852,8 @@ GET /skep/v1/used-images:
 GET /skep/v1/volume-copies:
   takes:
     role: '"admin" | "deploy" | "read"'
-    query refresh: optional boolean
     query volume: optional string
+    query refresh: optional 0 | 1 | boolean
   gives:
     status: "200"
     answer: object
@@ -2683,6 +2874,7 @@ GET /skep/v1/volume-copies:
     answer.Volumes[].Copies[].PrecedesBackup: optional boolean
     answer.Volumes[].Copies[].Role: '"current" | "incoming" | "old" | "other"'
     answer.Volumes[].Copies[].State: optional "being deleted" | "disputed" | "incomplete" | "not yet set aside"
+    answer.Volumes[].Fault: optional "missing" | "replaced"
     answer.Volumes[].Name: string
 GET /skep/v1/volume-copies/{}/deletion:
   takes:
@@ -2781,11 +2973,18 @@ GET /skep/v1/volumes:
     answer[].Backup.Schedule: string
     answer[].Backup.Stopped: optional string
     answer[].Backup.Warning: optional string
+    answer[].Beside: optional array
+    answer[].Beside[]: optional string
     answer[].Choice: optional object
     answer[].Choice.alternatives: array
     answer[].Choice.alternatives[]: optional object
     answer[].Choice.alternatives[].command: string
     answer[].Choice.alternatives[].loses: optional string
+    answer[].Choice.alternatives[].runsOn: optional object
+    answer[].Choice.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer[].Choice.alternatives[].runsOn.node: optional object
+    answer[].Choice.alternatives[].runsOn.node.id: string
+    answer[].Choice.alternatives[].runsOn.node.name: string
     answer[].Choice.alternatives[].text: string
     answer[].Choice.intro: optional string
     answer[].Copies: optional array
@@ -2802,6 +3001,8 @@ GET /skep/v1/volumes:
     answer[].Copies[].PrecedesBackup: optional boolean
     answer[].Copies[].Role: '"current" | "incoming" | "old" | "other"'
     answer[].Copies[].State: optional "being deleted" | "disputed" | "incomplete" | "not yet set aside"
+    answer[].FailsOver: optional array
+    answer[].FailsOver[]: optional string
     answer[].Homes: optional array
     answer[].Homes[]: optional string
     answer[].Identity: optional string
@@ -2823,6 +3024,13 @@ GET /skep/v1/volumes:
     answer[].OldCopies[].Node: string
     answer[].Services: array
     answer[].Services[]: optional string
+    answer[].Source: optional object
+    answer[].Source.Copy: optional string
+    answer[].Source.Kind: '"backup" | "copy" | "none" | "replicas" | "unknown" | "unneeded"'
+    answer[].Source.Node: optional string
+    answer[].Source.NodeID: optional string
+    answer[].Source.Snapshot: optional string
+    answer[].Source.Time: optional string
     answer[].State: '"disputed" | "missing" | "new" | "no home yet" | "node disconnected" | "node down" | "node drained" | "node paused" | "node ready" | "node removed" | "node unknown" | "not local" | "ready" | "replaced" | string'
     answer[].StaysBecause: optional string
     answer[].Warning: optional string
@@ -2855,16 +3063,16 @@ GET /skep/v1/volumes/backup/folders:
 GET /skep/v1/volumes/extract:
   takes:
     role: '"admin" | "deploy"'
-    query ca: optional string
+    query name: string
+    query id: string
+    query path: string
+    query node: optional string
     query repository: optional string
     query password: optional string
     query credentials: optional string
     query sshKey: optional string
     query knownHosts: optional string
-    query name: string
-    query id: string
-    query path: string
-    query node: optional string
+    query ca: optional string
   gives:
     status: "200"
     answer: bytes
@@ -2893,6 +3101,18 @@ GET /skep/v1/why/{}:
     answer.Kind: '"service" | "task"'
     answer.Limit: optional string
     answer.Name: string
+    answer.Next: optional object
+    answer.Next.alternatives: array
+    answer.Next.alternatives[]: optional object
+    answer.Next.alternatives[].command: string
+    answer.Next.alternatives[].loses: optional string
+    answer.Next.alternatives[].runsOn: optional object
+    answer.Next.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.Next.alternatives[].runsOn.node: optional object
+    answer.Next.alternatives[].runsOn.node.id: string
+    answer.Next.alternatives[].runsOn.node.name: string
+    answer.Next.alternatives[].text: string
+    answer.Next.intro: optional string
     answer.Nodes: optional array
     answer.Nodes[]: optional object
     answer.Nodes[].Failures: optional number
@@ -2904,6 +3124,8 @@ GET /skep/v1/why/{}:
     answer.Nodes[].Spread: optional array
     answer.Nodes[].Spread[]: optional string
     answer.Nodes[].Tasks: number
+    answer.Notices: optional array
+    answer.Notices[]: optional string
     answer.Running: number
     answer.Scale: optional object
     answer.Scale.Decision: string
@@ -2955,11 +3177,18 @@ GET /skep/v1/why/{}:
     answer.Volumes[].Backup.Schedule: string
     answer.Volumes[].Backup.Stopped: optional string
     answer.Volumes[].Backup.Warning: optional string
+    answer.Volumes[].Beside: optional array
+    answer.Volumes[].Beside[]: optional string
     answer.Volumes[].Choice: optional object
     answer.Volumes[].Choice.alternatives: array
     answer.Volumes[].Choice.alternatives[]: optional object
     answer.Volumes[].Choice.alternatives[].command: string
     answer.Volumes[].Choice.alternatives[].loses: optional string
+    answer.Volumes[].Choice.alternatives[].runsOn: optional object
+    answer.Volumes[].Choice.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.Volumes[].Choice.alternatives[].runsOn.node: optional object
+    answer.Volumes[].Choice.alternatives[].runsOn.node.id: string
+    answer.Volumes[].Choice.alternatives[].runsOn.node.name: string
     answer.Volumes[].Choice.alternatives[].text: string
     answer.Volumes[].Choice.intro: optional string
     answer.Volumes[].Copies: optional array
@@ -2976,6 +3205,8 @@ GET /skep/v1/why/{}:
     answer.Volumes[].Copies[].PrecedesBackup: optional boolean
     answer.Volumes[].Copies[].Role: '"current" | "incoming" | "old" | "other"'
     answer.Volumes[].Copies[].State: optional "being deleted" | "disputed" | "incomplete" | "not yet set aside"
+    answer.Volumes[].FailsOver: optional array
+    answer.Volumes[].FailsOver[]: optional string
     answer.Volumes[].Homes: optional array
     answer.Volumes[].Homes[]: optional string
     answer.Volumes[].Identity: optional string
@@ -2997,6 +3228,13 @@ GET /skep/v1/why/{}:
     answer.Volumes[].OldCopies[].Node: string
     answer.Volumes[].Services: array
     answer.Volumes[].Services[]: optional string
+    answer.Volumes[].Source: optional object
+    answer.Volumes[].Source.Copy: optional string
+    answer.Volumes[].Source.Kind: '"backup" | "copy" | "none" | "replicas" | "unknown" | "unneeded"'
+    answer.Volumes[].Source.Node: optional string
+    answer.Volumes[].Source.NodeID: optional string
+    answer.Volumes[].Source.Snapshot: optional string
+    answer.Volumes[].Source.Time: optional string
     answer.Volumes[].State: '"disputed" | "missing" | "new" | "no home yet" | "node disconnected" | "node down" | "node drained" | "node paused" | "node ready" | "node removed" | "node unknown" | "not local" | "ready" | "replaced" | string'
     answer.Volumes[].StaysBecause: optional string
     answer.Volumes[].Warning: optional string
@@ -3008,6 +3246,11 @@ GET /skep/v1/why/{}:
     answer.Waiting[].Choice.alternatives[]: optional object
     answer.Waiting[].Choice.alternatives[].command: string
     answer.Waiting[].Choice.alternatives[].loses: optional string
+    answer.Waiting[].Choice.alternatives[].runsOn: optional object
+    answer.Waiting[].Choice.alternatives[].runsOn.kind: '"cluster" | "manager-root" | "skepd" | "system" | "user-shell"'
+    answer.Waiting[].Choice.alternatives[].runsOn.node: optional object
+    answer.Waiting[].Choice.alternatives[].runsOn.node.id: string
+    answer.Waiting[].Choice.alternatives[].runsOn.node.name: string
     answer.Waiting[].Choice.alternatives[].text: string
     answer.Waiting[].Choice.intro: optional string
     answer.Waiting[].Count: number
@@ -3326,6 +3569,8 @@ POST /skep/v1/backup/run:
     status: "200"
     answer: object
     answer.Run: string
+    answer.Volumes: optional array
+    answer.Volumes[]: optional string
     answer.WasUnderWay: boolean
 POST /skep/v1/backup/schedule:
   takes:
@@ -3341,6 +3586,7 @@ POST /skep/v1/backup/schedule:
     body.Secrets.repository: optional string
     body.Secrets.sshKey: optional string
     body.Secrets.team: optional string
+    body.Stacks: optional boolean
     body.Teams: optional boolean
     body.Timezone: optional string
   gives:
@@ -3366,6 +3612,9 @@ POST /skep/v1/backup/schedule:
     answer.Secrets.repository: optional string
     answer.Secrets.sshKey: optional string
     answer.Secrets.team: optional string
+    answer.ShutOut: optional array
+    answer.ShutOut[]: optional string
+    answer.Stacks: optional boolean
     answer.Stopped: optional string
     answer.Teams: optional boolean
     answer.Warning: optional string
@@ -3445,6 +3694,7 @@ POST /skep/v1/http/addresses:
     role: '"admin"'
     body: object
     body.Address: string
+    body.AskLeader: optional boolean
     body.Interface: optional string
     body.Script: optional boolean
   gives:
@@ -3893,6 +4143,7 @@ POST /skep/v1/receivers:
     body.CA: optional string
     body.Deploys: optional boolean
     body.Format: optional "discord" | "json" | "ntfy" | "slack"
+    body.Heartbeat: optional boolean
     body.Logs: optional boolean
     body.Name: optional string
     body.Severity: optional "critical" | "warning"
@@ -3900,7 +4151,7 @@ POST /skep/v1/receivers:
   gives:
     status: "200"
     answer: object
-    answer.Format: '"discord" | "json" | "ntfy" | "slack"'
+    answer.Format: '"discord" | "heartbeat" | "json" | "ntfy" | "slack"'
     answer.Name: string
     answer.Secret: optional string
 POST /skep/v1/receivers/{}/test:
@@ -4107,23 +4358,32 @@ POST /skep/v1/recovery/volume:
 POST /skep/v1/restart:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
     body: object
     body.Again: optional array
     body.Again[]: optional string
+    body.Before: optional "down" | "restore"
+    body.Check: optional boolean
+    body.Discard: optional boolean
     body.OnlyResume: optional boolean
     body.Services: array
     body.Services[]: optional string
+    body.Strict: optional boolean
     body.Unchecked: optional array
     body.Unchecked[]: optional string
   gives:
     status: "200"
     answer: object
+    answer.Notes: optional array
+    answer.Notes[]: optional string
     answer.Services: array
     answer.Services[]: optional object
     answer.Services[].Action: '"none" | "restart" | "start" | "stop"'
     answer.Services[].ID: string
     answer.Services[].Name: string
     answer.Services[].Stack: optional string
+    answer.Warnings: optional array
+    answer.Warnings[]: optional string
 POST /skep/v1/restore:
   takes:
     role: '"admin"'
@@ -4210,8 +4470,8 @@ POST /skep/v1/runs/{}/start:
 POST /skep/v1/runs/{}/watch:
   takes:
     role: '"admin" | "deploy"'
-    query linger: optional boolean
     query after: optional string
+    query linger: optional boolean
   gives:
     status: "200"
     answer: object
@@ -4243,6 +4503,7 @@ POST /skep/v1/runs/{}/watch:
     answer.SkepReason.network: optional string
     answer.SkepReason.networkName: optional string
     answer.SkepReason.node: optional string
+    answer.SkepReason.noteFile: optional string
     answer.SkepReason.obstacle: optional object
     answer.SkepReason.otherPorts: optional array
     answer.SkepReason.otherPorts[]: optional number
@@ -4258,6 +4519,7 @@ POST /skep/v1/runs/{}/watch:
     answer.SkepReason.swarmService: optional string
     answer.SkepReason.task: optional string
     answer.SkepReason.taskName: optional string
+    answer.SkepReason.unmounted: optional string
     answer.SkepReason.volumes: optional array
     answer.SkepReason.volumes[]: optional string
     answer.SkepReason.writer: optional string
@@ -4284,8 +4546,8 @@ POST /skep/v1/secrets/{}/update:
 POST /skep/v1/services/{}/{}:
   takes:
     role: '"admin" | "deploy"'
-    query warnings: optional 1
     query guard: optional "accept" | "refuse"
+    query warnings: optional 1
     body: optional object
     body.Moves: optional array
     body.Moves[]: optional object
@@ -4305,9 +4567,10 @@ POST /skep/v1/services/{}/{}:
 POST /skep/v1/stacks/{}/deploy:
   takes:
     role: '"admin" | "deploy"'
+    query resolveImage: optional "always" | "never"
     query guard: optional "accept" | "refuse"
-    query resolveImage: optional "always"
     body: object
+    body.AdoptsLater: optional boolean
     body.AnonymousVolumes: optional "keep" | "renew"
     body.Began: optional object
     body.Began.Count: number
@@ -4654,6 +4917,8 @@ POST /skep/v1/stacks/{}/deploy:
     body.Spec.Services[].UpdateConfig.Monitor: optional number
     body.Spec.Services[].UpdateConfig.Order: optional "start-first" | "stop-first"
     body.Spec.Services[].UpdateConfig.Parallelism: optional number
+    body.Unbuilt: optional array
+    body.Unbuilt[]: optional string
   gives:
     status: "200"
     answer: object
@@ -5323,6 +5588,11 @@ POST /skep/v1/stacks/{}/rollback:
     body: optional object
     body.EndSteps: optional boolean
     body.To: optional number
+    body.Undoes: optional object
+    body.Undoes.Began: object
+    body.Undoes.Began.Count: number
+    body.Undoes.Began.Index: number
+    body.Undoes.Version: number
     body.WithSpecs: optional boolean
   gives:
     status: "200"
@@ -5658,9 +5928,10 @@ POST /skep/v1/stacks/{}/rollback:
 POST /skep/v1/stacks/{}/run:
   takes:
     role: '"admin" | "deploy"'
+    query resolveImage: optional "always" | "never"
     query guard: optional "accept" | "refuse"
-    query resolveImage: optional "always"
     body: object
+    body.AdoptsLater: optional boolean
     body.AnonymousVolumes: optional "keep" | "renew"
     body.Began: optional object
     body.Began.Count: number
@@ -6057,6 +6328,8 @@ POST /skep/v1/stacks/{}/run:
     body.Spec.Services[].UpdateConfig.Monitor: optional number
     body.Spec.Services[].UpdateConfig.Order: optional "start-first" | "stop-first"
     body.Spec.Services[].UpdateConfig.Parallelism: optional number
+    body.Unbuilt: optional array
+    body.Unbuilt[]: optional string
   gives:
     status: "200"
     answer: object
@@ -6097,7 +6370,7 @@ POST /skep/v1/stacks/{}/run:
     answer.Repository.Remotes: array
     answer.Repository.Remotes[]: optional string
     answer.Repository.Root: optional string
-    answer.Run: optional object
+    answer.Run: object
     answer.Run.ID: string
     answer.Run.IsProcess: boolean
     answer.Run.Name: string
@@ -6422,43 +6695,61 @@ POST /skep/v1/stacks/{}/volumes:
 POST /skep/v1/start:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
     body: object
     body.Again: optional array
     body.Again[]: optional string
+    body.Before: optional "down" | "restore"
+    body.Check: optional boolean
+    body.Discard: optional boolean
     body.OnlyResume: optional boolean
     body.Services: array
     body.Services[]: optional string
+    body.Strict: optional boolean
     body.Unchecked: optional array
     body.Unchecked[]: optional string
   gives:
     status: "200"
     answer: object
+    answer.Notes: optional array
+    answer.Notes[]: optional string
     answer.Services: array
     answer.Services[]: optional object
     answer.Services[].Action: '"none" | "restart" | "start" | "stop"'
     answer.Services[].ID: string
     answer.Services[].Name: string
     answer.Services[].Stack: optional string
+    answer.Warnings: optional array
+    answer.Warnings[]: optional string
 POST /skep/v1/stop:
   takes:
     role: '"admin" | "deploy"'
+    query guard: optional "accept" | "refuse"
     body: object
     body.Again: optional array
     body.Again[]: optional string
+    body.Before: optional "down" | "restore"
+    body.Check: optional boolean
+    body.Discard: optional boolean
     body.OnlyResume: optional boolean
     body.Services: array
     body.Services[]: optional string
+    body.Strict: optional boolean
     body.Unchecked: optional array
     body.Unchecked[]: optional string
   gives:
     status: "200"
     answer: object
+    answer.Notes: optional array
+    answer.Notes[]: optional string
     answer.Services: array
     answer.Services[]: optional object
     answer.Services[].Action: '"none" | "restart" | "start" | "stop"'
     answer.Services[].ID: string
     answer.Services[].Name: string
     answer.Services[].Stack: optional string
+    answer.Warnings: optional array
+    answer.Warnings[]: optional string
 POST /skep/v1/task-limit:
   takes:
     role: '"admin"'
@@ -6473,7 +6764,7 @@ POST /skep/v1/task-limit:
     answer.Capacity.Manager: string
     answer.Capacity.Tasks: number
     answer.MaxTasks: null | number
-    answer.Source: string
+    answer.Source: '"memory" | "set"'
     answer.Tasks: number
     answer.Warnings: array
     answer.Warnings[]: optional string
@@ -6484,7 +6775,7 @@ POST /skep/v1/ui/tokens:
     body.Digest: string
     body.LifetimeSeconds: number
     body.Name: string
-    body.Role: '"operator" | "read-only"'
+    body.Role: string
   gives:
     status: "201"
     answer: object
@@ -6644,7 +6935,9 @@ POST /skep/v1/volumes/restore:
     body.Volumes[]: optional object
     body.Volumes[].Bytes: optional number
     body.Volumes[].From: optional string
+    body.Volumes[].How: optional "dump" | "live" | "still"
     body.Volumes[].ID: string
+    body.Volumes[].IsOfPresentData: optional boolean
     body.Volumes[].Name: string
     body.Volumes[].Series: optional string
     body.Volumes[].Time: optional string
@@ -6865,7 +7158,7 @@ label skep.api:
     value: '"engine" | "read"'
 label skep.backup:
   takes:
-    value: '"0 3 * * *" | "@daily" | "manual"'
+    value: '"0 3 * * *" | "@daily" | "manual" | "none"'
 label skep.backup.ca:
   takes:
     value: '"backup_ca"'
@@ -6875,6 +7168,9 @@ label skep.backup.command:
 label skep.backup.credentials:
   takes:
     value: '"backup_keys"'
+label skep.backup.dump-only:
+  takes:
+    value: '"off" | "on"'
 label skep.backup.keep:
   takes:
     value: '"14" | "daily=7,weekly=4"'
@@ -6890,6 +7186,9 @@ label skep.backup.pause:
 label skep.backup.repository:
   takes:
     value: '"backup_url"'
+label skep.backup.restore:
+  takes:
+    value: '"15m"'
 label skep.backup.ssh-key:
   takes:
     value: '"backup_ssh_key"'
@@ -7193,6 +7492,21 @@ metric container_network_transmit_bytes_total:
     label container_label_com_docker_swarm_node_id: string
     label container_label_com_docker_stack_namespace: string
     label interface: string
+metric container_oom_events_total:
+  gives:
+    type: '"counter"'
+    label id: string
+    label image: string
+    label name: string
+    label service: string
+    label task: string
+    label node: string
+    label container_label_com_docker_swarm_service_id: string
+    label container_label_com_docker_swarm_service_name: string
+    label container_label_com_docker_swarm_task_id: string
+    label container_label_com_docker_swarm_task_name: string
+    label container_label_com_docker_swarm_node_id: string
+    label container_label_com_docker_stack_namespace: string
 metric container_processes:
   gives:
     type: '"gauge"'
@@ -7310,6 +7624,18 @@ metric skep_event_loop_utilization_ratio:
   gives:
     type: '"gauge"'
     label process: string
+metric skep_evidence_age_seconds:
+  gives:
+    type: '"gauge"'
+    label kind: string
+    label checked_by: string
+    label checked_by_id: string
+metric skep_evidence_ok:
+  gives:
+    type: '"gauge"'
+    label kind: string
+    label checked_by: string
+    label checked_by_id: string
 metric skep_grpc_request_seconds:
   gives:
     type: '"histogram"'
@@ -7385,6 +7711,14 @@ metric skep_node_cpus:
   gives:
     type: '"gauge"'
     label node: string
+metric skep_node_disk_free_bytes:
+  gives:
+    type: '"gauge"'
+    label use: string
+metric skep_node_disk_used_bytes:
+  gives:
+    type: '"gauge"'
+    label use: string
 metric skep_node_memory_bytes:
   gives:
     type: '"gauge"'
@@ -7393,6 +7727,11 @@ metric skep_node_memory_total_bytes:
   gives:
     type: '"gauge"'
     label node: string
+metric skep_node_rebooting:
+  gives:
+    type: '"gauge"'
+    label node_id: string
+    label hostname: string
 metric skep_node_tasks:
   gives:
     type: '"gauge"'
@@ -7406,6 +7745,9 @@ metric skep_node_tasks_running:
   gives:
     type: '"gauge"'
     label node: string
+metric skep_nodes_without_metrics:
+  gives:
+    type: '"gauge"'
 metric skep_notifications_failed_attempts:
   gives:
     type: '"gauge"'
@@ -7421,6 +7763,23 @@ metric skep_notifications_sent_total:
 metric skep_open_plans:
   gives:
     type: '"gauge"'
+metric skep_problem_info:
+  gives:
+    type: '"gauge"'
+    label id: string
+    label kind: string
+    label severity: string
+    label expected: string
+    label summary: string
+    label outlook: string
+metric skep_problem_subject:
+  gives:
+    type: '"gauge"'
+    label id: string
+    label kind: string
+    label service: string
+    label node_id: string
+    label hostname: string
 metric skep_problems:
   gives:
     type: '"gauge"'
@@ -7750,6 +8109,9 @@ service action unpin: {}
 setting autolock:
   takes:
     value: '"off" | "on"'
+setting careful:
+  takes:
+    value: '"off" | "on"'
 setting cert-expiry:
   takes:
     value: string
@@ -7762,12 +8124,18 @@ setting dispatcher-heartbeat:
 setting http-access-log:
   takes:
     value: '"off" | "on"'
+setting image-copies:
+  takes:
+    value: '"off" | "on"'
 setting log-limit:
   takes:
     value: string
 setting max-snapshots:
   takes:
     value: string
+setting metrics-port:
+  takes:
+    value: '"off" | "on"'
 setting network-encryption:
   takes:
     value: '"off" | "on"'
@@ -8103,6 +8471,10 @@ skep backup schedule:
     --timezone: optional string
     --teams: optional switch
     --no-teams: optional switch
+    --stacks: optional switch
+    --no-stacks: optional switch
+    -y: optional switch
+    --yes: optional switch
     -d: optional switch
     --detach: optional switch
     --remove: optional switch
@@ -8227,13 +8599,13 @@ skep down:
     -p: optional string
     --project-name: optional string
     --env-file: optional string
-    -v: optional switch
-    --volumes: optional switch
+    --careful: optional switch
     -y: optional switch
     --yes: optional switch
+    -v: optional switch
+    --volumes: optional switch
     --remove-orphans: optional switch
     --discard-anon-volumes: optional switch
-    --careful: optional switch
     --timeout: optional string
 skep events:
   takes:
@@ -8288,6 +8660,7 @@ skep http address add:
     argument 1: string
     --interface: optional string
     --script: optional switch
+    --ask-leader: optional switch
 skep http address list:
   takes:
     --format: optional string
@@ -8555,6 +8928,7 @@ skep node reboot:
     --all: optional switch
     --upgrade: optional switch
     --if-needed: optional switch
+    --cancel: optional switch
     --machine: optional string
     --unlock-key-file: optional string
     --timeout: optional string
@@ -8568,6 +8942,18 @@ skep node remove:
     more arguments: optional string
     -f: optional switch
     --force: optional switch
+skep node replace:
+  takes:
+    argument 1: string
+    argument 2: string
+    -y: optional switch
+    --yes: optional switch
+    --dry-run: optional switch
+    --abandon-data: optional switch
+    --timeout: optional string
+    --sudo-password-file: optional string
+    --network: optional string
+    --package: optional string
 skep node retire:
   takes:
     argument 1: string
@@ -8585,6 +8971,9 @@ skep node rm:
 skep node update:
   takes:
     argument 1: string
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
     --role: optional string
     --availability: optional string
     --label-add: optional string
@@ -8599,6 +8988,7 @@ skep notify add:
     --severity: optional "critical" | "warning"
     --deploys: optional switch
     --logs: optional switch
+    --heartbeat: optional switch
     --ca: optional string
     --json: optional switch
 skep notify list:
@@ -8710,10 +9100,12 @@ skep restart:
     -p: optional string
     --project-name: optional string
     --env-file: optional string
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
     -d: optional switch
     --detach: optional switch
     --discard-anon-volumes: optional switch
-    --careful: optional switch
     --timeout: optional string
 skep run:
   takes:
@@ -8762,6 +9154,7 @@ skep run:
     --name: optional string
     --pull: optional string
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
     -f: optional string
     --file: optional string
@@ -8778,6 +9171,7 @@ skep scale:
     --quiet: optional switch
     --timeout: optional string
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
     -f: optional string
     --file: optional string
@@ -8955,6 +9349,7 @@ skep service create:
     --quiet: optional switch
     --timeout: optional string
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
     --with-registry-auth: optional none | string
 skep service history:
@@ -9020,6 +9415,9 @@ skep service restart:
     -q: optional switch
     --quiet: optional switch
     --timeout: optional string
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
 skep service rm:
   takes:
     argument 1: string
@@ -9033,6 +9431,7 @@ skep service rollback:
     --quiet: optional switch
     --timeout: optional string
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
     --to: optional string
 skep service scale:
@@ -9045,6 +9444,7 @@ skep service scale:
     --quiet: optional switch
     --timeout: optional string
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
 skep service update:
   takes:
@@ -9154,12 +9554,13 @@ skep service update:
     --quiet: optional switch
     --timeout: optional string
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
     --with-registry-auth: optional none | string
 skep settings: {}
 skep settings get:
   takes:
-    argument 1: '"autolock" | "cert-expiry" | "cluster-name" | "dispatcher-heartbeat" | "http-access-log" | "log-limit" | "max-snapshots" | "network-encryption" | "network-ingress" | "snapshot-interval" | "task-history-limit" | "task-limit" | "volume-policy"'
+    argument 1: '"autolock" | "careful" | "cert-expiry" | "cluster-name" | "dispatcher-heartbeat" | "http-access-log" | "image-copies" | "log-limit" | "max-snapshots" | "metrics-port" | "network-encryption" | "network-ingress" | "snapshot-interval" | "task-history-limit" | "task-limit" | "volume-policy"'
     --format: optional string
     --json: optional switch
 skep settings list:
@@ -9178,6 +9579,9 @@ skep settings set: {}
 skep settings set autolock:
   takes:
     argument 1: '"off" | "on"'
+skep settings set careful:
+  takes:
+    argument 1: '"off" | "on"'
 skep settings set cert-expiry:
   takes:
     argument 1: string
@@ -9190,12 +9594,18 @@ skep settings set dispatcher-heartbeat:
 skep settings set http-access-log:
   takes:
     argument 1: '"off" | "on"'
+skep settings set image-copies:
+  takes:
+    argument 1: '"off" | "on"'
 skep settings set log-limit:
   takes:
     argument 1: string
 skep settings set max-snapshots:
   takes:
     argument 1: string
+skep settings set metrics-port:
+  takes:
+    argument 1: '"off" | "on"'
 skep settings set network-encryption:
   takes:
     argument 1: '"off" | "on"'
@@ -9241,6 +9651,7 @@ skep stack deploy:
     --pull: optional "always" | "missing" | "never" | none
     --resolve-image: optional "always" | "changed" | "never"
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
     --dry-run: optional switch
     --no-cache: optional switch
@@ -9300,6 +9711,7 @@ skep stack rollback:
     --format: optional string
     --json: optional switch
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
     --to: optional string
     -d: optional switch
@@ -9315,16 +9727,20 @@ skep start:
     -p: optional string
     --project-name: optional string
     --env-file: optional string
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
     -d: optional switch
     --detach: optional switch
     --discard-anon-volumes: optional switch
-    --careful: optional switch
     --timeout: optional string
 skep status:
   takes:
     -w: optional switch
     --watch: optional switch
     --json: optional switch
+    -v: optional switch
+    --verbose: optional switch
     --fail-on: optional "critical" | "warning"
     --without: optional string
 skep stop:
@@ -9336,10 +9752,12 @@ skep stop:
     -p: optional string
     --project-name: optional string
     --env-file: optional string
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
     -d: optional switch
     --detach: optional switch
     --discard-anon-volumes: optional switch
-    --careful: optional switch
     --timeout: optional string
 skep task-limit:
   takes:
@@ -9412,6 +9830,7 @@ skep up:
     --pull: optional "always" | "missing" | "never" | none
     --resolve-image: optional "always" | "changed" | "never"
     --careful: optional switch
+    -y: optional switch
     --yes: optional switch
     --dry-run: optional switch
     --no-cache: optional switch
@@ -9423,6 +9842,7 @@ skep up:
     --timeout: optional string
     -d: optional switch
     --detach: optional switch
+    --rollback: optional switch
     -f: optional string
     --file: optional string
     -p: optional string
@@ -9559,13 +9979,13 @@ skep volume restore:
   takes:
     argument 1: optional string
     more arguments: optional string
+    --careful: optional switch
+    -y: optional switch
+    --yes: optional switch
     --stack: optional none | string
     --snapshot: optional string
     --at: optional string
     --from: optional string
-    -y: optional switch
-    --yes: optional switch
-    --careful: optional switch
     --node: optional string
     --home-is-off: optional switch
     --dry-run: optional switch
