@@ -1,6 +1,7 @@
 /** Runs the built `skep` beside a plain engine, as in a CI job with Docker-in-Docker. */
 import { execFile } from "node:child_process";
 import { once } from "node:events";
+import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
@@ -60,6 +61,13 @@ test("a plan in the login's context runs skep, which is not on the PATH", async 
   const skep = await job();
   const { stdout } = await skep("--context skep plan --json -- skep secret ls");
   expect(JSON.parse(stdout)).toMatchObject({ Objects: [] });
+});
+
+test("a plan prefers the skep on the PATH, which may be a wrapper", async () => {
+  const PATH = tempFolder();
+  writeFileSync(`${PATH}/skep`, "#!/bin/sh\necho wrapped >&2\n", { mode: 0o755 });
+  const skep = await job({ PATH });
+  expect((await skep("--context skep plan -- skep secret ls")).stderr).toContain("wrapped");
 });
 
 test("each address of a distant server gets two seconds to accept", async () => {

@@ -1,6 +1,5 @@
 /** Which clients a plan can run, and with which environment. */
 import { basename } from "node:path";
-import { packageFile } from "../../../shared/node/package-file.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 
 /** Of docker and skep, before the subcommand. */
@@ -21,12 +20,6 @@ export function refuseOwnServer([program = "", ...args]: readonly string[]): voi
     }
     if (WITH_VALUE.has(arg)) at++;
   }
-}
-
-/** A bare `skep` means this very program, which need not be on the PATH. */
-export function withOwnSkep(command: readonly string[]): readonly string[] {
-  const [program, ...args] = command;
-  return program === "skep" ? [process.execPath, packageFile("cli/bin/skep.js"), ...args] : command;
 }
 
 const SERVER_VARIABLES = [

@@ -1,12 +1,15 @@
 /** Opens a plan on the manager, lets a client change it, and returns the report. */
+import { existsSync, statSync } from "node:fs";
+import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
+import { packageFile } from "../../../shared/node/package-file.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
-import { environmentFor, refuseOwnServer, withOwnSkep } from "./client-command.ts";
+import { environmentFor, refuseOwnServer } from "./client-command.ts";
 import { openPlanSocket, type PlanSocket } from "./plan-socket-server.ts";
 
 /** Docker's hint that tasks start in the background. */
@@ -38,6 +41,15 @@ export function planOfCommand(
 ): Promise<PlanReport> {
   refuseOwnServer(command);
   return planOf(context, (socket) => runClient(context, command, socket));
+}
+
+/** If the PATH has no `skep`, that word means this very program. */
+function withOwnSkep(command: readonly string[]): readonly string[] {
+  const [program, ...args] = command;
+  const files = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "skep"));
+  const isOnPath = files.some((file) => existsSync(file) && statSync(file).isFile());
+  const isOwn = program === "skep" && !isOnPath;
+  return isOwn ? [process.execPath, packageFile("cli/bin/skep.js"), ...args] : command;
 }
 
 async function runClient(
