@@ -15,8 +15,8 @@ function onTerminal(CI: string) {
   return terminal;
 }
 
-test("a quiet command shows the doubt that it asks about", async () => {
-  const terminal = onTerminal("");
+test.each(["", "0", "false"])("a quiet command shows what it asks about (CI=%s)", async (CI) => {
+  const terminal = onTerminal(CI);
   const shown = [];
   const context = { interactive: true, note() {}, rawNote: (text) => shown.push(text) };
   const asking = guard(context, {}, ["it is unusual"]);

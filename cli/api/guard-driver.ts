@@ -39,8 +39,9 @@ export async function isCareful(context: CliContext, options: GuardOptions): Pro
 
 /** A CI job may have a terminal that nobody watches. `skep plan` sets the other variable. */
 export function mayAsk({ interactive }: CliContext): boolean {
-  const { CI, SKEP_PLAN } = process.env;
-  return interactive && process.stdin.isTTY === true && !CI && SKEP_PLAN === undefined;
+  const { CI = "", SKEP_PLAN } = process.env;
+  const isWatched = ["", "0", "false"].includes(CI.toLowerCase());
+  return interactive && process.stdin.isTTY === true && isWatched && SKEP_PLAN === undefined;
 }
 
 function withWayAhead(refusal: string, { careful }: GuardOptions): string {
