@@ -6,7 +6,7 @@ const FAILS = { Passes: false, Detail: "status 503" };
 test.each([
   ["one", "ready", { Passes: true }, "serving"],
   ["one", "down", { Passes: true }, "unknown (node down)"],
-  ["one", "ready", FAILS, "standby"],
+  ["one", "ready", FAILS, "not serving (status 503), standby"],
   ["one", "ready", { ...FAILS, Unfit: true }, "not serving (status 503), can't take over"],
   ["all", "ready", FAILS, "not serving (status 503)"],
 ])("with serve=%s, a task on a %s node with %j is: %s", async (serve, State, SkepCheck, text) => {
@@ -23,6 +23,9 @@ test.each([
   const call = async (path) => answers[path];
   const api = () => ({ call, find: call });
   const program = programFor({ api, now: () => 0, write: (line) => said.push(line) });
+  await program.parseAsync(["service", "ps", "db"], { from: "user" });
+  const inTable = text.endsWith("standby") ? "standby" : text;
+  expect(said.splice(0).join("")).toContain(`Running, ${inTable}`);
   await program.parseAsync(["service", "ps", "db", "--format", "{{.CurrentState}}"], {
     from: "user",
   });

@@ -32,6 +32,7 @@ interface TaskRowContext {
   readonly services: readonly ApiService[];
   readonly now: number;
   readonly trunc: boolean;
+  readonly isTable: boolean;
   /** For a whole error in the table. */
   readonly advise: (text: string) => string;
 }
@@ -55,7 +56,8 @@ export function addTasks<Named>(
       const now = context.now();
       const isTable = !options.json && !options.quiet && options.format === undefined;
       const advise = (isTable && context.advise) || String;
-      const rows = taskRows(tasks, { nodes, services, now, trunc: options.trunc, advise });
+      const { trunc } = options;
+      const rows = taskRows(tasks, { nodes, services, now, trunc, isTable, advise });
       context.write(renderRows(rows, COLUMNS, tasks, options));
       if (!isTable) return;
       await noteChoices(context, tasks, services);
@@ -137,16 +139,18 @@ export function imageText(image = ""): string {
   return image.replace(/@sha256:.*/, "");
 }
 
-function servingText(task: ApiTask, { nodes, services }: TaskRowContext): string {
+function servingText(task: ApiTask, { nodes, services, isTable }: TaskRowContext): string {
   const check = task.Status.SkepCheck;
   if (check === undefined || task.DesiredState !== "running") return "";
   // The check's result is the last one that the node has reported.
   if (nodes.find(({ ID }) => ID === task.NodeID)?.Status.State === "down")
     return ", unknown (node down)";
+  if (check.Passes) return ", serving";
   const serve = labelOf(services.find(({ ID }) => ID === task.ServiceID)?.Spec ?? {}, SERVE_LABEL);
-  if (serve === "one" && !check.Passes && !check.Unfit) return ", standby";
-  const unfit = check.Unfit ? ", can't take over" : "";
-  return check.Passes ? ", serving" : `, not serving (${check.Detail})${unfit}`;
+  const notServing = `, not serving (${check.Detail})`;
+  if (check.Unfit) return `${notServing}, can't take over`;
+  // Scripts find a standby by the words "not serving".
+  return serve === "one" ? `${isTable ? "" : notServing}, standby` : notServing;
 }
 
 function taskRow(task: ApiTask, name: string, node: string, context: TaskRowContext): OutputRow {

@@ -38,7 +38,8 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
   };
   const states = async (service: string): Promise<string> => {
     const lines = await manager.skepOk("service", "ps", service, "--format", "{{.CurrentState}}");
-    return lines.replace(/^Running [^,\n]*, /gm, "").replaceAll("\n", "; ");
+    const short = lines.replace(/not serving \(.*\), standby/g, "standby");
+    return short.replace(/^Running [^,\n]*, /gm, "").replaceAll("\n", "; ");
   };
   /** Returns who answers six requests by the name, each node's port, and the site. */
   const answers = async (): Promise<string> => {
