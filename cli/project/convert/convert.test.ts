@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { expandSpec } from "../../../shared/domain/specs/expand-spec.ts";
 import { expandTemplate } from "../../../shared/domain/specs/template.ts";
 import { convertProject, convertWeb, running, saying } from "../testing.ts";
+import { untimedServices } from "./lifecycle.ts";
 
 const STACK = { "com.docker.stack.namespace": "shop" };
 const fileWith = (text, isExecutable = false) => ({ data: Buffer.from(text), isExecutable });
@@ -190,6 +191,12 @@ describe("restarts and order", () => {
     const Labels = stored && { "skep.start.timeout": stored };
     const { labels } = convertWeb(service, {}, { ...running({ Labels }), startTimeoutMs });
     expect(labels["skep.start.timeout"]).toBe(expected);
+  });
+
+  test("a service is untimed unless its file gives it a time", () => {
+    const labels = { "skep.start.timeout": "10m" };
+    const project = { name: "shop", services: { a: {}, b: { labels }, c: { deploy: { labels } } } };
+    expect(untimedServices(project)).toEqual(["shop_a"]);
   });
 
   test("a platform chooses nodes", () => {

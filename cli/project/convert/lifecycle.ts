@@ -204,6 +204,13 @@ function startTimeoutOf({ project, name, service, startTimeoutMs, stored }: Serv
   return { [label]: seconds % 60 === 0 ? `${seconds / 60}m` : `${seconds}s` };
 }
 
+/** Names the services to which the file gives no time to start. */
+export function untimedServices(project: Project): readonly string[] {
+  return Object.entries(project.services ?? {})
+    .filter(([, one]) => !(START_TIMEOUT_LABEL.name in { ...one.labels, ...one.deploy?.labels }))
+    .map(([name]) => `${project.name}_${name}`);
+}
+
 function placementOf(scope: ServiceScope): Placement | undefined {
   const {
     constraints = [],

@@ -63,6 +63,7 @@ const DEPLOY = object({
   AnonymousVolumes: choice("keep", "renew"),
   SeenVolumes: map(SEEN),
   GuardedTags: list(string),
+  Untimed: list(string),
 });
 
 export interface Deploy {
@@ -78,6 +79,8 @@ export interface Deploy {
   readonly orphans: ReadonlySet<string>;
   /** Names of services. */
   readonly guardedTags: ReadonlySet<string>;
+  /** Names of services. */
+  readonly untimed: ReadonlySet<string>;
   readonly isCheck: boolean;
   readonly isPart: boolean;
   readonly rerunsJobs: boolean;
@@ -134,6 +137,7 @@ export function parseDeploy(document: unknown): Deploy {
     files: given.Files,
     orphans: new Set(given.Orphans?.map(nameKey)),
     guardedTags: new Set(given.GuardedTags),
+    untimed: new Set(given.Untimed),
     isCheck: Check,
     isPart: given.IsPart === true,
     rerunsJobs: RerunJobs,

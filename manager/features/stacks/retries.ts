@@ -4,6 +4,7 @@
  * other services await are up to ../start-order.
  */
 
+import { isTimeReset, withTimeOf } from "../../../shared/domain/labels/start-timeout.ts";
 import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
@@ -11,7 +12,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
 import { withStatus } from "../../orchestrator/update-status.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import type { WantedService } from "./service-writes.ts";
+import { isUnchanged, type WantedService } from "./service-writes.ts";
 
 /** Returns the service with another run or a resumed update, or undefined if it needs neither. */
 export function retried(
@@ -32,6 +33,20 @@ export function retried(
   // A hold that is stuck ends its pause by itself.
   if (service.hold?.isStuck) return undefined;
   return withStatus(rest, "updating", service.hold?.reason ?? "resumed by a deploy", now);
+}
+
+/**
+ * Leaves a short time to start as it is, unless the service changes anyway or may need more time
+ * now. The reset alone would be a version, which a rollback would undo instead of the last change.
+ */
+export function withoutIdleReset(tx: ReadTx, wanted: WantedService): WantedService {
+  const { spec, stored } = wanted;
+  if (stored === undefined || !isTimeReset(stored.spec, spec)) return wanted;
+  const tasks = tx.by("task", "service", stored.id).filter(isWanted);
+  const isWhole = tasks.length >= (stored.spec.Mode?.Replicated?.Replicas ?? 1);
+  const runs = isWhole && tasks.every(({ status }) => status.state === "running");
+  const kept = { ...wanted, spec: withTimeOf(stored.spec, spec) };
+  return runs && stored.updateStatus?.state !== "paused" && isUnchanged(kept) ? kept : wanted;
 }
 
 /**

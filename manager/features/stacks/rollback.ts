@@ -6,6 +6,7 @@ import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import {
   DEFAULT_START_TIMEOUT_MS,
   START_TIMEOUT_LABEL,
+  withTimeOf,
 } from "../../../shared/domain/labels/start-timeout.ts";
 import type {
   Service,
@@ -220,11 +221,9 @@ function wantedService(write: StackWrite, target: Target, then: StackService): W
 
 /** A deploy's short `--timeout` counts for that deploy alone, and must not stop a rollback's task. */
 function withTimeToStart(then: ServiceSpec, present: ServiceSpec): ServiceSpec {
-  const { name } = START_TIMEOUT_LABEL;
   const [thenMs, presentMs = 0] = [then, present].map((one) => labelOf(one, START_TIMEOUT_LABEL));
   const isShort = thenMs !== undefined && thenMs < Math.min(presentMs, DEFAULT_START_TIMEOUT_MS);
-  if (!isShort) return then;
-  return { ...then, Labels: { ...then.Labels, [name]: present.Labels?.[name] ?? "" } };
+  return isShort ? withTimeOf(present, then) : then;
 }
 
 /**

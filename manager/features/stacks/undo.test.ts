@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { task } from "../../../test/lib/objects.ts";
-import { app, replicas, shopForTest } from "./testing.ts";
+import { app, changesOf, replicas, shopForTest } from "./testing.ts";
 
 async function deployed(...versions: readonly number[]) {
   const shop = await shopForTest();
@@ -81,4 +81,36 @@ test("no rollback brings back a short time to start", async () => {
     "10m",
     ["V=25s"],
   ]);
+});
+
+async function deployedWithShortTime(state: string) {
+  const shop = await shopForTest();
+  const up = (v: number, time: string, Untimed = ["shop_web"]) => {
+    const web = app("web", { Env: [`V=${v}`] }, { Labels: { "skep.start.timeout": time } });
+    return shop.deploy({ Services: [web] }, { Untimed });
+  };
+  for (const v of [1, 2]) await up(v, "2m");
+  const [{ id: nodeId }] = shop.store.view((tx) => [...tx.all("node")]);
+  const own = task("t", shop.service("shop_web").id, { nodeId, state });
+  const desiredState = state === "failed" ? "shutdown" : "running";
+  await shop.store.update((tx) => tx.create("task", { ...own, desiredState }));
+  return { ...shop, up };
+}
+
+test("an unchanged deploy leaves a short time to start, and so the way back", async () => {
+  const { up, rollBack, envOf } = await deployedWithShortTime("running");
+  expect(changesOf(await up(2, "10m"))).toEqual([]);
+  await rollBack();
+  expect(envOf("shop_web")).toEqual(["V=1"]);
+});
+
+test.each([
+  ["changes", "running", 3, ["shop_web"]],
+  ["is still starting", "starting", 2, ["shop_web"]],
+  ["has failed for good", "failed", 2, ["shop_web"]],
+  ["is given the time by its user", "running", 2, []],
+])("a service that %s loses its short time to start", async (_, state, v, untimed) => {
+  const { up, service } = await deployedWithShortTime(state);
+  await up(v, "10m", untimed);
+  expect(service("shop_web").spec.Labels["skep.start.timeout"]).toBe("10m");
 });

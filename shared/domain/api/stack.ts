@@ -72,6 +72,11 @@ export interface StackDeploy {
   readonly AdoptsLater?: boolean;
   /** The names of services for which nobody has asked for a newer image. A moved tag is guarded. */
   readonly GuardedTags?: readonly string[];
+  /**
+   * The names of services for which nobody has asked for a time to start. Such a service keeps a
+   * short time if it runs, and the deploy changes nothing else about it.
+   */
+  readonly Untimed?: readonly string[];
   /** In a plan: the images that a deploy would build first. skepd does not refuse their names. */
   readonly Unbuilt?: readonly string[];
   /** skepd adds this for `AnonymousVolumes`, by the service's name. */

@@ -4919,6 +4919,8 @@ POST /skep/v1/stacks/{}/deploy:
     body.Spec.Services[].UpdateConfig.Parallelism: optional number
     body.Unbuilt: optional array
     body.Unbuilt[]: optional string
+    body.Untimed: optional array
+    body.Untimed[]: optional string
   gives:
     status: "200"
     answer: object
@@ -6330,6 +6332,8 @@ POST /skep/v1/stacks/{}/run:
     body.Spec.Services[].UpdateConfig.Parallelism: optional number
     body.Unbuilt: optional array
     body.Unbuilt[]: optional string
+    body.Untimed: optional array
+    body.Untimed[]: optional string
   gives:
     status: "200"
     answer: object

@@ -18,6 +18,7 @@ import { poll } from "../../../base/poll.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
 import { type Holds, withHolds } from "../../../project/build-driver.ts";
 import { type Conversion, convert } from "../../../project/convert/convert.ts";
+import { untimedServices } from "../../../project/convert/lifecycle.ts";
 import { withImagesOfOwners, withSteps } from "../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
 import { placePaths } from "../../../project/paths/place-paths-driver.ts";
@@ -195,6 +196,7 @@ async function buildAndDeploy(
     ...request,
     RegistryAuth: logins,
     GuardedTags: guardedTags,
+    Untimed: options.timeoutMs === undefined ? untimedServices(project) : [],
     RerunJobs: options.rerunsJobs === true,
     ...(options.endSteps && { EndSteps: true }),
     AnonymousVolumes: options.renewAnonVolumes ? ("renew" as const) : ("keep" as const),
