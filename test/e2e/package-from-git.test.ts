@@ -58,12 +58,12 @@ function install(prefix: string, ...args: readonly string[]): Promise<CommandRes
  */
 function publishSmallPackage(source: string | undefined): Promise<string> {
   const tree = mkdtempSync(join(folder, "small-"));
-  for (const file of ["deploy/package/prepare.mjs", "cli/bin/skep.js"]) {
+  for (const file of ["deploy/package/prepare.mjs", "cli/bin/skep.js", "cli/bin/package.json"]) {
     cpSync(join(ROOT, file), join(tree, file));
   }
   const scripts = {
     prepare: "node deploy/package/prepare.mjs",
-    build: "mkdir -p dist/cli && cp source.js dist/cli/skep.js",
+    build: "mkdir -p dist/cli && cp source.js dist/cli/skep.js && cp cli/bin/package.json dist",
   };
   const identity = { name: "skep", version: "1.0.0" };
   const manifest = { ...identity, type: "module", bin: "cli/bin/skep.js", scripts };
