@@ -6,8 +6,8 @@ const EXIT_LIMIT_S = 3;
 const WATCH = `timeout ${EXIT_LIMIT_S} cat; [ $? != 124 ] || kill -KILL $PPID`;
 
 /**
- * An exit waits for the threads that work on files and names, also for one that hangs. Every exit is
- * watched, because Node.js 26 does not list a `readFile` among its active resources.
+ * An exit waits for the threads that work on files and names, also for one that hangs. Every exit
+ * is watched, because Node.js 26 does not list a `readFile` among its active resources.
  */
 export function boundExit(): void {
   process.once("exit", () => {
