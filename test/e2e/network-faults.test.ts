@@ -1,7 +1,7 @@
 /** Faults of links, firewalls and subnets on three real hosts, as the list of problems shows them. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { EvidenceList } from "../../shared/domain/verdict/evidence.ts";
 import type { Problem, ProblemList } from "../../shared/domain/verdict/problem.ts";
 import { WEB_IMAGE } from "../lib/engine.ts";
@@ -143,6 +143,17 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("faults of net
       await third.runOk("iptables", "-D", "DOCKER-USER", "-p", "tcp", "-j", "DROP");
       await hosts.first.skepOk("service", "restart", "shop_vault");
     }
+    await shows();
+  });
+
+  test("a filter of all forwarded UDP is a problem, and one of DNS is none", SLOW, async () => {
+    const filter = (...words: string[]) => third.runOk("iptables", ...words, "-j", "DROP");
+    onTestFinished(() => filter("-D", "DOCKER-USER", "-p", "udp", "--dport", "53"));
+    await filter("-I", "DOCKER-USER", "-p", "udp", "--dport", "53");
+    await filter("-I", "DOCKER-USER", "-p", "udp");
+    await shows("A firewall drops the packets of tasks on host-3").finally(() =>
+      filter("-D", "DOCKER-USER", "-p", "udp"),
+    );
     await shows();
   });
 

@@ -75,7 +75,7 @@ async function askNameServer(probe: Probe): Promise<boolean> {
 async function ask(probe: Probe): Promise<boolean> {
   const { to, address, from = "" } = probe;
   if (to === "node") return (await knock(address, from, TRIES * TRY_MS)) === "answered";
-  if (to === "task") return (await askTable(address, TRIES * TRY_MS)) !== "unanswered";
+  if (to === "table") return (await askTable(address, TRIES * TRY_MS)) !== "unanswered";
   return askNameServer(probe);
 }
 

@@ -11,6 +11,8 @@ import type { Probe } from "./probe.ts";
 
 const PROGRAM = packageFile("dist/agent/network/doctor/main.js");
 const TRANSPORTS = ["udp", "tcp"] as const;
+/** A firewall may drop only UDP, only TCP, or only DNS. 0.5.0 answers no empty datagram. */
+const PEER_PROBES = [{}, { to: "table" }, { to: "node" }] as const;
 /** Concurrent containers; each takes a process. */
 const WIDTH = 4;
 
@@ -50,24 +52,25 @@ export async function askFrom(
   const probes: readonly Probe[] = [
     { address: gateway, to: "node" },
     ...(name === "" ? [] : TRANSPORTS.map((transport) => ({ address: server, name, transport }))),
-    // A firewall may drop only UDP or only TCP.
-    ...(peer === undefined ? [] : [{ address: peer }, { address: peer, to: "node" } as const]),
-    ...(neighbour === undefined ? [] : [{ address: neighbour, to: "task" } as const]),
+    ...(peer === undefined ? [] : PEER_PROBES.map((way) => ({ address: peer, ...way }))),
+    ...(neighbour === undefined ? [] : [{ address: neighbour, to: "table" } as const]),
   ];
   const hasEnded = (): boolean => namespaceInode(pid) === undefined;
   try {
     const answers = await probe(probes, new NetCommands(enterProcess(pid)), signal);
     if (hasEnded()) return [];
     const lost = answers.filter(({ ms }) => ms === undefined);
-    const reaches = (to: string | undefined): boolean | undefined =>
-      to === undefined ? undefined : !lost.some(({ address }) => address === to);
+    const answered = (address: string, to?: Probe["to"]): boolean =>
+      !lost.some((one) => one.address === address && one.to === to);
+    const reachesByUdp = (address: string): boolean =>
+      answered(address) || answered(address, "table");
     return [
       {
         network,
         name,
         unanswered: lost.flatMap(({ transport }) => transport ?? []),
-        reachesPeer: reaches(peer),
-        reachesNeighbour: reaches(neighbour),
+        reachesPeer: peer === undefined ? undefined : answered(peer, "node") && reachesByUdp(peer),
+        reachesNeighbour: neighbour === undefined ? undefined : answered(neighbour, "table"),
         reachesHost: answers[0]?.ms !== undefined,
       },
     ];

@@ -21,8 +21,8 @@ export function fullBytes(mtu: number, address: string): number {
 /** What doctor/main.ts sends to an address. */
 export interface Probe {
   readonly address: string;
-  /** Who answers: a node's kernel, or a task's. Absent: the name server at port 53. */
-  readonly to?: "node" | "task";
+  /** Who answers: a node's kernel by TCP, or our table by UDP. Absent: the name server. */
+  readonly to?: "node" | "table";
   /** Absent or empty: the kernel chooses. */
   readonly from?: string;
   /** A name that must exist in the cluster. Absent: a message that every server refuses. */

@@ -167,6 +167,8 @@ const TCP_ZONE = cmd`1`;
 
 /** The port of the discard protocol. See probe-driver.ts. */
 export const PROBE_PORT = 9;
+/** A datagram of length 8 is empty. */
+export const ANSWER_DATAGRAM: CommandText = cmd`udp dport ${PROBE_PORT} udp length 8 reject with icmp type prot-unreachable`;
 
 const RENEWAL = renewalChains((family) => {
   const { nft, suffix } = WORDS[family];
@@ -245,8 +247,5 @@ const CHAINS: ReadonlyMap<CommandText, NftChain> = named({
     cmd`filter hook output priority 0`,
     eachFamily(({ nft, suffix }) => cmd`${nft} daddr @all_${suffix} goto refuse`),
   ),
-  // A datagram of length 8 is empty.
-  probed: baseChain(cmd`filter hook input priority -300`, [
-    cmd`udp dport ${PROBE_PORT} udp length 8 reject with icmp type prot-unreachable`,
-  ]),
+  probed: baseChain(cmd`filter hook input priority -300`, [ANSWER_DATAGRAM]),
 });

@@ -11,6 +11,7 @@ import {
   STALE_PRIORITY,
   ZONE_RENEWED,
 } from "../connections/plan-renewal.ts";
+import { ANSWER_DATAGRAM } from "../container/plan-virtual.ts";
 import { ANSWER_PROBES, REFUSE_LOST } from "../lost/plan-lost.ts";
 import { MARK_FORWARDED, MARK_MASK, MARK_MASQUERADED, MARK_RETURN } from "../names.ts";
 import { eachFamily, FAMILIES, type Family, familyOf, WORDS } from "../nft/families.ts";
@@ -88,6 +89,7 @@ function filterHooks(
       DROP_QUERIES,
       ...strangers,
       ANSWER_PROBES,
+      cmd`iifname "skb*" ${ANSWER_DATAGRAM}`,
     ]),
     forward: baseChain(cmd`filter hook forward priority 0`, forwarding(overlays)),
   });
