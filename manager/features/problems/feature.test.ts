@@ -1,3 +1,4 @@
+import { setMaxListeners } from "node:events";
 import { expect, onTestFinished, test } from "vitest";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
 import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
@@ -13,6 +14,7 @@ test("the leader keeps a node's last reports without a session, and forgets them
   const cluster = await ProblemCluster.withManagers();
   const { store, clock, views } = cluster;
   const [life, topics, keeper] = [new AbortController(), new HandTopics(), cluster.manager("a")];
+  setMaxListeners(0, life.signal);
   onTestFinished(() => life.abort());
   views.publish(PROBLEMS_VIEW, keeper, life.signal);
   const ports = { store, clock, views, topics: topics.leader, logger: silentLogger };
