@@ -152,15 +152,28 @@ function rules(command: () => Promise<string>): void {
     expect(each).toEqual([3, 3, 3]);
   });
 
-  test("only a container that has the table answers the host's probe", async () => {
+  /** Returns what the host's probes give. `calls` is code. */
+  const probed = (calls: string): Promise<string> => {
     const driver = new URL(
       "../../../agent/network/kernel/container/probe-driver.ts",
       import.meta.url,
     );
-    const script = `const { probeTable } = await import("${driver}");
-      console.log(await probeTable("10.0.1.${ASKER}"), await probeTable("10.0.1.11"));`;
+    const script = `const { askTable, probeTable } = await import("${driver}");
+      console.log(${calls});`;
     const node = ["--import=tsx", "--input-type=module", "-e", script];
-    expect(await first.station.runOk(process.execPath, ...node)).toBe("true false");
+    return first.station.runOk(process.execPath, ...node);
+  };
+
+  test("only a container that has the table answers the host's probe", async () => {
+    const calls = `await probeTable("10.0.1.${ASKER}"), await probeTable("10.0.1.11")`;
+    expect(await probed(calls)).toBe("true false");
+  });
+
+  test("the host's probe outlasts a lost datagram", async () => {
+    const rule = "udp dport 9 numgen inc mod 2 == 0 drop";
+    await whileRule(nft, asker, "input priority -400", rule, async () => {
+      expect(await probed(`await askTable("10.0.1.${ASKER}", 10000)`)).toBe("answered");
+    });
   });
 
   test("a connection to a lost task is reset at its next packet, and no other", async () => {

@@ -8,6 +8,8 @@ import { PROBE_PORT } from "./plan-virtual.ts";
 
 /** The kernel answers at once, unless it has to ask for a hardware address first. */
 const ANSWER_MS = 250;
+/** One lost datagram is no fault. */
+const REPEAT_MS = 500;
 
 /** "forbidden": the sender's own firewall has refused the datagram. */
 export type TableAnswer = "answered" | "unanswered" | "forbidden";
@@ -21,17 +23,23 @@ export function askTable(address: string, timeoutMs: number): Promise<TableAnswe
   return new Promise((resolve) => {
     const socket = createSocket("udp4");
     let isOpen = true;
+    let repeat: NodeJS.Timeout | undefined;
     const finish = (error?: NodeJS.ErrnoException): void => {
       if (isOpen) socket.close();
       isOpen = false;
       clearTimeout(timer);
+      clearInterval(repeat);
       if (error?.code === "EPERM") resolve("forbidden");
       else resolve(error?.code === "ENOPROTOOPT" ? "answered" : "unanswered");
     };
     const timer = setTimeout(finish, timeoutMs);
+    const send = (): void => socket.send("", (error) => error && finish(error));
     socket.on("error", finish);
     // Only a connected socket hears of ICMP errors.
-    socket.once("connect", () => socket.send("", (error) => error && finish(error)));
+    socket.once("connect", () => {
+      repeat = setInterval(send, REPEAT_MS);
+      send();
+    });
     socket.connect(PROBE_PORT, address);
   });
 }
