@@ -105,14 +105,15 @@ test.each<[string, ApiService, MarkedTask[], object]>([
 });
 
 /** Waits at managers whose rollback has ended before the first poll. */
-function waitAfterRollback(wait: object, present?: object): Promise<void> {
+function waitAfterRollback(wait: object, present?: object, then = "new secrets or configs") {
   const UpdateStatus = { State: "rollback_completed", StartedAt: "2026-01-02T00:00:00Z" };
   const Cause = "failed update, rollback to version 1";
   const running = [task("running"), task("running")];
   const call = async (path: string, options?: { query: { filters: string } }) => {
     if (path === "/nodes") return [node];
     if (path === "/skep/v1/problems") return { problems: [] };
-    if (path.endsWith("/history")) return [{ Cause, CreatedAt: UpdateStatus.StartedAt }];
+    if (path.endsWith("/history"))
+      return [{ Cause: then }, { Cause, CreatedAt: UpdateStatus.StartedAt }];
     if (path !== "/tasks") return service(present ?? { UpdateStatus });
     const failed = options?.query.filters.includes("up-to-date")
       ? []
@@ -143,19 +144,31 @@ test.each([
   await expect(waitAfterRollback(wait)).resolves.toBeUndefined();
 });
 
-test("a rollback counts although a secret's new data have replaced its status", async () => {
-  const using = (SecretID) => ({
-    TaskTemplate: { ContainerSpec: { Secrets: [{ SecretID, SecretName: "key" }] } },
-  });
+const using = (SecretID) => ({
+  TaskTemplate: { ContainerSpec: { Secrets: [{ SecretID, SecretName: "key" }] } },
+});
+
+// A rollback passes over a spec whose update did not finish, so that one may have had any secret.
+test.each([
+  ["older data", using("v1")],
+  ["the same data", using("v2")],
+  ["no secret", {}],
+])("a rollback counts although a secret's rollout has replaced its status: %s", async (_, Spec) => {
   // The rollback began on January 2.
   const waitBetween = (from, to) =>
     waitAfterRollback(
-      { before: { Spec: using("v1"), UpdatedAt: `2026-01-${from}Z` } },
+      { before: { Spec, UpdatedAt: `2026-01-${from}Z` } },
       { Spec: using("v2"), UpdatedAt: `2026-01-${to}Z` },
     );
   await expect(waitBetween("01T00:00", "03T00:00")).rejects.toThrow(/rolled back.*No such image/);
   await expect(waitBetween("02T00:00", "03T00:00")).resolves.toBeUndefined();
   await expect(waitBetween("01T00:00", "01T00:01")).resolves.toBeUndefined();
+});
+
+test("an earlier rollback with the time of a clock that was ahead is no failure", async () => {
+  const before = { Spec: using("v1"), UpdatedAt: "2026-01-01T00:00Z" };
+  const present = { Spec: using("v1"), UpdatedAt: "2026-01-03T00:00Z" };
+  await expect(waitAfterRollback({ before }, present, "update")).resolves.toBeUndefined();
 });
 
 const GONE = {

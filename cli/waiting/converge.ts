@@ -9,6 +9,7 @@ import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { isJob, nodesAmong, serviceFacts } from "../api/api-verdict.ts";
 import { CliError, EXIT } from "../base/exit.ts";
+import { withoutRoute } from "../connection/api-client.ts";
 import type { CliContext } from "../context/context.ts";
 import { adviceLines } from "./problem-text.ts";
 import { countArrived, type MarkedTask, type Obstacle, obstacleOf, rolloutOf } from "./rollout.ts";
@@ -81,17 +82,19 @@ function isUndone({ UpdateStatus: status }: ApiService, { before, goesBack }: Wa
 
 /** New data of a secret or a config drop a rollback's status, maybe before a poll has seen it. */
 async function wasUndone(context: CliContext, service: ApiService, wait: Wait): Promise<boolean> {
-  const { Spec = {}, UpdatedAt = "" } = wait.before ?? {};
-  const hasNewData = filesOf(service.Spec).some(({ kind, name, id }) =>
-    filesOf(Spec).some((old) => old.kind === kind && old.name === name && old.id !== id),
-  );
-  if (wait.goesBack || !hasNewData) return false;
-  const history = await context.api().call(`/skep/v1/services/${service.ID}/history`);
+  const since = wait.before?.UpdatedAt;
+  if (wait.goesBack || since === undefined || filesOf(service.Spec).length === 0) return false;
+  const asked = context.api().call(`/skep/v1/services/${service.ID}/history`);
+  const history = (await asked.catch(withoutRoute)) ?? [];
+  // The newest version is first.
+  const origins = history.map(({ Cause }) => revisionOriginIn(Cause));
+  const lastRollout = origins.findIndex((one) => one === "new-files" || one === "undeployed");
+  if (lastRollout < 0) return false;
   // A time after the service's last change is from a clock that was ahead.
   return history
-    .filter(({ Cause }) => revisionOriginIn(Cause) === "automatic-rollback")
+    .filter((_, at) => at > lastRollout && origins[at] === "automatic-rollback")
     .map(({ CreatedAt }) => Date.parse(CreatedAt))
-    .some((at) => at > Date.parse(UpdatedAt) && at <= Date.parse(service.UpdatedAt ?? ""));
+    .some((at) => at > Date.parse(since) && at <= Date.parse(service.UpdatedAt ?? ""));
 }
 
 /** For a rollback whose own message was not seen: it may end between two polls. */

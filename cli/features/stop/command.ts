@@ -47,7 +47,7 @@ export function registerStop(program: Command, context: CliContext): void {
         if (verb === "stop" && waits)
           return stopAndWait(context, { services, request, guards: options, timeoutMs });
         const changed = await changeServices(context, verb, request, options);
-        if (waits) await awaitStarted(context, changed, timeoutMs, named.length === 0);
+        if (waits) await awaitStarted(context, changed, timeoutMs, named.length === 0, services);
       });
   }
 }

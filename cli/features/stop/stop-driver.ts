@@ -177,18 +177,22 @@ function mayRun(task: ApiTask): boolean {
 /**
  * Waits as a deploy does, also for the services that the request has not changed.
  * @param isWhole the services are whole stacks
+ * @param earlier the services as they were before the request
  */
 export async function awaitStarted(
   context: CliContext,
   services: readonly ChangedService[],
   timeoutMs: number,
   isWhole: boolean,
+  earlier: readonly ApiService[],
 ): Promise<void> {
   for (const [stack, own] of groupBy(services, ({ Stack }) => Stack)) {
     if (stack === undefined) {
-      const wait = { quiet: false, timeoutMs, goesBack: false };
-      for (const { ID, Action } of own)
-        await waitUntilConverged(context, ID, { ...wait, goesBack: Action !== "restart" });
+      for (const { ID, Action } of own) {
+        const before = earlier.find((one) => one.ID === ID) ?? {};
+        const wait = { quiet: false, timeoutMs, before, goesBack: Action !== "restart" };
+        await waitUntilConverged(context, ID, wait);
+      }
       continue;
     }
     // A start gives no new spec, so a rollback before it is not its failure.
@@ -246,5 +250,6 @@ export async function whileStopped(
   if (running.length === 0) return;
   // A migration that had failed must not write the data that `work` has left.
   const started = await changeServices(context, "start", { Services, OnlyResume: true });
-  await awaitStarted(context, started, DEFAULT_TIMEOUT_MS, running.length === services.length);
+  const isWhole = running.length === services.length;
+  await awaitStarted(context, started, DEFAULT_TIMEOUT_MS, isWhole, services);
 }

@@ -39,6 +39,7 @@ test.each([
   ["rollback to version 3", "manual-rollback"],
   ["rollback of the stack shop to its version 2", "manual-rollback"],
   ["failed update, rollback to version 3", "automatic-rollback"],
+  ["new secrets or configs", "new-files"],
   ["new secrets or configs of an unfinished deploy", "undeployed"],
   ["deploy of the stack shop", undefined],
   [undefined, undefined],

@@ -46,6 +46,7 @@ export function awaitsMigrationIn(waitsFor: string | undefined): boolean {
 export type RevisionOrigin =
   | "manual-rollback"
   | "automatic-rollback"
+  | "new-files"
   /** The service has taken a deploy's new secrets or configs, without that deploy's settings. */
   | "undeployed";
 
@@ -53,6 +54,7 @@ export type RevisionOrigin =
 export function revisionOriginIn(cause = ""): RevisionOrigin | undefined {
   if (cause.startsWith("failed update, ")) return "automatic-rollback";
   if (cause.startsWith("rollback")) return "manual-rollback";
+  if (cause === "new secrets or configs") return "new-files";
   return cause === "new secrets or configs of an unfinished deploy" ? "undeployed" : undefined;
 }
 
