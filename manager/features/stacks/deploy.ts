@@ -35,7 +35,7 @@ import { laterCommands, noteCommand, refuseOvertaken, refuseStaleRead, spares } 
 import { deployerOf, noteOrigin } from "./origin.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
-import { acceptRollbacks, retried, withoutIdleReset } from "./retries.ts";
+import { acceptRollbacks, retried, withShortTimeKept } from "./retries.ts";
 import {
   attemptsOf,
   awaitSteps,
@@ -87,7 +87,7 @@ function apply(write: StackWrite, deploy: Deploy): StackResult {
   );
   const wanted = given
     .map((one) => ({ ...one, spec: withBorrowedVolumes(one.spec, specs) }))
-    .map((one) => (deploy.untimed.has(nameOf(one)) ? withoutIdleReset(tx, one) : one));
+    .map((one) => (deploy.untimed.has(nameOf(one)) ? withShortTimeKept(tx, one) : one));
   const followers = membersOf(tx, "service", stack)
     .filter(isUnlisted)
     .flatMap((service) => follower(write, service, files));

@@ -9,6 +9,7 @@ import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { placeOf } from "../../orchestrator/hold.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
 import { withStatus } from "../../orchestrator/update-status.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -39,14 +40,24 @@ export function retried(
  * Leaves a short time to start as it is, unless the service changes anyway or may need more time
  * now. The reset alone would be a version, which a rollback would undo instead of the last change.
  */
-export function withoutIdleReset(tx: ReadTx, wanted: WantedService): WantedService {
+export function withShortTimeKept(tx: ReadTx, wanted: WantedService): WantedService {
   const { spec, stored } = wanted;
   if (stored === undefined || !isTimeReset(stored.spec, spec)) return wanted;
-  const tasks = tx.by("task", "service", stored.id).filter(isWanted);
-  const isWhole = tasks.length >= (stored.spec.Mode?.Replicated?.Replicas ?? 1);
-  const runs = isWhole && tasks.every(({ status }) => status.state === "running");
   const kept = { ...wanted, spec: withTimeOf(stored.spec, spec) };
-  return runs && stored.updateStatus?.state !== "paused" && isUnchanged(kept) ? kept : wanted;
+  return hasStarted(tx, stored) && isUnchanged(kept) ? kept : wanted;
+}
+
+/** True if each replica runs or has completed, and no update has tasks left to start. */
+function hasStarted(tx: ReadTx, { id, spec, updateStatus }: Service): boolean {
+  if (updateStatus?.state === "updating" || updateStatus?.state === "paused") return false;
+  const byAge = tx
+    .by("task", "service", id)
+    .toSorted((a, b) => a.meta.createdMs - b.meta.createdMs);
+  const newest = [...new Map(byAge.map((task) => [placeOf(task), task])).values()];
+  const completed = newest.filter(({ status }) => status.state === "complete");
+  const others = byAge.filter((task) => isWanted(task) && !completed.includes(task));
+  const isWhole = completed.length + others.length >= (spec.Mode?.Replicated?.Replicas ?? 1);
+  return isWhole && others.every(({ status }) => status.state === "running");
 }
 
 /**

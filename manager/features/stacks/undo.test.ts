@@ -92,17 +92,25 @@ async function deployedWithShortTime(state: string) {
   for (const v of [1, 2]) await up(v, "2m");
   const [{ id: nodeId }] = shop.store.view((tx) => [...tx.all("node")]);
   const own = task("t", shop.service("shop_web").id, { nodeId, state });
-  const desiredState = state === "failed" ? "shutdown" : "running";
+  const desiredState = ["failed", "complete"].includes(state) ? "shutdown" : "running";
   await shop.store.update((tx) => tx.create("task", { ...own, desiredState }));
-  return { ...shop, up };
+  const setUpdate = (state) =>
+    shop.store.update((tx) =>
+      tx.update("service", { ...shop.service("shop_web"), updateStatus: { state, startedMs: 1 } }),
+    );
+  await setUpdate("completed");
+  return { ...shop, up, setUpdate, own };
 }
 
-test("an unchanged deploy leaves a short time to start, and so the way back", async () => {
-  const { up, rollBack, envOf } = await deployedWithShortTime("running");
-  expect(changesOf(await up(2, "10m"))).toEqual([]);
-  await rollBack();
-  expect(envOf("shop_web")).toEqual(["V=1"]);
-});
+test.each(["running", "complete"])(
+  "an unchanged deploy leaves a %s service's short time, and so the way back",
+  async (state) => {
+    const { up, rollBack, envOf } = await deployedWithShortTime(state);
+    expect(changesOf(await up(2, "10m"))).toEqual([]);
+    await rollBack();
+    expect(envOf("shop_web")).toEqual(["V=1"]);
+  },
+);
 
 test.each([
   ["changes", "running", 3, ["shop_web"]],
@@ -112,5 +120,20 @@ test.each([
 ])("a service that %s loses its short time to start", async (_, state, v, untimed) => {
   const { up, service } = await deployedWithShortTime(state);
   await up(v, "10m", untimed);
+  expect(service("shop_web").spec.Labels["skep.start.timeout"]).toBe("10m");
+});
+
+test("a service whose update has yet to replace its running tasks loses its short time", async () => {
+  const { up, service, setUpdate } = await deployedWithShortTime("running");
+  await setUpdate("updating");
+  await up(2, "10m");
+  expect(service("shop_web").spec.Labels["skep.start.timeout"]).toBe("10m");
+});
+
+test("a service that has completed, and failed since, loses its short time", async () => {
+  const { up, service, store, own } = await deployedWithShortTime("complete");
+  const later = task("u", own.serviceId, { nodeId: own.nodeId, slot: own.slot, state: "failed" });
+  await store.update((tx) => tx.create("task", { ...later, desiredState: "shutdown" }));
+  await up(2, "10m");
   expect(service("shop_web").spec.Labels["skep.start.timeout"]).toBe("10m");
 });
