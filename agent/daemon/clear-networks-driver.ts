@@ -2,11 +2,11 @@
  * Removes the cluster's networks from a machine whose agents ended without leaving their cluster.
  */
 
+import { findCommand } from "../../shared/node/programs/find.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { endNameServers } from "../name-server/process-driver.ts";
-import { findCommand } from "../network/installed-driver.ts";
 import { enterProcess, NetCommands } from "../network/kernel/commands/commands-driver.ts";
 import { HostPlane } from "../network/kernel/host/host-plane-driver.ts";
 import { Ownership } from "../network/kernel/host/owner-driver.ts";

@@ -2,7 +2,7 @@
  * Marks the tests that run later than `npm test`. The marks are vitest's tags. `npm run verify` runs
  * the tests that need more than Node, and `npm run release-check` the long ones.
  */
-import { findCommand } from "../../agent/network/installed-driver.ts";
+import { findCommand } from "../../shared/node/programs/find.ts";
 
 /** Each tag, with the reason that `npm test` gives for leaving a test out. */
 export const LATER_TAGS = {

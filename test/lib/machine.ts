@@ -1,7 +1,7 @@
 /** Commands that tests need. Tests that lack one are skipped, or fail under CI=true. */
 import { spawnSync } from "node:child_process";
 import { existsSync } from "node:fs";
-import { findCommand } from "../../agent/network/installed-driver.ts";
+import { findCommand } from "../../shared/node/programs/find.ts";
 
 export { findCommand };
 

@@ -1,7 +1,7 @@
 /** Reads the host's firewall for the edge, and counts the visitors' handshakes in it. */
 import { HTTP_PORT, HTTPS_PORT } from "../../../shared/features/sites/route.ts";
+import { findCommand } from "../../../shared/node/programs/find.ts";
 import type { KernelAccess } from "../../network/choose-network-driver.ts";
-import { findCommand } from "../../network/installed-driver.ts";
 import { cmd } from "../../network/kernel/commands/command-text.ts";
 import { enterProcess, NetCommands } from "../../network/kernel/commands/commands-driver.ts";
 import { removeTable } from "../../network/kernel/nft/nft-table.ts";

@@ -1,7 +1,7 @@
 /** Finds out whether this machine has WireGuard: the kernel's, or else wireguard-go. */
 import { closeSync, openSync } from "node:fs";
+import { findCommand } from "../../../shared/node/programs/find.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { findCommand } from "../installed-driver.ts";
 import type { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { TunnelKind } from "./plan-tunnel.ts";
 

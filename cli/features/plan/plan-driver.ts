@@ -1,10 +1,9 @@
 /** Opens a plan on the manager, lets a client change it, and returns the report. */
-import { existsSync, statSync } from "node:fs";
-import { delimiter, join } from "node:path";
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
+import { findCommand, pathFolders } from "../../../shared/node/programs/find.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
@@ -46,9 +45,7 @@ export function planOfCommand(
 /** If the PATH has no `skep`, that word means this very program. */
 function withOwnSkep(command: readonly string[]): readonly string[] {
   const [program, ...args] = command;
-  const files = (process.env["PATH"] ?? "").split(delimiter).map((folder) => join(folder, "skep"));
-  const isOnPath = files.some((file) => existsSync(file) && statSync(file).isFile());
-  const isOwn = program === "skep" && !isOnPath;
+  const isOwn = program === "skep" && findCommand(program, pathFolders()) === undefined;
   return isOwn ? [process.execPath, packageFile("cli/bin/skep.js"), ...args] : command;
 }
 

@@ -8,6 +8,7 @@ import { chmod, mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { readFileIfAny } from "../../../../shared/node/atomic-file.ts";
+import { findCommand } from "../../../../shared/node/programs/find.ts";
 import { outputOf, ProgramError } from "../../../../shared/node/programs/run.ts";
 import {
   distinguishedName,
@@ -18,7 +19,6 @@ import {
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
 import { DAY_MS } from "../../../../shared/util/time-units.ts";
-import { findCommand } from "../../../network/installed-driver.ts";
 import { ensureMemory, isMemory } from "../../../runtime/files-driver.ts";
 import { isAnyPortTaken } from "../../../sockets/listening-driver.ts";
 import { type EndStep, endProcesses } from "../../../supervisor/leftovers-driver.ts";

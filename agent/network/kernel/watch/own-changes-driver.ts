@@ -5,8 +5,8 @@
  */
 import { rmSync, symlinkSync } from "node:fs";
 import { basename, join } from "node:path";
+import { findCommand } from "../../../../shared/node/programs/find.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import { findCommand } from "../../installed-driver.ts";
 import type { NetCommandsOptions } from "../commands/commands-driver.ts";
 
 /** The kernel keeps 15 characters of a process's name, and `sk-` takes three. */
