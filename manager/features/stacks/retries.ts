@@ -44,12 +44,13 @@ export function withShortTimeKept(tx: ReadTx, wanted: WantedService): WantedServ
   const { spec, stored } = wanted;
   if (stored === undefined || !isTimeReset(stored.spec, spec)) return wanted;
   const kept = { ...wanted, spec: withTimeOf(stored.spec, spec) };
-  return hasStarted(tx, stored) && isUnchanged(kept) ? kept : wanted;
+  return isUnchanged(kept) && !mayNeedTime(tx, stored) ? kept : wanted;
 }
 
-/** True if each replica runs or has completed, and no update has tasks left to start. */
-function hasStarted(tx: ReadTx, { id, spec, updateStatus }: Service): boolean {
-  if (updateStatus?.state === "updating" || updateStatus?.state === "paused") return false;
+function mayNeedTime(tx: ReadTx, { id, spec, updateStatus }: Service): boolean {
+  // A new spec would end the update's watch over its tasks, and so its automatic rollback.
+  if (updateStatus?.state === "updating") return false;
+  if (updateStatus?.state === "paused") return true;
   const byAge = tx
     .by("task", "service", id)
     .toSorted((a, b) => a.meta.createdMs - b.meta.createdMs);
@@ -57,7 +58,7 @@ function hasStarted(tx: ReadTx, { id, spec, updateStatus }: Service): boolean {
   const completed = newest.filter(({ status }) => status.state === "complete");
   const others = byAge.filter((task) => isWanted(task) && !completed.includes(task));
   const isWhole = completed.length + others.length >= (spec.Mode?.Replicated?.Replicas ?? 1);
-  return isWhole && others.every(({ status }) => status.state === "running");
+  return !isWhole || others.some(({ status }) => status.state !== "running");
 }
 
 /**

@@ -123,11 +123,11 @@ test.each([
   expect(service("shop_web").spec.Labels["skep.start.timeout"]).toBe("10m");
 });
 
-test("a service whose update has yet to replace its running tasks loses its short time", async () => {
-  const { up, service, setUpdate } = await deployedWithShortTime("running");
+test("an unchanged deploy does not disturb an update that has a short time", async () => {
+  const { up, service, setUpdate } = await deployedWithShortTime("starting");
   await setUpdate("updating");
-  await up(2, "10m");
-  expect(service("shop_web").spec.Labels["skep.start.timeout"]).toBe("10m");
+  expect(changesOf(await up(2, "10m"))).toEqual([]);
+  expect(service("shop_web").updateStatus.state).toBe("updating");
 });
 
 test("a service that has completed, and failed since, loses its short time", async () => {
