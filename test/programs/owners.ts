@@ -175,7 +175,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   "volume-moves": {
     onHosts: '"volume", "move"',
     scenarios: ["volume-moves", "data-model"],
-    tests: [...e2e("volume-moves"), ...sim("volume-moves"), ...conformance("volumes/transfer")],
+    tests: [
+      ...e2e("volume-moves"),
+      ...sim("volume-moves"),
+      ...conformance("volumes/transfer", "volumes/trusted"),
+    ],
   },
   volumes: {
     onHosts: "the task waits for a home that reboots",

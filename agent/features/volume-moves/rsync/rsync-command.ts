@@ -81,17 +81,20 @@ export const OUTDATE_COMMAND: readonly string[] = [
 ];
 
 /**
- * Compares the volume with itself, and changes nothing. With `--fake-super` one side looks for the
- * `trusted.*` attributes under other names, so each file that has one differs.
+ * Compares the volume with itself, and changes nothing. With `--fake-super` the receiver looks for
+ * the `trusted.*` attributes under other names, so each file that has one differs. The sender is
+ * started like a remote one: a local copy would need `--remote-option`, with which rsync 3.2.7
+ * garbles its destination.
  */
 export const FIND_TRUSTED_COMMAND: readonly string[] = [
   ...["rsync", "--dry-run", "--recursive", "--size-only", "--xattrs", "--out-format=%i %n"],
-  ...["--remote-option=--fake-super", "--filter=+x trusted.**", "--filter=-x **", "./", "./"],
+  ...["--links", "--specials", "--fake-super", "--filter=+x trusted.**", "--filter=-x **"],
+  ...[`--rsh=sh -c 'exec "$@"'`, "source:./", "./"],
 ];
 
 /** Returns the path in a line of FIND_TRUSTED_COMMAND, if that file has such an attribute. */
 export function parseTrusted(line: string): string | undefined {
-  return /^\.[fd]\S{8}x (.+)$/.exec(line)?.[1];
+  return /^[.>c][fdLS]\S{8}x (.+)$/.exec(line)?.[1];
 }
 
 const ABSENT = /No such file or directory|Not a directory|Too many levels of symbolic links/;
