@@ -25,6 +25,9 @@ describe.each([BOOKWORM, TRIXIE, FORKY])("the rsync of $suite", needing("root"),
     expect(lines()).toEqual([]);
     shell(folder, "mkdir layer; touch plain marked; setfattr -n user.a -v 1 plain");
     shell(folder, "ln -s plain link; ln -s absent dangling; mkfifo pipe");
+    // On XFS, these are empty ACLs.
+    shell(folder, "setfattr -n trusted.SGI_ACL_FILE -v 0x00000000 plain marked");
+    shell(folder, "setfattr -n trusted.SGI_ACL_DEFAULT -v 0x00000000 . layer");
     expect(found()).toEqual([]);
     shell(folder, "setfattr -h -n trusted.overlay.opaque -v y layer link marked pipe");
     expect(found()).toEqual(["link", "marked", "pipe", "layer/"]);

@@ -88,7 +88,9 @@ export const OUTDATE_COMMAND: readonly string[] = [
  */
 export const FIND_TRUSTED_COMMAND: readonly string[] = [
   ...["rsync", "--dry-run", "--recursive", "--size-only", "--xattrs", "--out-format=%i %n"],
-  ...["--links", "--specials", "--fake-super", "--filter=+x trusted.**", "--filter=-x **"],
+  ...["--links", "--specials", "--fake-super"],
+  // XFS lists each ACL under such a name too, and a move copies ACLs.
+  ...["--filter=-x trusted.SGI_ACL_*", "--filter=+x trusted.**", "--filter=-x **"],
   ...[`--rsh=sh -c 'exec "$@"'`, "source:./", "./"],
 ];
 
