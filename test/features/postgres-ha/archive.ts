@@ -181,7 +181,10 @@ const deadRepository: Step = async (db) => {
       await eventually("the queue has its limit", SETTLE_MS, async () => {
         const files = await inside(member, "ls", "/data/postgres/pg_wal/archive_status");
         const queue = files.match(/\S+\.ready/g) ?? [];
-        assert.ok(queue.length <= QUEUE_SEGMENTS + 1, `these wait: ${queue.join(" ")}`);
+        // A standby's checkpoint marks the last file of each ended timeline. PostgreSQL offers
+        // those only after the files that it has listed already, which takes minutes here.
+        const ended = new Set(queue.map((name) => name.slice(0, 8))).size - 1;
+        assert.ok(queue.length - ended <= QUEUE_SEGMENTS + 1, `these wait: ${queue.join(" ")}`);
         return true;
       });
     }
