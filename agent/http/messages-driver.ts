@@ -3,8 +3,10 @@
 import type { IncomingMessage, ServerOptions, ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import type { Empty } from "../../shared/contract/media.ts";
+import { COMMANDS_HEADER, listCommands } from "../../shared/domain/api/listed-commands.ts";
 import { parseJson } from "../../shared/util/document.ts";
 import { ClusterError, type Refusal } from "../../shared/util/errors.ts";
+import type { WithSentences } from "../../shared/util/sentence.ts";
 
 export const HTTP_LIMITS: ServerOptions = {
   headersTimeout: 30_000,
@@ -88,13 +90,14 @@ export interface ResponseFor<Answer> extends ServerResponse {
 
 export function sendJson<Answer>(
   response: ResponseFor<Answer>,
-  value: NoInfer<Answer>,
+  value: NoInfer<WithSentences<Answer>>,
   status = 200,
 ): void {
   const text = `${JSON.stringify(value)}\n`;
   response.writeHead(status, {
     "Content-Type": "application/json",
     "Content-Length": Buffer.byteLength(text),
+    [COMMANDS_HEADER]: listCommands(value),
   });
   response.end(text);
 }
@@ -125,6 +128,7 @@ export async function sendRefusal(
   response.writeHead(status, {
     "Content-Type": "application/json",
     "Content-Length": Buffer.byteLength(text),
+    [COMMANDS_HEADER]: listCommands(message),
     Connection: "close",
   });
   response.write(text);

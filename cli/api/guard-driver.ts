@@ -2,9 +2,11 @@
  * Guards a command that works but is probably a mistake: a terminal asks first, a script gets a
  * warning, and `--careful` or the cluster's setting `careful` refuses before any change.
  */
+
 import { type Command, Option } from "commander";
 import { GUARD_LEVEL, type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
 import { SELF_PATH } from "../../shared/features/access/api.ts";
+import { advising, type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
 import { confirm } from "../context/confirm-driver.ts";
 import { type CliContext, warn } from "../context/context.ts";
@@ -44,27 +46,28 @@ export function mayAsk({ interactive }: CliContext): boolean {
   return interactive && process.stdin.isTTY === true && isWatched && SKEP_PLAN === undefined;
 }
 
-function withWayAhead(refusal: string, { careful }: GuardOptions): string {
+function withWayAhead(refusal: Sentence, { careful }: GuardOptions): Sentence {
   const how = careful
     ? "To go ahead, run the command with --yes instead of --careful."
     : "The cluster's setting careful is on. To go ahead, add --yes.";
-  return `${refusal}\n${how}`;
+  return advising`${refusal}\n${how}`;
 }
 
 /** For the doubts that the CLI has found itself. */
 export async function guard(
   context: CliContext,
   options: GuardOptions,
-  doubts: readonly string[],
+  doubts: readonly Sentence[],
   question = "Go on?",
 ): Promise<void> {
   if (doubts.length === 0) return;
   if (await isCareful(context, options))
-    throw new CliError(EXIT.failed, withWayAhead(guardRefusal(doubts).message, options));
+    throw new CliError(EXIT.failed, withWayAhead(guardRefusal(doubts).sentence, options));
   const asks = !options.yes && mayAsk(context);
   // `--quiet` drops notes, and would leave the person before a question that nobody can see.
-  const shown = asks ? { ...context, note: context.rawNote } : context;
-  for (const doubt of doubts) warn(shown, context.advise?.(doubt) ?? doubt);
+  const { advise = sentenceText, rawNote } = context;
+  const shown = asks ? { ...context, note: (text: Sentence) => rawNote(advise(text)) } : context;
+  for (const doubt of doubts) warn(shown, doubt);
   if (asks) await confirm(shown, question);
 }
 
@@ -86,8 +89,8 @@ export async function guarded<Answer>(
     return await send({ guard: "refuse" });
   } catch (error) {
     if (!(error instanceof RefusalError) || error.reason?.kind !== "guarded") throw error;
-    const { exitCode, message, reason } = error;
-    if (refuses) throw new RefusalError(exitCode, withWayAhead(message, options), reason);
+    const { exitCode, sentence, reason } = error;
+    if (refuses) throw new RefusalError(exitCode, withWayAhead(sentence, options), reason);
     if (error.reason.doubts.length === 0) throw error;
     await guard(context, {}, error.reason.doubts);
   }

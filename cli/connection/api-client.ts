@@ -16,6 +16,7 @@ import type {
 import type { Bytes, Empty } from "../../shared/contract/media.ts";
 import { USER_NAME } from "../../shared/domain/api/api-caller.ts";
 import { USER_HEADER } from "../../shared/domain/api/docker-api.ts";
+import { COMMANDS_HEADER } from "../../shared/domain/api/listed-commands.ts";
 import { isTooOld } from "../../shared/domain/live-peers.ts";
 import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
@@ -30,6 +31,7 @@ import { cached } from "../../shared/util/cached.ts";
 import { isBecause, parseReason } from "../../shared/util/error-reason.ts";
 import type { Refusal } from "../../shared/util/errors.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
+import { reworded } from "../../shared/util/sentence.ts";
 import { CliError, EXIT, type ExitCode, RefusalError, UnreachableError } from "../base/exit.ts";
 import { connectThrough, type Tunnel, tunnelOverSsh } from "./ssh-tunnel.ts";
 
@@ -146,6 +148,8 @@ interface Listeners {
   readonly beforeChange?: () => void;
   /** Is called once if the skepd is older than the previous release. */
   readonly onTooOld?: (version: string) => void;
+  /** Gets each answer's document or message, and the list of its commands if it came with one. */
+  readonly onAnswer?: (document: unknown, commands?: unknown) => void;
 }
 
 /** A skepd that is too old has no such route. The object that the request names may well exist. */
@@ -253,7 +257,10 @@ export class ApiClient {
   async #call<Answer>(path: string, options: CallOptions = {}): Promise<Answer> {
     const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
     const text = await readText(response);
-    return isJson(response) && text !== "" ? JSON.parse(text) : (text as Answer);
+    if (!isJson(response) || text === "") return text as Answer;
+    const document = JSON.parse(text);
+    this.#listeners.onAnswer?.(document, response.headers[COMMANDS_HEADER]);
+    return document;
   }
 
   async #open(path: string, options: CallOptions, timeoutMs: number): Promise<IncomingMessage> {
@@ -272,6 +279,7 @@ export class ApiClient {
     const version = await this.#tooOld;
     if (!isRefusal(answer)) return answer;
     const error = errorOf(await readRefusal(answer));
+    this.#listeners.onAnswer?.(error.message, answer.headers[COMMANDS_HEADER]);
     if (version === undefined || !isBecause(error, "no-route")) throw error;
     const message = `${this.target.name} runs Skep ${version}, which is too old for this command`;
     throw new MissingRouteError(EXIT.failed, message);
@@ -323,10 +331,13 @@ function isJson(response: IncomingMessage): boolean {
 
 export function errorOf(refusal: Refusal): RefusalError {
   // Only the items of a list begin a line: the message may quote a name with a line break in it.
-  const lines = withoutRpcPrefix(refusal.message)
-    .trimEnd()
-    .split(/\n(?=- | {2})/);
-  const text = lines.map(escapedLine).join("\n");
+  const text = reworded(refusal.message, (message) =>
+    withoutRpcPrefix(message)
+      .trimEnd()
+      .split(/\n(?=- | {2})/)
+      .map(escapedLine)
+      .join("\n"),
+  );
   return new RefusalError(exitCodeOf(refusal), text, parseReason(refusal.reason, escapedLine));
 }
 

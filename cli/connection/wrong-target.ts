@@ -19,7 +19,7 @@ const BEYOND_A_PLAN = [
 ];
 
 /** True if the line begins with the words of one of these commands. */
-export function isOneOf(line: string, commands: readonly string[]): boolean {
+function isOneOf(line: string, commands: readonly string[]): boolean {
   const words = line.split(/[^\w-]/);
   return commands.some((one) => one.split(" ").every((word, at) => word === words[at]));
 }

@@ -1,18 +1,40 @@
 /** Leads an advised command to the machine that its author has named. Only the reader knows the way. */
+
 import type { Address } from "../../shared/domain/advice.ts";
 import type { Subject } from "../../shared/domain/verdict/problem.ts";
+import type { AdvisedCommand } from "../../shared/util/command-line.ts";
 import { shellWord } from "../../shared/util/plain-text.ts";
 import { chooseEndpoint, type GlobalOptions, hostText, isRemote } from "../connection/endpoint.ts";
 import { knownLogins } from "../connection/known-clusters.ts";
 
 /** skep has these too, and needs neither a docker CLI nor the context's own manager. */
-export const LIKE_SKEP: RegExp =
+const LIKE_SKEP =
   /docker (?:(?=(?:node|service|secret) (?:create|update|rm|inspect))|swarm (?=join-token|unlock-key))/;
 /** Finds the program of each command in a line, and passes over what `shellWord` has quoted. */
 const PROGRAM = new RegExp(
   `'[^']*'|\\\\'|(?<=^| && )(?:(skep |${LIKE_SKEP.source})|(docker ))`,
   "g",
 );
+
+/** A task's output has a bar before it, and a line that begins with ssh or cd has its place already. */
+const PLACED_LINE = /^ *(?:\||ssh|cd) .*/;
+
+/** Addresses these commands where the text has them word for word, and changes nothing else. */
+export function addressed(
+  text: string,
+  commands: Iterable<AdvisedCommand>,
+  address: Address,
+): string {
+  const own = [...commands].filter(({ command }) => text.includes(command));
+  if (own.length === 0) return text;
+  const longestFirst = own.toSorted((a, b) => b.command.length - a.command.length);
+  const lines = longestFirst.map(({ command }) => command.replace(/[^\w ]/g, "\\$&")).join("|");
+  const pattern = new RegExp(`${PLACED_LINE.source}|(?<![\\w'-])(?:${lines})(?![\\w-])`, "gm");
+  return text.replace(pattern, (found) => {
+    const advised = own.find(({ command }) => command === found);
+    return advised === undefined ? found : address(found, advised.runsOn);
+  });
+}
 
 /** Returns undefined for a script at a local socket, unless a plain `skep` may go to another machine. */
 export function addressFrom(

@@ -2,9 +2,12 @@
 
 import { type Command, CommanderError } from "commander";
 import type { Address } from "../../shared/domain/advice.ts";
+import { commandsIn } from "../../shared/domain/api/listed-commands.ts";
 import { tooOldText } from "../../shared/domain/live-peers.ts";
 import { waitForFarServers } from "../../shared/node/far-servers.ts";
+import type { AdvisedCommand } from "../../shared/util/command-line.ts";
 import { escapedLine, plainText } from "../../shared/util/plain-text.ts";
+import { type Sentence, sentenceCommands, sentenceText } from "../../shared/util/sentence.ts";
 import { outliveReaders } from "../base/closed-output-driver.ts";
 import { paint, paintTable, paintWarning } from "../base/colour.ts";
 import { asCliError, EXIT, isBrokenOff, RefusalError, WouldChange } from "../base/exit.ts";
@@ -24,8 +27,7 @@ import type { CliContext } from "../context/context.ts";
 import { warn } from "../context/context.ts";
 import { withStrayVariable } from "../context/default-context.ts";
 import { explainRefusal } from "../errors/explain-driver.ts";
-import { addressFrom } from "./advice-target.ts";
-import { withNamedCommands } from "./named-commands.ts";
+import { addressed, addressFrom } from "./advice-target.ts";
 import { wordsOf } from "./root-command.ts";
 
 /**
@@ -66,15 +68,21 @@ function contextFor(
     fromHere = addressFrom(flags, env, process.stderr.isTTY);
   };
   const address: Address = (command, runsOn) => fromHere?.(command, runsOn) ?? command;
-  const advise = (text: string): string =>
-    withNamedCommands(text, address, name().startsWith("migrate"));
+  // An answer's texts stay as they came, because a script may ask for them.
+  const received = new Map<string, AdvisedCommand>();
+  const onAnswer = (document: unknown, list: unknown): void => {
+    if (fromHere === undefined) return;
+    for (const one of commandsIn(document, list)) received.set(one.command, one);
+  };
+  const advise = (text: Sentence): string =>
+    addressed(sentenceText(text), [...sentenceCommands(text), ...received.values()], address);
   const nameCluster = (): void => {
     if (unnamed === undefined) return;
     const reached = choiceText({ ...unnamed, endpoint: { host: api().target.name } });
     process.stderr.write(`${escapedLine(`Cluster: ${reached}`)}\n`);
     unnamed = undefined;
   };
-  const note = (text: string): void => {
+  const note = (text: Sentence): void => {
     const plain = plainText(advise(text));
     process.stderr.write(hasColours(process.stderr) ? paintWarning(plain) : plain);
   };
@@ -85,11 +93,11 @@ function contextFor(
     const { host } = endpoint;
     const target = targetFrom(host, tlsFrom(endpoint));
     const staysPut = isForOneMachine(name(), running().processedArgs, running().opts());
-    const how = { host, signal, staysPut, note: (line: string) => warn({ note }, line) };
+    const how = { host, signal, staysPut, note: (line: Sentence) => warn({ note }, line) };
     const isKnown = context !== undefined && (target.tunnel !== undefined || isLogin(target));
     const failover = isKnown ? new Failover(target, { ...how, name: context }) : undefined;
     const onTooOld = (version: string): void => warn({ note }, tooOldText(endpoint.host, version));
-    client = new ApiClient(target, { beforeChange: nameCluster, onTooOld }, failover);
+    client = new ApiClient(target, { beforeChange: nameCluster, onTooOld, onAnswer }, failover);
     if (isRemote(endpoint)) unnamed = chosen;
     adviseFor(options());
     return client;
@@ -173,8 +181,10 @@ export async function runProgram(
     if (known === undefined) throw error;
     const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
     const message =
-      known instanceof RefusalError ? await explainRefusal(context, known, running) : known.message;
-    const advised = context.advise?.(message) ?? message;
+      known instanceof RefusalError
+        ? await explainRefusal(context, known, running)
+        : known.sentence;
+    const advised = context.advise?.(message) ?? sentenceText(message);
     const text = asText(withStrayVariable(advised, known, context.chosen()));
     if (text !== "") process.stderr.write(`${name} ${text}\n`);
     if (interrupt.signal.aborted) return EXIT.interrupted;

@@ -1,8 +1,11 @@
 /** Has the leader run a cluster action (action.ts) for a route. */
+
 import type { Warned } from "../../shared/contract/common.ts";
+import { withCommands } from "../../shared/domain/api/listed-commands.ts";
 import { parseJson } from "../../shared/util/document.ts";
+import type { WithSentences } from "../../shared/util/sentence.ts";
 import type { GatewayPorts } from "./ports.ts";
-import type { ClusterActionRequest } from "./requests.ts";
+import { type ClusterActionRequest, type ClusterActionResult, warningsIn } from "./requests.ts";
 import { type Handler, idOf, type JsonAnswer, json, write } from "./route.ts";
 
 /** For an action that answers with a document, whose type it declares: `AnsweringAction<Answer>`. */
@@ -14,18 +17,23 @@ export async function askLeader<Answer>(
   return parseJson((await write(control.actOnCluster(request, signal))).answerJson) as Answer;
 }
 
+/** Unlike `askLeader`'s, this document keeps the commands that its texts advise. */
+export function answerIn<Answer>(result: ClusterActionResult): WithSentences<Answer> {
+  return withCommands(parseJson(result.answerJson) as Answer, result.commands);
+}
+
 /** Gives the action the path's `id` and the body, and answers with its document. */
 export function asking<Answer>(action: string): Handler<JsonAnswer<Answer>, never> {
-  return async (request, ports) => {
+  return async (request, { control }) => {
     const asked = { action, subject: idOf(request), argumentsJson: request.body };
-    return json(await askLeader(ports, asked, request.signal));
+    return json(answerIn<Answer>(await write(control.actOnCluster(asked, request.signal))));
   };
 }
 
 /** Gives the action the body, and answers with its warnings. */
 export function acting(action: string): Handler<JsonAnswer<Warned>, never> {
   return async ({ body, signal }, { control }) => {
-    const { warnings } = await write(control.actOnCluster({ action, argumentsJson: body }, signal));
-    return json({ Warnings: warnings });
+    const result = await write(control.actOnCluster({ action, argumentsJson: body }, signal));
+    return json({ Warnings: warningsIn(result) });
   };
 }

@@ -12,6 +12,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { DutyOptions } from "../store/duty.ts";
 import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
@@ -41,7 +42,7 @@ export interface ManagerFeature {
   /** Runs for every request that gives a service a spec, also for an earlier one of its specs. */
   readonly check?: ServiceCheck;
   /** Returns warnings for a service whose spec a stack's deploy leaves as it is, but not its secrets. */
-  readonly checkUnchanged?: (tx: ReadTx, service: Service) => readonly string[];
+  readonly checkUnchanged?: (tx: ReadTx, service: Service) => readonly Sentence[];
   /**
    * Gets the service that a client's create or update is about to store, and returns the service
    * to store. It throws a ClusterError to refuse the request.
@@ -126,7 +127,7 @@ export type ServiceCheck = (
   stored: Service | undefined,
   now: Instant,
   views: ViewReader,
-) => readonly string[];
+) => readonly Sentence[];
 
 /** The client waits for the warnings, so the check must take a few seconds at most. */
 export type WrittenCheck = (
@@ -134,12 +135,12 @@ export type WrittenCheck = (
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
   signal: AbortSignal,
-) => Promise<readonly string[]>;
+) => Promise<readonly Sentence[]>;
 
 export interface Overruled {
   readonly spec: ServiceSpec;
   /** These say what the client has asked for in vain. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Sentence[];
 }
 
 export interface ClientWrite {

@@ -9,6 +9,7 @@ import type { RouteFacts } from "../../shared/domain/routes/route-facts.ts";
 import type { QueryReader } from "../../shared/node/docker-query.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Instant } from "../../shared/util/clock.ts";
+import type { WithSentences } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { GatewayPorts } from "./ports.ts";
 import { asRpcError } from "./refusal.ts";
@@ -32,7 +33,7 @@ export interface ApiRequest<Parameter extends string = never> {
 export interface JsonAnswer<Value, Status extends number = 200> {
   readonly kind: "json";
   readonly status: Status;
-  readonly value: Value;
+  readonly value: Value | WithSentences<Value>;
 }
 
 /** The text of a JSON array that may be long. Each part is rendered when it is read. */
@@ -108,9 +109,9 @@ type OtherPath = `/${
 export type Route = SkepRoute | Declaration<"GET" | "POST" | "PUT" | "DELETE", OtherPath, Handler>;
 
 /** The value's type comes from the handler's, so that a field outside the contract is an error. */
-export function json<Value>(value: NoInfer<Value>): JsonAnswer<Value>;
+export function json<Value>(value: NoInfer<Value | WithSentences<Value>>): JsonAnswer<Value>;
 export function json<Value, Status extends number>(
-  value: NoInfer<Value>,
+  value: NoInfer<Value | WithSentences<Value>>,
   status: Status,
 ): JsonAnswer<Value, Status>;
 export function json(value: unknown, status = 200): JsonAnswer<unknown, number> {

@@ -8,6 +8,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
 import {
   completeSpec,
   type ManagerFeature,
@@ -47,7 +48,7 @@ export function createService(
   given: ServiceSpec,
   { registryAuth: auth, client = "" }: CreateRequest,
   context: WriteContext,
-): readonly string[] {
+): readonly Sentence[] {
   const { now, features, views } = context;
   checkNameIsFree(tx, given.Name ?? "");
   const spec = resolveNetworks(tx, completeSpec(features, given, undefined));
@@ -65,7 +66,7 @@ export function updateService(
   request: UpdateRequest,
   spec: ServiceSpec,
   context: WriteContext,
-): readonly string[] {
+): readonly Sentence[] {
   const { now, features, views } = context;
   const service = find(tx, "service", request.id as ServiceId);
   const auth = authOf(service, request);

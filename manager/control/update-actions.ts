@@ -8,6 +8,7 @@ import { withPresentRules } from "../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
 import type { ActionContext } from "../api/action.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";
@@ -58,7 +59,7 @@ export function abortUpdate(
   tx: WriteTx,
   service: Service,
   context: ActionContext,
-): readonly string[] {
+): readonly Sentence[] {
   const { now, client, features, views } = context;
   const state = stateOf(service);
   const isUnderWay = state === "updating" || state === "paused";
@@ -86,7 +87,7 @@ export function returnToVersion(
   service: Service,
   context: ActionContext,
   { To: version }: { readonly To?: number },
-): readonly string[] {
+): readonly Sentence[] {
   const known = historyOf(service).flatMap(
     (one) => tx.get("specRevision", specRevisionId(service.id, one)) ?? [],
   );
@@ -105,7 +106,7 @@ function returnTo(
   service: Service,
   context: ActionContext,
   to: SpecRevision,
-): readonly string[] {
+): readonly Sentence[] {
   const { now, client, features, views } = context;
   const spec = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
   const warnings = checkService(tx, spec, service, features, now, views);

@@ -6751,6 +6751,8 @@ export namespace skep {
 
             warnings: string[];
 
+            commands: string;
+
             static encode(message: skep.v1.CreateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CreateResponse & skep.v1.CreateResponse.$Shape;
@@ -6763,6 +6765,8 @@ export namespace skep {
                 id?: (string|null);
 
                 warnings?: (string[]|null);
+
+                commands?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -6861,6 +6865,8 @@ export namespace skep {
 
             warnings: string[];
 
+            commands: string;
+
             static encode(message: skep.v1.UpdateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateResponse & skep.v1.UpdateResponse.$Shape;
@@ -6871,6 +6877,8 @@ export namespace skep {
             interface $Properties {
 
                 warnings?: (string[]|null);
+
+                commands?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7221,6 +7229,8 @@ export namespace skep {
 
             warnings: string[];
 
+            commands: string;
+
             static encode(message: skep.v1.ServiceActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceActionResponse & skep.v1.ServiceActionResponse.$Shape;
@@ -7231,6 +7241,8 @@ export namespace skep {
             interface $Properties {
 
                 warnings?: (string[]|null);
+
+                commands?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7299,6 +7311,8 @@ export namespace skep {
 
             answerJson: Uint8Array;
 
+            commands: string;
+
             static encode(message: skep.v1.ClusterActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionResponse & skep.v1.ClusterActionResponse.$Shape;
@@ -7311,6 +7325,8 @@ export namespace skep {
                 warnings?: (string[]|null);
 
                 answerJson?: (Uint8Array|null);
+
+                commands?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -20264,6 +20264,8 @@ export const skep = $root.skep = (() => {
 
             CreateResponse.prototype.warnings = $util.emptyArray;
 
+            CreateResponse.prototype.commands = "";
+
             CreateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -20276,6 +20278,8 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
+                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.commands);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20324,6 +20328,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commands = value;
+                            else
+                                delete message.commands;
                             continue;
                         }
                     }
@@ -20609,6 +20622,8 @@ export const skep = $root.skep = (() => {
 
             UpdateResponse.prototype.warnings = $util.emptyArray;
 
+            UpdateResponse.prototype.commands = "";
+
             UpdateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -20619,6 +20634,8 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
+                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.commands);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20632,7 +20649,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -20658,6 +20675,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commands = value;
+                            else
+                                delete message.commands;
                             continue;
                         }
                     }
@@ -21673,6 +21699,8 @@ export const skep = $root.skep = (() => {
 
             ServiceActionResponse.prototype.warnings = $util.emptyArray;
 
+            ServiceActionResponse.prototype.commands = "";
+
             ServiceActionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -21683,6 +21711,8 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
+                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.commands);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21696,7 +21726,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message;
+                let end, message, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -21722,6 +21752,15 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commands = value;
+                            else
+                                delete message.commands;
                             continue;
                         }
                     }
@@ -21905,6 +21944,8 @@ export const skep = $root.skep = (() => {
 
             ClusterActionResponse.prototype.answerJson = $util.newBuffer([]);
 
+            ClusterActionResponse.prototype.commands = "";
+
             ClusterActionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -21917,6 +21958,8 @@ export const skep = $root.skep = (() => {
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
                 if (message.answerJson != null && $Object.hasOwnProperty.call(message, "answerJson") && message.answerJson.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.answerJson);
+                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.commands);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21965,6 +22008,15 @@ export const skep = $root.skep = (() => {
                                 message.answerJson = value;
                             else
                                 delete message.answerJson;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.commands = value;
+                            else
+                                delete message.commands;
                             continue;
                         }
                     }

@@ -1,36 +1,16 @@
 /** What a person can do about a trouble. The terminal, the page and notifications show it as a choice. */
-import type { CommandLine } from "../util/command-line.ts";
+import type {
+  AdvisedCommand,
+  CommandLine,
+  CommandTarget,
+  NamedNode,
+} from "../util/command-line.ts";
 
 export interface Advice {
   /** Whole sentences that come before the choice. */
   readonly intro?: string;
   /** The best one is first. A person takes one of them, not all. */
   readonly alternatives: readonly Alternative[];
-}
-
-interface NamedNode {
-  readonly id: string;
-  readonly name: string;
-}
-
-/**
- * Where a command must run.
- *
- * - `cluster`: on any client of the cluster.
- * - `manager-root`: on a client that reaches a manager as root, and not with a login.
- * - `skepd`: on a client of the node's own skepd.
- * - `system`: in root's shell on the node, where `docker` is a client of the node's engine.
- * - `user-shell`: in the user's own shell on the node, whose variables the command needs.
- */
-export type CommandTarget =
-  | { readonly kind: "cluster" }
-  | { readonly kind: "manager-root" }
-  | { readonly kind: "skepd" | "system" | "user-shell"; readonly node: NamedNode | undefined };
-
-export interface AdvisedCommand {
-  readonly command: CommandLine;
-  /** An author may leave it out for the cluster. A problem's commands have it since 0.6.0. */
-  readonly runsOn?: CommandTarget;
 }
 
 /** Returns the command line as the reader can paste it. Without a target, it is for the cluster. */

@@ -2,12 +2,14 @@
 
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
+import { COMMANDS_HEADER, listCommands } from "../domain/api/listed-commands.ts";
 import type { Refusal } from "../util/errors.ts";
 
 export function refuseUpgrade(socket: Duplex, { status, message, reason }: Refusal): void {
   const body = `${JSON.stringify({ message, reason })}\n`;
   socket.end(
     `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\nContent-Type: application/json\r\n` +
+      `${COMMANDS_HEADER}: ${listCommands(message)}\r\n` +
       `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
   );
 }

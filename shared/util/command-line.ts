@@ -5,6 +5,31 @@ import { shellWord } from "./plain-text.ts";
 /** Whole, and ready to paste into a POSIX shell. Only this module makes one. */
 export type CommandLine = Branded<string, "CommandLine">;
 
+export interface NamedNode {
+  readonly id: string;
+  readonly name: string;
+}
+
+/**
+ * Where a command must run.
+ *
+ * - `cluster`: on any client of the cluster.
+ * - `manager-root`: on a client that reaches a manager as root, and not with a login.
+ * - `skepd`: on a client of the node's own skepd.
+ * - `system`: in root's shell on the node, where `docker` is a client of the node's engine.
+ * - `user-shell`: in the user's own shell on the node, whose variables the command needs.
+ */
+export type CommandTarget =
+  | { readonly kind: "cluster" }
+  | { readonly kind: "manager-root" }
+  | { readonly kind: "skepd" | "system" | "user-shell"; readonly node: NamedNode | undefined };
+
+export interface AdvisedCommand {
+  readonly command: CommandLine;
+  /** An author may leave it out for the cluster. A problem's commands have it since 0.6.0. */
+  readonly runsOn?: CommandTarget;
+}
+
 type Value = string | number | boolean | readonly string[];
 
 const LAST_FLAG = /^(.*?)( --[\w-]+)? ?$/s;

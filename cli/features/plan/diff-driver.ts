@@ -3,6 +3,7 @@
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
+import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -85,8 +86,8 @@ async function attempt(
   plan: (quiet: CliContext) => Promise<PlanReport>,
 ): Promise<Attempt> {
   let notes = "";
-  const note = (text: string): void => {
-    notes += text;
+  const note = (text: Sentence): void => {
+    notes += context.advise?.(text) ?? sentenceText(text);
   };
   try {
     const report = await plan({ ...context, note });

@@ -1,6 +1,8 @@
 /** Has `docker compose` read the project of this folder, for its names alone. */
+
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
+import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
@@ -72,8 +74,8 @@ export async function readWholeProject(
   ];
   // Compose's warnings concern a deploy, so its words are kept for a failure.
   let said = "";
-  const note = (text: string): void => {
-    said = text;
+  const note = (text: Sentence): void => {
+    said = sentenceText(text);
   };
   const config = (...profiles: readonly string[]): Promise<string> => {
     said = "";

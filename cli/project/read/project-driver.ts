@@ -5,6 +5,7 @@ import { delimiter, dirname, join, relative, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { parseAllDocuments } from "yaml";
 import { messageOf } from "../../../shared/util/errors.ts";
+import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import type { CliContext } from "../../context/context.ts";
 import { filesOf, variablesOf } from "../convert/convert.ts";
 import type { FileFact, Input } from "../convert/scope.ts";
@@ -152,8 +153,8 @@ async function readConfig(
   input: string | undefined,
 ): Promise<Config> {
   let warnings = "";
-  const note = (text: string): void => {
-    warnings += text;
+  const note = (text: Sentence): void => {
+    warnings += sentenceText(text);
   };
   try {
     const args = ["compose", ...flags, ...CONFIG];

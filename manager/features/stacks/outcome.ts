@@ -1,4 +1,5 @@
 /** Collects what a deploy or a rollback does to each object, and what it refuses. */
+
 import type {
   MountReport,
   StackChange,
@@ -8,6 +9,7 @@ import type {
 } from "../../../shared/domain/api/stack.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { ClusterActionContext } from "../../api/action.ts";
 import { renderServiceSpec } from "../../gateway/render-service.ts";
 import { WriteTooLarge } from "../../store/overlay.ts";
@@ -53,8 +55,8 @@ class Outcome {
     this.changes.push({ Kind, ID, Name, Action });
   }
 
-  warn(Kind: StackObjectKind, Name: string, messages: readonly string[]): void {
-    for (const Message of messages) this.warnings.push({ Kind, Name, Message });
+  warn(Kind: StackObjectKind, Name: string, messages: readonly Sentence[]): void {
+    for (const Message of messages.map(String)) this.warnings.push({ Kind, Name, Message });
   }
 
   result(version: number | undefined): StackResult {

@@ -23,6 +23,7 @@ import {
   type TypeOf,
 } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
+import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterAction, ClusterActionContext, ServiceAction } from "../../api/action.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { lookUp } from "../../api/lookup.ts";
@@ -89,7 +90,11 @@ function action(route: "stop" | "start" | "restart", act: Act): ClusterAction {
         const Action = actions.get(service.id) ?? "none";
         return { ID: service.id, Name: nameOf(service), ...(Stack && { Stack }), Action };
       });
-      const answer: StopResult = { Services: rows, Notes: kept.notes, Warnings: kept.warnings };
+      const answer: WithSentences<StopResult> = {
+        Services: rows,
+        Notes: kept.notes,
+        Warnings: kept.warnings,
+      };
       return { answer };
     };
   };

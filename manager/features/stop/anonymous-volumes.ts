@@ -15,6 +15,7 @@ import {
 } from "../../../shared/features/stop/keeping.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
+import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { ActionContext } from "../../api/action.ts";
 import { participation } from "../../orchestrator/global.ts";
 import { isPerNode, modeOf } from "../../orchestrator/policy.ts";
@@ -37,7 +38,7 @@ export interface Kept {
   /** The services whose next start must ask their nodes. */
   readonly unchecked: readonly ServiceId[];
   readonly notes: readonly string[];
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Sentence[];
 }
 
 /** Replaces no task, but may give the services new versions. So read them again afterwards. */

@@ -12,9 +12,11 @@ import {
 import { readRefusal } from "../../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../../shared/node/docker-client/docker-client.ts";
 import { conform, object, refuse, show, string } from "../../../shared/util/document.ts";
+import type { Refusal } from "../../../shared/util/errors.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { advising, reworded } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { askLeader } from "../../api/ask-leader.ts";
 import type { HandlerOf } from "../../api/route.ts";
@@ -61,7 +63,7 @@ export const extract: HandlerOf<"GET /skep/v1/volumes/extract"> = async (
   signal.addEventListener("abort", () => stream.destroy(), { once: true });
   const client = new DockerClient({ address: { kind: "dial", dial: async () => stream } });
   const request = { method: "POST", path: EXTRACT_PATH, document: order, signal };
-  let failure = { status: 0, message: "" };
+  let failure: Refusal;
   try {
     const chunks = await client.send(request);
     if (chunks.statusCode === 200) {
@@ -70,9 +72,10 @@ export const extract: HandlerOf<"GET /skep/v1/volumes/extract"> = async (
     }
     failure = await readRefusal(chunks, REFUSAL_LIMIT);
   } catch (error) {
-    failure.message = messageOf(error);
+    failure = { status: 0, message: messageOf(error) };
   }
   stream.destroy();
   const code = failure.status === 404 ? "NOT_FOUND" : "FAILED_PRECONDITION";
-  return refuse("", `${hostname}: ${plainLine(failure.message, MAX_MESSAGE_LENGTH)}`, code);
+  const why = reworded(failure.message, (text) => plainLine(text, MAX_MESSAGE_LENGTH));
+  return refuse("", advising`${hostname}: ${why}`, code);
 };

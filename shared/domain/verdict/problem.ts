@@ -6,7 +6,8 @@
 import type { BackupCoverage } from "../../features/cluster-backups/coverage.ts";
 import type { Indispensable } from "../../features/plan/loss.ts";
 import type { Instant } from "../../util/clock.ts";
-import type { Advice, AdvisedCommand, Alternative } from "../advice.ts";
+import type { AdvisedCommand } from "../../util/command-line.ts";
+import type { Advice, Alternative } from "../advice.ts";
 import type { Verdict } from "./verdict.ts";
 
 export const PROBLEM_KINDS = [
