@@ -3,7 +3,7 @@ import { sh } from "../../shared/util/command-line.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
 import { updateKnownClusters } from "../connection/known-clusters.ts";
-import { addressFrom } from "./advice-target.ts";
+import { addressed, addressFrom } from "./advice-target.ts";
 
 const newEnv = () => ({ DOCKER_CONFIG: tempFolder(), XDG_CONFIG_HOME: tempFolder() });
 const on = (kind, name) => ({ kind, node: name && { id: `id-${name}`, name } });
@@ -78,4 +78,17 @@ test("a script at a local socket gets flags only on a computer that has set up m
   expect(addressFrom(local, env, true)("skep ps")).toBe(flagged);
   await updateKnownClusters(env, () => ({ machines: { n1: "root@a" } }));
   expect(addressFrom(local, env, false)("skep ps")).toBe(flagged);
+});
+
+test.each([
+  ["see `skep why web`, or skep why web.", "see `@skep why web`, or @skep why web."],
+  ["`skep why web-2` and skep status", "`skep why web-2` and skep status"],
+  ["run skep up --yes (skep up)", "run @skep up --yes (@skep up)"],
+  ["`skep upgrade`, my-skep up, echo 'skep up'", "`skep upgrade`, my-skep up, echo 'skep up'"],
+  ["skep volume rm '$a (b)' && skep up", "@skep volume rm '$a (b)' && @skep up"],
+  ["  | hint: skep up\n  cd /srv && skep up", "  | hint: skep up\n  cd /srv && skep up"],
+])("addresses only the given commands in %j", (text, expected) => {
+  const lines = ["skep up", "skep up --yes", "skep why web", "skep volume rm '$a (b)'"];
+  const commands = lines.map((command) => ({ command }));
+  expect(addressed(text, commands, (command) => `@${command}`)).toBe(expected);
 });

@@ -1,20 +1,27 @@
 /** Runs the built `skep` beside a plain engine, as in a CI job with Docker-in-Docker. */
+
 import { execFile } from "node:child_process";
 import { once } from "node:events";
 import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { COMMANDS_HEADER, listCommands } from "../../shared/domain/api/listed-commands.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
+import { advising, cmd } from "../../shared/util/sentence.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
 import { updateKnownClusters } from "../connection/known-clusters.ts";
 
-async function serve(answer: (path: string) => readonly [number, unknown]): Promise<string> {
+async function serve(
+  answer: (path: string) => readonly [number, unknown, object?],
+): Promise<string> {
   const server = createServer(({ url }, response) => {
-    const [status, body] = answer(url);
-    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
+    const [status, body, headers] = answer(url);
+    response
+      .writeHead(status, { "content-type": "application/json", ...headers })
+      .end(JSON.stringify(body));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
@@ -75,4 +82,24 @@ test("each address of a distant server gets two seconds to accept", async () => 
   const hook = encodeURIComponent(`import net from "node:net"; process.on("exit", () => ${print})`);
   const skep = await job({ NODE_OPTIONS: `--import=data:text/javascript,${hook}` });
   expect((await skep("--version")).stderr).toBe("2000\n");
+});
+
+const ADVICE = advising`the label is skep up now; see ${cmd`skep why web`}`;
+const LISTED = { [COMMANDS_HEADER]: listCommands(ADVICE) };
+
+test.each([
+  ["a refusal", 400, { message: ADVICE }],
+  ["a warning", 200, { Warnings: [ADVICE] }],
+])("addresses the listed commands of %s, and searches an older node's", async (_, status, body) => {
+  const printed = async (headers) => {
+    const host = await serve((path) =>
+      path.includes("/volumes/policy") ? [status, body, headers] : [200, {}],
+    );
+    const skep = await job();
+    const line = `-H ${host} settings set volume-policy home`;
+    const { stderr } = await skep(line).catch((error) => error);
+    return stderr.replaceAll(host, "b");
+  };
+  expect(await printed(LISTED)).toContain("the label is skep up now; see `skep -H b why web`");
+  expect(await printed({})).toContain("the label is skep -H b up now; see `skep -H b why web`");
 });

@@ -1,12 +1,13 @@
+/** What a reader makes of a text that has come without its commands. */
 import { expect, test } from "vitest";
+import { namedCommands } from "../../shared/domain/old-texts/advice.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
-import { addressFrom } from "./advice-target.ts";
-import { withNamedCommands } from "./named-commands.ts";
+import { addressed, addressFrom } from "./advice-target.ts";
 
 const newEnv = () => ({ DOCKER_CONFIG: tempFolder(), XDG_CONFIG_HOME: tempFolder() });
-const adviserFor = (flags, env, isMigration) => (text) =>
-  withNamedCommands(text, addressFrom(flags, env, false), isMigration);
+const adviserFor = (flags, env) => (text) =>
+  addressed(text, namedCommands(text), addressFrom(flags, env, false));
 const advise = adviserFor({ host: "ssh://b" }, newEnv());
 
 test.each([
@@ -66,13 +67,6 @@ test.each([
   "✘ root@c: it is a locked manager of a Skep cluster. Run `skep unlock` there.",
 ])("%s stays as it is", (text) => {
   expect(advise(text)).toBe(text);
-});
-
-test("a migration's docker commands stay with the Swarm", () => {
-  const own = adviserFor({ host: "ssh://b" }, newEnv(), true);
-  expect(own("`docker service rm a`, `skep migrate back`")).toBe(
-    "`docker service rm a`, `skep -H ssh://b migrate back`",
-  );
 });
 
 test("a command that only root may run goes over ssh, and not through a login", async () => {
