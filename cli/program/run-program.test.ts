@@ -28,7 +28,7 @@ async function serve(
   return `tcp://127.0.0.1:${server.address().port}`;
 }
 
-async function job(variables = {}) {
+async function job(variables = {}, machines = {}) {
   const engine = await serve((path) =>
     path.includes("/skep/")
       ? [404, { message: "page not found" }]
@@ -47,7 +47,7 @@ async function job(variables = {}) {
     ...variables,
   };
   await writeContext("skep", cluster, env);
-  await updateKnownClusters(env, (known) => ({ ...known, default: "skep" }));
+  await updateKnownClusters(env, (known) => ({ ...known, default: "skep", machines }));
   return (line: string) =>
     promisify(execFile)(process.execPath, [packageFile("cli/bin/skep.js"), ...line.split(" ")], {
       env,
@@ -95,7 +95,8 @@ test.each([
     const host = await serve((path) =>
       path.includes("/volumes/policy") ? [status, body, headers] : [200, {}],
     );
-    const skep = await job();
+    // At a local address, only a reader who knows other machines gets flags.
+    const skep = await job({}, { n1: "root@a" });
     const line = `-H ${host} settings set volume-policy home`;
     const { stderr } = await skep(line).catch((error) => error);
     return stderr.replaceAll(host, "b");

@@ -128,13 +128,18 @@ function writerText(writer: string, volumes: readonly string[], advice: string):
   return followedBy(text, ". ", advice);
 }
 
-export const VOLUME_WORDS: WordsTable<VolumeReason> = {
+/** The page's first load has these words, and not the others. */
+export const CHOICE_WORDS: Pick<WordsTable<VolumeReason>, "home" | "split-homes" | "disputed"> = {
   home: (home, advice) => followedBy(`waits for ${homeText(home)}.`, " ", advice),
-  "home-soon": (home) => `waits a moment for ${homeText(home)}`,
   "split-homes": ({ volumes, hostnames }, advice) => {
     const places = volumes.map((volume, at) => `${volume} on ${hostnames[at]}`);
     return followedBy(`its volumes have different homes: ${places.join(", ")}.`, " ", advice);
   },
+  disputed: (_, advice) => followedBy("waits for your decision", ": ", advice),
+};
+
+export const VOLUME_WORDS: Omit<WordsTable<VolumeReason>, keyof typeof CHOICE_WORDS> = {
+  "home-soon": (home) => `waits a moment for ${homeText(home)}`,
   "volume-fault": faultWords,
   "earlier-writer": ({ volumes, task, run, hostname }, advice) => {
     const writer = run === undefined ? taskTitle(task) : `the one-off run ${run}`;
@@ -153,7 +158,6 @@ export const VOLUME_WORDS: WordsTable<VolumeReason> = {
   "outdated-copy": ({ volumes, hostname }) => putAwayReason(hostname, volumes.join(", ")),
   "volume-moving": ({ volumes, isRestore, hostname }) =>
     `waits while ${titlesOf(volumes)} ${isRestore ? "is being restored on" : "moves to"} ${hostname}`,
-  disputed: (_, advice) => followedBy("waits for your decision", ": ", advice),
   "dump-only": ({ volumes }) =>
     `waits for your word on ${titlesOf(volumes)}, of which only the dump is reliable. \`skep recover\` says what to do`,
   "not-recovered": ({ volumes }) =>

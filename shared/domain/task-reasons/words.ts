@@ -5,7 +5,7 @@ import { CONTAINER_WORDS } from "./container.ts";
 import { LISTENING_WORDS } from "./listening.ts";
 import { PLACEMENT_WORDS } from "./placement.ts";
 import type { Rejection, TaskReason } from "./reason.ts";
-import { VOLUME_WORDS } from "./volumes.ts";
+import { CHOICE_WORDS, VOLUME_WORDS } from "./volumes.ts";
 import type { WordsTable } from "./words-table.ts";
 
 /** A reason with its words. They are a task's error, because `docker service ps` shows no other text. */
@@ -26,6 +26,7 @@ const obstacleText = ({ obstacle }: Rejection, rest: string): string =>
 const WORDS: WordsTable<TaskReason> = {
   ...CONTAINER_WORDS,
   ...LISTENING_WORDS,
+  ...CHOICE_WORDS,
   ...VOLUME_WORDS,
   ...PLACEMENT_WORDS,
   "no-longer-fits": obstacleText,
