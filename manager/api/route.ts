@@ -34,6 +34,8 @@ export interface JsonAnswer<Value, Status extends number = 200> {
   readonly kind: "json";
   readonly status: Status;
   readonly value: Value | WithSentences<Value>;
+  /** True if the value shows stored texts as they are, so that the client must find their commands. */
+  readonly hasStoredTexts?: boolean;
 }
 
 /** The text of a JSON array that may be long. Each part is rendered when it is read. */

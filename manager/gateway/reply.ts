@@ -67,7 +67,8 @@ export function replyOf(answer: WholeAnswer): Reply {
   if (kind === "empty") return { status, headers: replyHeaders(), text: "" };
   const text = kind === "text" ? answer.text : `${JSON.stringify(answer.value)}\n`;
   const headers = replyHeaders(kind === "text" ? "text/plain; charset=utf-8" : "application/json");
-  if (kind === "json") headers[COMMANDS_HEADER] = listCommands(answer.value);
+  if (kind === "json" && !answer.hasStoredTexts)
+    headers[COMMANDS_HEADER] = listCommands(answer.value);
   headers["Content-Length"] = Buffer.byteLength(text);
   return { status, headers, text };
 }
