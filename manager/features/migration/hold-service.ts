@@ -14,6 +14,7 @@ import {
 } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { completeSpec, labelsOf, type ManagerFeature } from "../../api/feature.ts";
 import { NO_BYTES, type UpdateRequest } from "../../api/requests.ts";
@@ -111,8 +112,8 @@ function requireHeld({ spec: { Name }, migration }: Service): void {
     );
   }
   if (migration.stage === "held") return;
-  const why = `service ${Name} has left the Swarm, or is on its way: see \`skep migrate status\``;
-  refuse("", why, "FAILED_PRECONDITION");
+  const why = `service ${Name} has left the Swarm, or is on its way`;
+  refuse("", advising`${why}: see ${cmd`skep migrate status`}`, "FAILED_PRECONDITION");
 }
 
 /** No earlier spec has run, and a rollback to one would drop the volumes that a move has kept. */

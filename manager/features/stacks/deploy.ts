@@ -12,6 +12,7 @@ import {
 import { withMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { conform, refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
+import { advising, bareCmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { completeSpec, labelsOf, overruleSpec } from "../../api/feature.ts";
 import { timestamp } from "../../api/json.ts";
@@ -52,7 +53,7 @@ const RENEWAL_LENGTH = 8;
 
 export function deployStack(
   document: unknown,
-): ClusterAct<{ answer: StackResult & { IsCheck: boolean } }> {
+): ClusterAct<{ answer: WithSentences<StackResult> & { IsCheck: boolean } }> {
   const deploy = parseDeploy(document);
   return (tx, now, context) => {
     checkStackName(context.subject);
@@ -64,7 +65,7 @@ export function deployStack(
   };
 }
 
-function apply(write: StackWrite, deploy: Deploy): StackResult {
+function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
   refuseStaleRead(tx, deploy);
@@ -185,10 +186,9 @@ export function wantedService(
 function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {
   if (spec.Name !== stored.Name) refuse("", "renaming services is not supported", "UNIMPLEMENTED");
   if (modeOf(spec) !== modeOf(stored)) {
-    const message =
-      `service mode change is not allowed, from ${modeOf(stored)} to ${modeOf(spec)}. ` +
-      `Remove the service first: skep service rm ${stored.Name}`;
-    refuse("", message, "UNIMPLEMENTED");
+    const why = `service mode change is not allowed, from ${modeOf(stored)} to ${modeOf(spec)}`;
+    const remove = bareCmd`skep service rm ${stored.Name ?? ""}`;
+    refuse("", advising`${why}. Remove the service first: ${remove}`, "UNIMPLEMENTED");
   }
 }
 

@@ -5,6 +5,7 @@ import { nodeLocalId } from "../../../shared/domain/network/node-local.ts";
 import { NETWORK_SPEC, type NetworkSpec } from "../../../shared/domain/spec.ts";
 import { differences } from "../../../shared/domain/specs/same-spec.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
+import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { isNodeLocalSpec } from "../../control/network-rules.ts";
 import { createNetwork } from "../../control/network-writes.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
@@ -26,10 +27,9 @@ export function ensureNetwork(write: StackWrite, spec: NetworkSpec): void {
   const wanted = withDefaultEncryption(spec, onlyCluster(tx).spec);
   const fields = differences(withDefaults(stored.spec), withDefaults(wanted), NETWORK_SPEC);
   if (fields.length === 0) return;
-  outcome.warn("network", name, [
-    `the network stays as it is, although the deploy differs in ${fields.join(", ")}. ` +
-      `To change it, run skep stack rm ${stack} and deploy again`,
-  ]);
+  const fact = `the network stays as it is, although the deploy differs in ${fields.join(", ")}`;
+  const next = advising`To change it, run ${bareCmd`skep stack rm ${stack}`} and deploy again`;
+  outcome.warn("network", name, [advising`${fact}. ${next}`]);
 }
 
 function withDefaults(spec: NetworkSpec): NetworkSpec {

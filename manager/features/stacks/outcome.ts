@@ -9,7 +9,7 @@ import type {
 } from "../../../shared/domain/api/stack.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
+import type { Sentence, WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterActionContext } from "../../api/action.ts";
 import { renderServiceSpec } from "../../gateway/render-service.ts";
 import { WriteTooLarge } from "../../store/overlay.ts";
@@ -23,10 +23,12 @@ export interface StackWrite extends ClusterActionContext {
   readonly outcome: Outcome;
 }
 
+type Remark = Omit<StackRemark, "Message"> & { readonly Message: Sentence };
+
 class Outcome {
   readonly changes: StackChange[] = [];
-  readonly warnings: StackRemark[] = [];
-  readonly refusals: StackRemark[] = [];
+  readonly warnings: Remark[] = [];
+  readonly refusals: Remark[] = [];
   readonly mounts: MountReport[] = [];
 
   /** Records a refusal of `step` and returns undefined, so that the other objects get their turn. */
@@ -38,7 +40,7 @@ class Outcome {
       if (!(error instanceof ClusterError) || error instanceof WriteTooLarge) throw error;
       const denied = error.code === "PERMISSION_DENIED" && { IsDenied: true };
       const reason = error.reason && { Reason: error.reason };
-      this.refusals.push({ Kind, Name, Message: error.message, ...reason, ...denied });
+      this.refusals.push({ Kind, Name, Message: error.sentence, ...reason, ...denied });
       return undefined;
     }
   }
@@ -56,10 +58,10 @@ class Outcome {
   }
 
   warn(Kind: StackObjectKind, Name: string, messages: readonly Sentence[]): void {
-    for (const Message of messages.map(String)) this.warnings.push({ Kind, Name, Message });
+    for (const Message of messages) this.warnings.push({ Kind, Name, Message });
   }
 
-  result(version: number | undefined): StackResult {
+  result(version: number | undefined): WithSentences<StackResult> {
     return {
       ...(version !== undefined && { Version: version }),
       Changes: this.changes,
@@ -83,7 +85,7 @@ export function specsOf(
  * Runs the steps, and undoes them if they have refused anything.
  * @param isCheck true to undo them in any case
  */
-export function allOrNothing<Result extends StackResult>(
+export function allOrNothing<Result extends WithSentences<StackResult>>(
   tx: WriteTx,
   context: ClusterActionContext,
   isCheck: boolean,

@@ -5,6 +5,7 @@ import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { refuse } from "../../../shared/util/document.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { nameOf } from "./members.ts";
 import { runsAsIn, type StackHistory, specIn } from "./versions.ts";
 
@@ -23,14 +24,12 @@ export function chooseTarget(stack: string, history: StackHistory, wanted?: numb
   const version =
     wanted === undefined ? versionBefore(history) : versions.find((one) => one.version === wanted);
   if (version === undefined && wanted !== undefined) {
-    const message = `${stack} has no version ${wanted}. \`skep stack history ${stack}\` lists its versions`;
-    refuse("", message);
+    const next = advising`${cmd`skep stack history ${stack}`} lists its versions`;
+    refuse("", advising`${stack} has no version ${wanted}. ${next}`);
   }
   if (version === undefined) {
-    const message =
-      `${stack} has no earlier version. ` +
-      "`skep service rollback` takes a single service back to its previous spec";
-    refuse("", message, "FAILED_PRECONDITION");
+    const next = advising`${cmd`skep service rollback`} takes a single service back to its previous spec`;
+    refuse("", advising`${stack} has no earlier version. ${next}`, "FAILED_PRECONDITION");
   }
   const scaled = running.services.filter(
     ({ spec }) => version !== deployed && !runsAsIn(deployed, spec) && isScaledFrom(deployed, spec),

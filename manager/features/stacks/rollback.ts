@@ -33,6 +33,7 @@ import {
   type TypeOf,
   uint64,
 } from "../../../shared/util/document.ts";
+import { advising, bareCmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterAct, ClusterAction } from "../../api/action.ts";
 import type { FileId } from "../../control/file-versions.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
@@ -70,13 +71,14 @@ const ARGUMENTS = object({
   Undoes: object({ Version: uint64, Began: object({ Index: uint64, Count: uint64 }) }),
 });
 type Arguments = TypeOf<typeof ARGUMENTS>;
+type Answer = WithSentences<StackRollback>;
 
 export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
 export const checkStackRollback: ClusterAction = (document) => rollingBack(document, true);
 
-function rollingBack(document: unknown, isCheck: boolean): ClusterAct<{ answer: StackRollback }> {
+function rollingBack(document: unknown, isCheck: boolean): ClusterAct<{ answer: Answer }> {
   const given = conform(document, ARGUMENTS, "");
-  const steps = (write: StackWrite): StackRollback => ({
+  const steps = (write: StackWrite): Answer => ({
     ...(isCheck ? check : apply)(write, given),
     ...(given.WithSpecs && {
       Specs: specsOf(write.tx, membersOf(write.tx, "service", write.stack).map(nameOf)),
@@ -86,7 +88,7 @@ function rollingBack(document: unknown, isCheck: boolean): ClusterAct<{ answer: 
 }
 
 /** Compares what runs before and after, because a scaled service may keep its replicas. */
-function check(write: StackWrite, given: Arguments): StackRollback {
+function check(write: StackWrite, given: Arguments): Answer {
   const { tx, stack } = write;
   const running = () => ({ services: membersOf(tx, "service", stack), networks: [] });
   const before = running();
@@ -94,7 +96,7 @@ function check(write: StackWrite, given: Arguments): StackRollback {
   return { ...result, Difference: differenceOf(tx, before, running()) };
 }
 
-function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): StackRollback {
+function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): Answer {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
   const began = Undoes && { Index: 0, Count: 0, ...Undoes.Began };
@@ -208,7 +210,8 @@ function wantedService(write: StackWrite, target: Target, then: StackService): W
   if (stored === undefined) return { spec, stored, login: then.registryAuth };
   if (modeOf(spec) !== modeOf(stored.spec)) {
     const why = "it had another mode in that version, and a step that still runs needs it";
-    refuse("", `${why}. Wait, or remove it first: skep service rm ${nameOf(stored)}`);
+    const remove = bareCmd`skep service rm ${nameOf(stored)}`;
+    refuse("", advising`${why}. Wait, or remove it first: ${remove}`);
   }
   const scaled = target.scaled.has(nameOf(stored)) ? withReplicasOf(stored.spec, spec) : spec;
   const awaited = target.version.services.flatMap((one) => awaitedBy(one.spec));

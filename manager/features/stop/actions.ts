@@ -23,7 +23,7 @@ import {
   type TypeOf,
 } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
+import { advising, cmd, type Sentence, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterAction, ClusterActionContext, ServiceAction } from "../../api/action.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { lookUp } from "../../api/lookup.ts";
@@ -78,7 +78,7 @@ function action(route: "stop" | "start" | "restart", act: Act): ClusterAction {
       const asked = idsOf(Services);
       for (const service of verb === "down" ? [] : read(tx, asked)) {
         const obstacle = obstacleOf(service);
-        if (obstacle) refuse("", `${nameOf(service)} ${obstacle}`, "FAILED_PRECONDITION");
+        if (obstacle) refuse("", advising`${nameOf(service)} ${obstacle}`, "FAILED_PRECONDITION");
       }
       const keeping = { ...context, verb, survey, isStrict, isCheck };
       const kept = settleVolumes(tx, keepersOf(tx, asked, route, request), keeping);
@@ -132,14 +132,14 @@ function read(tx: ReadTx, ids: Iterable<ServiceId>): readonly Service[] {
 }
 
 /** Says why the service can't be stopped or started. */
-function obstacleOf(service: Service): string | undefined {
+function obstacleOf(service: Service): Sentence | undefined {
   // Skep can neither end a Swarm's tasks, nor may it start its own beside them.
   const { heading } = service.migration ?? {};
   if (heading === "skep" || heading === "swarm") return "is on its way between a Swarm and Skep";
   if (isHeldForMigration(service)) return HELD_REASON;
   // A start would run its command a second time.
   if (runOf(service.spec) === undefined) return undefined;
-  return `is a one-off run. \`skep service rm ${nameOf(service)}\` ends it`;
+  return advising`is a one-off run. ${cmd`skep service rm ${nameOf(service)}`} ends it`;
 }
 
 export const stopServices: ClusterAction = action("stop", (tx, services, context) => {
@@ -200,8 +200,9 @@ function refuseUnfinished(tx: ReadTx, service: Service): void {
     isPaused(service) || isHeld(service) || tx.by("task", "service", service.id).some(isOutdated);
   if (!isUnfinished || isOnlyRestarted(tx, service)) return;
   const name = nameOf(service);
-  const next = `Wait for its end, or run \`skep update resume ${name}\` or \`skep update abort ${name}\``;
-  refuse("", `the update of ${name} has not finished. ${next}`, "FAILED_PRECONDITION");
+  const [resume, abort] = [cmd`skep update resume ${name}`, cmd`skep update abort ${name}`];
+  const next = advising`Wait for its end, or run ${resume} or ${abort}`;
+  refuse("", advising`the update of ${name} has not finished. ${next}`, "FAILED_PRECONDITION");
 }
 
 function withDependencies(tx: ReadTx, services: readonly Service[]): readonly ServiceId[] {

@@ -35,7 +35,8 @@ class RunCluster extends MoveCluster {
   }
 
   status({ ID }) {
-    return this.store.view((tx) => statusOf(findRun(tx, ID)));
+    const status = this.store.view((tx) => statusOf(findRun(tx, ID)));
+    return { ...status, Reason: String(status.Reason) };
   }
 
   get runs(): readonly string[] {
