@@ -9,6 +9,7 @@ import {
   type SecretSpec,
 } from "../../shared/domain/spec.ts";
 import { checkLabels, conform, refuse } from "../../shared/util/document.ts";
+import { advising, cmd } from "../../shared/util/sentence.ts";
 import type { ManagerFeature, SecretWrite } from "../api/feature.ts";
 import type { UpdateRequest } from "../api/requests.ts";
 import { newMeta } from "../store/new-meta.ts";
@@ -107,7 +108,8 @@ export function updateFile(
     return;
   }
   if (!takesData) {
-    refuse("", `only updates to Labels are allowed: use \`skep ${kind} set\` for new data`);
+    const set = cmd`skep ${kind} set`;
+    refuse("", advising`only updates to Labels are allowed: use ${set} for new data`);
   }
   checkSize(kind, data);
   if (kind === "secret") {

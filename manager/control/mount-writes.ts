@@ -5,6 +5,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import type { Content } from "../../shared/domain/volumes/looks-topic.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
+import { advising, commandSentence, type Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { type DutyView, NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { writeHome } from "../volumes/home.ts";
@@ -22,7 +23,7 @@ export interface Guarding {
 
 export interface MountRemark {
   readonly service: string;
-  readonly text: string;
+  readonly text: Sentence;
   /** `doubt` is a refusal that the client can overrule. */
   readonly kind: "warning" | "doubt" | "refusal";
 }
@@ -47,9 +48,13 @@ export function judgeMounts(
     const { weight, text } = remark;
     if (weight !== "guard") return { service, text, kind: weight };
     if (guard === "refuse") return { service, text, kind: "doubt" };
-    const next = `. To continue without them: \`${acceptCommand(service)}\``;
+    const accept = commandSentence({
+      command: acceptCommand(service),
+      runsOn: { kind: "cluster" },
+    });
+    const advised = advising`${text}. To continue without them: \`${accept}\``;
     const isProblem = guard === undefined && outcome !== "adds-writer";
-    return { service, text: isProblem ? text + next : text, kind: "warning" };
+    return { service, text: isProblem ? advised : text, kind: "warning" };
   };
   return { ...check, remarks: check.verdicts.flatMap(remarkOf) };
 }
@@ -63,11 +68,11 @@ export function settleMounts(
   id: ServiceId,
   before: Service | undefined,
   context: Guarding,
-): readonly string[] {
+): readonly Sentence[] {
   const after = tx.get("service", id);
   if (after === undefined || after.spec === before?.spec) return [];
   const { remarks, ...check } = judgeMounts(tx, { changes: [{ before, after }] }, context);
-  const texts = (kind: MountRemark["kind"]): readonly string[] =>
+  const texts = (kind: MountRemark["kind"]): readonly Sentence[] =>
     remarks.flatMap((one) => (one.kind === kind ? one.text : []));
   const [[refusal], doubts] = [texts("refusal"), texts("doubt").slice(0, MAX_DOUBTS)];
   if (refusal !== undefined) refuse("", refusal, "FAILED_PRECONDITION");

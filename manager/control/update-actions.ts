@@ -2,13 +2,14 @@
 
 import { describeDependencies } from "../../shared/domain/labels/after-labels.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
+import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { withPresentRules } from "../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
+import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { ActionContext } from "../api/action.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";
@@ -93,11 +94,11 @@ export function returnToVersion(
   );
   const to = known.find(({ specVersion }) => specVersion === version);
   if (version === undefined) refuse("To", "nothing: expected a version");
-  const name = service.spec.Name;
-  const next = `\`skep service history ${name}\` lists its versions`;
+  const name = service.spec.Name ?? "";
+  const next = advising`${cmd`skep service history ${name}`} lists its versions`;
   if (version === service.specVersion)
-    refuse("", `${name} has version ${version} already. ${next}`);
-  if (to === undefined) refuse("", `${name} has no version ${version}. ${next}`);
+    refuse("", advising`${name} has version ${version} already. ${next}`);
+  if (to === undefined) refuse("", advising`${name} has no version ${version}. ${next}`);
   return returnTo(tx, service, context, to);
 }
 
@@ -137,5 +138,5 @@ function refuseHold(tx: WriteTx, { spec, hold }: Service): never {
     service: shown(tx, "service", one.service),
   }));
   const why = isSame(dependencies, awaited) ? hold?.reason : describeDependencies(dependencies);
-  refuse("", `the update of ${spec.Name} ${why}`, "FAILED_PRECONDITION");
+  refuse("", storedSentence(`the update of ${spec.Name} ${why}`), "FAILED_PRECONDITION");
 }

@@ -13,7 +13,7 @@ import {
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "../api/lookup.ts";
-import { NO_BYTES, updateRequest } from "../api/requests.ts";
+import { NO_BYTES, updateRequest, warningsIn } from "../api/requests.ts";
 import {
   type ApiRequest,
   empty,
@@ -82,7 +82,7 @@ function registryAuthOf(request: ApiRequest): Uint8Array {
 }
 
 const createService: Handler = async (request, ports) => {
-  const { id, warnings } = await write(
+  const result = await write(
     ports.control.create(
       {
         kind: "service",
@@ -92,7 +92,8 @@ const createService: Handler = async (request, ports) => {
       request.signal,
     ),
   );
-  return json({ ID: id, ...(warnings.length > 0 && { Warnings: warnings }) }, 201);
+  const warnings = warningsIn(result);
+  return json({ ID: result.id, ...(warnings.length > 0 && { Warnings: warnings }) }, 201);
 };
 
 const updateService: Handler = async (request, ports) => {
@@ -108,7 +109,7 @@ const updateService: Handler = async (request, ports) => {
     refuse("registryAuthFrom", `${from.slice(0, 40)}: expected spec or previous-spec`);
   }
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
-  const { warnings } = await write(
+  const result = await write(
     ports.control.update(
       updateRequest({
         kind: "service",
@@ -122,6 +123,7 @@ const updateService: Handler = async (request, ports) => {
       request.signal,
     ),
   );
+  const warnings = warningsIn(result);
   return json({ Warnings: warnings.length > 0 ? warnings : null });
 };
 
@@ -137,7 +139,7 @@ const actOnService: HandlerOf<"POST /skep/v1/services/:id/:action"> = async (req
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
   const action = request.params["action"] ?? "";
   const asked = { serviceId: service.id, action, argumentsJson: request.body };
-  const { warnings } = await ports.control.actOnService(asked, request.signal);
+  const warnings = warningsIn(await ports.control.actOnService(asked, request.signal));
   return request.query.get("warnings") === "1" ? json({ Warnings: warnings }) : empty(204);
 };
 

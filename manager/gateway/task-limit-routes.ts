@@ -1,5 +1,6 @@
 /** Shows and sets the limit on the cluster's tasks. */
 
+import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { GatewayPorts } from "../api/ports.ts";
 import { type HandlerOf, json, type Route, read, write } from "../api/route.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -33,17 +34,16 @@ const setLimit: HandlerOf<"POST /skep/v1/task-limit"> = async (request, ports) =
 };
 
 /** Also for `docker info`. */
-export function taskLimitWarnings(tx: ReadTx, { memory }: GatewayPorts): readonly string[] {
+export function taskLimitWarnings(tx: ReadTx, { memory }: GatewayPorts): readonly Sentence[] {
   const limit = taskLimitOf(tx, memory);
   const { max, smallest } = limit;
   const warnings = [...heldWarnings(tx, limit)];
   if (smallest !== undefined && max > smallest.tasks) {
-    warnings.push(
-      `the limit of ${max} tasks is above the ${smallest.tasks} that fit ` +
-        `${capacityText(smallest)}. \`skep settings set task-limit auto\` returns to the safe limit`,
-    );
+    const fact = `the limit of ${max} tasks is above the ${smallest.tasks} that fit`;
+    const next = advising`${cmd`skep settings set task-limit auto`} returns to the safe limit`;
+    warnings.push(advising`${fact} ${capacityText(smallest)}. ${next}`);
   }
-  return warnings.map((warning) => `WARNING: ${warning}.`);
+  return warnings.map((warning) => advising`WARNING: ${warning}.`);
 }
 
 export const TASK_LIMIT_ROUTES: readonly Route[] = [

@@ -30,14 +30,15 @@ async function clusterOf(stored: Stored) {
   onTestFinished(() => plan.close());
   const call = async (method: string, url: string, document?: object): Promise<Answer> => {
     const body = new TextEncoder().encode(JSON.stringify(document) ?? "");
-    return (await plan.ask({
+    const answer = await plan.ask({
       kind: "request",
       caller: SKEPD,
       method,
       url,
       body,
       registryAuth: "",
-    })) as Answer;
+    });
+    return JSON.parse(JSON.stringify(answer));
   };
   const specOf = (Name: string, spec: ServiceSpec): ServiceSpec => ({
     Name,

@@ -117,7 +117,8 @@ export class VolumeCluster extends VirtualCluster {
       const warnings = checkService(tx, spec, undefined, FEATURES, this.clock.now());
       tx.create("service", write.service);
       tx.create("specRevision", write.revision);
-      return [...warnings, ...settleMounts(tx, write.service.id, undefined, { views: NO_VIEWS })];
+      const ofMounts = settleMounts(tx, write.service.id, undefined, { views: NO_VIEWS });
+      return [...warnings, ...ofMounts].map(String);
     });
   }
 
@@ -132,7 +133,8 @@ export class VolumeCluster extends VirtualCluster {
       tx.update("service", write.service);
       tx.create("specRevision", write.revision);
       const warnings = checkService(tx, spec, service, FEATURES, this.clock.now());
-      return [...warnings, ...settleMounts(tx, service.id, service, { views: NO_VIEWS })];
+      const ofMounts = settleMounts(tx, service.id, service, { views: NO_VIEWS });
+      return [...warnings, ...ofMounts].map(String);
     });
   }
 
