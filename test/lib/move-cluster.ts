@@ -168,7 +168,8 @@ export class MoveCluster extends VolumeCluster {
     const tables = [VOLUME_MOVES, VOLUME_COPIES].map(({ clusterActions = {} }) => clusterActions);
     const act = parseAction(tables, { action, argumentsJson: jsonBytes(document) });
     const context = { ...this.#context(), subject, views: this.leaderViews, features: FEATURES };
-    return (await this.store.update((tx) => act(tx, context.now, context))).answer;
+    const { answer } = await this.store.update((tx) => act(tx, context.now, context));
+    return JSON.parse(JSON.stringify(answer));
   }
 
   #context(): { now: number; newId: () => string } {

@@ -16,6 +16,7 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import type { ErrorReason } from "../../../shared/util/error-reason.ts";
+import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterActionContext } from "../../api/action.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { WriteTx } from "../../store/types.ts";
@@ -30,7 +31,7 @@ import { lookUpCopy, lookUpLiveNode, requireAnswering, requireVolumeName } from 
 const DISCARD = object({ Copies: list(string) });
 const REMOVE = object({ Node: string, DryRun: boolean });
 
-function blocked(message: string, reason?: ErrorReason): never {
+function blocked(message: Sentence, reason?: ErrorReason): never {
   return refuse("", message, "FAILED_PRECONDITION", reason);
 }
 
@@ -83,7 +84,7 @@ export const discardOldCopies: AnsweringAction<DeletionReport> =
     const old = copiesOf(view, subject).filter((one) => one.role === "old" && !awaitsSetAside(one));
     if (old.length > 0) return { answer: doom(tx, view, old) };
     const message = `volume ${show(subject)} has no old copy that can be deleted yet`;
-    return refuse("", `${message}; \`skep volume ls\` lists them`, "NOT_FOUND");
+    return refuse("", advising`${message}; ${cmd`skep volume ls`} lists them`, "NOT_FOUND");
   };
 
 export const discardCopies: AnsweringAction<DeletionReport> = (document) => {
@@ -109,8 +110,10 @@ export const removeVolume: AnsweringAction<DeletionReport> = (document) => {
       const reason = { kind: "in-use", object: "volume", name } as const;
       blocked(`volume ${name} is in use by service ${service}; remove that first`, reason);
     }
-    if (view.backups.get(name)?.run !== undefined)
-      blocked(`a backup of ${name} is under way; \`skep volume backup --cancel ${name}\` ends it`);
+    if (view.backups.get(name)?.run !== undefined) {
+      const cancel = cmd`skep volume backup --cancel ${name}`;
+      blocked(advising`a backup of ${name} is under way; ${cancel} ends it`);
+    }
     const copy = copyToRemove(tx, view, Node, context);
     const write = (): DeletionReport => {
       if (tx.get("volumeCopy", copy.id) === undefined) tx.create("volumeCopy", copy);
@@ -151,7 +154,8 @@ function copyToRemove(
   const node = view.nodeOf(place.nodeId);
   if (!isReachable(node)) {
     const state = node === undefined ? "was removed" : "is down";
-    blocked(`${place.hostname} ${state}; \`skep volume forget ${volume}\` drops only the record`);
+    const forget = cmd`skep volume forget ${volume}`;
+    blocked(advising`${place.hostname} ${state}; ${forget} drops only the record`);
   }
   requireAnswering(node);
   const { nodeId, identity } = place;

@@ -9,6 +9,7 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { faultText } from "../../../shared/domain/task-reasons/volumes.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
@@ -21,6 +22,7 @@ import {
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import { advising, cmd, sentenceText } from "../../../shared/util/sentence.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { shown } from "../../store/shown.ts";
@@ -75,7 +77,9 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
   const move = planMove(tx, view, request, context);
   if (typeof move === "string") {
     const verb = request.given === undefined ? "move" : request.cause;
-    refuse("", `cannot ${verb} volume ${request.name}: ${move}`, "FAILED_PRECONDITION");
+    // A move that meets the same obstacle later stores it as its error.
+    const why = storedSentence(move);
+    refuse("", advising`cannot ${verb} volume ${request.name}: ${why}`, "FAILED_PRECONDITION");
   }
   tx.create("volumeMove", move);
   return move;
@@ -83,11 +87,13 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
 
 function checkName(view: VolumeView, { name, given }: MoveRequest): void {
   if (meansFolder(name)) {
-    const remedy = "stop its services, copy it yourself, and run `skep volume use PATH NODE`";
-    refuse("", `${show(name)} is a folder, and Skep moves only volumes; ${remedy}`);
+    const use = cmd`skep volume use PATH NODE`;
+    const remedy = advising`stop its services, copy it yourself, and run ${use}`;
+    refuse("", advising`${show(name)} is a folder, and Skep moves only volumes; ${remedy}`);
   }
   if (given === undefined && !binds(currentHome(view, name))) {
-    refuse("", `volume ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
+    const remedy = advising`${cmd`skep volume ls`} lists them`;
+    refuse("", advising`volume ${show(name)} has no home; ${remedy}`, "NOT_FOUND");
   }
   if (!isVolumeName(name)) refuse("", `${show(name)}: expected the name of a volume`);
 }
@@ -205,7 +211,7 @@ function busyObstacle(view: VolumeView, { volumes }: VolumeMove): string | undef
     if (doomed !== undefined)
       return `${doomed.hostname} is putting its copy of ${name} away; try again`;
     const other = view.movesOf(name).find(isUnderWay);
-    if (other !== undefined) return underWayText(name, other, true);
+    if (other !== undefined) return sentenceText(underWayText(name, other, true));
   }
   return undefined;
 }

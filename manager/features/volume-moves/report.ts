@@ -1,10 +1,12 @@
 /** Describes a move for clients. */
 
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { isOwnFailure } from "../../../shared/domain/tasks/interrupted.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
+import type { WithSentences } from "../../../shared/util/sentence.ts";
 import { timestamp } from "../../api/json.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { lateTaskOf, startDeadline } from "./aftermath.ts";
@@ -14,7 +16,11 @@ import { canGiveUp } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
 import { waitText } from "./wait-text.ts";
 
-export function reportMove(view: VolumeView, move: VolumeMove, progress?: Progress): MoveReport {
+export function reportMove(
+  view: VolumeView,
+  move: VolumeMove,
+  progress?: Progress,
+): WithSentences<MoveReport> {
   const { error, stoppedMs, startedMs } = move;
   const services = sharersOf(view, namesOf(move)).map(({ service }) => service.spec.Name ?? "");
   const TaskError =
@@ -35,11 +41,11 @@ export function reportMove(view: VolumeView, move: VolumeMove, progress?: Progre
     Bytes: Math.max(bytes, BytesDone),
     BytesDone,
     ...(progress?.waitsFor !== undefined && {
-      Waits: waitText(progress.waitsFor),
+      Waits: storedSentence(waitText(progress.waitsFor)),
       WaitsFor: progress.waitsFor,
     }),
-    ...(error !== undefined && { Error: error }),
-    ...(TaskError !== undefined && { TaskError }),
+    ...(error !== undefined && { Error: storedSentence(error) }),
+    ...(TaskError !== undefined && { TaskError: storedSentence(TaskError) }),
     CanCancel: canGiveUp(move),
     ...(stoppedMs !== undefined &&
       startedMs !== undefined && { DowntimeMs: Math.max(0, startedMs - stoppedMs) }),

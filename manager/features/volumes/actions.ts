@@ -17,6 +17,7 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
+import { advising, cmd, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { type ClusterAction, type ServiceAction, serviceAction } from "../../api/action.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -59,7 +60,7 @@ export const forgetVolumes: ClusterAction = (document) => {
       for (const one of recordsOf(name)) endRecords(tx, one);
       if (!meansFolder(name) && view.mountersOf(name).length === 0) noteForgotten(tx, name);
     }
-    return [...new Set(warnings)];
+    return [...new Map(warnings.map((one) => [sentenceText(one), one])).values()];
   };
 };
 
@@ -102,15 +103,19 @@ function namesOf(view: VolumeView, typed: string): readonly string[] {
   return homes.length === 0 ? [plainPath(typed)] : homes.map(({ id }) => id);
 }
 
-function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): readonly string[] {
+function refuseHomeless(kind: "volume" | "folder", name: string): never {
+  const remedy = advising`${cmd`skep volume ls`} lists them`;
+  return refuse("", advising`${kind} ${show(name)} has no home; ${remedy}`, "NOT_FOUND");
+}
+
+function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): readonly Sentence[] {
   const home = currentHome(view, name);
-  if (home === undefined && !isDisputed(view, name)) {
-    refuse("", `volume ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
-  }
+  if (home === undefined && !isDisputed(view, name)) refuseHomeless("volume", name);
   const move = view.movesOf(name).find(isUnderWay);
   if (move !== undefined) refuse("", underWayText(name, move), "FAILED_PRECONDITION");
   const stay = copiesOf(view, name).map(
-    ({ hostname }) => `${hostname} keeps a copy of ${name}; \`skep volume ls\` shows it`,
+    ({ hostname }) =>
+      advising`${hostname} keeps a copy of ${name}; ${cmd`skep volume ls`} shows it`,
   );
   if (home === undefined || home.nodeId === "") {
     settleDisputes(tx, name);
@@ -149,17 +154,17 @@ export function useFolders(
   for (const name of names) {
     const [home, awaited] = [currentHome(view, name), view.awaited.get(name)];
     if (awaited !== undefined && isHeld(view, awaited)) {
-      const why = `only the dump of ${titleOf(name)} is reliable. \`skep recover\` says what to do`;
+      const remedy = advising`${cmd`skep recover`} says what to do`;
+      const why = advising`only the dump of ${titleOf(name)} is reliable. ${remedy}`;
       refuse("", why, "FAILED_PRECONDITION");
     }
-    if (home === undefined)
-      refuse("", `folder ${show(name)} has no home; \`skep volume ls\` lists them`, "NOT_FOUND");
+    if (home === undefined) refuseHomeless("folder", name);
     if (isAt(home, target.id, view.nodeOf)) continue;
     const beside = foldersBeside(view, name);
     const uses = [...new Set([name, ...beside])].flatMap((one) => view.usesOf(one));
     for (const task of tasksAt(tx, view, home, uses)) {
       if (isReachable(view.nodeOf(task.nodeId)))
-        refuseIfStarted(tx, task, home, (service) => `skep stop ${service}`);
+        refuseIfStarted(tx, task, home, (service) => cmd`skep stop ${service}`);
       endTask(tx, task, `${titleOf(name)} is on ${hostnameOf(target)} now`, now);
     }
     const behind = beside
@@ -196,11 +201,11 @@ function refuseIfStarted(
   tx: ReadTx,
   task: Task,
   { id, hostname }: VolumeHome,
-  stop = (service: string) => `skep service scale ${service}=0`,
+  stop = (service: string) => cmd`skep service scale ${service}=0`,
 ): void {
   if (compareTaskStates(task.status.state, "preparing") <= 0) return;
-  const remedy = `stop it first, as with \`${stop(shown(tx, "service", task.serviceName))}\``;
-  const message = `${titleOf(id)} is in use by ${shownTask(tx, task, slotName(task))} on ${hostname}; ${remedy}`;
+  const remedy = advising`stop it first, as with ${stop(shown(tx, "service", task.serviceName))}`;
+  const message = advising`${titleOf(id)} is in use by ${shownTask(tx, task, slotName(task))} on ${hostname}; ${remedy}`;
   refuse("", message, "FAILED_PRECONDITION");
 }
 

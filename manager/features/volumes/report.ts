@@ -4,9 +4,12 @@ import type { Advice } from "../../../shared/domain/advice.ts";
 import type { VolumeReport, VolumeState } from "../../../shared/domain/api/volume-report.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
+import type { BackupSummary } from "../../../shared/features/volume-backups/backup-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
+import type { WithSentences } from "../../../shared/util/sentence.ts";
 import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
 import { choiceOf, emptyStart } from "../../volumes/alternatives.ts";
 import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";
@@ -34,6 +37,36 @@ export function reportVolumes(view: VolumeView, names: Iterable<string>): readon
     rows.set(key, { ...first, ...row, State, Services, ...(Homes && { Homes }) });
   }
   return [...rows.values()].sort((a, b) => compareNames(a.Name, b.Name));
+}
+
+/** For an answer. The advice counts as a stored text, because a task's error has the same words. */
+export function withStoredCommands(report: VolumeReport): WithSentences<VolumeReport> {
+  const { StaysBecause, Move, Advice, Choice, Backup } = report;
+  return {
+    ...report,
+    ...(StaysBecause && { StaysBecause: storedSentence(StaysBecause) }),
+    ...(Move?.Error && { Move: { ...Move, Error: storedSentence(Move.Error) } }),
+    ...(Advice && { Advice: storedSentence(Advice) }),
+    ...(Choice && { Choice: choiceWithCommands(Choice) }),
+    ...(Backup && { Backup: backupWithCommands(Backup) }),
+  };
+}
+
+function choiceWithCommands({ intro, alternatives }: Advice): WithSentences<Advice> {
+  return {
+    ...(intro !== undefined && { intro: storedSentence(intro) }),
+    alternatives: alternatives.map((one) => ({ ...one, text: storedSentence(one.text) })),
+  };
+}
+
+function backupWithCommands(summary: BackupSummary): WithSentences<BackupSummary> {
+  const { Error: error, Warning, Stopped } = summary;
+  return {
+    ...summary,
+    ...(error && { Error: storedSentence(error) }),
+    ...(Warning && { Warning: storedSentence(Warning) }),
+    ...(Stopped && { Stopped: storedSentence(Stopped) }),
+  };
 }
 
 function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
