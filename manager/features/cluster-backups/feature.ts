@@ -1,8 +1,9 @@
 /** Backs up the cluster's state and built images with restic, by a schedule (README.md). */
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
-import { asking, askLeader } from "../../api/ask-leader.ts";
+import type { BackupProgress } from "../../../shared/features/volume-backups/backup-report.ts";
+import { answerIn, asking } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
+import { type HandlerOf, json, type Route, read, write } from "../../api/route.ts";
 import { backupFamilies } from "../volume-backups/metrics.ts";
 import { backUpCluster, followClusterBackup, makeSheet } from "./actions.ts";
 import { startClusterBackups } from "./backups-loop.ts";
@@ -14,7 +15,8 @@ const showSchedule: HandlerOf<"GET /skep/v1/backup/schedule"> = ({ signal, now }
 
 const followRun: HandlerOf<"GET /skep/v1/backup/run"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Run: query.get("run") });
-  return json(await askLeader(ports, { action: "follow-cluster-backup", argumentsJson }, signal));
+  const asked = { action: "follow-cluster-backup", argumentsJson };
+  return json(answerIn<BackupProgress>(await write(ports.control.actOnCluster(asked, signal))));
 };
 
 const ROUTES: readonly Route[] = [

@@ -5,6 +5,7 @@ import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { BackupSecrets, ClusterBackup } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import type {
   ScheduleChange,
   ScheduleReport,
@@ -13,6 +14,7 @@ import { SECRET_ROLES } from "../../../shared/features/volume-backups/backup-sec
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
+import { advising, bareCmd, cmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import { bareText } from "../../../shared/util/typed-text.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import type { SecretWrite } from "../../api/feature.ts";
@@ -179,14 +181,21 @@ export const removeSchedule: AnsweringAction<Done> = () => (tx) => {
   const { id, servesTeams, servesStacks } = requireSchedule(tx);
   if (servesTeams || servesStacks) {
     const users = servesTeams ? "teams" : "stacks";
-    const remedy = `To end those too, first run \`skep backup schedule --no-${users}\``;
-    refuse("", `${users}' backups use its place. ${remedy}`, "FAILED_PRECONDITION");
+    const close = servesTeams
+      ? cmd`skep backup schedule --no-teams`
+      : cmd`skep backup schedule --no-stacks`;
+    const remedy = advising`To end those too, first run ${close}`;
+    refuse("", advising`${users}' backups use its place. ${remedy}`, "FAILED_PRECONDITION");
   }
   tx.remove("clusterBackup", id);
   return { answer: {} };
 };
 
-export function reportOf(tx: ReadTx, record: ClusterBackup, now: Instant): ScheduleReport {
+export function reportOf(
+  tx: ReadTx,
+  record: ClusterBackup,
+  now: Instant,
+): WithSentences<ScheduleReport> {
   const { schedule, keep, secrets, run, outcome, lastNodeId } = record;
   const last = lastInPlace(tx, record);
   const node = last && lastNodeId && tx.get("node", lastNodeId);
@@ -207,14 +216,14 @@ export function reportOf(tx: ReadTx, record: ClusterBackup, now: Instant): Sched
       },
     }),
     ...(node && { Node: hostnameOf(node) }),
-    ...(outcome?.error && { Error: outcome.error }),
-    ...(outcome?.warning && { Warning: outcome.warning }),
+    ...(outcome?.error && { Error: storedSentence(outcome.error) }),
+    ...(outcome?.warning && { Warning: storedSentence(outcome.warning) }),
   };
 }
 
 /** New data would erase the password, which may be the only key to the stacks' backups. */
 export function checkSecret(tx: ReadTx, write: SecretWrite): void {
-  const { Name } = write.stored.spec;
+  const { Name = "" } = write.stored.spec;
   const { secrets = {} } = backupOf(tx) ?? {};
   if (!Object.values(secrets).map(nameKey).includes(nameKey(Name))) return;
   if (write.kind !== "remove") {
@@ -222,10 +231,12 @@ export function checkSecret(tx: ReadTx, write: SecretWrite): void {
       nameKey(Name) === nameKey(secrets.password) &&
       utf8Text(write.data).trim() !== passwordOf(tx, secrets);
     const [risk] = isNewKey ? stacksAtStake(tx, secrets) : [];
-    const remedy = "So keep this secret, and name another: skep backup schedule --password SECRET";
-    if (risk) refuse("", `secret '${Name}': ${risk}. ${remedy}`, "FAILED_PRECONDITION");
+    const change = bareCmd`skep backup schedule --password SECRET`;
+    const remedy = advising`So keep this secret, and name another: ${change}`;
+    if (risk) refuse("", advising`secret '${Name}': ${risk}. ${remedy}`, "FAILED_PRECONDITION");
     return;
   }
-  const remedy = "Give `skep backup schedule` another one first, or remove the schedule";
-  refuse("", `secret '${Name}' is in use by the cluster's backups. ${remedy}`);
+  const schedule = cmd`skep backup schedule`;
+  const remedy = advising`Give ${schedule} another one first, or remove the schedule`;
+  refuse("", advising`secret '${Name}' is in use by the cluster's backups. ${remedy}`);
 }

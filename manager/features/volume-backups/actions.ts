@@ -2,6 +2,7 @@
 
 import type { Done } from "../../../shared/contract/common.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -24,6 +25,13 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
+import {
+  advising,
+  cmd,
+  joinSentences,
+  type Sentence,
+  type WithSentences,
+} from "../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
@@ -59,12 +67,13 @@ function jobOf(tx: ReadTx, name: string): BackupJob {
   const lapse = inSwarm ?? (isOthers ? "a service of another stack has it" : stored?.reason);
   const reason = isNotLocal(tx, name) ? NOT_LOCAL : lapse;
   if (reason !== undefined) {
-    refuse("", `cannot back up ${titleOf(name)}, because ${reason}`, "FAILED_PRECONDITION");
+    const message = advising`cannot back up ${titleOf(name)}, because ${storedSentence(reason)}`;
+    refuse("", message, "FAILED_PRECONDITION");
   }
   if (tx.get("volumeHome", name)?.used !== true) {
     refuse(
       "",
-      `no task has run with ${titleOf(name)}; \`skep volume ls\` lists the volumes`,
+      advising`no task has run with ${titleOf(name)}; ${cmd`skep volume ls`} lists the volumes`,
       "NOT_FOUND",
     );
   }
@@ -108,7 +117,11 @@ export const acceptChange: AnsweringAction<Done> = (document) => {
     const name = homeNamed(tx, Name);
     const { drop, lapse, ...record } =
       tx.get("volumeBackup", name) ??
-      refuse("", `${titleOf(name)} has no backups; \`skep volume ls\` lists them`, "NOT_FOUND");
+      refuse(
+        "",
+        advising`${titleOf(name)} has no backups; ${cmd`skep volume ls`} lists them`,
+        "NOT_FOUND",
+      );
     if (Change === "size") {
       const problem = `the last backup of ${titleOf(name)} has no drop in size to accept`;
       if (drop === undefined) refuse("", problem, "FAILED_PRECONDITION");
@@ -126,7 +139,7 @@ export const acceptChange: AnsweringAction<Done> = (document) => {
 };
 
 /** Describes a run that is still stored as under way. */
-export function progressOf(report: BackupReport | undefined): BackupProgress {
+export function progressOf(report: BackupReport | undefined): WithSentences<BackupProgress> {
   const { state = "queued", doneBytes = 0, totalBytes = 0, message } = report ?? {};
   // The outcome counts only once it is stored.
   const State = state === "done" || state === "failed" ? "pruning" : state;
@@ -134,7 +147,7 @@ export function progressOf(report: BackupReport | undefined): BackupProgress {
     State,
     DoneBytes: doneBytes,
     TotalBytes: totalBytes,
-    ...(State === state && message && { Message: message }),
+    ...(State === state && message && { Message: storedSentence(message) }),
   };
 }
 
@@ -150,17 +163,16 @@ export const followBackup: AnsweringAction<BackupProgress> = (document) => {
     }
     const job = findJob(tx, record.id);
     const LeftOut = job === undefined ? [] : leftOutMounts(tx, job.service);
-    const Message = [
-      warningOf(record),
-      job && skippedCommand(job),
+    const warnings = [
+      storedSentence(warningOf(record) ?? ""),
+      (job && skippedCommand(job)) ?? "",
       ...othersDrops(tx, job, record.id),
-    ]
-      .filter(Boolean)
-      .join("; ");
+    ];
+    const Message = joinSentences(warnings.filter(Boolean), "; ");
     // With a dense schedule, this may be the outcome of a later run.
-    const answer: BackupProgress =
+    const answer: WithSentences<BackupProgress> =
       outcome.error !== undefined || last === undefined
-        ? { State: "failed", Message: outcome.error ?? "" }
+        ? { State: "failed", Message: storedSentence(outcome.error ?? "") }
         : {
             State: "done",
             Snapshot: last.snapshot,
@@ -179,7 +191,7 @@ function skippedCommand({ service, settings }: BackupJob): string | undefined {
 }
 
 /** The command that backs up one volume backs up the others of its task too. */
-function othersDrops(tx: ReadTx, job: BackupJob | undefined, name: string): readonly string[] {
+function othersDrops(tx: ReadTx, job: BackupJob | undefined, name: string): readonly Sentence[] {
   return (job?.homes ?? []).flatMap(({ id }) => {
     const drop = id === name ? undefined : tx.get("volumeBackup", id)?.drop;
     return drop === undefined ? [] : dropWarning(id, dropText(drop));
@@ -209,7 +221,7 @@ export const listSnapshots: AnsweringAction<SnapshotList> = (document) => {
     // A manager that runs no tasks may lack restic, or the folder of the backups.
     const isStandIn = Node === undefined && node.id !== home?.nodeId && !report.snapshots?.length;
     const hint = isStandIn ? ". With --node, another node reads the repository" : "";
-    const message = `${hostnameOf(node)}: ${report.message}${hint}`;
+    const message = storedSentence(`${hostnameOf(node)}: ${report.message}${hint}`);
     if (report.state === "failed") return { answer: { Query: id, Error: message } };
     const Snapshots = (report.snapshots ?? []).map(({ id: ID, takenMs, bytes, series, how }) => ({
       ID,

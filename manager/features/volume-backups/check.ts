@@ -16,6 +16,7 @@ import { refuse, show } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { SecretWrite } from "../../api/feature.ts";
 import { refuseInUse } from "../../control/in-use.ts";
 import { nameKey } from "../../store/schema.ts";
@@ -34,7 +35,8 @@ import { whyNoPlace } from "./place.ts";
 const FIELD = `Labels[${show(BACKUP_LABEL_NAME)}]`;
 const WITH_HOME =
   "a volume with a home that it may write: a local named volume of one replica, or one with {{.Task.Slot}} in its name";
-const NOW_MANUAL = "its backups now run only when you ask for one with `skep volume backup`";
+const BACK_UP = cmd`skep volume backup`;
+const NOW_MANUAL = advising`its backups now run only when you ask for one with ${BACK_UP}`;
 const UNCHECKED_PIPE =
   "skep.backup.command starts another shell for a pipeline, and a failure of its first parts would go unnoticed. Begin that shell's line with `set -o pipefail;`";
 
@@ -43,7 +45,7 @@ export function checkBackups(
   spec: ServiceSpec,
   stored: Service | undefined,
   now: Instant,
-): readonly string[] {
+): readonly Sentence[] {
   if (needsNoBackup(spec)) return [];
   const stopped = stored === undefined ? [] : stopWarnings(tx, spec, stored);
   const settings = settingsOf(spec);
@@ -60,10 +62,10 @@ export function checkBackups(
   const leftOut = leftOutMounts(tx, service);
   const [first] = names;
   if (first === undefined) {
-    const named = leftOut.map((mount) => `. A backup would leave out ${mount}`).join("");
-    if (before === undefined) refuse(FIELD, `expected a service with ${WITH_HOME}${named}`);
+    const lacking = leftOut.map((mount) => `. A backup would leave out ${mount}`).join("");
+    if (before === undefined) refuse(FIELD, `expected a service with ${WITH_HOME}${lacking}`);
     if (stopped.length > 0) return stopped;
-    return [`${spec.Name}: nothing is backed up, because the service lacks ${WITH_HOME}${named}`];
+    return [`${spec.Name}: nothing is backed up, because the service lacks ${WITH_HOME}${lacking}`];
   }
   const known = stored && before ? leftOutMounts(tx, stored) : [];
   const { command = [] } = settings;
@@ -73,22 +75,26 @@ export function checkBackups(
     ...leftOut
       .filter((mount) => !known.includes(mount))
       .map((mount) => `${spec.Name}: its backups leave out ${mount}`),
-    ...(before && isNewSchedule && expression === MANUAL ? [`${spec.Name}: ${NOW_MANUAL}`] : []),
+    ...(before && isNewSchedule && expression === MANUAL ? [named(spec, NOW_MANUAL)] : []),
     ...(isNewPipe ? [`${spec.Name}: ${UNCHECKED_PIPE}`] : []),
     ...repositoryWarnings(tx, spec, stored, names),
   ];
 }
 
+function named({ Name = "" }: ServiceSpec, warning: Sentence): Sentence {
+  return advising`${Name}: ${warning}`;
+}
+
 /** Names the volumes that this spec writes, and that were backed up until their service was removed. */
-function heirWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service | undefined): string[] {
+function heirWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service | undefined): Sentence[] {
   const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
   return writtenBy(tx, service)
     .filter((name) => isOrphaned(tx, tx.get("volumeBackup", name)))
-    .map((name) => `${spec.Name}: ${stopWarning(name, whyNotBackedUp(tx, service, name), true)}`);
+    .map((name) => named(spec, stopWarning(name, whyNotBackedUp(tx, service, name), true)));
 }
 
 /** Names each volume that has a job now, and will have none with this spec. */
-function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly string[] {
+function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly Sentence[] {
   const jobs = jobsOf(tx, [stored]);
   if (jobs.length === 0) return [];
   const next = { ...stored, spec };
@@ -109,7 +115,7 @@ function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly 
       const reason = whyNotBackedUp(tx, next, name);
       const hasBackup = tx.get("volumeBackup", name)?.last !== undefined;
       const withoutBackup = `${titleOf(name)} will get no backup, because ${reason}`;
-      return `${spec.Name}: ${hasBackup ? stopWarning(name, reason, true) : withoutBackup}`;
+      return named(spec, hasBackup ? stopWarning(name, reason, true) : withoutBackup);
     });
 }
 
@@ -118,7 +124,7 @@ function repositoryWarnings(
   spec: ServiceSpec,
   stored: Service | undefined,
   names: readonly string[],
-): readonly string[] {
+): readonly Sentence[] {
   const [first = ""] = names;
   const before = stored && settingsOf(stored.spec);
   const owner = stored ? stored.owner : expectedOwner(tx, spec);
@@ -139,7 +145,7 @@ function repositoryWarnings(
 }
 
 /** The secrets' data may have changed while the labels stay, as from a folder to SFTP without a key. */
-export function accessWarnings(tx: ReadTx, service: Service): readonly string[] {
+export function accessWarnings(tx: ReadTx, service: Service): readonly Sentence[] {
   const [name] = settingsOf(service.spec) === undefined ? [] : volumesToBackUp(service);
   if (name === undefined) return [];
   const secrets = secretsOfService(tx, service);
@@ -148,9 +154,11 @@ export function accessWarnings(tx: ReadTx, service: Service): readonly string[] 
     if (fault === undefined) accessOf(tx, secrets, name);
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
-    fault = error.message;
+    fault = error.sentence;
   }
-  return fault === undefined ? [] : [`${service.spec.Name}: its backups will fail: ${fault}`];
+  return fault === undefined
+    ? []
+    : [named(service.spec, advising`its backups will fail: ${fault}`)];
 }
 
 /** A new service gets its owner only when it is stored. A login's may lack its stack's label. */

@@ -1,13 +1,15 @@
 /** The routes that back up a volume, list its snapshots and restore one. */
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import type { BackupProgress } from "../../../shared/features/volume-backups/backup-report.ts";
 import { EXTRACT_PATH } from "../../../shared/features/volume-backups/extract.ts";
-import { asking, askLeader } from "../../api/ask-leader.ts";
-import { type HandlerOf, json, type Route } from "../../api/route.ts";
+import { answerIn, asking } from "../../api/ask-leader.ts";
+import { type HandlerOf, json, type Route, write } from "../../api/route.ts";
 import { extract } from "./extract-driver.ts";
 
 const followBackup: HandlerOf<"GET /skep/v1/volumes/backup"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Name: query.get("name"), Run: query.get("run") });
-  return json(await askLeader(ports, { action: "follow-backup", argumentsJson }, signal));
+  const asked = { action: "follow-backup", argumentsJson };
+  return json(answerIn<BackupProgress>(await write(ports.control.actOnCluster(asked, signal))));
 };
 
 export const BACKUP_ROUTES: readonly Route[] = [

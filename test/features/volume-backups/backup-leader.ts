@@ -61,7 +61,7 @@ export async function act(action: string, document: object): Promise<object> {
   const context = { now, views, newId: () => newId(rng) };
   const { answer } = await cluster.store.update((tx) => run(tx, now, context));
   await cluster.clock.advance(1);
-  return answer;
+  return JSON.parse(JSON.stringify(answer));
 }
 
 export const ordered = () =>

@@ -1,6 +1,7 @@
 /** What the leader does for `skep backup drill`. */
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { BackupDrill, DrillOutcome, DrillPlace } from "../../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import {
   DRILLS,
   type DrillStatus,
@@ -15,6 +16,7 @@ import {
   string,
 } from "../../../../shared/util/document.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
+import type { WithSentences } from "../../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../../api/action.ts";
 import { timestamp } from "../../../api/json.ts";
 import { lookUpNode } from "../../../api/lookup.ts";
@@ -111,7 +113,7 @@ function parseTimes(
   return { schedule: expression, timezone };
 }
 
-function statusOf(tx: ReadTx, views: ViewReader, now: Instant): DrillStatus {
+function statusOf(tx: ReadTx, views: ViewReader, now: Instant): WithSentences<DrillStatus> {
   const record = drillOf(tx);
   if (record === undefined) return { Schedule: "", Timezone: "UTC" };
   const { schedule, timezone, run, last } = record;
@@ -128,7 +130,7 @@ function statusOf(tx: ReadTx, views: ViewReader, now: Instant): DrillStatus {
   };
 }
 
-function describe(tx: ReadTx, last: DrillOutcome): NonNullable<DrillStatus["Last"]> {
+function describe(tx: ReadTx, last: DrillOutcome): WithSentences<NonNullable<DrillStatus["Last"]>> {
   const report =
     last.report === undefined ? undefined : DRILLS.parseReport(JSON.parse(last.report), "");
   const { parts = [], omitted = 0, restoreMs = 0 } = report ?? {};
@@ -138,7 +140,7 @@ function describe(tx: ReadTx, last: DrillOutcome): NonNullable<DrillStatus["Last
     Node: last.hostname,
     StartedAt: timestamp(last.startedMs),
     EndedAt: timestamp(last.endedMs),
-    ...(last.error !== undefined && { Error: last.error }),
+    ...(last.error !== undefined && { Error: storedSentence(last.error) }),
     RestoreSeconds: restoreMs / 1000,
     Parts: parts.map(({ name, result, takenMs, bytes, restoreMs: ms, note }) => ({
       Name: name,
@@ -146,7 +148,7 @@ function describe(tx: ReadTx, last: DrillOutcome): NonNullable<DrillStatus["Last
       ...(takenMs > 0 && { Time: timestamp(takenMs) }),
       Bytes: bytes,
       Seconds: ms / 1000,
-      Note: note,
+      Note: storedSentence(note),
     })),
     Omitted: omitted,
     Changed: stateMs ? changedSince(tx, stateMs).slice(0, MAX_CHANGED) : [],

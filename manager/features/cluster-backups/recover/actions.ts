@@ -3,6 +3,7 @@
 import type { FinishedRecovery } from "../../../../shared/contract/cluster-state.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { AwaitedVolume, Node } from "../../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import { parseFolderName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { Replacement } from "../../../../shared/features/cluster-backups/recovery.ts";
@@ -23,6 +24,7 @@ import {
   show,
   string,
 } from "../../../../shared/util/document.ts";
+import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../../api/action.ts";
 import { lookUpNode } from "../../../api/lookup.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -57,7 +59,7 @@ const VOLUME = object({
   Start: boolean,
 });
 
-const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
+const deny = (why: Sentence): never => refuse("", why, "FAILED_PRECONDITION");
 
 /** Declares the nodes in `Lost` off for good, and lets `Node` stand in for those in `Replaced`. */
 export const replaceNodes: AnsweringAction<Replacement> = (document) => {
@@ -163,7 +165,9 @@ function refuseNewerCopy(tx: ReadTx, name: string, takenMs: number): void {
   const home = records.homeOf(name);
   const advice = binds(home) ? recoveryAdvice(records, [home])?.text : undefined;
   const problem = `${newer.hostname} has a copy that may be newer than the backup`;
-  deny(`${problem}. ${advice ?? "`skep volume ls` shows it"}`);
+  const remedy =
+    advice === undefined ? advising`${cmd`skep volume ls`} shows it` : storedSentence(advice);
+  deny(advising`${problem}. ${remedy}`);
 }
 
 /** A volume that binds a folder has no home, and neither has the folder of several replicas. */
