@@ -7,6 +7,7 @@ import { digestOfDer } from "../../../../shared/node/access-ca.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
+import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../../api/action.ts";
 import { removeUiToken } from "../../../control/ui-token-writes.ts";
 import { newMeta } from "../../../store/new-meta.ts";
@@ -72,8 +73,9 @@ function freeName(tx: WriteTx, name: string, now: Instant): void {
   const old = loginCalled(tx, name);
   const isTaken = [old, tokenCalled(tx, name)].some((one) => one && one.expiresMs > now);
   if (isTaken) {
-    const next = `\`skep access update ${name}\` changes it, and \`skep access rm ${name}\` removes it`;
-    refuse("", `the login ${name} exists already. ${next}`, "ALREADY_EXISTS");
+    const [update, remove] = [cmd`skep access update ${name}`, cmd`skep access rm ${name}`];
+    const next = advising`${update} changes it, and ${remove} removes it`;
+    refuse("", advising`the login ${name} exists already. ${next}`, "ALREADY_EXISTS");
   }
   if (old !== undefined) tx.remove("access", old.id);
 }

@@ -6,6 +6,7 @@ import { taskName } from "../../../../shared/domain/tasks/task-name.ts";
 import { TASK_USES, TASKS_PATH, type TaskUse } from "../../../../shared/features/access/api.ts";
 import { choice, conform, refuse } from "../../../../shared/util/document.ts";
 import { invariant } from "../../../../shared/util/errors.ts";
+import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import type { GatewayPorts } from "../../../api/ports.ts";
 import { type HandlerOf, idOf, json, type Route, read } from "../../../api/route.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -50,8 +51,9 @@ function requireUse(
   invariant(ports.requireEntry !== undefined, "a limited caller has the whole API's ports");
   ports.requireEntry(task);
   if (use === "kill" && runOf(tx.get("service", task.serviceId)?.spec ?? {}) === undefined) {
-    const next = `\`skep service restart ${task.serviceName}\` replaces a service's tasks`;
-    refuse("", `kill ${taskName(task)}: expected a one-off run. ${next}`, "PERMISSION_DENIED");
+    const restart = cmd`skep service restart ${task.serviceName}`;
+    const why = `kill ${taskName(task)}: expected a one-off run`;
+    refuse("", advising`${why}. ${restart} replaces a service's tasks`, "PERMISSION_DENIED");
   }
 }
 

@@ -5,6 +5,7 @@ import type { Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { grantOption } from "../../../../shared/features/access/grants.ts";
 import { show } from "../../../../shared/util/document.ts";
+import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import type { WriteTx } from "../../../store/types.ts";
 import { labelField } from "../needs/labels.ts";
 import { deny } from "../needs/lacking.ts";
@@ -30,9 +31,10 @@ export function requireStack({ name, stacks, owners }: Rights, stack: string, fi
   const [owner] = [...owners].find(([, its]) => its === stack) ?? [];
   if (owner !== undefined) return owner;
   const command = stacks.includes(stack)
-    ? `skep access hand-over ${stack}`
-    : `skep access update ${name} ${grantOption(`stack=${stack}`)}`;
-  return deny(`${field}${show(stack)} is no stack of ${name}. An admin gives it with: ${command}`);
+    ? bareCmd`skep access hand-over ${stack}`
+    : advising`${bareCmd`skep access update ${name}`} ${grantOption(`stack=${stack}`)}`;
+  const why = `${field}${show(stack)} is no stack of ${name}`;
+  return deny(advising`${why}. An admin gives it with: ${command}`);
 }
 
 /** Returns the owner of an object that a limited caller creates. */

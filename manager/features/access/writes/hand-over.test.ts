@@ -22,7 +22,9 @@ test("a login gets an existing stack only by the hand-over, which says what it n
   await ok(admin.create(app("other", { Mounts: [shared] }, {}, "misc")));
   await ok(admin.change("secret", file("key", "second", "billing")));
   const bob = await login("bob", "deploy", ["billing"]);
-  expect(bob.warnings).toEqual([expect.stringContaining("skep access hand-over billing")]);
+  expect(bob.warnings.map(String)).toEqual([
+    expect.stringContaining("skep access hand-over billing"),
+  ]);
   const db = app("db", { Image: "app:2", Mounts: [volume("billing_data")] }, {}, "billing");
   const deploy = () => bob.deploy({ Services: [db] }, {}, "billing");
   expect(await denied(deploy())).toContain("skep access hand-over billing");

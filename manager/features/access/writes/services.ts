@@ -11,6 +11,7 @@ import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/s
 import { originOf as volumeOriginOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { show } from "../../../../shared/util/document.ts";
+import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import { mountAt, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
@@ -143,9 +144,9 @@ function checkImage({ tx, rights, mayRun }: Guard, image: string, owner: string)
     ...versions.flatMap((version) => version.services),
   ];
   if (known.some(({ spec }) => imageOf(spec) === image)) return;
-  deny(
-    `TaskTemplate.ContainerSpec.Image: ${show(image)}: expected an image that ${rights.name} can pull from its registry, or has uploaded with skep up`,
-  );
+  const given = `TaskTemplate.ContainerSpec.Image: ${show(image)}`;
+  const pulled = `an image that ${rights.name} can pull from its registry`;
+  deny(advising`${given}: expected ${pulled}, or has uploaded with ${bareCmd`skep up`}`);
 }
 
 /** A stored login may be an admin's. Nodes must not send it anywhere else than it was meant for. */

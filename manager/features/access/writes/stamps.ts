@@ -9,6 +9,7 @@ import { isKept, targetOf } from "../../../../shared/domain/volumes/kept-mounts.
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
+import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import { ownerOfVolume, stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
@@ -122,10 +123,11 @@ export function checkOwnVolumes(tx: ReadTx, service: Service, before: ServiceSpe
     if (owner === undefined || owner === service.owner) continue;
     const [stack, own] = [stackOfOwner(tx, owner), stackOfOwner(tx, service.owner)];
     if (stack === undefined && own === undefined) continue;
+    const handOver = bareCmd`skep access hand-over ${own ?? ""} --volume ${name}`;
     const why = stack
       ? `the stack ${stack}, whose logins could read its data: choose another name, or declare it external`
-      : `an earlier stack: choose another name, or give it to this one with: skep access hand-over ${own} --volume ${name}`;
-    refuse("", `the volume ${name} belongs to ${why}`, "ALREADY_EXISTS");
+      : advising`an earlier stack: choose another name, or give it to this one with: ${handOver}`;
+    refuse("", advising`the volume ${name} belongs to ${why}`, "ALREADY_EXISTS");
   }
 }
 

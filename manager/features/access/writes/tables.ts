@@ -1,6 +1,7 @@
 /** Says which stored objects a limited caller's write may create, change or remove. */
 import { foreignText, isForeign } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId, ServiceId } from "../../../../shared/util/ids.ts";
+import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { KINDS } from "../../../store/schema.ts";
 import type { TableName, Tables } from "../../../store/types.ts";
@@ -32,8 +33,9 @@ function hasVolumeThere(guard: Guard, name: string, nodeId: NodeId, identity: st
   const team = volumeOwnerOn(guard.tx, name, nodeId);
   if (team === undefined || team.identities.includes("")) return true;
   if (identity !== "" && !isForeign(team, identity)) return true;
-  const unlisted = `listed no such volume (\`skep volume ls\` has the nodes look again), or has `;
-  return deny(`that node has ${identity === "" ? unlisted : ""}${foreignText(name, team)}`);
+  const list = cmd`skep volume ls`;
+  const unlisted = advising`listed no such volume (${list} has the nodes look again), or has `;
+  return deny(advising`that node has ${identity === "" ? unlisted : ""}${foreignText(name, team)}`);
 }
 
 const MAY_WRITE: {

@@ -4,6 +4,7 @@ import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import { refuse } from "../../../../shared/util/document.ts";
+import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import { stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { isPower } from "../needs/entry.ts";
@@ -35,11 +36,14 @@ export function checkUpload(tx: ReadTx, service: Service, uploads: readonly stri
   const had = imageOf(before) === image ? powersOf(before).map(({ grant }) => grant) : [];
   const added = powersOf(spec).find(({ grant }) => !had.includes(grant));
   if (added === undefined) return;
-  const [name] = image.split("@");
+  const [name = ""] = image.split("@");
+  const why =
+    `${name} is an upload of the stack ${stack}, whose logins have no grant for ` +
+    `${added.field}: ${added.value}`;
+  const remove = bareCmd`skep image rm ${name} --stack ${stack}`;
   refuse(
     "TaskTemplate.ContainerSpec.Image",
-    `${name} is an upload of the stack ${stack}, whose logins have no grant for ${added.field}: ` +
-      `${added.value}. To run it, name ${image}. To give the name back, run skep image rm ${name} --stack ${stack}`,
+    advising`${why}. To run it, name ${image}. To give the name back, run ${remove}`,
     "FAILED_PRECONDITION",
   );
 }
