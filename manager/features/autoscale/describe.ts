@@ -1,6 +1,7 @@
 /** Puts a service's load and the last decision about its count into words. */
 
 import type { Service } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import {
   type Range,
   type SignalName,
@@ -8,6 +9,15 @@ import {
 } from "../../../shared/domain/specs/replica-range.ts";
 import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { ScaleReport, SignalState } from "../../../shared/features/autoscale/scale-report.ts";
+import {
+  advising,
+  bareCmd,
+  joinSentences,
+  reworded,
+  type Sentence,
+  sentenceText,
+  type WithSentences,
+} from "../../../shared/util/sentence.ts";
 import { formatMebibytes } from "../../../shared/util/size.ts";
 import { timestamp } from "../../api/json.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -28,22 +38,24 @@ const WORDS: Readonly<Record<SignalName, (total: number, target: number) => [str
   promql: (total, target) => [`a result of ${short(total)}`, `${target}`],
 };
 
-function loadText({ signal, total, target, uncounted = 0, isActive, problem }: Reading): string {
+function loadText({ signal, total, target, uncounted = 0, isActive, problem }: Reading): Sentence {
   if (total === undefined) return problem ?? "no task runs";
   const [load, each] = WORDS[signal](total, target);
-  return [
+  const parts = [
     total === 0 && isActive ? "a client is active" : load,
     Number.isFinite(target) ? `target ${each} a task` : "any request keeps one task",
     ...(problem ? [problem] : uncounted > 0 ? [`${uncounted} starting and not counted`] : []),
-  ].join(", ");
+  ];
+  return joinSentences(parts, ", ");
 }
 
 /** Says why the count changes. */
 export function reasonOf({ decisive }: Decision): string {
-  return decisive ? `${decisive.signal}: ${loadText(decisive)}` : "the count was outside the range";
+  if (decisive === undefined) return "the count was outside the range";
+  return `${decisive.signal}: ${sentenceText(loadText(decisive))}`;
 }
 
-function signalState(reading: Reading, replicas: number): SignalState {
+function signalState(reading: Reading, replicas: number): WithSentences<SignalState> {
   const { signal: Name, target, total, problem } = reading;
   const Wish = wishOf(reading, replicas);
   return {
@@ -60,7 +72,7 @@ function verdictOf(
   name: string,
   { now, range, running }: Situation,
   { replicas, wish, obstacle }: Decision,
-): readonly [state: string, sentence: string] {
+): readonly [state: string, sentence: Sentence] {
   const asks = `The load asks for ${wish}`;
   switch (obstacle?.kind) {
     case undefined:
@@ -69,11 +81,10 @@ function verdictOf(
       return running === 0
         ? ["no task", "The count fits the load, but no task runs."]
         : ["steady", "The count fits the load."];
-    case "pinned":
-      return [
-        "pinned",
-        `A user has pinned the count. To follow the load: skep autoscale unpin ${name}`,
-      ];
+    case "pinned": {
+      const unpin = bareCmd`skep autoscale unpin ${name}`;
+      return ["pinned", advising`A user has pinned the count. To follow the load: ${unpin}`];
+    }
     case "maximum":
       return ["at maximum", `${asks}, but the maximum is ${range.max}. Raise it in skep.scale.`];
     case "minimum":
@@ -84,15 +95,16 @@ function verdictOf(
       return ["no task", `${asks}, but the count does not rise until a task runs.`];
     case "starting":
       return ["starting", `${asks}, but the count does not fall until the task has started.`];
-    case "no-room":
-      return ["no room", `A task has no node, so the count does not rise: ${obstacle.text}.`];
+    case "no-room": {
+      const why = storedSentence(obstacle.text);
+      return ["no room", advising`A task has no node, so the count does not rise: ${why}.`];
+    }
     case "update":
       return ["updating", `${asks}, but the count does not fall until the update has ended.`];
-    case "signal":
-      return [
-        "no signal",
-        `The count does not fall while a signal fails (${obstacle.text.replace(/\.$/, "")}).`,
-      ];
+    case "signal": {
+      const why = reworded(obstacle.text, (text) => text.replace(/\.$/, ""));
+      return ["no signal", advising`The count does not fall while a signal fails (${why}).`];
+    }
     case "window": {
       const seconds = Math.ceil((obstacle.untilMs - now) / 1_000);
       return ["falling", `${asks}. If it stays low, the count falls in ${seconds} s.`];
@@ -105,13 +117,13 @@ export function describeScale(
   service: Service,
   range: Range,
   scaled: ScaledService | undefined,
-): ScaleReport {
+): WithSentences<ScaleReport> {
   const { id: ID, spec, scale } = service;
   const Name = spec.Name ?? "";
   const { situation, decision } = scaled?.last ?? {};
   const unfit = whyNotSeveral(spec, range.max);
   const undecided = isStopped(service)
-    ? (["stopped", `${stoppedText(Name)} with this count.`] as const)
+    ? (["stopped", advising`${stoppedText(Name)} with this count.`] as const)
     : (["waiting", unfit ?? "The leader has not measured the load yet."] as const);
   const [State, Decision] =
     situation && decision ? verdictOf(Name, situation, decision) : undecided;
@@ -127,6 +139,8 @@ export function describeScale(
     ...(decision?.wish !== undefined && { Wish: decision.wish }),
     State,
     Decision,
-    ...(scale && { LastChange: { At: timestamp(scale.sinceMs), Reason: scale.reason } }),
+    ...(scale && {
+      LastChange: { At: timestamp(scale.sinceMs), Reason: storedSentence(scale.reason) },
+    }),
   };
 }

@@ -5,6 +5,7 @@ import type { TaskUsage } from "../../../shared/features/autoscale/signals-topic
 import type { LoadReport } from "../../../shared/features/sites/sites-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { Policy } from "./policy.ts";
 import type { Reading } from "./rule.ts";
 
@@ -84,7 +85,7 @@ export class RequestMeter {
     target: number,
     loads: ReadonlyMap<NodeId, LoadReport>,
     replicas: number,
-    problem: string | undefined,
+    problem: Sentence | undefined,
   ): Reading {
     let [total, isActive] = [0, false];
     for (const [edge, { open, held, total: count }] of loads) {

@@ -3,11 +3,12 @@
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import type { ScaleDetails, ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
+import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
-import { askLeader } from "../../api/ask-leader.ts";
+import { answerIn, askLeader } from "../../api/ask-leader.ts";
 import { lookUp } from "../../api/lookup.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
-import { idOf, json, type Route } from "../../api/route.ts";
+import { idOf, json, type Route, write } from "../../api/route.ts";
 import { describeScale } from "./describe.ts";
 import { SCALED_SERVICES } from "./scaled-service.ts";
 import { rangeIn } from "./writes.ts";
@@ -23,9 +24,9 @@ const describe: AnsweringAction<ScaleDetails | readonly ScaleReport[]> =
       const service = lookUp(tx, "service", subject);
       const one = scaled?.get(service.id);
       const report = describeScale(tx, service, rangeIn(service), one);
-      return { answer: { ...report, Points: one?.points ?? [] } satisfies ScaleDetails };
+      return { answer: { ...report, Points: one?.points ?? [] } };
     }
-    const answer = [...tx.all("service")].flatMap((service): ScaleReport[] => {
+    const answer = [...tx.all("service")].flatMap((service) => {
       const range = rangeOf(service.spec);
       return range ? [describeScale(tx, service, range, scaled?.get(service.id))] : [];
     });
@@ -34,12 +35,13 @@ const describe: AnsweringAction<ScaleDetails | readonly ScaleReport[]> =
 
 export const DESCRIBE_ACTIONS: Readonly<Record<string, ClusterAction>> = { [ACTION]: describe };
 
-function scaleAtLeader<Answer>(
-  ports: GatewayPorts,
+async function scaleAtLeader<Answer>(
+  { control }: GatewayPorts,
   subject: string,
   signal: AbortSignal,
-): Promise<Answer> {
-  return askLeader(ports, { action: ACTION, subject, argumentsJson: new Uint8Array() }, signal);
+): Promise<WithSentences<Answer>> {
+  const asked = { action: ACTION, subject, argumentsJson: new Uint8Array() };
+  return answerIn<Answer>(await write(control.actOnCluster(asked, signal)));
 }
 
 export async function explainScale(
@@ -50,7 +52,8 @@ export async function explainScale(
   const [service] =
     Kind === "service" ? ports.store.view((tx) => tx.by("service", "name", Name)) : [];
   if (service === undefined || rangeOf(service.spec) === undefined) return {};
-  const { Points: _, ...Scale } = await scaleAtLeader<ScaleDetails>(ports, service.id, signal);
+  const asked = { action: ACTION, subject: service.id, argumentsJson: new Uint8Array() };
+  const { Points: _, ...Scale } = await askLeader<ScaleDetails>(ports, asked, signal);
   return { Scale };
 }
 
@@ -59,7 +62,8 @@ export const SCALE_ROUTES: readonly Route[] = [
     method: "GET",
     path: "/skep/v1/scale",
     access: "read",
-    handler: async ({ signal }, ports) => json(await scaleAtLeader(ports, "", signal)),
+    handler: async ({ signal }, ports) =>
+      json(await scaleAtLeader<readonly ScaleReport[]>(ports, "", signal)),
     page: "read-only",
     about: "Lists the services that follow their load, with their signals (`skep autoscale ls`).",
   },
@@ -68,7 +72,7 @@ export const SCALE_ROUTES: readonly Route[] = [
     path: "/skep/v1/scale/:id",
     access: "read",
     handler: async (request, ports) =>
-      json(await scaleAtLeader(ports, idOf(request), request.signal)),
+      json(await scaleAtLeader<ScaleDetails>(ports, idOf(request), request.signal)),
     page: "read-only",
     about: "Shows how one service scales, with its load and replicas of the last hour.",
   },

@@ -17,6 +17,7 @@ import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { withReplicas } from "../../../shared/features/autoscale/count.ts";
 import { integer, object, refuse, show } from "../../../shared/util/document.ts";
+import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { type ActionContext, type ServiceAction, serviceAction } from "../../api/action.ts";
 import type { Overruled } from "../../api/feature.ts";
 import type { WriteTx } from "../../store/types.ts";
@@ -43,10 +44,11 @@ export function keepCount(spec: ServiceSpec, stored: Service): Overruled | undef
   const written = writtenReplicas(stored.spec);
   const kept = writtenReplicas(spec) === written ? spec : withReplicas(spec, written);
   if (asked === undefined || asked === count) return { spec: kept, warnings: [] };
-  const warning =
+  const why =
     `${FIELD}: ${asked} has no effect, because the service has the label ${RANGE_LABEL.name}=` +
-    `${rangeText(range)}. To set its count, use: skep autoscale pin ${spec.Name} ${asked}`;
-  return { spec: kept, warnings: [warning] };
+    rangeText(range);
+  const command = bareCmd`skep autoscale pin ${spec.Name ?? ""} ${asked}`;
+  return { spec: kept, warnings: [advising`${why}. To set its count, use: ${command}`] };
 }
 
 /** Names a volume whose data only one replica, or only one node, would have. */
@@ -128,8 +130,9 @@ function unpin(tx: WriteTx, service: Service, { now }: ActionContext): void {
 }
 
 export function rangeIn({ spec }: Service): Range {
-  const why =
-    `${spec.Name} does not follow its load: expected a service with the label ` +
-    `${RANGE_LABEL.name}. To set its replicas, use: skep service scale ${spec.Name}=N`;
+  const { Name = "" } = spec;
+  const expected = `expected a service with the label ${RANGE_LABEL.name}`;
+  const next = advising`To set its replicas, use: ${bareCmd`skep service scale ${Name}=N`}`;
+  const why = advising`${Name} does not follow its load: ${expected}. ${next}`;
   return rangeOf(spec) ?? refuse("", why, "FAILED_PRECONDITION");
 }
