@@ -2,11 +2,11 @@
 
 import { failsCheck } from "../../../shared/domain/labels/check-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { wakes } from "../../../shared/domain/specs/replica-range.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
-import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import type { HostName } from "../../../shared/features/sites/host-name.ts";
 import type { HttpReport, RouteReport } from "../../../shared/features/sites/http-report.ts";
 import { redirectsOf, routesOf, taskPortsOf } from "../../../shared/features/sites/labels.ts";
@@ -14,11 +14,17 @@ import { ROOT_PATH } from "../../../shared/features/sites/route.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
+import {
+  advising,
+  bareCmd,
+  type Sentence,
+  type WithSentences,
+} from "../../../shared/util/sentence.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
-import { certificatesOf } from "./certificates/status.ts";
+import { certificatesOf, type HostStatus } from "./certificates/status.ts";
 import { ownerOf } from "./claims.ts";
 import { portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
@@ -33,7 +39,7 @@ import {
 } from "./rules/report.ts";
 import { planSite } from "./site-order.ts";
 
-export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpReport {
+export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): WithSentences<HttpReport> {
   const reports = views.read(EDGE_REPORTS);
   const Trust = trustOf(tx);
   const settings = { AccessLog: theCluster(tx)?.httpAccessLog === true, ...(Trust && { Trust }) };
@@ -56,15 +62,17 @@ export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpRep
   return { Routes, Edges, ...settings, Warnings };
 }
 
+type ReportedRoute = WithSentences<RouteReport> & Pick<RouteReport, "Host" | "Path">;
+
 interface Around {
   readonly reports: EdgeReports | undefined;
-  readonly certificates: ReadonlyMap<HostName, CertificateStatus>;
+  readonly certificates: ReadonlyMap<HostName, HostStatus>;
   /** True if HAProxy runs on at least one edge. */
   readonly isServed: boolean;
   readonly now: Instant;
 }
 
-function reportSite(tx: ReadTx, service: Service, around: Around): readonly RouteReport[] {
+function reportSite(tx: ReadTx, service: Service, around: Around): readonly ReportedRoute[] {
   const spec = servedSpec(service);
   const tasks = tx.by("task", "service", service.id);
   const wanted = tasks.filter(isWanted);
@@ -80,12 +88,15 @@ function reportSite(tx: ReadTx, service: Service, around: Around): readonly Rout
     WantedTasks: slotsOf(wanted),
     ...(canary && { CanaryPercent: canary.percent }),
   };
-  const problemOf = (place: string, own = ""): Pick<RouteReport, "Problem" | "TakenBy"> => {
+  const problemOf = (
+    place: string,
+    own: Sentence = "",
+  ): Pick<ReportedRoute, "Problem" | "TakenBy"> => {
     const owner = ownerOf(tx, place);
     if (owner?.id !== service.id) return takenBy(owner?.spec.Name ?? "");
     return { Problem: around.isServed ? own : "no edge runs HAProxy" };
   };
-  const ofHost = (Host: HostName): Pick<RouteReport, "Host" | "Certificate"> => {
+  const ofHost = (Host: HostName): Pick<ReportedRoute, "Host" | "Certificate"> => {
     const Certificate = around.certificates.get(Host);
     return { Host, ...(Certificate && { Certificate }) };
   };
@@ -117,14 +128,15 @@ export function takenBy(name: string): Pick<RouteReport, "Problem" | "TakenBy"> 
   return { Problem: `it belongs to ${owner}`, TakenBy: name };
 }
 
-function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): string {
+function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): Sentence {
   const { spec, waitsFor } = service;
   if (isStopped(service)) return stoppedText(spec.Name);
-  if (waitsFor !== undefined) return waitsFor;
+  if (waitsFor !== undefined) return storedSentence(waitsFor);
   const newest = tasks.toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
   const wanted = newest.filter(isWanted);
   if (service.scale?.isPinned && service.scale.replicas === 0) {
-    return `the service is pinned at 0 replicas. To end that: skep autoscale unpin ${spec.Name}`;
+    const unpin = bareCmd`skep autoscale unpin ${spec.Name ?? ""}`;
+    return advising`the service is pinned at 0 replicas. To end that: ${unpin}`;
   }
   if (wanted.length === 0 && wakes(spec)) return "";
   const running = wanted.filter(({ status }) => status.state === "running");
@@ -132,15 +144,17 @@ function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): string
     if (running.every(failsCheck)) return "its tasks run, but none passes its traffic check";
     const isOnIngress = ({ networks }: Task): boolean =>
       networks.some(({ networkId }) => tx.get("network", networkId)?.spec.Ingress === true);
+    const replace = bareCmd`docker service update --force ${spec.Name ?? ""}`;
     return running.some(isOnIngress)
       ? `its tasks run, but no edge reaches their port ${taskPortsOf(spec).join(" or ")}`
-      : `its tasks are older than its routes. Replace them: docker service update --force ${spec.Name}`;
+      : advising`its tasks are older than its routes. Replace them: ${replace}`;
   }
   const [next] = wanted;
   if (next === undefined) return "the service has no tasks";
   const ended = newest.find(({ status }) => isTerminal(status.state));
   if (next.status.err === undefined && ended?.status.err !== undefined) {
-    return `its last task failed: ${ended.status.err}`;
+    return advising`its last task failed: ${storedSentence(ended.status.err)}`;
   }
-  return `its task is ${next.status.state}${next.status.err ? `: ${next.status.err}` : ""}`;
+  const { state, err } = next.status;
+  return err ? advising`its task is ${state}: ${storedSentence(err)}` : `its task is ${state}`;
 }

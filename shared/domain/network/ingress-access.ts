@@ -7,6 +7,7 @@
  */
 
 import { refuse, show } from "../../util/document.ts";
+import { advising, cmd, type Sentence } from "../../util/sentence.ts";
 import { isHostImage } from "../images/host-image.ts";
 import type { ServiceSpec, SwarmSpec } from "../spec.ts";
 
@@ -33,9 +34,10 @@ export function checkIngressLabel(spec: SwarmSpec, stored: SwarmSpec): void {
 export function whyIngressIsOpen(
   cluster: SwarmSpec | undefined,
   spec: ServiceSpec,
-): string | undefined {
+): Sentence | undefined {
   if (ingressAccessOf(cluster) === "open") {
-    return "the ingress network is open: close it with `skep settings set network-ingress closed`";
+    const close = cmd`skep settings set network-ingress closed`;
+    return advising`the ingress network is open: close it with ${close}`;
   }
   if (isHostImage(spec.TaskTemplate?.ContainerSpec?.Image)) {
     return "its tasks are processes, whose ports are open on their machines: use a container's image";

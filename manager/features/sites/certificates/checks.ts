@@ -9,6 +9,7 @@ import {
 import { hostsOf, TLS_LABEL } from "../../../../shared/features/sites/labels.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { refuse } from "../../../../shared/util/document.ts";
+import { advising, bareCmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { timestamp } from "../../../api/json.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
@@ -34,8 +35,8 @@ export const checkService: ServiceCheck = (tx, spec, stored, now) => {
   if (name === undefined) return acmeWarnings(tx, hosts, stored);
   const [secret] = tx.by("secret", "name", name);
   if (secret === undefined) {
-    const make = `cat fullchain.pem privkey.pem | docker secret create ${name} -`;
-    return refuse(FIELD, `the secret ${name} does not exist: create it with \`${make}\``);
+    const make = advising`cat fullchain.pem privkey.pem | ${bareCmd`docker secret create ${name} -`}`;
+    return refuse(FIELD, advising`the secret ${name} does not exist: create it with \`${make}\``);
   }
   checkOneSecret(tx, hosts, name, stored);
   const warnings = hosts.flatMap((host) => {
@@ -68,14 +69,16 @@ function acmeWarnings(
   tx: ReadTx,
   hosts: readonly HostName[],
   stored: Service | undefined,
-): readonly string[] {
+): readonly Sentence[] {
   const hasAccount = accountOf(tx) !== undefined;
   const lacking = hosts.filter((host) => !isLocalName(host) && (isWildcard(host) || !hasAccount));
   if (lacking.length === 0) return [];
   const wanted = wantedOf(tx, stored?.id);
   const open = lacking.filter((host) => wanted.get(host)?.source !== "secret");
-  const warn = (some: readonly HostName[], why: string): readonly string[] =>
-    some.length === 0 ? [] : [`no certificate can be ordered for ${some.join(", ")}: ${why}`];
+  const warn = (some: readonly HostName[], why: Sentence): readonly Sentence[] =>
+    some.length === 0
+      ? []
+      : [advising`no certificate can be ordered for ${some.join(", ")}: ${why}`];
   const plain = open.filter((host) => !isWildcard(host));
   return [...warn(plain, NO_ACCOUNT), ...warn(open.filter(isWildcard), NO_WILDCARDS)];
 }

@@ -20,6 +20,7 @@ import {
   parseIpAddress,
 } from "../../../../shared/util/ip.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
+import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../../api/action.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -80,7 +81,8 @@ export const removeAddress: AnsweringAction<Done> =
     const all = onlyCluster(tx).floatingAddresses ?? [];
     const others = all.filter((one) => one.address !== address);
     if (others.length === all.length) {
-      refuse("", `${address} is no floating address: see \`skep http address ls\``, "NOT_FOUND");
+      const command = cmd`skep http address ls`;
+      refuse("", advising`${address} is no floating address: see ${command}`, "NOT_FOUND");
     }
     store(tx, others);
     return { answer: {} };
@@ -119,10 +121,10 @@ function checkUnused(tx: ReadTx, address: IpAddress, network: IpNetwork): void {
   }
 }
 
-function warningsOf(tx: ReadTx, asksLeader: boolean): readonly string[] {
+function warningsOf(tx: ReadTx, asksLeader: boolean): readonly Sentence[] {
   const candidates = candidatesIn(tx);
   const unable = candidates.filter((one) => "problem" in one);
-  const warnings = unable.map(
+  const warnings: Sentence[] = unable.map(
     ({ node, problem }) => `the edge ${hostnameOf(node)} can't hold the address: ${problem}`,
   );
   for (const { node } of candidates) {
@@ -130,7 +132,8 @@ function warningsOf(tx: ReadTx, asksLeader: boolean): readonly string[] {
     warnings.push(`the edge ${hostnameOf(node)} does not ask the leader until you upgrade it`);
   }
   if (candidates.length - unable.length < 2) {
-    warnings.push("the address needs two edges to outlast a machine: see `skep http edges`");
+    const command = cmd`skep http edges`;
+    warnings.push(advising`the address needs two edges to outlast a machine: see ${command}`);
   }
   if (sitesIn(tx).length === 0) warnings.push("no edge holds it before the first site exists");
   return warnings;

@@ -14,7 +14,7 @@ import {
 } from "../../../../shared/features/sites/rule-labels.ts";
 import type { EntryRules } from "../../../../shared/features/sites/sites-topic.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
-import type { Unclear } from "../../../../shared/util/typed-text.ts";
+import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import { canaryAfter, previousAfter } from "../../../orchestrator/canary.ts";
 import { compareSpecs } from "../../../orchestrator/dirty.ts";
 import { hasUpdateEnded, historyOf } from "../../../orchestrator/history.ts";
@@ -22,7 +22,7 @@ import { holdAfter } from "../../../orchestrator/hold.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { exceptionsOf } from "./exceptions.ts";
-import { type Passwords, passwordsOf, userDigestsOf } from "./password-file.ts";
+import { type NoPasswords, type Passwords, passwordsOf, userDigestsOf } from "./password-file.ts";
 
 /** Holds the spec whose value counts, for each rule in force. */
 export function specsInForce(tx: ReadTx, service: Service): ReadonlyMap<Label, ServiceSpec> {
@@ -126,13 +126,14 @@ export function sitesWithUsersIn(tx: ReadTx, secret: string): readonly Service[]
 }
 
 /** Only the newest version counts. An older one may have a password that was taken away. */
-export function passwordsIn(tx: ReadTx, name: string): Passwords | Unclear {
+export function passwordsIn(tx: ReadTx, name: string): Passwords | NoPasswords {
   const [secret] = tx.by("secret", "name", name);
-  const create = `skep http password USER | docker secret create ${name} -`;
+  const create = bareCmd`docker secret create ${name} -`;
+  const pipe = advising`${bareCmd`skep http password USER`} | ${create}`;
   const found = secret
     ? passwordsOf(secret.data)
-    : { problem: `does not exist: run \`${create}\`` };
-  return "problem" in found ? { problem: `the secret ${name} ${found.problem}` } : found;
+    : { problem: advising`does not exist: run \`${pipe}\`` };
+  return "problem" in found ? { problem: advising`the secret ${name} ${found.problem}` } : found;
 }
 
 /** Returns undefined for an open site. Without a valid secret, nobody may enter. */

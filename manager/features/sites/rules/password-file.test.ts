@@ -36,6 +36,7 @@ test.each([
   [Array.from({ length: 1_001 }, (_, at) => `u${at}:x`).join("\n"), "more than 1000 users"],
 ])("refuses bad file %#, and does not quote it", (file, problem) => {
   const result = passwordsOf(Buffer.from(file));
-  expect(result).toEqual({ problem: expect.stringContaining(problem) });
-  expect(result.problem).not.toContain("hunter");
+  expect(Object.keys(result)).toEqual(["problem"]);
+  expect(String(result.problem)).toContain(problem);
+  expect(String(result.problem)).not.toContain("hunter");
 });

@@ -17,6 +17,7 @@ import {
 } from "../../../../shared/features/sites/rule-labels.ts";
 import type { TrustReport } from "../../../../shared/features/sites/trust.ts";
 import { contains, overlap, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
+import { advising, type Sentence, sentenceText } from "../../../../shared/util/sentence.ts";
 import { bareAddress } from "../../../api/json.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -46,11 +47,11 @@ export function shownRules(tx: ReadTx, service: Service): Record<string, string>
 }
 
 /** Says why no visitor can enter, if the site's secret is the cause. */
-export function usersProblem(tx: ReadTx, service: Service): string | undefined {
+export function usersProblem(tx: ReadTx, service: Service): Sentence | undefined {
   const secret = usersSecretOf(tx, specsInForce(tx, service).get(AUTH_LABEL));
   const passwords = secret === undefined ? undefined : passwordsIn(tx, secret);
   return passwords && "problem" in passwords
-    ? `nobody can enter, because ${passwords.problem}`
+    ? advising`nobody can enter, because ${passwords.problem}`
     : undefined;
 }
 
@@ -66,7 +67,7 @@ export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
     warnings.push(...exceptionLabelsOf(spec).map(({ name }) => `${name} has no effect: ${until}`));
   }
   if (isProtected(tx, service)) {
-    const around = openWays(tx, service);
+    const around = openWays(tx, service).map(sentenceText);
     warnings.push(...around.map((way) => `visitors can get around its rules, because ${way}`));
   }
   return warnings.map((warning) => `${spec.Name}: ${warning}`);

@@ -1,6 +1,7 @@
 /** Names, shows and forgets the ACME account. None of this contacts the CA; the duty does. */
 
 import type { AcmeAccount } from "../../../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../../../shared/domain/old-texts/advice.ts";
 import type {
   AcmeSettings,
   AcmeStatus,
@@ -14,6 +15,7 @@ import {
   show,
   string,
 } from "../../../../../shared/util/document.ts";
+import type { WithSentences } from "../../../../../shared/util/sentence.ts";
 import type { ClusterAction } from "../../../../api/action.ts";
 import { timestamp } from "../../../../api/json.ts";
 import type { ReadTx } from "../../../../store/types.ts";
@@ -135,7 +137,10 @@ function replacedWarnings(tx: ReadTx, { directory }: AcmeAccount): readonly stri
 const certificates = (count: number): string =>
   count === 1 ? "certificate" : `${count} certificates`;
 
-export function accountStatus(account: AcmeAccount | undefined, now: Instant): AcmeStatus {
+export function accountStatus(
+  account: AcmeAccount | undefined,
+  now: Instant,
+): WithSentences<AcmeStatus> {
   if (account === undefined) return { State: "off" };
   const { url, termsUrl, binding } = account;
   const last = failureOf(account, account, now);
@@ -149,6 +154,9 @@ export function accountStatus(account: AcmeAccount | undefined, now: Instant): A
     ...(url !== undefined && { AccountURL: url }),
     ...(termsUrl !== undefined && { TermsOfService: termsUrl }),
     ...(binding && { BindingKeyID: binding.keyId }),
-    ...(failure && { Problem: failure.message, NextTry: timestamp(failure.nextMs) }),
+    ...(failure && {
+      Problem: storedSentence(failure.message),
+      NextTry: timestamp(failure.nextMs),
+    }),
   };
 }
