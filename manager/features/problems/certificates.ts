@@ -3,14 +3,14 @@
 import { onSystem } from "../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
+import { sentenceText } from "../../../shared/util/sentence.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { theCluster } from "../../store/the-cluster.ts";
-import { renewAdvice } from "../sites/certificates/status.ts";
+import { type HostStatus, renewAdvice } from "../sites/certificates/status.ts";
 import { type Finding, keyFor, nodeSubject, ownedBy, type Scene } from "./finding.ts";
 import { gistOf, hashOf, namesOf, sentence } from "./wording.ts";
 
@@ -33,18 +33,19 @@ const NOTHING = { kind: "certificate", evidence: {}, consequences: [], services:
 
 export function siteCertificateFindings(
   scene: Scene,
-  statuses: ReadonlyMap<string, CertificateStatus>,
+  statuses: ReadonlyMap<string, HostStatus>,
   ownerOf: (host: string) => string | undefined = () => undefined,
 ): readonly Finding[] {
   const troubled = [...statuses].flatMap(([host, status]) => {
-    const { State, Source, Secret = "", NotAfter, Problem } = status;
+    const { State, Source, Secret = "", NotAfter } = status;
+    const Problem = status.Problem && sentenceText(status.Problem);
     const endMs = NotAfter === undefined ? undefined : Date.parse(NotAfter);
     const endsSoon = Source === "secret" && endMs !== undefined && endMs - scene.now < OWN_MS;
     const isBad = State === "waiting" ? false : State === "expired" || Problem !== undefined;
     if (!(isBad || endsSoon) || !scene.hasLasted("certificate", `site ${host}`, SITE_MS)) return [];
     const ends = `it ${State === "expired" ? "expired" : "expires"} at ${formatMinute(endMs ?? 0)}`;
     // The next step says how to renew it.
-    const isJustOld = Problem === undefined || Problem === renewAdvice(Secret);
+    const isJustOld = Problem === undefined || Problem === sentenceText(renewAdvice(Secret));
     return { host, status, reason: isJustOld ? ends : Problem, owner: ownerOf(host) };
   });
   const groups = groupBy(troubled, ({ host, status, reason, owner }) =>

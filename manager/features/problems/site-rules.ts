@@ -2,6 +2,7 @@
 
 import type { Service } from "../../../shared/domain/objects.ts";
 import { sh } from "../../../shared/util/command-line.ts";
+import { sentenceText } from "../../../shared/util/sentence.ts";
 import { sitesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { openWays } from "../sites/rules/checks.ts";
@@ -37,11 +38,14 @@ export function siteRuleFindings(scene: Scene): readonly Finding[] {
 
 function tell(tx: ReadTx, site: Service): Pick<Finding, "title" | "cause"> | undefined {
   const { name } = serviceSubject(site);
-  const [way] = openWays(tx, site);
+  const [way] = openWays(tx, site).map(sentenceText);
   if (way !== undefined) {
     return { title: `Visitors can get around the rules of ${name}`, cause: sentence(way) };
   }
   const problem = usersProblem(tx, site);
   if (problem === undefined) return undefined;
-  return { title: `The site ${name} refuses every password`, cause: sentence(problem) };
+  return {
+    title: `The site ${name} refuses every password`,
+    cause: sentence(sentenceText(problem)),
+  };
 }
