@@ -1,7 +1,9 @@
 /** Says why this node cannot answer a request that needs a manager. */
 
 import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
+import { AdvisingError, ClusterError } from "../../shared/util/errors.ts";
+import { advising } from "../../shared/util/sentence.ts";
 import type { LocalNodeStatus } from "./lifecycle.ts";
 
 /** Returns undefined if the local manager answers. */
@@ -15,12 +17,12 @@ export function refusalOfSwarmRoute(status: LocalNodeStatus): ClusterError | und
     case "pending":
       return unavailable("joining");
     case "error":
-      return unavailable("broken", status.error);
+      return unavailable("broken", status.error, new AdvisingError(storedSentence(status.error)));
     case "active":
       if (status.isManager && status.error !== "") {
         return new ClusterError(
           "UNAVAILABLE",
-          `This node's manager is not running: ${status.error}`,
+          advising`This node's manager is not running: ${storedSentence(status.error)}`,
         );
       }
       // A manager without an error is still starting.

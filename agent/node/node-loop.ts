@@ -61,7 +61,7 @@ import {
   type StoredNode,
   statusOf,
 } from "./phase.ts";
-import { joinTimeout, notSuperseded, wrongUnlockKey } from "./refusals.ts";
+import { joinTimeout, notResumed, notSuperseded, wrongUnlockKey } from "./refusals.ts";
 import { checkResumption } from "./resume-driver.ts";
 import { returnToCluster } from "./return-driver.ts";
 
@@ -238,7 +238,7 @@ export class NodeLifecycle implements NodeLife {
       if (member === undefined || overruledMs === undefined) throw notSuperseded();
       await this.#restartManager(member, { overruledMs }, false);
       const { state, error } = this.status();
-      if (state === "error") throw new ClusterError("FAILED_PRECONDITION", error);
+      if (state === "error") throw notResumed(error);
     });
   }
 

@@ -2,13 +2,16 @@
 
 import { SWARM_TEXTS, unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { madeBy, type Successor } from "../../shared/domain/nodes/manager-ipc.ts";
+import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
-import { ClusterError } from "../../shared/util/errors.ts";
+import { AdvisingError, ClusterError } from "../../shared/util/errors.ts";
 import type { CertificateFacts } from "./node-plan.ts";
 
 /** @param problem why this node's manager is down, if it should run */
 export function joinTimeout(problem: string): ClusterError {
-  return unavailable("joinTimeout", problem === "" ? "" : `So far: ${problem}`);
+  if (problem === "") return unavailable("joinTimeout");
+  const cause = new AdvisingError(storedSentence(problem));
+  return unavailable("joinTimeout", `So far: ${problem}`, cause);
 }
 
 export function wrongUnlockKey(): ClusterError {
@@ -50,6 +53,11 @@ export function wayOut(raftDir: string | undefined): string {
     `Otherwise ${raftDir} may be the last copy: keep a copy of the whole data root, and restore ` +
     "a backup of `skep backup ls` with `skep backup restore --local NAME`"
   );
+}
+
+/** @param problem the error in the node's status */
+export function notResumed(problem: string): ClusterError {
+  return new ClusterError("FAILED_PRECONDITION", storedSentence(problem));
 }
 
 export function notSuperseded(): ClusterError {
