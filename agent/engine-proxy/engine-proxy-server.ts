@@ -20,15 +20,15 @@ import { abortWith } from "../../shared/node/abort-with.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { writeSocketOf } from "../../shared/node/write-channel.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
+import { sentenceText } from "../../shared/util/sentence.ts";
 import { containerCallOf } from "../engine/container-calls.ts";
-import { endToEnd, forward } from "../http/forward-driver.ts";
+import { endToEnd, forward, relayJson } from "../http/forward-driver.ts";
 import {
   HTTP_LIMITS,
   hasBody,
   keepBody,
   readBody,
   readDocument,
-  sendJson,
   sendRefusal,
 } from "../http/messages-driver.ts";
 import { readUpgradeBody } from "../http/upgrade-body-driver.ts";
@@ -204,8 +204,10 @@ async function handle(
     if (response.closed) return;
     if (response.headersSent) throw error;
     const refusal = refusalOf(error);
-    const { status, message } = refusal;
-    if (status === 500) parts.logger.error({ error: message, url: incoming.url }, "request failed");
+    if (refusal.status === 500) {
+      const fields = { error: sentenceText(refusal.message), url: incoming.url };
+      parts.logger.error(fields, "request failed");
+    }
     await sendRefusal(incoming, response, refusal);
   }
 }
@@ -330,8 +332,8 @@ async function createLocalNetwork(
   await refuseNewerOptions(exchange, ping.version);
   const headers = { ...endToEnd(incoming), "content-length": body.length };
   const target = engineTarget(exchange, ping);
-  const { status, value } = await engine.json({ method: "POST", target, headers, body, signal });
-  const { message } = Object(value) as Record<string, unknown>;
+  const answer = await engine.json({ method: "POST", target, headers, body, signal });
+  const { message } = Object(answer.value) as Record<string, unknown>;
   if (parts.life.status().controlAvailable && message === SWARM_TEXTS.notActive) {
     const { document } = await readDocument(incoming);
     const { Driver: driver } = Object(document) as Record<string, unknown>;
@@ -339,8 +341,8 @@ async function createLocalNetwork(
     throw new ClusterError("INVALID_ARGUMENT", words);
   }
   // Otherwise the next overlay could get the same subnet.
-  if (status === 201) parts.networks?.()?.redescribe();
-  sendJson(response, value, status);
+  if (answer.status === 201) parts.networks?.()?.redescribe();
+  relayJson(response, answer);
 }
 
 async function refuseNewerOptions(exchange: Exchange, engine: ApiVersion): Promise<void> {

@@ -1,8 +1,8 @@
 /** Forwards a request and streams both bodies. */
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { hasBody, isRead, readBody } from "./messages-driver.ts";
-import type { Upstream } from "./upstream-driver.ts";
+import { hasBody, isRead, readBody, sendJson } from "./messages-driver.ts";
+import type { JsonAnswer, Upstream } from "./upstream-driver.ts";
 
 /** A proxy must not pass these headers on (RFC 9110, 7.6.1). */
 const HOP_BY_HOP: ReadonlySet<string> = new Set([
@@ -87,6 +87,11 @@ export async function forward(
     signal: options.signal,
   });
   await relay(answer, response, options.staysOpen);
+}
+
+/** Passes on an answer that skepd has read. `value` may differ, if it has no new advice. */
+export function relayJson(response: ServerResponse, { status, value, commands }: JsonAnswer): void {
+  sendJson(response, value, status, commands);
 }
 
 export async function relay(

@@ -88,16 +88,18 @@ export interface ResponseFor<Answer> extends ServerResponse {
   readonly takes?: (answer: Answer) => void;
 }
 
+/** @param commands their list. If it is empty, the client searches the texts */
 export function sendJson<Answer>(
   response: ResponseFor<Answer>,
   value: NoInfer<WithSentences<Answer>>,
   status = 200,
+  commands: string = listCommands(value),
 ): void {
   const text = `${JSON.stringify(value)}\n`;
   response.writeHead(status, {
     "Content-Type": "application/json",
     "Content-Length": Buffer.byteLength(text),
-    [COMMANDS_HEADER]: listCommands(value),
+    [COMMANDS_HEADER]: commands,
   });
   response.end(text);
 }

@@ -2,10 +2,12 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Readable } from "node:stream";
 import { type ApiVersion, parseApiVersion } from "../../shared/domain/api/docker-api.ts";
+import { COMMANDS_HEADER, withCommands } from "../../shared/domain/api/listed-commands.ts";
 import { readText, type SizeLimit, statusOf } from "../../shared/node/docker-client/answers.ts";
 import type { ProxyAddress } from "../../shared/node/docker-client/connections.ts";
 import { DockerClient, type UpgradeAnswer } from "../../shared/node/docker-client/docker-client.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
 
 export interface UpstreamRequest {
   readonly method: string;
@@ -13,6 +15,13 @@ export interface UpstreamRequest {
   readonly headers: OutgoingHttpHeaders;
   readonly body?: Uint8Array | Readable;
   readonly signal: AbortSignal;
+}
+
+export interface JsonAnswer {
+  readonly status: number;
+  readonly value: unknown;
+  /** The list for `withCommands`. It is empty if the server has sent none, like an engine. */
+  readonly commands: string;
 }
 
 export interface EnginePing {
@@ -30,6 +39,15 @@ const JSON_LIMIT: SizeLimit = {
   maxBytes: MAX_JSON_BYTES,
   tooLong: () => new Error(`more than ${MAX_JSON_BYTES} bytes`),
 };
+
+/** Returns a refusal's message, with the commands that it advises. */
+export function messageIn(
+  { value, commands }: JsonAnswer,
+  otherwise = "cannot parse the response",
+): Sentence {
+  const { message = otherwise } = Object(value);
+  return withCommands(String(message), commands);
+}
 
 export class Upstream {
   readonly #client: DockerClient;
@@ -72,15 +90,16 @@ export class Upstream {
   /** Reads the answer as JSON. An answer in plain text becomes `{ message }`. */
   async json(
     asked: Omit<UpstreamRequest, "headers"> & { readonly headers?: OutgoingHttpHeaders },
-  ): Promise<{ readonly status: number; readonly value: unknown }> {
+  ): Promise<JsonAnswer> {
     const response = await this.ask({ headers: {}, ...asked });
     try {
       const text = await readText(response, JSON_LIMIT);
       const status = statusOf(response);
-      if (text === "") return { status, value: undefined };
+      const commands = String(response.headers[COMMANDS_HEADER] ?? "");
+      if (text === "") return { status, value: undefined, commands };
       // Podman answers some calls with "OK".
       const isPlain = response.headers["content-type"]?.startsWith("text/plain") === true;
-      return { status, value: isPlain ? { message: text.trim() } : JSON.parse(text) };
+      return { status, value: isPlain ? { message: text.trim() } : JSON.parse(text), commands };
     } catch (error) {
       throw this.#failure(error);
     }

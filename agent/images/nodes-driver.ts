@@ -10,7 +10,7 @@ import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { ClusterError, type ErrorCode } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { openNodeStream } from "../http/node-stream-driver.ts";
-import { Upstream } from "../http/upstream-driver.ts";
+import { type JsonAnswer, messageIn, Upstream } from "../http/upstream-driver.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import { contentOf } from "./cluster-content-driver.ts";
 
@@ -140,8 +140,8 @@ export class Nodes {
   }
 }
 
-function valueIn({ status, value }: { readonly status: number; readonly value: unknown }): unknown {
+function valueIn(answer: JsonAnswer): unknown {
+  const { status, value } = answer;
   if (status === 200) return value;
-  const { message = JSON.stringify(value) } = Object(value) as { readonly message?: string };
-  throw new ClusterError(CODES[status] ?? "UNAVAILABLE", message);
+  throw new ClusterError(CODES[status] ?? "UNAVAILABLE", messageIn(answer, JSON.stringify(value)));
 }

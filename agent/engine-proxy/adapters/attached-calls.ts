@@ -11,9 +11,9 @@ import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-lo
 import { givenFiltersOf } from "../../../shared/node/docker-query.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
-import { forward } from "../../http/forward-driver.ts";
-import { readDocument, sendJson } from "../../http/messages-driver.ts";
-import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
+import { forward, relayJson } from "../../http/forward-driver.ts";
+import { readDocument } from "../../http/messages-driver.ts";
+import type { EnginePing, JsonAnswer, Upstream } from "../../http/upstream-driver.ts";
 import {
   addressesAsked,
   aliasesAsked,
@@ -125,8 +125,7 @@ async function create(
       return await forwardContainerCreate(exchange, engine, ping.version, given);
     }
     const placed = placedCreate(document, placements);
-    const { status, value } = await createContainer(exchange, engine, ping.version, placed);
-    sendJson(response, value, status);
+    relayJson(response, await createContainer(exchange, engine, ping.version, placed));
   } finally {
     for (const one of attached) one.settle();
   }
@@ -198,9 +197,9 @@ async function change(
     const from = await inspect(exchange, engine, ping, String(body["Container"] ?? ""));
     const there = from.networks.find((name) => isEngineNetworkOf(name, overlay.id));
     const left = to(there ?? engineNetworkName(overlay.id), "disconnect");
-    const { status, value } = await tell(exchange, engine, left, body);
+    const answer = await tell(exchange, engine, left, body);
     attachments.look();
-    answerChange(response, status, value);
+    answerChange(response, answer);
     return;
   }
   const container = await inspect(exchange, engine, ping, String(body["Container"] ?? ""));
@@ -230,14 +229,14 @@ async function change(
     // Engines keep an existing endpoint and silently drop the new one.
     if (there !== undefined) {
       const old = { Container: container.id, Force: true };
-      const { status, value } = await tell(exchange, engine, to(there, "disconnect"), old);
-      if (status >= 300) return { status, value };
+      const answer = await tell(exchange, engine, to(there, "disconnect"), old);
+      if (answer.status >= 300) return answer;
     }
     return tell(exchange, engine, to(place.engineNetwork, "connect"), placed);
   };
-  const { status, value } = await connecting().finally(settle);
+  const answer = await connecting().finally(settle);
   await attachmentsSettled(attachments, signal);
-  answerChange(response, status, value);
+  answerChange(response, answer);
 }
 
 async function tell(
@@ -252,9 +251,9 @@ async function tell(
 }
 
 /** Answers as Docker does: an empty body on success. */
-function answerChange(response: ServerResponse, status: number, value: unknown): void {
-  if (status < 300) response.writeHead(status, { "Content-Length": 0 }).end();
-  else sendJson(response, value, status);
+function answerChange(response: ServerResponse, answer: JsonAnswer): void {
+  if (answer.status < 300) response.writeHead(answer.status, { "Content-Length": 0 }).end();
+  else relayJson(response, answer);
 }
 
 async function inspect(
@@ -300,13 +299,13 @@ async function describe(
   const query = changed === undefined ? exchange.target.query : `?${changed}`;
   const asked = { ...exchange, target: { ...exchange.target, query } };
   const target = engineTarget(asked, ping);
-  const { status, value } = await engine.json({ method: "GET", target, signal });
+  const { status, value, commands } = await engine.json({ method: "GET", target, signal });
   const renamed = Array.isArray(value)
     ? (tasks?.choose?.(value) ?? value).map((one: unknown) => withOverlayNames(one, overlayOf))
     : status === 200
       ? withOverlayNames(value, overlayOf)
       : value;
-  sendJson(response, renamed, status);
+  relayJson(response, { status, value: renamed, commands });
 }
 
 type OverlayOf = Parameters<typeof withOverlayNames>[1];

@@ -2,6 +2,7 @@
 
 import type { LineOf } from "../../../shared/contract/lookup.ts";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/images/image-progress.ts";
@@ -10,7 +11,9 @@ import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { conform, object, refuse, show, string } from "../../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import { advising } from "../../../shared/util/sentence.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
+import { relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import { askingOnce } from "../../images/lookups-driver.ts";
 import type { DistributionAnswer } from "../../images/resolution.ts";
@@ -184,7 +187,7 @@ async function resolve(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { status, value } = await (images?.names.answer(name, registry, caller) ??
     registry.ask(name, registry.credentials));
   announce(exchange.response, parts, undefined);
-  sendJson(exchange.response, value, status);
+  sendJson(exchange.response, withCommands(value, undefined), status);
 }
 
 export function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): RegistryAccess {
@@ -231,18 +234,16 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const paths = (mayLook && (await images.volumes.look(spec, signal))) || [];
   if ([...settled.warnings, ...paths, ...allowed].length === 0)
     return toManager(parts, exchange, body);
-  const { status, value } = await askManager(parts, manager, exchange, body, allowed);
+  const answer = await askManager(parts, manager, exchange, body, allowed);
   announce(response, parts, undefined);
-  if (status >= 300) return sendJson(response, value, status);
-  const answer = Object(value) as { readonly Warnings?: readonly string[] | null };
+  if (answer.status >= 300) return relayJson(response, answer);
   const unkept = await volumeWarnings(parts, servicePath, spec, paths, { signal, caller });
   const own = [
     ...settled.warnings,
-    ...unkept.map((text) => `${spec.Name ?? "the service"}: ${text}`),
+    ...unkept.map((text) => advising`${spec.Name ?? "the service"}: ${text}`),
   ];
-  sendJson(
-    response,
-    own.length === 0 ? value : { ...answer, Warnings: [...(answer.Warnings ?? []), ...own] },
-    status,
-  );
+  if (own.length === 0) return relayJson(response, answer);
+  const written = Object(answer.value) as { readonly Warnings?: readonly string[] | null };
+  const Warnings = [...withCommands(written.Warnings ?? [], answer.commands), ...own];
+  sendJson(response, { ...written, Warnings }, answer.status);
 }

@@ -8,12 +8,14 @@ import {
   MAX_API_VERSION,
 } from "../../../shared/domain/api/docker-api.ts";
 import { eventFormatOf } from "../../../shared/domain/api/event-stream.ts";
+import { COMMANDS_HEADER } from "../../../shared/domain/api/listed-commands.ts";
 import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
 import { filtersOf } from "../../../shared/node/docker-query.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
-import { endToEnd, forward } from "../../http/forward-driver.ts";
+import { advising } from "../../../shared/util/sentence.ts";
+import { endToEnd, forward, relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
-import type { Upstream } from "../../http/upstream-driver.ts";
+import { type JsonAnswer, messageIn, type Upstream } from "../../http/upstream-driver.ts";
 import { withFilters, without } from "../engine-filters.ts";
 import {
   type LoweredCreate,
@@ -76,15 +78,10 @@ export async function listOf(
   signal: AbortSignal,
   headers: Readonly<Record<string, string>> = {},
 ): Promise<readonly unknown[]> {
-  const { status, value } = await upstream.json({ method: "GET", target, headers, signal });
+  const answer = await upstream.json({ method: "GET", target, headers, signal });
+  const { status, value } = answer;
   if (status === 200 && Array.isArray(value)) return value;
-  throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", textOf(value));
-}
-
-export function textOf(value: unknown): string {
-  return typeof value === "object" && value !== null && "message" in value
-    ? String(value.message)
-    : "cannot parse the response";
+  throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", messageIn(answer));
 }
 
 export const NETWORK_LABEL = "skep.network.id";
@@ -134,7 +131,10 @@ export async function mergeEvents(parts: ProxyParts, exchange: Exchange): Promis
 async function relayRefusal(answer: IncomingMessage, exchange: Exchange): Promise<void> {
   const parts: Buffer[] = [];
   for await (const part of answer) parts.push(part);
-  exchange.response.writeHead(answer.statusCode ?? 502, { "Content-Type": "application/json" });
+  exchange.response.writeHead(answer.statusCode ?? 502, {
+    "Content-Type": "application/json",
+    [COMMANDS_HEADER]: answer.headers[COMMANDS_HEADER] ?? "",
+  });
   exchange.response.end(Buffer.concat(parts));
 }
 
@@ -161,8 +161,7 @@ export async function forwardContainerCreate(
     const body = lowered.document === document ? bytes : encode(lowered.document);
     return forward(incoming, response, engine, to, { body, signal });
   }
-  const { status, value } = await createContainer(exchange, engine, version, document);
-  sendJson(response, value, status);
+  relayJson(response, await createContainer(exchange, engine, version, document));
 }
 
 export async function createContainer(
@@ -170,7 +169,7 @@ export async function createContainer(
   engine: Upstream,
   version: ApiVersion,
   document: unknown,
-): Promise<{ readonly status: number; readonly value: unknown }> {
+): Promise<JsonAnswer> {
   const { incoming, target, signal } = exchange;
   const to = loweredTarget(target.version, target.path, target.query, version);
   const spoken = target.version === undefined ? version : loweredVersion(target.version, version);
@@ -197,23 +196,21 @@ async function connectAll(
   for (const { network, endpoint } of connect) {
     const body = encode({ Container: id, EndpointConfig: endpoint });
     const path = `/networks/${encodeURIComponent(network)}/connect`;
-    const { status, value } = await engine.json({
+    const answer = await engine.json({
       method: "POST",
       target: loweredTarget(target.version, path, "", version),
       headers: { "content-type": "application/json", "content-length": body.length },
       body,
       signal,
     });
-    if (status === 200) continue;
+    if (answer.status === 200) continue;
     const remove = loweredTarget(target.version, `/containers/${id}`, "?force=1&v=1", version);
     await engine.json({ method: "DELETE", target: remove, signal }).catch((error: unknown) => {
       throw new ClusterError("INTERNAL", `cannot remove container ${id}: ${messageOf(error)}`);
     });
-    const why =
-      typeof value === "object" && value !== null && "message" in value ? value.message : "";
     throw new ClusterError(
-      status === 404 ? "NOT_FOUND" : "INVALID_ARGUMENT",
-      `network ${network}: ${String(why)}`,
+      answer.status === 404 ? "NOT_FOUND" : "INVALID_ARGUMENT",
+      advising`network ${network}: ${messageIn(answer, "")}`,
     );
   }
 }

@@ -2,8 +2,8 @@
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
+import { messageIn } from "../../http/upstream-driver.ts";
 import type { ProxyParts } from "./exchange.ts";
-import { textOf } from "./joint-calls.ts";
 
 interface Question {
   readonly path: string;
@@ -28,13 +28,14 @@ export async function callManager<Answer>(
 ): Promise<Answer> {
   const body = document && jsonBytes(document);
   const ofBody = body && { "content-type": "application/json", "content-length": body.length };
-  const { status, value } = await manager().json({
+  const answer = await manager().json({
     method: body === undefined ? "GET" : "POST",
     target: path,
     headers: { ...headers, ...ofBody },
     ...(body && { body }),
     signal: withTimeout(signal, timeoutMs),
   });
-  if (status >= 300) throw new ClusterError(CODES.get(status) ?? "UNAVAILABLE", textOf(value));
+  const { status, value } = answer;
+  if (status >= 300) throw new ClusterError(CODES.get(status) ?? "UNAVAILABLE", messageIn(answer));
   return value as Answer;
 }

@@ -5,8 +5,9 @@ import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-lo
 import { type Filters, givenFiltersOf } from "../../../shared/node/docker-query.ts";
 import { NETWORK_PRUNE_FILTERS, untilOf } from "../../../shared/node/prune-filter.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
+import { sentenceText } from "../../../shared/util/sentence.ts";
 import { sendJson } from "../../http/messages-driver.ts";
-import type { Upstream } from "../../http/upstream-driver.ts";
+import { messageIn, type Upstream } from "../../http/upstream-driver.ts";
 import { adding, withFilters } from "../engine-filters.ts";
 import { loweredTarget } from "../lowering.ts";
 import { type ListedNetwork, networksToPrune } from "../network-prune.ts";
@@ -17,7 +18,7 @@ import {
   engineOf,
   type ProxyParts,
 } from "./exchange.ts";
-import { isOurs, listOf, NETWORK_LABEL, textOf } from "./joint-calls.ts";
+import { isOurs, listOf, NETWORK_LABEL } from "./joint-calls.ts";
 
 /** In use, or already removed. */
 const STAYS: readonly number[] = [403, 404, 409];
@@ -58,10 +59,12 @@ async function pruneEngine(
   const others = unused.filter((network) => !isOurs(network));
   for (const { Id, Name } of networksToPrune(others, filters, parts.now())) {
     const asked = { method: "DELETE", target: to(`/networks/${Id}`), signal };
-    const { status, value } = await engine.json(asked);
+    const answer = await engine.json(asked);
+    const { status } = answer;
     if (status < 300) removed.push(Name);
     else if (!STAYS.includes(status)) {
-      parts.logger.warn({ network: Name, error: textOf(value) }, "cannot prune a network");
+      const error = sentenceText(messageIn(answer));
+      parts.logger.warn({ network: Name, error }, "cannot prune a network");
     }
   }
   return removed;
@@ -79,9 +82,10 @@ async function askToPrune(
   caller: Readonly<Record<string, string>> = {},
 ): Promise<readonly unknown[]> {
   const headers = { ...caller, "content-length": 0 };
-  const { status, value } = await upstream.json({ method: "POST", target, headers, signal });
+  const answer = await upstream.json({ method: "POST", target, headers, signal });
+  const { status, value } = answer;
   if (status !== 200) {
-    throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", textOf(value));
+    throw new ClusterError(status === 400 ? "INVALID_ARGUMENT" : "UNAVAILABLE", messageIn(answer));
   }
   const { NetworksDeleted: names } = Object(value) as Record<string, unknown>;
   return Array.isArray(names) ? names : [];

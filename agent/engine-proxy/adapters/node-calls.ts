@@ -9,10 +9,11 @@ import {
   MIN_API_VERSION,
   parseApiVersion,
 } from "../../../shared/domain/api/docker-api.ts";
+import { withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import { messageOf } from "../../../shared/util/errors.ts";
+import { errorSentence, messageOf } from "../../../shared/util/errors.ts";
 import { sendJson } from "../../http/messages-driver.ts";
-import type { EnginePing } from "../../http/upstream-driver.ts";
+import { type EnginePing, messageIn } from "../../http/upstream-driver.ts";
 import { loweredTarget } from "../lowering.ts";
 import { hostInfo, renderSwarmInfo } from "../swarm-info.ts";
 import { announce, type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
@@ -69,6 +70,11 @@ async function engineAnswer(
   return compareApiVersions(target.version, oldest) < 0 ? ask(oldest, target.path) : answer;
 }
 
+/** The engine's texts and the node's status come without a list of their commands. */
+function sendSearched({ response }: Exchange, document: unknown, status = 200): void {
+  sendJson(response, withCommands(document, undefined), status);
+}
+
 /** The oldest version at which all routes work: the swarm's and the engine's. */
 function oldestVersionOf(engineVersion: Document | undefined): ApiVersion {
   const oldest = parseApiVersion(String(engineVersion?.["MinAPIVersion"])) ?? MIN_API_VERSION;
@@ -80,7 +86,7 @@ export async function version(parts: ProxyParts, exchange: Exchange): Promise<vo
   announce(exchange.response, parts, ping);
   const answer = await engineAnswer(parts, exchange, ping);
   const engine = answer?.document;
-  if (answer && answer.status !== 200) return sendJson(exchange.response, engine, answer.status);
+  if (answer && answer.status !== 200) return sendSearched(exchange, engine, answer.status);
   const component = {
     Name: "Skep",
     Version: parts.version,
@@ -119,9 +125,8 @@ export async function info(parts: ProxyParts, exchange: Exchange): Promise<void>
     engineAnswer(parts, exchange, ping),
     clusterInfo(parts, exchange),
   ]);
-  if (engine && engine.status !== 200) {
-    return sendJson(exchange.response, engine.document, engine.status);
-  }
+  if (engine && engine.status !== 200)
+    return sendSearched(exchange, engine.document, engine.status);
   const document = engine?.document ?? hostInfo(parts.host, parts.version, status.nodeId);
   const { version: asked } = exchange.target;
   const known = Array.isArray(document["Warnings"]) ? document["Warnings"] : [];
@@ -133,7 +138,7 @@ export async function info(parts: ProxyParts, exchange: Exchange): Promise<void>
     ...(status.addressProblem === undefined ? [] : [`WARNING: ${status.addressProblem}`]),
     ...(Array.isArray(ofSwarm) ? ofSwarm : []),
   ];
-  sendJson(exchange.response, {
+  sendSearched(exchange, {
     ...document,
     ...(asked !== undefined && !isBefore(asked, "1.52") && { KernelMemoryTCP: undefined }),
     Warnings: warnings.length === 0 ? null : warnings,
@@ -147,17 +152,13 @@ async function clusterInfo(parts: ProxyParts, exchange: Exchange): Promise<objec
   if (!parts.life.status().controlAvailable) return undefined;
   const signal = withTimeout(exchange.signal, MANAGER_TIMEOUT_MS);
   try {
-    const { status, value } = await parts
+    const answer = await parts
       .manager()
       .json({ method: "GET", target: "/skep/v1/swarm-info", headers: AS_SKEPD, signal });
-    if (status === 200 && typeof value === "object" && value !== null) return value;
-    return { Error: messageIn(value) };
+    const { status, value, commands } = answer;
+    const isDocument = status === 200 && typeof value === "object" && value !== null;
+    return isDocument ? withCommands(value, commands) : { Error: messageIn(answer, "") };
   } catch (error) {
-    return { Error: messageOf(error) };
+    return { Error: errorSentence(error) };
   }
-}
-
-function messageIn(value: unknown): string {
-  if (typeof value !== "object" || value === null || !("message" in value)) return "";
-  return typeof value.message === "string" ? value.message : "";
 }

@@ -1,8 +1,7 @@
 /** Asks an older engine, and answers a newer client as `raising.ts` says. */
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
-import { endToEnd, relay } from "../../http/forward-driver.ts";
-import { sendJson } from "../../http/messages-driver.ts";
+import { endToEnd, relay, relayJson } from "../../http/forward-driver.ts";
 import type { Upstream } from "../../http/upstream-driver.ts";
 import type { Raising } from "../raising.ts";
 import type { Exchange } from "./exchange.ts";
@@ -17,9 +16,10 @@ export async function answerRaised(
   const { incoming, response, signal } = exchange;
   const asked = { method: "GET", target, headers: headersOfRead(incoming), signal };
   if (raising.kind === "document") {
-    const { status, value } = await engine.json(asked);
+    const { status, value, commands } = await engine.json(asked);
     const isDocument = status === 200 && typeof value === "object" && value !== null;
-    return sendJson(response, isDocument ? raising.raise(value) : value, status);
+    const raised = isDocument ? raising.raise(value) : value;
+    return relayJson(response, { status, value: raised, commands });
   }
   const answer = await engine.ask(asked);
   if (answer.statusCode !== 200) return relay(answer, response);

@@ -13,8 +13,8 @@ import {
   pathAtEngine,
   taskMeantBy,
 } from "../../engine/container-calls.ts";
-import { endToEnd, forward } from "../../http/forward-driver.ts";
-import { readDocument, sendJson } from "../../http/messages-driver.ts";
+import { endToEnd, forward, relayJson } from "../../http/forward-driver.ts";
+import { readDocument } from "../../http/messages-driver.ts";
 import { openNodeStream } from "../../http/node-stream-driver.ts";
 import { forwardUpgrade } from "../../http/upgrade-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
@@ -61,9 +61,10 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   const { Cmd: command } = Object(document) as { readonly Cmd?: unknown };
   logCall(parts, task, Array.isArray(command) ? command.join(" ") : undefined);
   const headers = { ...endToEnd(incoming), "content-length": body.length };
-  const { status, value } = await upstream.json({ method: "POST", target, headers, body, signal });
-  const { Id: id } = Object(value) as { readonly Id?: unknown };
-  sendJson(response, typeof id === "string" ? { Id: execIdOf(id, taskId) } : value, status);
+  const answer = await upstream.json({ method: "POST", target, headers, body, signal });
+  const { Id: id } = Object(answer.value) as { readonly Id?: unknown };
+  const value = typeof id === "string" ? { Id: execIdOf(id, taskId) } : answer.value;
+  relayJson(response, { ...answer, value });
   return true;
 }
 

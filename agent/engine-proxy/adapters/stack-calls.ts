@@ -2,6 +2,7 @@
 
 import { type ApiCaller, callerHeaders, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
+import { listCommands, withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import {
   refusalText,
   type SeenVolumes,
@@ -24,7 +25,16 @@ import {
   type TypeOf,
 } from "../../../shared/util/document.ts";
 import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
+import {
+  advising,
+  bareCmd,
+  type Sentence,
+  sentenceText,
+  type WithSentences,
+} from "../../../shared/util/sentence.ts";
+import { relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
+import { messageIn } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import { imageOfSpec } from "../../images/service-image.ts";
 import type { ServiceWrite } from "../../images/service-images-driver.ts";
@@ -65,7 +75,7 @@ interface Settled {
   readonly document: object;
   readonly spec: ServiceSpec;
   readonly seen: SeenVolumes;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Sentence[];
   readonly allowed?: string | undefined;
 }
 
@@ -97,13 +107,18 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   const deploy = isCheck ? { ...given, Check: true } : withSettled(given, settled);
   const body = Buffer.from(JSON.stringify(deploy));
   const allowed = [...new Set(settled.flatMap((one) => one.allowed ?? []))];
-  const { status, value } = await askManager(parts, manager, exchange, body, allowed);
+  const answer = await askManager(parts, manager, exchange, body, allowed);
   announce(response, parts, undefined);
-  if (status !== 200) return sendJson(response, value, status);
-  const result = value as StackResult;
+  if (answer.status !== 200) return relayJson(response, answer);
+  const result = withCommands(answer.value as StackResult, answer.commands);
   const Refusals = [...refusals, ...result.Refusals];
   if (given.Check !== true && Refusals.length > 0) {
-    refuse("", refusalText(decodedName(stack), Refusals));
+    const texts = Refusals.map(({ Kind, Name, Message }) => ({
+      Kind,
+      Name: sentenceText(Name),
+      Message: sentenceText(Message),
+    }));
+    refuse("", withCommands(refusalText(decodedName(stack), texts), listCommands(Refusals)));
   }
   const Warnings = [...result.Warnings];
   for (const { name: Name, spec, seen, warnings } of settled) {
@@ -132,9 +147,9 @@ async function idsByName(
 ): Promise<ReadonlyMap<string, string>> {
   if (named.length === 0) return new Map();
   const asked = { method: "GET", target: `${root}${path}`, headers: callerHeaders(caller), signal };
-  const { status, value } = await parts.manager().json(asked);
-  if (status !== 200) throw new ClusterError("UNAVAILABLE", String(Object(value).message));
-  const found = (value as readonly object[]).map(Object);
+  const answer = await parts.manager().json(asked);
+  if (answer.status !== 200) throw new ClusterError("UNAVAILABLE", messageIn(answer));
+  const found = (answer.value as readonly object[]).map(Object);
   return new Map(found.map(({ ID, Id, Name, Spec }) => [Spec?.Name ?? Name, ID ?? Id]));
 }
 
@@ -143,22 +158,22 @@ async function takenNames(
   call: Call,
   { Spec }: Deploy,
   stack: string,
-): Promise<readonly StackRemark[]> {
+): Promise<readonly WithSentences<StackRemark>[]> {
   // The leader refuses a limited caller any other name, and the engine's networks are not for its eyes.
   const networks = (Spec?.Networks ?? []).filter(
     ({ Name = "" }) => call.caller === SKEPD || Name.startsWith(`${stack}_`),
   );
   const existing = await idsByName(call, "/networks", networks);
-  const refusals: StackRemark[] = [];
+  const refusals: WithSentences<StackRemark>[] = [];
   for (const { Name = "" } of networks) {
     if (existing.has(Name)) continue;
     try {
       await refuseTakenName(call.parts, call, { Name, CheckDuplicate: true }, "swarm");
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== "ALREADY_EXISTS") throw error;
-      const Message =
-        `${error.message} in the engine of ${call.parts.host.hostname}. ` +
-        `Remove it there with docker compose down or docker network rm ${Name}`;
+      const taken = `${error.message} in the engine of ${call.parts.host.hostname}`;
+      const remove = bareCmd`docker network rm ${Name}`;
+      const Message = advising`${taken}. Remove it there with docker compose down or ${remove}`;
       refusals.push({ Kind: "network", Name, Message });
     }
   }
@@ -200,7 +215,7 @@ async function settleServices(
       return settled.catch((error: unknown): Settled => {
         if (!(error instanceof ClusterError) || !IMAGE_REFUSALS.includes(error.code)) throw error;
         if (image === undefined || !unbuilt.includes(image)) {
-          refuse(`service ${name}`, error.message, error.code);
+          refuse(`service ${name}`, error.sentence, error.code);
         }
         return { name, document, spec: {}, seen: {}, warnings: [], allowed: image };
       });

@@ -18,7 +18,8 @@ import {
   inspectRemoteTask,
   upgradeRemoteCall,
 } from "../../engine-proxy/adapters/remote-tasks.ts";
-import { keepBody, readDocument, sendJson } from "../../http/messages-driver.ts";
+import { relayJson } from "../../http/forward-driver.ts";
+import { keepBody, readDocument } from "../../http/messages-driver.ts";
 import { deny } from "./deny-driver.ts";
 import { type TaskCall, unprivilegedExec, visibleContainer } from "./task-calls.ts";
 
@@ -37,9 +38,9 @@ export async function answerTaskCall(
     if (!(await answerRemoteCall(withoutEngine(parts), atTask))) refuseGone(call);
     return;
   }
-  const { status, value } =
-    (await inspectRemoteTask(withoutEngine(parts), atTask)) ?? refuseGone(call);
-  sendJson(response, status === 200 ? visibleContainer(value) : value, status);
+  const answer = (await inspectRemoteTask(withoutEngine(parts), atTask)) ?? refuseGone(call);
+  const value = answer.status === 200 ? visibleContainer(answer.value) : answer.value;
+  relayJson(response, { ...answer, value });
 }
 
 export async function upgradeTaskCall(

@@ -7,6 +7,7 @@ import type {
   ServerResponse,
 } from "node:http";
 import { pipeline } from "node:stream/promises";
+import { COMMANDS_HEADER } from "../../domain/api/listed-commands.ts";
 import { noRoute } from "../../domain/api/refusals.ts";
 import { parseJson, refuse } from "../../util/document.ts";
 import { ClusterError } from "../../util/errors.ts";
@@ -81,7 +82,7 @@ async function callAs(
     signal,
   });
   response.setHeader("Cache-Control", "no-store");
-  await relay(answer, response, ["content-type", "content-length"]);
+  await relay(answer, response, ["content-type", "content-length", COMMANDS_HEADER]);
 }
 
 /** All other addresses are views of the page, such as /services/web. */
