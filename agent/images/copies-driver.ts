@@ -3,8 +3,9 @@ import { Readable } from "node:stream";
 import type { Upload } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
-import { messageOf } from "../../shared/util/errors.ts";
+import { errorSentence, messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
+import { advising, joinSentences, type Sentence } from "../../shared/util/sentence.ts";
 import type { KeptImage } from "./images-driver.ts";
 import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 
@@ -61,10 +62,10 @@ export class Copies {
    * Resolves when a majority of the managers has the image on disk. The others continue.
    * @returns a warning if no majority can have it
    */
-  async make(image: KeptImage): Promise<readonly string[]> {
+  async make(image: KeptImage): Promise<readonly Sentence[]> {
     const all = this.#managers.length + 1;
     const majority = Math.floor(all / 2) + 1;
-    const failures = this.#managers.flatMap((one) =>
+    const failures: Sentence[] = this.#managers.flatMap((one) =>
       isReady(one) ? [] : `${hostOf(one)} is away`,
     );
     let holders = 1;
@@ -75,7 +76,7 @@ export class Copies {
       for (const node of this.#waiting) {
         void this.#keepOn(node, image).then((failure) => {
           if (failure === undefined) holders++;
-          else failures.push(`${hostOf(node)}: ${failure}`);
+          else failures.push(advising`${hostOf(node)}: ${failure}`);
           this.#waiting.delete(node);
           check();
         });
@@ -84,13 +85,12 @@ export class Copies {
     });
     if (holders >= majority) return [];
     const risk = "so it may be lost with a manager. The others try again while a service uses it";
-    return [
-      `${image.name} is on only ${holders} of ${all} managers, ${risk}. ${failures.join("; ")}`,
-    ];
+    const why = joinSentences(failures, "; ");
+    return [advising`${image.name} is on only ${holders} of ${all} managers, ${risk}. ${why}`];
   }
 
   /** @returns why that failed, if it did */
-  async #keepOn(node: ClusterNode, image: KeptImage): Promise<string | undefined> {
+  async #keepOn(node: ClusterNode, image: KeptImage): Promise<Sentence | undefined> {
     const { nodes, clock, signal, logger } = this.#options;
     const { digest, name, source, namedMs, isBuild } = image;
     const atMs = namedMs?.[name];
@@ -103,7 +103,7 @@ export class Copies {
     } catch (error) {
       const fields = { image: name, manager: hostOf(node), error: messageOf(error) };
       logger.warn(fields, "a manager cannot keep a copy of an image");
-      return fields.error;
+      return errorSentence(error);
     }
   }
 }

@@ -27,6 +27,7 @@ import {
   type VolumeOwner,
 } from "../../shared/domain/volumes/volume-identity.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
 import {
   type NewVolume,
   NO_SETTINGS,
@@ -68,7 +69,7 @@ function copySettings(name: string, volume: string): NewVolume {
   return { labels: { [label]: volume }, options: {}, survivesPrune: true };
 }
 
-export function refusal(message: string): ClusterError {
+export function refusal(message: Sentence): ClusterError {
   return new ClusterError("FAILED_PRECONDITION", message);
 }
 

@@ -13,6 +13,7 @@ import { join } from "node:path";
 import type { LocalBackup } from "../features/cluster-backups/local-backup.ts";
 import { show } from "../util/document.ts";
 import { ClusterError } from "../util/errors.ts";
+import { advising, cmd } from "../util/sentence.ts";
 import { formatBytes } from "../util/size.ts";
 import { AesGcmCipher, KEY_BYTES } from "./aes-gcm.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "./atomic-file.ts";
@@ -56,8 +57,8 @@ export class LocalBackupFiles {
   async open(name: string, unlockKey: UnlockKey): Promise<AsyncIterable<Uint8Array>> {
     const description = (await this.#descriptions()).find(({ Name }) => Name === name);
     if (description === undefined) {
-      const message = `no local backup ${show(name)} on this machine; \`skep backup ls\` lists them`;
-      throw new ClusterError("NOT_FOUND", message);
+      const missing = `no local backup ${show(name)} on this machine`;
+      throw new ClusterError("NOT_FOUND", advising`${missing}; ${cmd`skep backup ls`} lists them`);
     }
     const key = dataKeyOf(description, [unlockKey]);
     if (key !== undefined) return this.#read(name, new AesGcmCipher(0, key));

@@ -1,15 +1,16 @@
 /** Refuses a request that never reaches the manager, and has the audit record that. */
 import { refuse } from "../../../shared/util/document.ts";
 import type { ErrorCode } from "../../../shared/util/errors.ts";
+import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { auditNote } from "../../engine-proxy/adapters/audit-notes.ts";
 import type { ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
 
 export function deny(
   parts: ProxyParts,
   action: string,
-  refusal: string,
+  refusal: Sentence,
   code: ErrorCode = "PERMISSION_DENIED",
 ): never {
-  auditNote(parts, { Action: action, Refusal: refusal });
+  auditNote(parts, { Action: action, Refusal: sentenceText(refusal) });
   return refuse(action, refusal, code);
 }

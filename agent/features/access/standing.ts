@@ -6,6 +6,7 @@ import {
   waitsText,
 } from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
 
 export const REMOVED = "this login was removed. Ask an admin for a new one";
 
@@ -14,13 +15,14 @@ export function refusalOf(
   login: CheckedLogin,
   keyDigest: string,
   now: Instant,
-): string | undefined {
+): Sentence | undefined {
   const { Name, ExpiresAt, KeyDigest = keyDigest } = login;
   if (KeyDigest !== keyDigest) {
     return `the login ${Name} has a newer certificate. Give its file to \`skep login\``;
   }
   if (Date.parse(ExpiresAt) > now) return login.Waits ? waitsText(Name) : undefined;
-  return `the login ${Name} has expired. An admin renews it: skep access update ${Name} --expires 90d`;
+  const renew = bareCmd`skep access update ${Name} --expires 90d`;
+  return advising`the login ${Name} has expired. An admin renews it: ${renew}`;
 }
 
 /** What one connection knows about its login. */

@@ -101,7 +101,9 @@ test("a killed restic has a likely cause and a next step", () => {
 test("a wrong password names its label, unless the repository is a team's in the cluster's place", () => {
   const said = (...names) =>
     explain(["wrong password or no key found"], `/_a.b/${repositoryName(...names)}`);
-  expect(said("shop_data", "shop")).toMatch(/^wrong password: .*skep backup schedule --password/);
+  expect(String(said("shop_data", "shop"))).toMatch(
+    /^wrong password: .*skep backup schedule --password/,
+  );
   for (const name of ["shop_data.1", "_cluster"])
     expect(said(name)).toContain("skep.backup.password");
 });

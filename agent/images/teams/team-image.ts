@@ -15,6 +15,7 @@ import {
   type TypeOf,
 } from "../../../shared/util/document.ts";
 import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
+import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { parseImageReference } from "../../engine/image-reference.ts";
 import type { DistributionAnswer } from "../resolution.ts";
 import { MANIFEST_TYPE } from "./image-config.ts";
@@ -85,28 +86,32 @@ export function isOwnRegistry(image: string, port: number): boolean {
 interface Refusals {
   readonly id: string;
   readonly loopback: string;
-  readonly foreign: string;
-  readonly unknown: (stack: string, name: string, why: string) => string;
-  readonly removed: (stack: string, name: string) => string;
+  readonly foreign: Sentence;
+  readonly unknown: (stack: string, name: string, why: string) => Sentence;
+  readonly removed: (stack: string, name: string) => Sentence;
 }
 
 export const REFUSALS: Refusals = {
   id: "expected a name, or a name with a SHA-256 digest. An id may be any image that a node has",
   loopback: "this registry is skepd's own. Name the image as it was uploaded",
-  foreign:
-    "the managers keep this image for somebody else. Upload your own copy with skep image push",
-  unknown: (stack, name, why) =>
-    `the stack ${stack} has no such upload, and no registry confirms it (${why}). Upload it ` +
-    `with skep image push ${name} --stack ${stack}, or send a login with --with-registry-auth`,
-  removed: (stack, name) =>
-    "the managers have removed this upload, because no service used it. Upload it again with " +
-    `skep image push ${name} --stack ${stack}, or forget it with skep image rm ${name} --stack ${stack}`,
+  foreign: advising`the managers keep this image for somebody else. Upload your own copy with ${bareCmd`skep image push`}`,
+  unknown: (stack, name, why) => {
+    const unknown = `the stack ${stack} has no such upload, and no registry confirms it (${why})`;
+    const push = bareCmd`skep image push ${name} --stack ${stack}`;
+    return advising`${unknown}. Upload it with ${push}, or send a login with --with-registry-auth`;
+  },
+  removed: (stack, name) => {
+    const removed = "the managers have removed this upload, because no service used it";
+    const push = bareCmd`skep image push ${name} --stack ${stack}`;
+    const forget = bareCmd`skep image rm ${name} --stack ${stack}`;
+    return advising`${removed}. Upload it again with ${push}, or forget it with ${forget}`;
+  },
 };
 
 export function refuseImage(
   image: string,
-  why: string,
+  why: Sentence,
   code: ErrorCode = "PERMISSION_DENIED",
 ): never {
-  return refuse("TaskTemplate.ContainerSpec.Image", `${image.slice(0, 512)}: ${why}`, code);
+  return refuse("TaskTemplate.ContainerSpec.Image", advising`${image.slice(0, 512)}: ${why}`, code);
 }

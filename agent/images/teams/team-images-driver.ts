@@ -12,6 +12,7 @@ import {
   type StoredUpload,
 } from "../../../shared/features/access/uploads.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { parseImageReference } from "../../engine/image-reference.ts";
 import type { Images } from "../images-driver.ts";
 import type { Nodes } from "../nodes-driver.ts";
@@ -72,7 +73,7 @@ interface Subject {
 }
 
 interface Found extends ServiceImage {
-  readonly warning?: string;
+  readonly warning?: Sentence;
 }
 
 export class TeamImages {
@@ -142,9 +143,10 @@ export class TeamImages {
     if (stack === undefined) return undefined;
     const subject = { write, stack, service, told };
     if (isUnchanged(subject, image)) return undefined;
-    const warning =
+    const using =
       `${upload.Name}: using the image that was uploaded to the stack ${stack.Stack} at ` +
-      `${upload.CreatedAt.replace(/\.\d+/, "")}. For another, run skep image push or skep image rm.`;
+      upload.CreatedAt.replace(/\.\d+/, "");
+    const warning = advising`${using}. For another, run ${bareCmd`skep image push`} or ${bareCmd`skep image rm`}.`;
     const found = await this.#uploaded(subject, upload);
     // The leader refuses a listed upload in a service that has more than the team's grants.
     return { ...settledTo(write, { ...found, warning }), allowed: found.image };

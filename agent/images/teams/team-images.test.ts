@@ -101,7 +101,7 @@ test("an admin's deploy of a team's stack gets its upload, and says so", async (
   const { push, settle, answer, tags } = await teamsForTest();
   tags.set("app:1", PUBLIC);
   const { image } = await push(JANE, "shop", "app:1", ["v1"]);
-  const warnings = [expect.stringContaining("uploaded to the stack shop")];
+  const warnings = [expect.toSatisfy((one) => `${one}`.includes("uploaded to the stack shop"))];
   const uploaded = { image, allowed: image, warnings };
   expect(await settle(SKEPD, "shop", "app:1", { query: "resolveImage=never" })).toMatchObject(
     uploaded,

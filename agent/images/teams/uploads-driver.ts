@@ -24,6 +24,7 @@ import {
 } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Digest } from "../../../shared/util/ids.ts";
+import { advising, bareCmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import { Copies, type CopiesOptions, WORK_TIMEOUT_MS } from "../copies-driver.ts";
 import type { Images } from "../images-driver.ts";
 import type { Nodes } from "../nodes-driver.ts";
@@ -63,7 +64,11 @@ export class Uploads {
   }
 
   /** @param document an `UploadRequest` */
-  async addImage(caller: ApiCaller, stackName: string, document: unknown): Promise<UploadAnswer> {
+  async addImage(
+    caller: ApiCaller,
+    stackName: string,
+    document: unknown,
+  ): Promise<WithSentences<UploadAnswer>> {
     const stack = await this.#stackOf(caller, stackName);
     const { Config, Built: isBuild = false, ...given } = conform(document, REQUEST, "");
     const Name = parseUploadName(given.Name ?? "");
@@ -90,7 +95,7 @@ export class Uploads {
     stack: StackUploads,
     { Name, EngineID }: Pick<Upload, "Name" | "EngineID">,
     isBuild: boolean,
-  ): Promise<UploadAnswer> {
+  ): Promise<WithSentences<UploadAnswer>> {
     const unknown = { Missing: [], Warnings: [] };
     const earlier = stack.Uploads.find((one) => one.EngineID === EngineID);
     if (earlier === undefined) return unknown;
@@ -108,7 +113,7 @@ export class Uploads {
     { Stack }: StackUploads,
     Image: Upload,
     isBuild: boolean,
-  ): Promise<UploadAnswer> {
+  ): Promise<WithSentences<UploadAnswer>> {
     const { images, nodes, signal } = this.#options;
     const source = `upload to ${Stack}`;
     const wanted = { digest: Image.Digest as Digest, name: Image.Name, source, isBuild };
@@ -128,10 +133,12 @@ export class Uploads {
     const [stack] = await teamStacks(this.#options.nodes, caller, name);
     if (stack !== undefined) return stack;
     if (caller.kind !== "login") refuse("", notTeamsText(name), "NOT_FOUND");
-    const remedy = `An admin gives it with skep access update ${caller.name} --stack ${name}, and skep access hand-over ${name} if it exists`;
+    const give = bareCmd`skep access update ${caller.name} --stack ${name}`;
+    const handOver = bareCmd`skep access hand-over ${name}`;
+    const remedy = advising`An admin gives it with ${give}, and ${handOver} if it exists`;
     return refuse(
       "",
-      `${caller.name} does not have the stack ${name}. ${remedy}`,
+      advising`${caller.name} does not have the stack ${name}. ${remedy}`,
       "PERMISSION_DENIED",
     );
   }

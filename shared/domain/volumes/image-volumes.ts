@@ -3,6 +3,7 @@
  * mount puts a named volume there instead. manager/features/image-volumes decides who gets one.
  */
 
+import { advising, bareCmd, type Sentence } from "../../util/sentence.ts";
 import { parseEngineOptions } from "../devices/engine-options.ts";
 import { LABELS } from "../gen/labels.ts";
 import { labelOf } from "../labels/label-values.ts";
@@ -108,19 +109,19 @@ export function covers(spec: ServiceSpec, path: string): boolean {
  * Warns of the data that end with their task.
  * @param paths those of the image's `VOLUME`
  */
-export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): readonly string[] {
+export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): readonly Sentence[] {
   if (discardsImageVolumes(spec)) return [];
   const isSingle = isSingleReplica(spec);
   const ofFirst = mountsOf(spec).filter((mount) => !isSingle && originOf(mount) === "image");
   const keeps = isSingle
-    ? "To keep them, mount a volume there, or deploy with skep up to managers of 0.4.0 or later"
+    ? advising`To keep them, mount a volume there, or deploy with ${bareCmd`skep up`} to managers of 0.4.0 or later`
     : "To keep them, mount a volume there";
   return paths.flatMap((path) => {
     const isKeptOnce = ofFirst.some((mount) => targetOf(mount) === path);
     if (covers(spec, path) && !isKeptOnce) return [];
     const whose = isKeptOnce ? "in all replicas but the first, the data" : "the data";
     return [
-      `${whose} in the image's VOLUME ${path} end with their task. ${keeps}. ${DISCARD_ADVICE}`,
+      advising`${whose} in the image's VOLUME ${path} end with their task. ${keeps}. ${DISCARD_ADVICE}`,
     ];
   });
 }
