@@ -2,8 +2,10 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { refusalIn } from "../../shared/domain/api/docker-api.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
+import { advising, cmd, sentenceCommands } from "../../shared/util/sentence.ts";
 import { connectionFailure, reasonOf } from "../base/system-errors.ts";
 import { errorOf } from "../connection/api-client.ts";
+import { addressed } from "../program/advice-target.ts";
 import { programFor } from "../program/program.ts";
 import { explainRefusal } from "./explain-driver.ts";
 
@@ -19,14 +21,14 @@ const ANSWERS = {
 };
 const context = { api: () => ({ call: async (path) => ANSWERS[path] }) };
 
-function explain(words: string, message: string): Promise<string> {
+async function explain(words: string, message: string): Promise<string> {
   let command = programFor(context);
   for (const word of words.split(" ")) {
     const next = command.commands.find((one) => one.name() === word);
     if (next === undefined) command.args = [word];
     else command = next;
   }
-  return explainRefusal(context, errorOf(refusalIn(message, 400)), command);
+  return String(await explainRefusal(context, errorOf(refusalIn(message, 400)), command));
 }
 
 test.each([
@@ -73,7 +75,7 @@ test.each([
   ["why", "service db not found", "Did you mean shop_db? `skep service ls` lists the services."],
   ["node rm", "node paris not found", "not found. `skep node ls` lists the nodes."],
   ["service create", "secret not found: x", "x. `skep secret ls` lists the secrets."],
-  ["secret create", "secret $1 already exists", "`skep secret set $1` gives it new data."],
+  ["secret create", "secret $1 already exists", "`skep secret set '$1'` gives it new data."],
   ["node rm", `node ${NODE} is not down and can't be removed`, "on berlin first, or add --force."],
   ["node rm", `node ${TWIN} is not down and can't be removed`, `${TWIN} first, or add --force.`],
   ["exec wbe", "No such container: wbe", "task wbe. `skep ps` lists the tasks."],
@@ -95,6 +97,33 @@ test("a locked manager is unlocked by the way that has reached it", async () => 
   const refusal = errorOf(refusalIn(SWARM_TEXTS.locked, 400));
   const text = await explainRefusal(remote, refusal, programFor(remote));
   expect(text).toContain("`skep -H ssh://b unlock`");
+});
+
+test.each([
+  [
+    "a command in which a name replaces an id",
+    { message: advising`node ${NODE} is down; run ${cmd`skep node rm ${NODE}`}` },
+    "node berlin is down; run `skep -H ssh://b node rm berlin`",
+  ],
+  [
+    "a command in the refusal of a field",
+    {
+      message: advising`Role: "x": see ${cmd`skep node inspect ${NODE}`}`,
+      reason: { kind: "bad-field", field: "Role" },
+    },
+    'role: invalid value "x": see `skep -H ssh://b node inspect berlin`',
+  ],
+  [
+    "the next step",
+    { message: `node ${NODE} is a manager`, reason: { kind: "node-is-manager", node: NODE } },
+    "node berlin is a manager. Run `skep -H ssh://b node demote berlin` first.",
+  ],
+])("%s gets the reader's flags once", async (_name, refusal, expected) => {
+  const address = (line) => line.replace("skep", "skep -H ssh://b");
+  const advise = (text) => addressed(String(text), sentenceCommands(text), address);
+  const remote = { ...context, address, advise };
+  const error = errorOf({ status: 400, ...refusal });
+  expect(advise(await explainRefusal(remote, error, programFor(remote)))).toBe(expected);
 });
 
 test("a file's error has none of Node's codes", () => {
