@@ -149,7 +149,7 @@ interface Listeners {
   /** Is called once if the skepd is older than the previous release. */
   readonly onTooOld?: (version: string) => void;
   /** Gets each answer's document or message, and the list of its commands if it came with one. */
-  readonly onAnswer?: (document: unknown, commands?: unknown) => void;
+  readonly onAnswer?: ((document: unknown, commands?: unknown) => void) | undefined;
 }
 
 /** A skepd that is too old has no such route. The object that the request names may well exist. */

@@ -21,6 +21,8 @@ export interface CliContext {
   readonly address: Address;
   /** Does so for a sentence's commands, and for those that came with an answer. `note` calls it. */
   readonly advise?: (text: Sentence) => string;
+  /** A client other than `api` must pass its answers here, so that `advise` knows their commands. */
+  readonly onAnswer?: (document: unknown, commands?: unknown) => void;
   /** From now on, advice is about the cluster that these flags lead to. */
   readonly adviseFor?: (flags: GlobalOptions) => void;
   /** Removes control characters on a terminal. A text that may name a command needs `say`. */

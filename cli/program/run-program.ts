@@ -109,6 +109,7 @@ function contextFor(
     nameCluster,
     address,
     advise,
+    onAnswer,
     adviseFor,
     write: (text) => {
       const plain = process.stdout.isTTY ? plainText(text) : text;

@@ -3,7 +3,7 @@
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
-import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
+import { joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -24,7 +24,7 @@ const DOCKERS_WAY =
   "This compares the file as `docker stack deploy` reads it. `skep stack deploy` would change:";
 
 /** What a way to deploy would change, or why it would fail. */
-type Attempt = { readonly notes: string } & (
+type Attempt = { readonly notes: Sentence } & (
   | { readonly report: PlanReport }
   | { readonly error: CliError }
 );
@@ -85,9 +85,9 @@ async function attempt(
   context: CliContext,
   plan: (quiet: CliContext) => Promise<PlanReport>,
 ): Promise<Attempt> {
-  let notes = "";
+  let notes: Sentence = "";
   const note = (text: Sentence): void => {
-    notes += context.advise?.(text) ?? sentenceText(text);
+    notes = joinSentences([notes, text]);
   };
   try {
     const report = await plan({ ...context, note });
@@ -112,7 +112,7 @@ async function planOfSkep(
   options: DiffOptions & { readonly isNamed: boolean },
 ): Promise<PlanReport> {
   return await planOf(context, ({ path }) => {
-    const api = new ApiClient(targetFrom(`unix://${path}`));
+    const api = new ApiClient(targetFrom(`unix://${path}`), { onAnswer: context.onAnswer });
     return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
       ...options,
       prune: true,

@@ -1,7 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { PlannedService, PlanReport } from "../../../shared/domain/api/plan-report.ts";
+import { sentenceCommands } from "../../../shared/util/sentence.ts";
 import { environmentFor, refuseOwnServer } from "./client-command.ts";
 import { destinationOf } from "./destination.ts";
+import { planOfCommand } from "./plan-driver.ts";
 import { planText } from "./words.ts";
 
 test.each([
@@ -20,6 +22,14 @@ test.each([
   ["sh", "-c", "docker service ls"],
 ])("takes other options: %s %s %s", (...command) => {
   expect(() => refuseOwnServer(command)).not.toThrow();
+});
+
+test("passes on the commands that the client's messages advise", async () => {
+  const notes = [];
+  const api = () => ({ call: async () => ({ ID: "p" }) });
+  const context = { api, note: (text) => notes.push(text), signal: new AbortController().signal };
+  await planOfCommand(context, [process.execPath, "-e", "console.error('see `skep volume ls`')"]);
+  expect(notes.flatMap(sentenceCommands)).toMatchObject([{ command: "skep volume ls" }]);
 });
 
 test("the client's environment names no other server", () => {

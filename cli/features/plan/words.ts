@@ -15,6 +15,7 @@ import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
+import { advising, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { capital, escapedTexts, table } from "../../base/output.ts";
@@ -195,16 +196,18 @@ function summary({ Objects }: PlanReport): string {
   return `Plan: ${told.join("; ")}. Nothing was changed.`;
 }
 
-export function whyText(given: WhyReport, now: number, address?: Address): string {
+export function whyText(given: WhyReport, now: number, address?: Address): Sentence {
   const why = escapedTexts(given);
   const { Name, Kind, Update, Running, Wanted, Waiting, Nodes, Tasks } = why;
-  const text: string[] = [];
+  const text: Sentence[] = [];
   if (Kind === "service") text.push(`${Name}: ${Running} of ${Wanted} tasks run\n`);
   if (Kind === "service" && Update !== undefined) text.push(`Update ${Update}\n`);
   for (const waiting of Waiting) text.push(waitingText("waits", waiting, address));
   if (why.Next !== undefined) text.push(choiceText("Next: ", why.Next, address));
   if (why.IsStopped)
-    text.push(`${stoppedText(Kind === "service" ? Name : Name.replace(/\.[^.]*$/, ""))}.\n`);
+    text.push(
+      advising`${stoppedText(Kind === "service" ? Name : Name.replace(/\.[^.]*$/, ""))}.\n`,
+    );
   else if (why.Limit !== undefined) text.push(`${capital(why.Limit)}.\n`);
   else if (Kind === "service" && Waiting.length === 0 && !why.Next)
     text.push("It waits for nothing.\n");
@@ -222,14 +225,14 @@ export function whyText(given: WhyReport, now: number, address?: Address): strin
     text.push(`${Name} is on ${Node}. As the cluster is now, without ${Name}:\n\n`);
     text.push(nodesTable(Nodes, Node));
   }
-  if (Tasks.length === 0) return text.join("");
+  if (Tasks.length === 0) return joinSentences(text);
   const rows = Tasks.map((task) => ({
     ...task,
     State: `${capital(task.State)} ${formatAgo(task.Since, now)}`,
     ExitCode: task.ExitCode ?? "",
     Message: task.Err ?? task.Message,
   }));
-  return `${text.join("")}\n${table(rows, PAST_COLUMNS)}`;
+  return advising`${joinSentences(text)}\n${table(rows, PAST_COLUMNS)}`;
 }
 
 function scaleText({ Min, Max, Signals, Decision, LastChange }: ScaleReport, now: number): string {
