@@ -10,6 +10,7 @@ import type {
 } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { isBecause } from "../../shared/util/error-reason.ts";
+import { advising, cmd } from "../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { AnswerAt } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
@@ -84,7 +85,8 @@ function explained(error: CliError, name: string, action: string): CliError {
   }
   if (isBecause(error, "no-route")) {
     const why = "this cluster keeps no versions of stacks, so it is a Docker Swarm or an old Skep";
-    return new CliError(exitCode, `${why}. Nothing has changed. Use \`docker stack deploy\` there`);
+    const next = advising`Use ${cmd`docker stack deploy`} there`;
+    return new CliError(exitCode, advising`${why}. Nothing has changed. ${next}`);
   }
   const isInterrupted = exitCode === EXIT.interrupted;
   const isUnsure =
@@ -93,9 +95,9 @@ function explained(error: CliError, name: string, action: string): CliError {
     isBecause(error, "may-take-effect", "deadline");
   const isBeforeWrite = isBecause(error, "not-sent", "no-swarm", "not-manager", "is-worker");
   if (!isUnsure || isBeforeWrite) return error;
+  const next = advising`${cmd`skep stack history ${name}`} shows which.`;
   return new CliError(
     isInterrupted ? exitCode : EXIT.unavailable,
-    `${message}\nThe ${action} takes effect either as a whole or not at all. ` +
-      `\`skep stack history ${name}\` shows which.`,
+    advising`${message}\nThe ${action} takes effect either as a whole or not at all. ${next}`,
   );
 }

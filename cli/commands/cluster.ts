@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import type { NodeAddresses, SwarmInit } from "../../shared/contract/docker.ts";
 import type { ApiInfo, ApiSwarm, ApiVersions } from "../../shared/domain/api/api-types.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { advising, cmd } from "../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputOptions } from "../base/output.ts";
 import { type Fact, factLines, renderObject } from "../base/output.ts";
@@ -245,7 +246,7 @@ export async function printUnlockKey(context: CliContext, quiet: boolean): Promi
   if (answer.UnlockKey === "")
     throw new CliError(
       EXIT.failed,
-      "autolock is off: there is no key. `skep settings set autolock on` turns it on.",
+      advising`autolock is off: there is no key. ${cmd`skep settings set autolock on`} turns it on.`,
     );
   if (quiet) return context.write(`${answer.UnlockKey}\n`);
   context.write(

@@ -7,6 +7,7 @@ import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
+import { advising, cmd, joinSentences, type Sentence } from "../../shared/util/sentence.ts";
 import { isJob, nodesAmong, serviceFacts } from "../api/api-verdict.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { withoutRoute } from "../connection/api-client.ts";
@@ -124,10 +125,10 @@ class ProgressLine {
   }
 
   /** This line stays. A warning is no progress, so it is shown with --quiet too. */
-  say(line: string, isWarning = false): void {
+  say(line: Sentence, isWarning = false): void {
     if (this.#isQuiet && !isWarning) return;
     this.end();
-    this.#context.note(`${line}\n`);
+    this.#context.note(advising`${line}\n`);
   }
 
   end(): void {
@@ -178,10 +179,11 @@ async function follow(
     const tasks = await readTasks(context, [id]);
     const progress = progressOf(service, tasks, await api.call("/nodes"));
     const { running, desired, reason, done, obstacle } = progress;
-    const { Name } = service.Spec;
+    const { Name = "" } = service.Spec;
     if (progress.failed !== "") {
-      const next = `\`skep why ${Name}\` says why, and \`skep update resume ${Name}\` goes on`;
-      throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
+      const resume = cmd`skep update resume ${Name}`;
+      const next = advising`${cmd`skep why ${Name}`} says why, and ${resume} goes on`;
+      throw new CliError(EXIT.notConverged, advising`${plainLine(progress.failed)}. ${next}`);
     }
     rolledBack ||= progress.rolledBack;
     const isBack = isUndone(service, wait) || (done && (await wasUndone(context, service, wait)));
@@ -213,13 +215,13 @@ async function follow(
     },
   });
   if (state === "over") return service;
-  const { Name } = service.Spec;
+  const { Name = "" } = service.Spec;
   if (blocker !== undefined) throw failure(context, `${Name} cannot converge.`, [blocker.problem]);
-  const next = `The cluster keeps trying: see \`skep why ${Name}\``;
-  throw failure(context, `not converged within the time given${why}. ${next}`, problems);
+  const next = advising`The cluster keeps trying: see ${cmd`skep why ${Name}`}`;
+  throw failure(context, advising`not converged within the time given${why}. ${next}`, problems);
 }
 
-function failure(context: CliContext, message: string, problems: readonly Problem[]): CliError {
+function failure(context: CliContext, message: Sentence, problems: readonly Problem[]): CliError {
   const lines = problems.flatMap((one) => [plainLine(one.title), ...adviceLines(one, context)]);
-  return new CliError(EXIT.notConverged, [message, ...lines].join("\n"));
+  return new CliError(EXIT.notConverged, joinSentences([message, ...lines], "\n"));
 }

@@ -14,6 +14,7 @@ import {
 import type { Instant } from "../../shared/util/clock.ts";
 import { formatAge } from "../../shared/util/duration.ts";
 import { plainLine, splitAtCommands } from "../../shared/util/plain-text.ts";
+import { type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { choiceLines } from "../base/advice-text.ts";
 import { type Colour, paint, withoutColours } from "../base/colour.ts";
 import type { CliContext } from "../context/context.ts";
@@ -137,8 +138,11 @@ export function labelled(label: string, lines: readonly string[]): readonly stri
 }
 
 /** Breaks at spaces, inside a word only if it is longer than a line, and never inside a command. */
-export function wrapped(text: string, { columns, advise }: Style): readonly string[] {
-  const line = plainLine(advise?.(text) ?? text);
+export function wrapped(
+  text: Sentence,
+  { columns, advise = sentenceText }: Style,
+): readonly string[] {
+  const line = plainLine(advise(text));
   const width = Math.max(MIN_TEXT_WIDTH, columns - INDENT.length - LABEL_WIDTH);
   if (line.length <= width) return line === "" ? [] : [line];
   const glued = splitAtCommands(line)

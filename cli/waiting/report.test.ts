@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { type Sentence, sentenceCommands } from "../../shared/util/sentence.ts";
 import { describeOutcome, type Evidence } from "./report.ts";
 import { crashed, play, service, task } from "./testing.ts";
 
@@ -14,10 +15,22 @@ const SERVICES = [
   ]),
 ];
 
-function report(evidence: Partial<Evidence>, action = "update", services = SERVICES): string {
+function outcome(evidence: Partial<Evidence>, action = "update", services = SERVICES): Sentence {
   const ending = { ...play(() => services, action), stack: "shop", timeoutMs: 120_000 };
   return describeOutcome(ending, new Map([[services[0].ID, { remarks: [], ...evidence }]]));
 }
+
+function report(...given: Parameters<typeof outcome>): string {
+  return String(outcome(...given));
+}
+
+test.each([
+  ["update", "skep stack rollback shop"],
+  ["create", "skep stack rm shop"],
+])("gives the next steps after a failed %s as commands", (action, last) => {
+  const commands = sentenceCommands(outcome({}, action)).map(({ command }) => command);
+  expect(commands).toEqual(["skep why shop_migrate", last]);
+});
 
 test("names the cause, the log, what waits, what serves and the way back", () => {
   expect(report({ log: "applying 007\nno column x\n" })).toBe(

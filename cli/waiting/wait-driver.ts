@@ -3,6 +3,7 @@
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
+import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import { asCliError, type CliError, EXIT } from "../base/exit.ts";
 import { type Poll, poll } from "../base/poll.ts";
 import type { CliContext } from "../context/context.ts";
@@ -116,7 +117,7 @@ export async function outlastProblems(
   context: CliContext,
   services: readonly Deployed[],
   deadline: Instant,
-  say: (line: string, isWarning?: true) => void,
+  say: (line: Sentence, isWarning?: true) => void,
 ): Promise<void> {
   const began = context.now();
   const said = new Set<string>();
@@ -146,9 +147,10 @@ export async function outlastProblems(
     },
   });
   if (last.failure !== undefined)
-    say(`${warningOf(last.failure)}. Check with \`skep status\``, true);
+    say(advising`${warningOf(last.failure)}. Check with ${cmd`skep status`}`, true);
   for (const { problem } of last.left) {
-    say(`warning: \`skep status\` still lists a problem: ${plainLine(problem.title)}`, true);
+    const title = plainLine(problem.title);
+    say(advising`warning: ${cmd`skep status`} still lists a problem: ${title}`, true);
   }
 }
 

@@ -3,6 +3,7 @@
 import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { RUNS_PATH } from "../../../shared/features/run/api.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { withGuards } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
@@ -109,8 +110,8 @@ async function run(
   for (const { Name, IsStopping } of created.Others ?? []) {
     const state = IsStopping
       ? "is still stopping"
-      : `still runs. \`skep service rm ${Name}\` ends it`;
-    warn(context, `another run of ${named.name}, ${Name}, ${state}`);
+      : advising`still runs. ${cmd`skep service rm ${Name}`} ends it`;
+    warn(context, advising`another run of ${named.name}, ${Name}, ${state}`);
   }
   if (created.ReadOnly.length > 0) {
     const paths = created.ReadOnly.join(", ");

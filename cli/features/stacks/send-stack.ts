@@ -6,6 +6,7 @@ import type { StackDeploy, StackRemark, StackResult } from "../../../shared/doma
 import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
 import { type ConfigSpec, MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { parseReason } from "../../../shared/util/error-reason.ts";
+import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
 import { withImageProgress } from "../../api/image-progress.ts";
 import { postToStack } from "../../api/stack-api.ts";
@@ -61,12 +62,12 @@ function checkSize(name: string, deploy: StackDeploy): void {
     .sort((a, b) => b.bytes - a.bytes)
     .slice(0, NAMED_OBJECTS)
     .map((one) => `${one.name} (${one.bytes})`);
-  throw new CliError(
-    EXIT.failed,
+  const why =
     `stack ${name} has ${bytes} bytes as a request: expected at most ${MAX_BYTES}. Its largest ` +
-      `objects are ${largest.join(", ")}. Create large secrets and configs with skep secret set ` +
-      "or skep config set, and declare them as external",
-  );
+    `objects are ${largest.join(", ")}`;
+  const set = advising`${bareCmd`skep secret set`} or ${bareCmd`skep config set`}`;
+  const next = advising`Create large secrets and configs with ${set}, and declare them as external`;
+  throw new CliError(EXIT.failed, advising`${why}. ${next}`);
 }
 
 /** No other command would take such a file either. */

@@ -20,6 +20,7 @@ import {
   type Verb,
 } from "../../../shared/features/stop/keeping.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { reworded, type Sentence } from "../../../shared/util/sentence.ts";
 import { awaitedAmong, managersLevel, nodesAmong } from "../../api/api-verdict.ts";
 import { type GuardOptions, guard } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -42,7 +43,7 @@ export async function keepForOlderLeader(
   if (request.OnlyResume || process.env["SKEP_PLAN"] !== undefined) return request;
   const services = affectedAmong(await api.call("/services"), verb, request);
   const Unchecked = services.flatMap((one) => (one.SkepUncheckedVolumes ? one.ID : []));
-  const doubts: string[] = [];
+  const doubts: Sentence[] = [];
   const kept = [];
   for (const service of services) {
     const { ID, Spec: spec, SkepStoppedAt } = service;
@@ -54,7 +55,8 @@ export async function keepForOlderLeader(
     // The leader itself refuses to keep the volumes during an update.
     const verdict = decideKeeping({ ...facts, isUpdating: false, isStrict: true });
     const exitCode = answer.kind === "silent" ? EXIT.unavailable : EXIT.failed;
-    if (verdict.kind === "refuse") throw new CliError(exitCode, escapedLine(verdict.text));
+    if (verdict.kind === "refuse")
+      throw new CliError(exitCode, reworded(verdict.text, escapedLine));
     if (verdict.kind === "guard") doubts.push(verdict.text);
     if (verdict.kind === "later") Unchecked.push(ID);
     if (verdict.kind === "keep") kept.push({ service, TaskID: task.ID, Volumes: verdict.volumes });

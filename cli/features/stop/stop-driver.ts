@@ -6,6 +6,7 @@ import type { ChangedService, StopRequest } from "../../../shared/domain/specs/s
 import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
 import { type GuardOptions, guarded, withoutQuestions } from "../../api/guard-driver.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
@@ -104,7 +105,7 @@ async function endTasks(
     } catch (error) {
       if (context.signal.aborted) throw new CliError(EXIT.interrupted, `stopped waiting. ${next}`);
       if (!(error instanceof CliError)) throw error;
-      throw new CliError(error.exitCode, `${error.message}. ${next}`);
+      throw new CliError(error.exitCode, advising`${error.sentence}. ${next}`);
     }
   }
   return unseen;
@@ -160,7 +161,7 @@ async function awaitEnd(
   services: readonly ApiService[],
   deadline: number,
 ): Promise<readonly string[]> {
-  const { ending, unseen } = await pollPatiently(context, "see `skep ps`", {
+  const { ending, unseen } = await pollPatiently(context, advising`see ${cmd`skep ps`}`, {
     deadline,
     ask: () => readLeft(context, services),
     until: ({ ending }) => ending.length === 0,
@@ -244,7 +245,10 @@ export async function whileStopped(
       warn(context, `${unseen.join(", ")}: taken as ended (--home-is-off)`);
     await work();
   } catch (error) {
-    warn(context, `services of ${stack} may be stopped. \`skep start -p ${stack}\` starts them`);
+    warn(
+      context,
+      advising`services of ${stack} may be stopped. ${cmd`skep start -p ${stack}`} starts them`,
+    );
     throw error;
   }
   if (running.length === 0) return;

@@ -2,6 +2,7 @@
 
 import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
@@ -28,7 +29,7 @@ export async function findTask(context: CliContext, name: string): Promise<strin
     throw new CliError(
       EXIT.unavailable,
       service.SkepStoppedAt === undefined
-        ? `service ${name} has no running task. \`skep why ${name}\` says why`
+        ? advising`service ${name} has no running task. ${cmd`skep why ${name}`} says why`
         : stoppedText(service.Spec.Name),
     );
   }

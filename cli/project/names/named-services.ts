@@ -2,6 +2,7 @@
 
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -43,7 +44,7 @@ export async function fullServiceName(context: CliContext, name: string): Promis
 export async function deployedService(context: CliContext, name: string): Promise<ApiService> {
   const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
   if (service?.Spec.Name === name) return service;
-  const message = `the project's service ${name} is not deployed. \`skep up\` deploys it`;
+  const message = advising`the project's service ${name} is not deployed. ${cmd`skep up`} deploys it`;
   throw new CliError(EXIT.notFound, message);
 }
 
@@ -55,6 +56,7 @@ async function servicesOf(context: CliContext, name: string): Promise<readonly A
   const own = service?.ID === name ? undefined : await projectServiceName(context, name);
   if (own !== undefined) return [await deployedService(context, own)];
   if (service !== undefined) return [service];
-  const message = `there is no service or stack ${escapedLine(name)}. \`skep service ls\` lists the services`;
+  const next = advising`${cmd`skep service ls`} lists the services`;
+  const message = advising`there is no service or stack ${escapedLine(name)}. ${next}`;
   throw new CliError(EXIT.notFound, message);
 }

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
-import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
+import { advising, cmd, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
@@ -170,6 +170,6 @@ export async function chosenStack(context: CliContext, choice: ProjectChoice): P
 export function noProject(): CliError {
   return new CliError(
     EXIT.usage,
-    "this folder has no Compose file. Name a stack: `skep stack ls` lists them",
+    advising`this folder has no Compose file. Name a stack: ${cmd`skep stack ls`} lists them`,
   );
 }

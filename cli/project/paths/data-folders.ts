@@ -10,7 +10,7 @@ import {
   whySplit,
 } from "../../../shared/domain/volumes/folder-volumes.ts";
 import { isInFolder } from "../../../shared/util/plain-path.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
+import { advising, bareCmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import {
   type Bind,
   hostnameOf,
@@ -54,9 +54,10 @@ export function existingVolume(facts: Facts, bind: Bind): VolumePlacing | undefi
   const path = withParents(own).find((one) => names.has(volumeOfFolder(facts.stack, one)));
   if (path === undefined) return undefined;
   const name = volumeOfFolder(facts.stack, path);
-  const message =
-    `the service uses the volume ${name}, and not what ${bind.source} has here. To give the ` +
-    `volume up, remove its services and run skep volume rm ${name}`;
+  const message = joinSentences([
+    `the service uses the volume ${name}, and not what ${bind.source} has here. To give the `,
+    advising`volume up, remove its services and run ${bareCmd`skep volume rm ${name}`}`,
+  ]);
   const remark = isUnused(facts, bind) ? undefined : notice(message);
   return { kind: "volume", path, subpath: relative(path, own), remark };
 }
@@ -109,7 +110,7 @@ export function splitVolume(facts: Facts, service: ServiceSpec, mount: Mount): s
  * `stack rm` or a new name for the service. The cluster does not store the project's folder, so
  * only a person can tell.
  */
-export function earlierFolder(facts: Facts, bind: Bind, peers: Peers): string | undefined {
+export function earlierFolder(facts: Facts, bind: Bind, peers: Peers): Sentence | undefined {
   const own = relative(facts.folder, bind.source);
   const others = peers.flatMap(({ bind: other, kept }) =>
     kept ? kept.source : other.scope === "project" ? [] : other.source,
@@ -123,26 +124,26 @@ export function earlierFolder(facts: Facts, bind: Bind, peers: Peers): string | 
   const [mounted] = facts.running.flatMap((spec) =>
     mountsOf(spec)
       .filter((mount) => isBind(mount) && !mount.ReadOnly && isAlike(mount.Source ?? ""))
-      .map(({ Source = "" }) => ({ path: Source, service: spec.Name })),
+      .map(({ Source = "" }) => ({ path: Source, service: spec.Name ?? "" })),
   );
   const path = (home ?? mounted)?.path;
   if (path === undefined) return undefined;
   const steps = [
-    mounted && `skep service rm ${mounted.service}`,
-    home && `skep volume forget ${shellWord(path)}`,
-  ];
-  return (
-    `${path}${home ? ` on ${hostnameOf(facts, home.nodeId)}` : ""} may have its data. To use them, ` +
-    `write that path into the file. To go on without them: ${steps.filter(Boolean).join(" && ")}`
-  );
+    mounted && bareCmd`skep service rm ${mounted.service}`,
+    home && bareCmd`skep volume forget ${path}`,
+  ].filter((step) => step !== undefined);
+  return joinSentences([
+    `${path}${home ? ` on ${hostnameOf(facts, home.nodeId)}` : ""} may have its data. To use them, `,
+    advising`write that path into the file. To go on without them: ${joinSentences(steps, " && ")}`,
+  ]);
 }
 
 /** Names a node if the services of the folder can't run on the one that the CLI talks to. */
-export function importCommand(facts: Facts, bind: Bind, peers: Peers): string {
+export function importCommand(facts: Facts, bind: Bind, peers: Peers): Sentence {
   const users = peers.flatMap((one) => (one.bind.source === bind.source ? one.bind.service : []));
   const ids = [facts.ownNodeId, ...facts.nodes.map(({ id }) => id)];
   const node = ids.find((id) => users.every((one) => obstacleAt(facts, id, one) === undefined));
-  const flag = node && node !== facts.ownNodeId ? ["--node", hostnameOf(facts, node)] : [];
+  const other = node && node !== facts.ownNodeId ? [hostnameOf(facts, node)] : [];
   const name = volumeOfFolder(facts.stack, relative(facts.folder, bind.source));
-  return ["skep", "volume", "import", ...flag, name, bind.source].map(shellWord).join(" ");
+  return bareCmd`skep volume import --node ${other} ${name} ${bind.source}`;
 }

@@ -8,6 +8,7 @@ import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { isAtOrIn, PATHS_LABEL, type PathNote } from "../../../shared/domain/volumes/folders.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import {
   type Bind,
   type BindPlacing,
@@ -75,10 +76,9 @@ function hasMovedHere(
 }
 
 function movedRemark(facts: Facts, bind: Bind, source: string): BindPlacing["remark"] {
-  return notice(
-    `the service keeps ${source}, which is gone from ${hostnameOf(facts, facts.ownNodeId)}, so its ` +
-      `next task can't start. If you have moved it to ${bind.source}, run \`skep up --yes\``,
-  );
+  const gone = `which is gone from ${hostnameOf(facts, facts.ownNodeId)}, so its next task can't start`;
+  const next = advising`If you have moved it to ${bind.source}, run ${cmd`skep up --yes`}`;
+  return notice(advising`the service keeps ${source}, ${gone}. ${next}`);
 }
 
 /** Finds the stored mount of the same path, or of the same line of the file in another checkout. */
@@ -177,8 +177,7 @@ function remarkOf(
   if (plainPath(source) === plainPath(bind.source)) {
     return isPinned ? notice(`the service stays${place}, which has ${source}`) : undefined;
   }
-  return notice(
-    `the service keeps ${source}${place}, where it runs. To change to ${bind.source}, move the ` +
-      `data, run \`docker service rm ${bind.service.Name}\`, and deploy again`,
-  );
+  const remove = cmd`docker service rm ${bind.service.Name ?? ""}`;
+  const next = advising`To change to ${bind.source}, move the data, run ${remove}, and deploy again`;
+  return notice(advising`the service keeps ${source}${place}, where it runs. ${next}`);
 }

@@ -21,7 +21,7 @@ import {
 
 beforeEach(startLeader);
 
-const coverage = () => coverageText(cluster.store.view(coverageOf), 0);
+const coverage = () => String(coverageText(cluster.store.view(coverageOf), 0));
 
 describe("a volume without backups", () => {
   test("is no problem with skep.backup=none", async () => {

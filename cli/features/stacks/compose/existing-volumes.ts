@@ -7,6 +7,7 @@ import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import { hasOneTask } from "../../../../shared/domain/specs/replica-range.ts";
 import { localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { advising, bareCmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { Project } from "../../../project/read/model.ts";
 import type { Remark } from "../../../project/remark.ts";
@@ -41,16 +42,17 @@ export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
     const name = fullName(project, key, volume);
     const users = services.filter((spec) => volumeNamesOf(spec).includes(name));
     if (users.length === 0 || known.has(name) || onNode.get(name) === false) continue;
-    const say = (verdict: Remark["verdict"], message: string): void => {
+    const say = (verdict: Remark["verdict"], message: Sentence): void => {
       remarks.push({ verdict, path: ["volumes", key], message });
     };
     const constraints = users.flatMap((spec) => spec.TaskTemplate?.Placement?.Constraints ?? []);
     if (!onNode.has(name)) {
       if (volume.external !== true || constraints.length > 0) continue;
-      const instead = `Make it with docker volume create ${name}, or give its services a constraint for the node that has it`;
+      const create = bareCmd`docker volume create ${name}`;
+      const instead = advising`Make it with ${create}, or give its services a constraint for the node that has it`;
       say(
         "lost",
-        `${host} has no volume ${name}, and another node would make an empty one. ${instead}`,
+        advising`${host} has no volume ${name}, and another node would make an empty one. ${instead}`,
       );
     } else if (!nodeMeets(constraints, node) || !users.some(hasOneTask)) {
       say("notice", `${host} has a volume ${name}, but tasks on other nodes use their node's own`);

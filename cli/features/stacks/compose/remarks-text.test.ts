@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { reasonInText } from "../../../../shared/domain/old-texts/refusal.ts";
+import { advising, bareCmd, sentenceCommands } from "../../../../shared/util/sentence.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
 
 const placeOf = ([, name]) => (name === "web" ? "compose.yaml:4" : undefined);
@@ -10,6 +11,20 @@ const REMARKS = [
   { verdict: "notice", path: ["networks", "n"], message: "so" },
   { verdict: "notice", path: ["services", "web"], message: "next runs: soon" },
 ];
+
+test("remarks that are alike become one line, which keeps its command", () => {
+  const remarks = (verdict) =>
+    ["db", "db", "app"].map((name) => ({
+      verdict,
+      path: ["services", name],
+      message: advising`run ${bareCmd`skep volume rm data`}`,
+    }));
+  const { notes } = reportOn(remarks("notice"), true, placeOf);
+  expect(notes).toEqual("warning: db, app: run skep volume rm data\n");
+  expect(sentenceCommands(notes)).toMatchObject([{ command: "skep volume rm data" }]);
+  const { refusal } = reportOn(remarks("refused"), true, placeOf);
+  expect(sentenceCommands(refusal)).toHaveLength(2);
+});
 
 test("a lenient deploy names what it loses, and goes on", () => {
   expect(reportOn(REMARKS, false, placeOf)).toEqual({

@@ -18,7 +18,8 @@ test("another repository's stack keeps its volumes, also those without a record"
   }));
   const Volumes = [{ Repository: own }, { Repository: other }, {}, { Kept: "it is external" }];
   const reasons = async (choice, Repository) => {
-    const context = { signal: new AbortController().signal };
+    const address = (line) => line.replace("skep", "skep -H ssh://b");
+    const context = { address, signal: new AbortController().signal };
     const listed = await spareForeign(context, "app", choice, { Repository, Volumes });
     return listed.Volumes.map(({ Kept }) => Kept);
   };
@@ -26,6 +27,7 @@ test("another repository's stack keeps its volumes, also those without a record"
   const spared = expect.stringContaining("another git repository (git.example/other)");
   expect(await reasons(unnamed, other)).toEqual([undefined, spared, spared, "it is external"]);
   expect(await reasons(unnamed, own)).toEqual([undefined, spared, undefined, "it is external"]);
+  expect((await reasons(unnamed, own))[1]).toContain("skep -H ssh://b down --volumes -p app");
   expect(await reasons(undefined, other)).not.toContainEqual(spared);
 });
 

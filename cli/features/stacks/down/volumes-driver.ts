@@ -83,7 +83,7 @@ export async function spareForeign(
     // A deploy without git records no repository for its volumes.
     const creator = recorded ?? (volume.Kept === undefined ? deployer : undefined);
     if (creator === undefined || !others.includes(creator)) return volume;
-    const named = sh`skep down --volumes -p ${stack}`;
+    const named = context.address(sh`skep down --volumes -p ${stack}`);
     const why = isUnread
       ? "git cannot tell whether this repository created it"
       : `${otherRepository(creator)} deployed it first`;
@@ -117,7 +117,8 @@ export async function deleteVolumes(
       context.write(`Deleted volume ${volumeText(volume)}\n`);
     } catch (error) {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;
-      kept.push({ ...volume, Kept: error.message, IsOutOfReach: !isBecause(error, "in-use") });
+      const Kept = context.advise?.(error.sentence) ?? error.message;
+      kept.push({ ...volume, Kept, IsOutOfReach: !isBecause(error, "in-use") });
     }
   }
   return kept;
