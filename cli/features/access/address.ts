@@ -6,6 +6,7 @@ import {
 } from "../../../shared/features/access/api.ts";
 import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
 import { parseIp } from "../../../shared/util/ip.ts";
+import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { usageError } from "../../base/units.ts";
 import { isPrivate } from "../setup/plan/network.ts";
 
@@ -57,13 +58,13 @@ export function jobAddresses({ Managers }: PortStatus, usual: PeerAddress): read
 }
 
 /** Returns what keeps a login from reaching the cluster at this address. */
-export function addressWarnings(status: PortStatus, { host }: PeerAddress): readonly string[] {
+export function addressWarnings(status: PortStatus, { host }: PeerAddress): readonly Sentence[] {
   if (status.Port === undefined) {
-    return ["the port for logins is off. Turn it on with `skep access listen`"];
+    return [advising`the port for logins is off. Turn it on with ${cmd`skep access listen`}`];
   }
   const names = [...status.Names, ...status.Managers.flatMap((one) => [one.Address, ...one.Names])];
   if (names.includes(host) || names.includes(host.replace(/^[^.]+/, "*"))) return [];
   return [
-    `no manager's certificate has ${host}. Add it with \`skep access listen --name ${host}\``,
+    advising`no manager's certificate has ${host}. Add it with ${cmd`skep access listen --name ${host}`}`,
   ];
 }

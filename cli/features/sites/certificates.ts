@@ -5,6 +5,13 @@ import type {
   AcmeSettings,
   AcmeStatus,
 } from "../../../shared/features/sites/certificate-report.ts";
+import {
+  advising,
+  bareCmd,
+  cmd,
+  joinSentences,
+  type Sentence,
+} from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, type OutputOptions, renderObject } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -80,17 +87,20 @@ async function acme(context: CliContext, options: AcmeOptions): Promise<void> {
   const text = accountText(status);
   sayObject(context, status, options, () => text);
   if (!isChange || status.State === "registered") return;
+  const remedy = advising`Correct it with ${cmd`skep http acme`} and its options, or end it with --off`;
   throw new CliError(
     status.State === "failed" ? EXIT.failed : EXIT.notConverged,
-    "the account is not registered yet, and the leader keeps trying. " +
-      "Correct it with `skep http acme` and its options, or end it with --off",
+    advising`the account is not registered yet, and the leader keeps trying. ${remedy}`,
   );
 }
 
 function checkFirstNaming({ Email, Directory }: AcmeSettings): void {
   if (Email !== undefined && Directory !== undefined) return;
-  const example = `skep http acme --email ${Email ?? "ops@example.com"} --directory letsencrypt`;
-  throw new CliError(EXIT.usage, `a new account needs --email and --directory, like: ${example}`);
+  const example = bareCmd`skep http acme --email ${Email ?? "ops@example.com"} --directory letsencrypt`;
+  throw new CliError(
+    EXIT.usage,
+    advising`a new account needs --email and --directory, like: ${example}`,
+  );
 }
 
 function settingsOf(options: AcmeOptions): AcmeSettings {
@@ -116,12 +126,12 @@ function readText(flag: string, file: string): string {
   }
 }
 
-function accountText(status: AcmeStatus): string {
+function accountText(status: AcmeStatus): Sentence {
   if (status.State === "off") {
-    return (
-      "The cluster has no ACME account, and contacts no CA. To name one, and agree to the CA's terms:\n" +
-      "  skep http acme --email ADDRESS --directory letsencrypt\n"
-    );
+    return joinSentences([
+      "The cluster has no ACME account, and contacts no CA. To name one, and agree to the CA's terms:\n",
+      advising`  ${bareCmd`skep http acme --email ADDRESS --directory letsencrypt`}\n`,
+    ]);
   }
   const { TermsOfService: terms } = status;
   return factLines(18, [
