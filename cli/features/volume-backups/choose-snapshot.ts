@@ -12,6 +12,7 @@ import { openDrops, reportDrop } from "../../../shared/features/volume-backups/s
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { parseDurationWithDays } from "../../../shared/util/duration.ts";
 import { escapedLine, shellWord } from "../../../shared/util/plain-text.ts";
+import { advising, cmd, reworded } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { formatAgo, usageError } from "../../base/units.ts";
@@ -38,9 +39,9 @@ export function listUntil(volume: string, list: SnapshotList, untilMs: number): 
   const Snapshots = (list.Snapshots ?? []).filter(({ Time }) => Date.parse(Time) <= untilMs);
   const newest = Snapshots.at(-1);
   if (newest === undefined) {
-    const why = list.Warning ?? `\`skep volume snapshots ${volume}\` lists them`;
+    const why = list.Warning ?? advising`${cmd`skep volume snapshots ${volume}`} lists them`;
     const problem = `${volume} has no snapshot from ${formatMinute(untilMs)} or earlier`;
-    throw new CliError(EXIT.notFound, escapedLine(`${problem}; ${why}`));
+    throw new CliError(EXIT.notFound, reworded(advising`${problem}; ${why}`, escapedLine));
   }
   if (Snapshots.length === list.Snapshots?.length) return list;
   // The node has judged the latest snapshot, and a drop of that time may have ended since.
@@ -83,11 +84,12 @@ export function chooseSnapshot(
   now: number,
 ): SnapshotReport {
   const newest = Snapshots.at(-1);
-  const listing = `\`skep volume snapshots ${volume}\``;
+  const listing = cmd`skep volume snapshots ${volume}`;
   if (newest === undefined) {
     const which = wanted === undefined || wanted === "latest" ? "" : ` ${wanted}`;
-    const why = Warning ?? (which === "" ? "its repository is empty" : `${listing} lists them`);
-    throw new CliError(EXIT.notFound, `${volume} has no snapshot${which}; ${why}`);
+    const why =
+      Warning ?? (which === "" ? "its repository is empty" : advising`${listing} lists them`);
+    throw new CliError(EXIT.notFound, advising`${volume} has no snapshot${which}; ${why}`);
   }
   if (wanted === "latest") return newest;
   const isId = wanted !== undefined;

@@ -4,6 +4,7 @@ import { backupCommand } from "../../../shared/features/volume-backups/backup-wo
 import type { BackupStep } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repository.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { advising, cmd, commandSentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -26,9 +27,9 @@ export async function followBackup(
 ): Promise<BackupProgress> {
   const show = progressPrinter(context);
   const { signal } = context;
-  const shows = name === CLUSTER_REPOSITORY ? "skep backup schedule" : "skep volume ls";
+  const shows = name === CLUSTER_REPOSITORY ? cmd`skep backup schedule` : cmd`skep volume ls`;
   try {
-    return await pollPatiently(context, `the backup goes on: see \`${shows}\``, {
+    return await pollPatiently(context, advising`the backup goes on: see ${shows}`, {
       ask: () => context.api().call(route, { query: { name, run }, signal }),
       until: ({ State }) => State === "done" || State === "failed",
       meanwhile: ({ State, DoneBytes = 0, TotalBytes = 0, Message }) => {
@@ -41,8 +42,11 @@ export async function followBackup(
     });
   } catch (error) {
     if (!signal.aborted) throw error;
-    const hint = `\`${backupCommand(name, "cancel")}\` ends it`;
-    throw new CliError(EXIT.interrupted, `the backup goes on; ${hint}`);
+    const cancel = commandSentence({
+      command: backupCommand(name, "cancel"),
+      runsOn: { kind: "cluster" },
+    });
+    throw new CliError(EXIT.interrupted, advising`the backup goes on; \`${cancel}\` ends it`);
   } finally {
     show("", "");
   }

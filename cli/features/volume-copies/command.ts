@@ -9,6 +9,7 @@ import type {
 } from "../../../shared/features/volume-copies/copy-report.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { COPIES, surveyCopies } from "../../api/survey.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -85,8 +86,8 @@ async function use(
     words.at(-1) ?? "",
   ];
   if (Names.length === 0) {
-    const example = `\`skep volume use ${Node} NODE\``;
-    throw new CliError(EXIT.usage, `missing required argument 'node', as in ${example}`);
+    const example = cmd`skep volume use ${Node} NODE`;
+    throw new CliError(EXIT.usage, advising`missing required argument 'node', as in ${example}`);
   }
   const body = { Names, Node, Copies };
   const used = await context.api().call(`${VOLUMES}/use`, { method: "POST", body });
@@ -107,7 +108,8 @@ async function use(
     const later = "Skep stops that task and keeps its copy when the node returns";
     warn(context, `${Move.From} is down. If it is only cut off, its task still runs; ${later}`);
   }
-  if (detach) say(context, `Changing to ${Move.To}. \`skep volume moves\` shows how far.\n`);
+  if (detach)
+    say(context, advising`Changing to ${Move.To}. ${cmd`skep volume moves`} shows how far.\n`);
   else context.write(successText(await followMove(context, Move)));
 }
 
@@ -214,7 +216,7 @@ async function awaitDeletion(
   { ID, Node, Name }: DeletionReport["Copies"][number],
 ): Promise<void> {
   const { signal } = context;
-  await pollPatiently(context, "see `skep volume ls`", {
+  await pollPatiently(context, advising`see ${cmd`skep volume ls`}`, {
     ask: () => context.api().call(`${COPIES}/${ID}/deletion`, { signal }),
     until: ({ IsDone, IsDeferred, Error: error }) => {
       if (error !== undefined)

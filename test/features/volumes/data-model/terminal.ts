@@ -17,7 +17,7 @@ import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../../shared/features/migration/api.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { refusalOf } from "../../../../shared/util/errors.ts";
-import type { Sentence } from "../../../../shared/util/sentence.ts";
+import { type Sentence, sentenceText } from "../../../../shared/util/sentence.ts";
 import type { DataCluster } from "./data-cluster.ts";
 import type { Swarm } from "./swarm.ts";
 
@@ -52,9 +52,10 @@ export class Terminal {
 
   constructor(cluster: DataCluster) {
     this.#cluster = cluster;
-    const note = (text: Sentence): void => {
-      this.#printed.text += String(text);
-      this.#onPrint(String(text));
+    const note = (sentence: Sentence): void => {
+      const text = sentenceText(sentence);
+      this.#printed.text += text;
+      this.#onPrint(text);
     };
     const write = (text: string): void => {
       this.#printed.stdout += text;
