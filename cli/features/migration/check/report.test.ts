@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { sentenceCommands } from "../../../../shared/util/sentence.ts";
 import { file, network, node, service, swarmOf, task } from "../swarm/testing.ts";
 import { reportOf } from "./report.ts";
 import { reportText } from "./report-text.ts";
@@ -119,8 +120,11 @@ test.each([
 ])("an encrypted network can't move while %s lacks WireGuard", (host, facts) => {
   const networks = [{ ...network("back"), Options: { encrypted: "" } }];
   const swarm = swarmOf([service("shop_web", { networks: ["back"] })], { nodes, networks });
-  const text = reportText(check(swarm, facts));
+  const text = String(reportText(check(swarm, facts)));
   expect(text).toContain(`WireGuard is missing on ${host}. Install wireguard-tools`);
   expect(text).toContain("on back: can't move");
-  expect(reportText(check(swarm))).toContain("Everything can move");
+  expect(String(reportText(check(swarm)))).toContain("Everything can move");
+  expect(sentenceCommands(reportText(check(swarm)))).toMatchObject([
+    { command: "skep migrate import" },
+  ]);
 });

@@ -1,5 +1,6 @@
 /** Which data and which spec the side that takes over gets. Skep's homes are given by hand. */
 import { describe, expect, test } from "vitest";
+import { sentenceCommands } from "../../../../shared/util/sentence.ts";
 import { drive, moveGroup } from "./group-loop.ts";
 import { planLines } from "./plan-text.ts";
 import { onlyInSkep, withRedeployed } from "./redeployed.ts";
@@ -12,6 +13,7 @@ import { nextToSwarm, planBack, refusalOfBack } from "./to-swarm.ts";
 const TIMEOUT_MS = 120_000;
 const volume = (Source, Target = "/data") => ({ Type: "volume", Source, Target });
 const DB = spec("db", { Mounts: [volume("data")] });
+const commandsOf = (sentence) => sentenceCommands(sentence).map(({ command }) => command);
 
 const home = (Name, Node, more = {}) => ({
   Name,
@@ -138,7 +140,7 @@ describe("the way back", () => {
     world.member("db").skep.tasks = [];
     expect(hostsBack(factsOf(world, [], { c: ["data"] }))).toEqual(["c"]);
     const both = factsOf(world, [], { a: ["data"], c: ["data"] });
-    expect(refusalOfBack(both, true)).toContain("a and c each have one");
+    expect(String(refusalOfBack(both, true))).toContain("a and c each have one");
   });
 
   const another = { Name: "data", Labels: { "skep.created-for": "2" } };
@@ -151,7 +153,9 @@ describe("the way back", () => {
   ])("is refused, also with --force, if the volume %s", async (reason, more, disks) => {
     const world = await inSkep(DB);
     world.member("db").skep.tasks = [];
-    expect(refusalOfBack(factsOf(world, [home("data", "c", more)], disks), true)).toContain(reason);
+    expect(String(refusalOfBack(factsOf(world, [home("data", "c", more)], disks), true))).toContain(
+      reason,
+    );
   });
 
   test("is refused if a slot's volumes are on two nodes", async () => {
@@ -161,7 +165,9 @@ describe("the way back", () => {
       a: ["data"],
       c: ["wal"],
     });
-    expect(refusalOfBack(facts, true)).toContain("needs volume data on a and volume wal on c");
+    expect(String(refusalOfBack(facts, true))).toContain(
+      "needs volume data on a and volume wal on c",
+    );
   });
 
   test.each([
@@ -177,7 +183,7 @@ describe("the way back", () => {
     const world = await inSkep(DB);
     change(world);
     world.writesLeft = 0;
-    expect(await drive(world.ports, "swarm", TIMEOUT_MS, true)).toContain(reason);
+    expect(String(await drive(world.ports, "swarm", TIMEOUT_MS, true))).toContain(reason);
   });
 
   test("replaces a task that somebody has started in the Swarm on another node", async () => {
@@ -206,9 +212,10 @@ describe("a service that only Skep has", () => {
     ["volume", { Mounts: [volume("data")] }],
   ])("is named on the way back of a group whose %s it shares", async (_tie, more) => {
     const facts = await beside(spec("new", more));
-    expect(refusalOfBack(facts, false)).toMatch(
+    expect(String(refusalOfBack(facts, false))).toMatch(
       /^the Swarm can't take back new, .*service rm new.*--force/,
     );
+    expect(commandsOf(refusalOfBack(facts, false))).toEqual(["skep service rm new"]);
     expect(refusalOfBack(facts, true)).toBeUndefined();
     expect(planLines(facts, "swarm").at(-1)).toContain("new  stays in Skep");
   });
@@ -249,7 +256,10 @@ describe("a way back that an earlier run has begun", () => {
     ["(disputed)", { State: "disputed" }, { b: ["data"] }],
   ])("starts nothing if the volume %s", async (reason, more, disks) => {
     const facts = factsOf(await begun(), [home("data", "b", more)], disks);
-    expect(next(facts)).toEqual({ kind: "fail", reason: expect.stringContaining(reason) });
+    const step = next(facts);
+    expect(step.kind).toBe("fail");
+    expect(String(step.reason)).toContain(reason);
+    expect(commandsOf(step.reason)).toEqual([expect.stringMatching(/^skep volume forget/)]);
   });
 
   test("starts no further slot once a volume is gone", async () => {
@@ -257,7 +267,7 @@ describe("a way back that an earlier run has begun", () => {
     const { swarm } = world.member("db");
     swarm.spec = started(swarm.spec, 1);
     const facts = factsOf(world, [home("s1", "b"), home("s2", "c")], { b: ["s1"] });
-    expect(next(facts).reason).toContain("volume s2 is gone from c");
+    expect(String(next(facts).reason)).toContain("volume s2 is gone from c");
   });
 
   /** The Swarm's node b belongs to a node of Skep with another id now. */
@@ -301,7 +311,7 @@ describe("a way back that an earlier run has begun", () => {
   test("starts nothing on a node that has left the Swarm", async () => {
     const facts = factsOf(await begun(), [home("data", "b")], { b: ["data"] });
     facts.nodes[1].swarmId = undefined;
-    expect(next(facts).reason).toContain("on b, which is not in the Swarm");
+    expect(String(next(facts).reason)).toContain("on b, which is not in the Swarm");
   });
 
   /** The node b is down, and a new node of that name answers. */
@@ -323,7 +333,7 @@ describe("a way back that an earlier run has begun", () => {
 
   test.each(["2", undefined])("takes no namesake for the home (machine %s)", async (machine) => {
     const facts = await withNamesake(machine);
-    expect(troubleOfNodes(facts)).toContain("`skep node rm skep-b`");
+    expect(String(troubleOfNodes(facts))).toContain("`skep node rm skep-b`");
     expect(next(facts)).toMatchObject({ kind: "wait", text: expect.stringContaining("b is down") });
   });
 });
@@ -337,7 +347,7 @@ describe("a move", () => {
       { b: ["data"] },
     ],
   ])("is refused, also with --force, if %s", (reason, homes, disks) => {
-    expect(refusalOfMove(factsOf(inSwarm(DB), homes, disks), true)).toContain(reason);
+    expect(String(refusalOfMove(factsOf(inSwarm(DB), homes, disks), true))).toContain(reason);
   });
 
   test("goes on once the outdated home is forgotten", () => {
@@ -359,7 +369,7 @@ describe("a move", () => {
     const world = inSwarm(spec("db", { replicas: 0, Mounts }));
     scaled(world.member("db").skep, 1);
     const facts = factsOf(world, [], { a: ["cache", "data"], c: ["cache", "data"] });
-    expect(refusalOfMove(facts)).toMatch(/db has another spec.*volume cache.*volume data/);
+    expect(String(refusalOfMove(facts))).toMatch(/db has another spec.*volume cache.*volume data/);
     expect(refusalOfMove(facts, true)).toBeUndefined();
   });
 
@@ -405,7 +415,9 @@ describe("a move", () => {
     world.member("db").skep.spec = { ...DB, TaskTemplate: { ContainerSpec } };
     expect(await drive(world.ports, "swarm", TIMEOUT_MS, true)).toBeUndefined();
     const named = expect.stringContaining("Image (app in the Swarm, app:2 in Skep)");
-    expect(await moveGroup(world.ports, TIMEOUT_MS)).toEqual({ kind: "refused", reason: named });
+    const { kind, reason } = await moveGroup(world.ports, TIMEOUT_MS);
+    expect([kind, String(reason)]).toEqual(["refused", named]);
+    expect(commandsOf(reason)).toEqual(["skep migrate import"]);
     expect(await moveGroup(world.ports, TIMEOUT_MS, true)).toEqual({ kind: "moved" });
     expect(refusalOfBack(world.look(), false)).toEqual(named);
   });

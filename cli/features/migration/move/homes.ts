@@ -2,6 +2,7 @@
 
 import type { ApiTask, ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
+import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import { faultText } from "../../../../shared/domain/task-reasons/volumes.ts";
@@ -19,8 +20,16 @@ import {
   MISSING,
   markedIdentity,
   UNMARKED,
+  type VolumeFault,
 } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { SeenHome } from "../../../../shared/features/migration/api.ts";
+import {
+  advising,
+  cmd,
+  joinSentences,
+  type Sentence,
+  sentenceText,
+} from "../../../../shared/util/sentence.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { foldersOf } from "./places.ts";
 import { firstOf } from "./steps.ts";
@@ -97,30 +106,34 @@ export function lastNodeOf(
  * Says why the home does not have the data. Its state shows only what Skep's last task found.
  * @param nodeId where the next task starts. Away from the home, any volume of the name will do
  */
-export function faultOfHome(facts: Facts, name: string, nodeId?: string): string | undefined {
+export function faultOfHome(facts: Facts, name: string, nodeId?: string): Sentence | undefined {
   const home = homeOf(facts, name);
   if (home === undefined) return undefined;
   const { State, Node, NodeID, Identity = "", Copies, Advice } = home;
   const node = nodeOf(facts, nodeId ?? NodeID);
   const isHome = (node?.id ?? nodeId ?? NodeID) === NodeID;
-  const advice = Copies && "`skep volume ls` lists its other copies.";
+  const advice = Copies && advising`${cmd`skep volume ls`} lists its other copies.`;
+  const faultOn = (hostname: string, fault: VolumeFault): Sentence =>
+    storedSentence(faultText(name, fault, hostname, advice && sentenceText(advice)));
   // A node that is drained in Skep, or has joined again, still has its volumes for the Swarm.
   const answers = node !== undefined && node.trouble === undefined;
   if (isHome && State !== "ready" && !(State.startsWith("node ") && answers)) {
-    if (State === "missing" || State === "replaced") return faultText(name, State, Node, advice);
+    if (State === "missing" || State === "replaced") return faultOn(Node, State);
     if (State === "node removed" && Advice) return `${Node} was removed, and ${Advice}`;
-    const forget = `To go on without its data: \`skep volume forget ${shownName(name)}\``;
+    const forget = advising`To go on without its data: ${cmd`skep volume forget ${shownName(name)}`}`;
     const fact = `${titleOf(name)} has its home on ${Node} (${State}).`;
     // The managers advise nothing if the home's machine is known to have joined again.
     const hasCopy = State === "node removed" && holdersOf(facts, name).length > 0;
-    const use = `To go on with a node's copy: \`skep volume forget ${name} && skep volume use ${name} NODE\`.`;
-    return [fact, advice, hasCopy && use, forget].filter(Boolean).join(" ");
+    const use = cmd`skep volume forget ${name} && skep volume use ${name} NODE`;
+    const copy = hasCopy && advising`To go on with a node's copy: ${use}.`;
+    const sentences = [fact, advice, copy, forget].flatMap((sentence) => sentence || []);
+    return joinSentences(sentences, " ");
   }
   if (node?.engineVolumes === undefined || parseFolderName(name) !== undefined) return undefined;
   const volume = volumeOn(node, name);
   const check = { name, mustExist: true, identity: isHome ? Identity : "", oneWriter: false };
   const fault = faultOf(check, volume === undefined ? MISSING : identityOf(volume));
-  return fault && faultText(name, fault, node.hostname, advice);
+  return fault && faultOn(node.hostname, fault);
 }
 
 function identityOf({ Labels, CreatedAt = "" }: ApiVolume): string {
@@ -142,18 +155,18 @@ function namesOf(member: Member): readonly string[] {
 }
 
 /** Names a volume whose home is about to change, or that a restored cluster is in doubt about. */
-export function unsettledVolume(facts: Facts, member: Member): string | undefined {
+export function unsettledVolume(facts: Facts, member: Member): Sentence | undefined {
   return firstOf(namesOf(member), (name) => {
     const report = reportOf(facts, name);
     if (report?.State === "disputed") {
-      const forget = `\`skep volume forget ${name}\``;
+      const forget = cmd`skep volume forget ${name}`;
       return member.migration.stage === "held"
-        ? `the cluster's record of volume ${name} is older than its data. To go on with the Swarm's: ${forget}`
+        ? advising`the cluster's record of volume ${name} is older than its data. To go on with the Swarm's: ${forget}`
         : report.Advice;
     }
     if (report?.Move === undefined || report.Move.Error !== undefined) return undefined;
-    const remedy = `wait for the end of that, or run \`skep volume move --cancel ${name}\``;
-    return `volume ${name} is ${report.State}: ${remedy}`;
+    const remedy = advising`wait for the end of that, or run ${cmd`skep volume move --cancel ${name}`}`;
+    return advising`volume ${name} is ${report.State}: ${remedy}`;
   });
 }
 

@@ -5,6 +5,7 @@
  */
 import type { MigrationPlace } from "../../../../shared/domain/objects.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
+import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { hasData, type WayBack, wayOfSlot, whyClosed } from "./data-to-swarm.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { holdersOf, homeOf, storesOf } from "./homes.ts";
@@ -16,7 +17,7 @@ import { isNoted, isStopped, settled } from "./swarm-spec.ts";
 
 interface NewPlaces extends WayBack {
   /** Says what `--force` would accept. */
-  readonly doubt?: string | undefined;
+  readonly doubt?: Sentence | undefined;
 }
 
 export function isStranded({ migration }: Member, nodes: readonly { id: string }[]): boolean {
@@ -73,7 +74,7 @@ function ofSlot(facts: Facts, member: Member, place: MigrationPlace): NewPlaces 
     return { places: at(place, node), doubt: isSure ? undefined : doubt };
   }
   const holders = stores.flatMap((store) => holdersOf(facts, store.name));
-  const closed = (node: NodeFacts): string | undefined =>
+  const closed = (node: NodeFacts): Sentence | undefined =>
     whyClosed(facts, member, { ...place, nodeId: node.id as NodeId });
   const open = [...holders, ...facts.nodes].filter((one) => closed(one) === undefined);
   const node = nodeOf(facts, places[0]?.nodeId) ?? open.find((n) => isFree(member, n)) ?? open[0];
@@ -84,11 +85,11 @@ function ofSlot(facts: Facts, member: Member, place: MigrationPlace): NewPlaces 
     .filter(({ isSingle }) => isSingle)
     .filter((store) => holdersOf(facts, store.name).length > 0)
     .map((store) => store.name);
-  const choice = ` (to choose a copy: \`skep volume use ${uses.join(" ")} NODE\`)`;
+  const choice = advising` (to choose a copy: ${cmd`skep volume use ${uses} NODE`})`;
   const doubt = `${lost}, and would start on ${node.hostname} with what that has, if anything`;
   return {
     places: at(place, node),
     obstacle: obstacle ?? closed(node),
-    doubt: homeless.length === 0 ? undefined : doubt + (uses.length > 0 ? choice : ""),
+    doubt: homeless.length === 0 ? undefined : advising`${doubt}${uses.length > 0 ? choice : ""}`,
   };
 }

@@ -1,5 +1,6 @@
 /** Decides the next step of a group's way back to the Swarm, from any point of its move. */
 import type { Migration } from "../../../../shared/domain/objects.ts";
+import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { Way } from "../swarm/choice.ts";
 import { faultOfPlaces, hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
 import { leftInSkep, lossesOfBack } from "./differences.ts";
@@ -81,7 +82,7 @@ function isInSwarm({ migration }: Pick<Member, "migration">): boolean {
 }
 
 /** Says why the way back would be refused now. Nothing has been written then. */
-export function refusalOfBack(facts: Facts, isForced: boolean): string | undefined {
+export function refusalOfBack(facts: Facts, isForced: boolean): Sentence | undefined {
   const moved = facts.members.filter(
     (member) => member.migration.heading === undefined && !isInSwarm(member),
   );
@@ -108,13 +109,17 @@ export function refusalOfBack(facts: Facts, isForced: boolean): string | undefin
   ];
   if (losses.length === 0) return undefined;
   const starts = restarting.flatMap((member) => startOfResting(facts, member) ?? []);
-  return [losses.join("; "), "To go back anyway, add --force", ...starts].join(". ");
+  const anyway = "To go back anyway, add --force";
+  return joinSentences([joinSentences(losses, "; "), anyway, ...starts], ". ");
 }
 
 /** A service that is created in the Swarm first would run beside Skep's, or on other data. */
-function whyLeft(names: readonly string[]): string {
-  const remedy = `run \`skep service rm ${names.join(" ")}\` first, and deploy to the Swarm afterwards, with a constraint for the node of any data`;
-  return `the Swarm can't take back ${names.join(", ")}, which would stay in Skep without this group: ${remedy}`;
+function whyLeft(names: readonly string[]): Sentence {
+  return joinSentences([
+    `the Swarm can't take back ${names.join(", ")}, which would stay in Skep without this group: `,
+    advising`run ${cmd`skep service rm ${names}`} first, and deploy to the Swarm afterwards, `,
+    "with a constraint for the node of any data",
+  ]);
 }
 
 /** The Swarm knows no homes, so a service that went back with 0 replicas could start anywhere later. */

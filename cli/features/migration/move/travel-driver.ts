@@ -2,6 +2,14 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
+import {
+  advising,
+  cmd,
+  joinSentences,
+  reworded,
+  type Sentence,
+  sentenceText,
+} from "../../../../shared/util/sentence.ts";
 import { asCliError, CliError, EXIT, isBrokenOff } from "../../../base/exit.ts";
 import { joinLines } from "../../../base/output.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
@@ -41,7 +49,7 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
   const skep = context.api();
   const imported = await skep.call(MIGRATING_PATH);
   if (imported.some(({ Migration }) => Migration.heading === "out")) {
-    const message = "the engines are leaving the Swarm: run `skep migrate finish` again";
+    const message = advising`the engines are leaving the Swarm: run ${cmd`skep migrate finish`} again`;
     throw new CliError(EXIT.failed, message);
   }
   const nodes = await connectNodes(skep);
@@ -77,7 +85,7 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
   if (to === "swarm") return;
   const after = await readSwarm(swarm);
   const counterparts = await counterpartsOf(skep, after.services);
-  say(context, `${adviceOf(statusOf(after, groupsOf(after), counterparts))}\n`);
+  say(context, advising`${adviceOf(statusOf(after, groupsOf(after), counterparts))}\n`);
 }
 
 async function announce(
@@ -88,21 +96,25 @@ async function announce(
 ): Promise<void> {
   const lines: string[] = [];
   // `--force` holds for all groups, so each must say what it would give up.
-  const refusals: string[] = [];
+  const refusals: Sentence[] = [];
   for (const group of groups) {
     const facts = await look(clusters, group);
     const refusal = to === "skep" ? refusalOfMove(facts, isForced) : refusalOfBack(facts, isForced);
     const title = `${group.name} ${to === "skep" ? "moves" : "goes back"} to ${TITLES[to]}:`;
     if (refusal === undefined) lines.push(title, ...planLines(facts, to));
-    else refusals.push(refused(group, refusal).message);
+    else refusals.push(refused(group, refusal).sentence);
   }
-  if (refusals.length > 0) throw new CliError(EXIT.failed, refusals.join("\n"));
+  if (refusals.length > 0) throw new CliError(EXIT.failed, joinSentences(refusals, "\n"));
   context.write(joinLines(lines));
   if (asks && groups.length > 0) await confirm(context, "Go on?");
 }
 
-function refused({ name }: Group, reason: string): CliError {
-  return new CliError(EXIT.failed, `${name} stays where it is: ${plainLine(reason)}`);
+function refused({ name }: Group, reason: Sentence): CliError {
+  return new CliError(EXIT.failed, advising`${name} stays where it is: ${oneLine(reason)}`);
+}
+
+function oneLine(sentence: Sentence): Sentence {
+  return reworded(sentence, plainLine);
 }
 
 async function take(
@@ -110,11 +122,13 @@ async function take(
   group: Group,
   { to, timeoutMs, isForced }: Travel,
 ): Promise<void> {
-  const stuck = (reason: string): CliError =>
+  const stuck = (reason: Sentence): CliError =>
     new CliError(
       EXIT.notConverged,
-      `${group.name} is not back in the Swarm yet: ${plainLine(reason)}\n` +
-        "Fix that, and go on with `skep migrate back` or `skep migrate move`.",
+      joinSentences([
+        advising`${group.name} is not back in the Swarm yet: ${oneLine(reason)}\n`,
+        advising`Fix that, and go on with ${cmd`skep migrate back`} or ${cmd`skep migrate move`}.`,
+      ]),
     );
   if (to === "swarm") {
     const reason = await drive(ports, to, timeoutMs, isForced);
@@ -127,7 +141,8 @@ async function take(
   if (outcome.kind === "refused") throw refused(group, outcome.reason);
   if (outcome.kind === "stuck") throw stuck(outcome.after);
   if (outcome.kind === "moved") return;
-  const message = `${group.name} did not move, and runs in the Swarm: ${plainLine(outcome.reason)}`;
+  const reason = oneLine(outcome.reason);
+  const message = advising`${group.name} did not move, and runs in the Swarm: ${reason}`;
   throw new CliError(EXIT.failed, message);
 }
 
@@ -149,10 +164,11 @@ function portsFor(
     logOf: (container) => logOf(clusters, container),
     sleep: (ms) => pause(ms),
     now: () => performance.now(),
-    say: (text, phase = text) => {
+    say: (sentence, phase = sentenceText(sentence)) => {
+      const text = sentenceText(sentence);
       const at = performance.now();
       if (text === last.text || (phase === last.phase && at - last.at < LINE_MS)) return;
-      context.note(`  ${plainLine(text)}\n`);
+      context.note(advising`  ${oneLine(sentence)}\n`);
       last = { text, phase, at };
     },
   };

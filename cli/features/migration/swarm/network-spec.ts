@@ -4,6 +4,7 @@ import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { contains, parseCidr } from "../../../../shared/util/ip.ts";
+import { cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { SwarmSnapshot } from "./snapshot.ts";
 
 /** The Swarm writes the network's number among its options. */
@@ -64,7 +65,7 @@ export function subnetsOf({ IPAM }: NetworkSpec): readonly string[] {
 }
 
 /** Returns a remark's text if the network's user has chosen its addresses. */
-export function subnetCaution(swarm: SwarmSnapshot, network: ApiNetwork): string | undefined {
+export function subnetCaution(swarm: SwarmSnapshot, network: ApiNetwork): Sentence | undefined {
   if (isPhysical(network) || network.ConfigFrom?.Network) {
     return (
       "keeps its addresses, which an engine gives to one network at a time. " +
@@ -73,9 +74,9 @@ export function subnetCaution(swarm: SwarmSnapshot, network: ApiNetwork): string
   }
   const fixed = fixedSubnetsOf(swarm, network).join(", ");
   if (fixed === "") return undefined;
-  return (
-    `can't keep its subnet ${fixed}, which the Swarm holds on the same engines. ` +
-    "Change what names these addresses. To choose the new subnet and its size: " +
-    `\`skep migrate import --subnet ${network.Name}=CIDR\``
-  );
+  return joinSentences([
+    `can't keep its subnet ${fixed}, which the Swarm holds on the same engines. `,
+    "Change what names these addresses. To choose the new subnet and its size: ",
+    cmd`skep migrate import --subnet ${network.Name}=CIDR`,
+  ]);
 }

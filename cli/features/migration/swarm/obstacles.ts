@@ -3,6 +3,8 @@
 import type { ApiNetwork, ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
 import { NODE_LOCAL_DRIVERS } from "../../../../shared/domain/network/node-local.ts";
+import { plainLine } from "../../../../shared/util/plain-text.ts";
+import { advising, reworded, type Sentence } from "../../../../shared/util/sentence.ts";
 import {
   hostnameOf,
   isPredefined,
@@ -26,11 +28,12 @@ export interface Remark {
   readonly kind: ObjectKind;
   readonly name: string;
   /** Continues a sentence after the object's kind and name. */
-  readonly text: string;
+  readonly text: Sentence;
 }
 
-export function remarkLine({ kind, name, text }: Remark): string {
-  return `${kind === "cluster" ? "the Swarm" : `${kind} ${name}`} ${text}`;
+export function remarkLine({ kind, name, text }: Remark): Sentence {
+  const subject = kind === "cluster" ? "the Swarm" : `${kind} ${name}`;
+  return reworded(advising`${subject} ${text}`, plainLine);
 }
 
 export function obstaclesOf(swarm: SwarmSnapshot): readonly Remark[] {
