@@ -6,6 +6,14 @@ import { parseMachineAddress } from "./address.ts";
 import { withMachines } from "./login-driver.ts";
 
 const PASSWORD = "it's a $ecret";
+const ANSWER = [
+  "HTTP/1.1 200 OK",
+  "Content-Type: application/json",
+  "Content-Length: 4",
+  "Skep-Commands: []",
+  "",
+  '"OK"',
+];
 
 /** Stand-ins that run the command on this machine, for a user who needs a password. */
 const PROGRAMS = {
@@ -19,7 +27,7 @@ const PROGRAMS = {
     case $2$3 in hasty*skep-shell-is-ready*)
       echo skep-shell-is-ready; echo skep-shell-is-ready >&2; read -r _; printf +
       grep -aq "GET /_ping"
-      (sleep 0.3; printf 'HTTP/1.1 200 OK\\r\\nContent-Length: 2\\r\\n\\r\\nOK') & exit
+      (sleep 0.3; cat "\${0%/*}/answer") & exit
     esac
     echo "A banner" >&2; printf 'A start-up file without a line break'
     exec sh -c "$3"`,
@@ -39,14 +47,16 @@ beforeAll(() => {
   }
   writeFileSync(join(folder, "right"), `${PASSWORD}\n`);
   writeFileSync(join(folder, "wrong"), "guess\n");
+  writeFileSync(join(folder, "answer"), ANSWER.join("\r\n"));
   process.env["PATH"] = `${folder}:${PATH}`;
 });
 afterAll(() => {
   process.env["PATH"] = PATH;
 });
 
-function logIn(name, file, use, { signal = new AbortController().signal, notes = [] } = {}) {
-  const context = { signal, interactive: false, note: (text) => notes.push(text) };
+function logIn(name, file, use, given = {}) {
+  const { signal = new AbortController().signal, notes = [], onAnswer } = given;
+  const context = { signal, onAnswer, interactive: false, note: (text) => notes.push(text) };
   const options = file ? { sudoPasswordFile: join(folder, file) } : {};
   return withMachines(context, [parseMachineAddress(name)], options, async ([one]) => use(one));
 }
@@ -74,6 +84,13 @@ test.each([
 
 test("an answer of skepd counts although ssh has ended before it arrives", async () => {
   expect(await logIn("hasty", undefined, (box) => box.api.call("/_ping"))).toBe("OK");
+});
+
+test("the context gets each answer of a machine's skepd, with its list of commands", async () => {
+  const answers = [];
+  const onAnswer = (...answer) => answers.push(answer);
+  await logIn("hasty", undefined, (box) => box.api.call("/_ping"), { onAnswer });
+  expect(answers).toEqual([["OK", "[]"]]);
 });
 
 test("warns if ssh's configuration has accepted an unknown key", async () => {

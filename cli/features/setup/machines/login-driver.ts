@@ -36,7 +36,7 @@ export async function withMachines<Result>(
   const given = sudoPasswordFile === undefined ? undefined : await readPassword(sudoPasswordFile);
   const folder = makeSocketFolder();
   const machines = addresses.map(
-    (address, at) => new SshMachine(address, join(folder, String(at)), context.signal),
+    (address, at) => new SshMachine(address, join(folder, String(at)), context),
   );
   const close = (): void => {
     for (const machine of machines) machine.close();

@@ -12,6 +12,7 @@ import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll, UNINTERRUPTED } from "../../../base/poll.ts";
 import { ApiClient } from "../../../connection/api-client.ts";
 import { SKEPD_SOCKET } from "../../../connection/docker-context.ts";
+import type { CliContext } from "../../../context/context.ts";
 import type { MachineAddress } from "./address.ts";
 import { lacksSession, loginFailure } from "./login-failures.ts";
 import {
@@ -75,16 +76,16 @@ export class SshMachine implements Machine {
   /**
    * @param controlPath of the shared connection's socket, in a folder that only the user can open
    */
-  constructor(address: MachineAddress, controlPath: string, signal: AbortSignal) {
+  constructor(address: MachineAddress, controlPath: string, { signal, onAnswer }: CliContext) {
     this.address = address;
     this.#controlPath = controlPath;
     this.#signal = signal;
     // Every command and request that is under way listens.
     setMaxListeners(0, signal, this.#closed.signal);
-    this.api = new ApiClient({
-      name: address.text,
-      address: { kind: "dial", dial: () => this.#dial() },
-    });
+    this.api = new ApiClient(
+      { name: address.text, address: { kind: "dial", dial: () => this.#dial() } },
+      onAnswer && { onAnswer },
+    );
   }
 
   /** Opens the shared connection, which ends with this process, however that ends. */

@@ -68,7 +68,8 @@ async function findManager(
   retiredId: string,
   successorId: string | undefined,
 ): Promise<{ readonly login: string; readonly api: ApiClient } | undefined> {
-  const nodes = await context.api().call("/nodes", { signal: context.signal });
+  const { signal, onAnswer } = context;
+  const nodes = await context.api().call("/nodes", { signal });
   const logins = readKnownClusters(process.env).machines;
   const managers = nodes
     .filter((node) => isManager(node) && isReady(node))
@@ -76,13 +77,13 @@ async function findManager(
   for (const { ID } of managers) {
     const login = logins[ID];
     if (ID === retiredId || login === undefined) continue;
-    const api = new ApiClient(targetFrom(contextHostOf(login)));
+    const api = new ApiClient(targetFrom(contextHostOf(login)), onAnswer && { onAnswer });
     try {
       if ((await selfId({ ...context, api: () => api })) === ID) return { login, api };
       warn(context, `${login} is no longer the node ${ID}`);
     } catch (error) {
       const known = asCliError(error);
-      if (known === undefined || context.signal.aborted) throw error;
+      if (known === undefined || signal.aborted) throw error;
       warn(context, known.message);
     }
   }
