@@ -1,11 +1,18 @@
 /** A backup knows nothing of later removals, so a restore names the logins that it has brought back. */
 import { LOGINS_PATH } from "../../../shared/features/access/api.ts";
-import { messageOf } from "../../../shared/util/errors.ts";
+import { sh } from "../../../shared/util/command-line.ts";
+import { errorSentence } from "../../../shared/util/errors.ts";
+import { advising, cmd, commandSentence, joinSentences } from "../../../shared/util/sentence.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 
-const NEXT_STEP =
-  "Check them with `skep access ls`, then repeat each later `skep access rm` and " +
-  "`skep access update`, also with --new-key";
+const NEXT_STEP = joinSentences([
+  advising`Check them with ${cmd`skep access ls`}, then repeat each later `,
+  advising`${cmd`skep access rm`} and ${cmd`skep access update`}, also with --new-key`,
+]);
+const CONFIRM = commandSentence({
+  command: sh`skep access confirm`,
+  runsOn: { kind: "manager-root" },
+});
 
 /** Never rejects, because the restore has succeeded. */
 export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
@@ -13,18 +20,23 @@ export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
     .api()
     .find(LOGINS_PATH)
     .catch((error: unknown) => {
-      warn(context, `the backup's logins can't be listed: ${messageOf(error)}. ${NEXT_STEP}`);
+      warn(
+        context,
+        advising`the backup's logins can't be listed: ${errorSentence(error)}. ${NEXT_STEP}`,
+      );
     });
   const valid = (logins ?? []).filter(({ ExpiresAt }) => Date.parse(ExpiresAt) > context.now());
   if (valid.length === 0) return;
   const names = valid.map(({ Name, Role }) => `${Name} (${Role})`).join(", ");
   // A cluster of 0.4.0 lets them in at once.
   const [state, last] = valid.some(({ Waits }) => Waits)
-    ? ["wait", ". Then let them in: `skep access confirm`"]
+    ? ["wait", advising`. Then let them in: \`${CONFIRM}\``]
     : ["are valid", ""];
   warn(
     context,
-    `these logins ${state} with the rights and keys that they had in the backup, ` +
-      `also if they were removed since: ${names}. ${NEXT_STEP}${last}`,
+    joinSentences([
+      `these logins ${state} with the rights and keys that they had in the backup, `,
+      advising`also if they were removed since: ${names}. ${NEXT_STEP}${last}`,
+    ]),
   );
 }

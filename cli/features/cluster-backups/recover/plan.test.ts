@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
+import { sentenceCommands } from "../../../../shared/util/sentence.ts";
 import { checkChoices, planNodes, planVolumes, sourceOf, withOwnBackups } from "./plan.ts";
 import { bringVolumesBack } from "./volumes-driver.ts";
-import { managerObstacle, planText } from "./words.ts";
+import { closingText, dumpText, managerObstacle, planText } from "./words.ts";
 
 const node = (ID: string, State = "silent", WasManager = false) => ({
   ID,
@@ -135,6 +136,23 @@ test("of two snapshots that are named for one folder, none is restored", () => {
   const { steps } = planned([shared("app"), shared("web")], () => true);
   const waits = { kind: "wait", reason: expect.stringContaining("Name only one") };
   expect(steps).toMatchObject([waits, waits]);
+});
+
+test("the closing text keeps the commands of its steps, and of the volumes that wait", () => {
+  const Nodes = [node("a"), node("b"), node("c")];
+  const survey = { Self: { ID: "n" }, Nodes, Hosts: [], FloatingAddresses: [], Unsaved: [] };
+  const waiting = [{ volume: volume("data"), reason: dumpText(volume("data")) }];
+  const text = closingText(survey, planNodes(Nodes, {}), ["x", "y"], waiting, String);
+  expect(sentenceCommands(text).map(({ command }) => command)).toEqual([
+    "docker volume inspect data",
+    "skep recover --start data",
+    "skep recover",
+    "skep volume forget NAME",
+    "docker swarm join-token manager",
+    "docker node update --label-rm x --label-rm y n",
+    "docker node rm b c",
+    "skep status",
+  ]);
 });
 
 const NONE = { Snapshot: undefined };

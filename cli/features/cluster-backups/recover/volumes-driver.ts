@@ -10,6 +10,7 @@ import {
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import type { Sentence } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { EXIT, RefusalError } from "../../../base/exit.ts";
 import type { AnswerAt } from "../../../connection/api-client.ts";
@@ -53,11 +54,11 @@ export async function bringVolumesBack(
   const waiting = new Map<string, Waiting>();
   const attempt = async (
     { volume }: VolumeStep,
-    work: () => Promise<string | undefined>,
+    work: () => Promise<Sentence | undefined>,
   ): Promise<void> => {
     const reason = await work().catch((error: unknown) => {
       if (!(error instanceof RefusalError) || error.exitCode === EXIT.unavailable) throw error;
-      return error.message;
+      return error.sentence;
     });
     if (reason !== undefined) waiting.set(volume.Name, { volume, reason });
   };
@@ -89,7 +90,7 @@ async function prepare(
   job: VolumesJob,
   step: VolumeStep,
   waiting: ReadonlyMap<string, Waiting>,
-): Promise<string | undefined> {
+): Promise<Sentence | undefined> {
   const { Name, Path: path, Snapshot } = step.volume;
   if (step.kind === "wait") return step.reason;
   if (step.kind === "ask") return choiceText(step.volume, context.now());
@@ -114,7 +115,7 @@ async function take(
   context: CliContext,
   job: VolumesJob,
   step: VolumeStep,
-): Promise<string | undefined> {
+): Promise<Sentence | undefined> {
   const { volume, kind } = step;
   const { Name, Snapshot, Secrets, Move, Dump } = volume;
   const Start = job.mayStart(volume);

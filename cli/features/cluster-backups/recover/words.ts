@@ -1,4 +1,5 @@
 /** What `skep recover` prints before and after its work. */
+
 import type { Address } from "../../../../shared/domain/advice.ts";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type {
@@ -8,6 +9,14 @@ import type {
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import { escapedLine, shellWord } from "../../../../shared/util/plain-text.ts";
+import {
+  advising,
+  cmd,
+  isSentence,
+  joinSentences,
+  reworded,
+  type Sentence,
+} from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { joinLines, table } from "../../../base/output.ts";
 import { formatAgo } from "../../../base/units.ts";
@@ -15,7 +24,7 @@ import { type NodePlan, twinOf, type VolumeStep, withOwnBackups } from "./plan.t
 
 export interface Waiting {
   readonly volume: MissingVolume;
-  readonly reason: string;
+  readonly reason: Sentence;
 }
 
 const NODE_COLUMNS = { Hostname: "OLD NODE", Addr: "ADDRESS", Found: "FOUND", Plan: "PLAN" };
@@ -53,24 +62,25 @@ function unsavedText(mounts: Survey["Unsaved"]): string {
   return `These mounts have no home and no backup, and no task waits for them. Put their files in place: ${each}`;
 }
 
-export function choiceText({ Name, Note, Choices = [] }: MissingVolume, now: number): string {
+export function choiceText({ Name, Note, Choices = [] }: MissingVolume, now: number): Sentence {
   const each = Choices.map(({ ID, Time, Bytes }) => {
-    const command = `skep recover --take ${shellWord(`${shownName(Name)}=${shortSnapshotId(ID)}`)}`;
+    const choice = `${shownName(Name)}=${shortSnapshotId(ID)}`;
+    const command = cmd`skep recover --take ${choice}`;
     const age = Date.parse(Time) > now ? Time : formatAgo(Time, now);
-    return `\`${command}\` (${age}, ${formatBytes(Bytes)})`;
+    return advising`${command} (${age}, ${formatBytes(Bytes)})`;
   });
-  return `${Note}. Choose ${each.join(" or ")}`;
+  return joinSentences([`${Note}. Choose `, joinSentences(each, " or ")]);
 }
 
-export function dumpText({ Name, Path, Snapshot }: MissingVolume): string {
-  const start = `\`skep recover --start ${shellWord(shownName(Name))}\``;
+export function dumpText({ Name, Path, Snapshot }: MissingVolume): Sentence {
+  const start = cmd`skep recover --start ${shownName(Name)}`;
   if (Snapshot === undefined)
-    return `its files come from a backup that paused no task, of which only the dump is reliable. Check them, and run ${start}`;
-  const place = Path ?? `the folder that \`docker volume inspect ${Name}\` names`;
-  return (
-    `it is restored, but its backup paused no task, so only the dump of skep.backup.command is reliable. Copy the dump out of ${place}, ` +
-    `delete the database's files, run ${start}, and load the dump`
-  );
+    return advising`its files come from a backup that paused no task, of which only the dump is reliable. Check them, and run ${start}`;
+  const place = Path ?? advising`the folder that ${cmd`docker volume inspect ${Name}`} names`;
+  return joinSentences([
+    "it is restored, but its backup paused no task, so only the dump of skep.backup.command is reliable. ",
+    advising`Copy the dump out of ${place}, delete the database's files, run ${start}, and load the dump`,
+  ]);
 }
 
 export function planText(
@@ -146,9 +156,9 @@ export function managerObstacle({ awaited }: NodePlan): string | undefined {
   );
 }
 
-function awaitedText({ awaited }: NodePlan, addr: string, address: Address): readonly string[] {
+function awaitedText({ awaited }: NodePlan, addr: string, address: Address): readonly Sentence[] {
   if (awaited.length === 0) return [];
-  const answering = awaited.filter(({ State }) => State === "answers");
+  const answering = awaited.filter(({ State }) => State === "answers").map((one) => one.Hostname);
   return [
     "",
     "No backup of a volume was used, because these nodes may have newer data:",
@@ -157,23 +167,26 @@ function awaitedText({ awaited }: NodePlan, addr: string, address: Address): rea
         ? `  ${Hostname}: run the command that \`${address("skep join-token worker")}\` prints here. Its volumes stay`
         : `  ${Hostname}: run \`skep reconnect ${addr}\` there. Its volumes stay, and its tasks go on`,
     ),
-    "Then run `skep recover` here again.",
+    advising`Then run ${cmd`skep recover`} here again.`,
     ...(answering.length > 0
-      ? [`If they are gone for good: \`skep recover ${lostFlags(answering)}\``]
+      ? [advising`If they are gone for good: ${cmd`skep recover --lost ${answering}`}`]
       : []),
   ];
 }
 
-function waitingText(waiting: readonly Waiting[]): readonly string[] {
+function waitingText(waiting: readonly Waiting[]): readonly Sentence[] {
   if (waiting.length === 0) return [];
   return [
     "",
     "The tasks of these wait:",
     ...waiting.map(({ volume: { Name, Services }, reason }) => {
       const users = Services.length === 0 ? "" : ` (used by ${Services.join(", ")})`;
-      return `  ${titleOf(Name)}${users}: ${reason}`;
+      return advising`  ${titleOf(Name)}${users}: ${reason}`;
     }),
-    "`skep recover` tries again, and takes several --take and --start at once. To start without the data of one: `skep volume forget NAME`",
+    joinSentences([
+      advising`${cmd`skep recover`} tries again, and takes several --take and --start at once. `,
+      advising`To start without the data of one: ${cmd`skep volume forget NAME`}`,
+    ]),
   ];
 }
 
@@ -183,31 +196,32 @@ export function closingText(
   labels: readonly string[],
   waiting: readonly Waiting[],
   address: Address,
-): string {
+): Sentence {
   const { Self: { ID = "", Addr = "" } = {}, Nodes, Hosts, FloatingAddresses } = survey;
   const lost = Nodes.filter((node) => !nodes.awaited.includes(node));
   // A node that turns up after all may have the only copy of a volume that waits.
   const spent = lost.filter(
     (node) => !waiting.some(({ volume }) => volume.NodeIDs.includes(node.ID)),
   );
+  const unlabel = cmd`docker node update --label-rm ${labels} ${ID}`;
+  const remove = cmd`docker node rm ${spent.map((node) => node.ID)}`;
   const steps = [
     Hosts.length > 0 && `Point the names of the sites at this machine: ${Hosts.join(", ")}`,
     FloatingAddresses.length > 0 &&
       `Remove the floating addresses that this network lacks: ${FloatingAddresses.join(", ")}`,
     survey.Unsaved.length > 0 && unsavedText(survey.Unsaved),
-    "Add machines: `docker swarm join-token manager`, or `worker`",
+    advising`Add machines: ${cmd`docker swarm join-token manager`}, or \`worker\``,
     labels.length > 0 &&
-      "This machine meets the old nodes' constraints. When other nodes do: " +
-        `\`docker node update ${labels.map((name) => `--label-rm ${shellWord(name)}`).join(" ")} ${ID}\``,
-    spent.length > 0 &&
-      `Keep ${namesOf(spent)} off, or wipe them. Then: \`docker node rm ${spent.map((node) => node.ID).join(" ")}\``,
-    "See how the services are: `skep status`",
-  ].filter((step) => typeof step === "string");
+      advising`This machine meets the old nodes' constraints. When other nodes do: ${unlabel}`,
+    spent.length > 0 && advising`Keep ${namesOf(spent)} off, or wipe them. Then: ${remove}`,
+    advising`See how the services are: ${cmd`skep status`}`,
+  ].filter(isSentence);
   const isWhole = waiting.length + nodes.awaited.length === 0;
-  return lines([
+  const texts = [
     ...(isWhole ? ["", "The cluster is recovered, and no task waits for its data."] : []),
     ...awaitedText(nodes, Addr, address),
     ...waitingText(waiting),
-    ...(nodes.awaited.length > 0 ? [] : ["", "Next:", ...steps.map((step) => `  ${step}`)]),
-  ]);
+    ...(nodes.awaited.length > 0 ? [] : ["", "Next:", ...steps.map((step) => advising`  ${step}`)]),
+  ];
+  return joinSentences(texts.map((text) => advising`${reworded(text, escapedLine)}\n`));
 }
