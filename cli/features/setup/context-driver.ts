@@ -2,6 +2,7 @@
 
 import { outputOf } from "../../../shared/node/programs/run.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
+import { advising } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, type ApiTarget, targetFrom } from "../../connection/api-client.ts";
 import { contextHosts, writeContext } from "../../connection/docker-context.ts";
@@ -86,10 +87,11 @@ async function tryContext({ signal }: CliContext, name: string, target: ApiTarge
     await new ApiClient(target).call("/_ping", { signal });
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode === EXIT.interrupted) throw error;
+    const hint =
+      "If ssh keeps a connection to it open (ControlPersist), end that with `ssh -O exit`.";
     throw new CliError(
       EXIT.failed,
-      `the cluster runs, but the context "${name}" does not reach it: ${error.message}\n` +
-        "If ssh keeps a connection to it open (ControlPersist), end that with `ssh -O exit`.",
+      advising`the cluster runs, but the context "${name}" does not reach it: ${error.sentence}\n${hint}`,
     );
   }
 }

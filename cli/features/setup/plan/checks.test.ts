@@ -2,7 +2,10 @@ import { expect, test } from "vitest";
 import { clusterOf, machine, member } from "../testing.ts";
 import { checkMachines } from "./checks.ts";
 
-const refusalsOf = (...args) => Object.fromEntries(checkMachines(...args).refusals);
+const refusalsOf = (...args) =>
+  Object.fromEntries(
+    [...checkMachines(...args).refusals].map(([login, why]) => [login, String(why)]),
+  );
 
 test.each([
   [['os VERSION_ID="11"'], "it runs debian 11. Use Debian 12"],

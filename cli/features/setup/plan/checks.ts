@@ -2,6 +2,13 @@
 
 import { METRICS_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
 import { formatGoDuration } from "../../../../shared/util/duration.ts";
+import {
+  advising,
+  cmd,
+  isSentence,
+  joinSentences,
+  type Sentence,
+} from "../../../../shared/util/sentence.ts";
 import { architectureOf } from "../packages/layout.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Surveyed } from "../survey/survey.ts";
@@ -22,7 +29,7 @@ const MIN_FREE_BYTES = 2 * GIB;
 
 export interface Checked {
   /** By login. */
-  readonly refusals: ReadonlyMap<string, string>;
+  readonly refusals: ReadonlyMap<string, Sentence>;
   readonly warnings: readonly string[];
 }
 
@@ -37,7 +44,7 @@ export function checkMachines(
     (one, at, all) => !twinOf(one, all.slice(0, at)),
   );
   const referenceMs = referenceClock(distinct);
-  const refusals = new Map<string, string>();
+  const refusals = new Map<string, Sentence>();
   const warnings: string[] = [];
   for (const [at, machine] of machines.entries()) {
     const { login, facts } = machine;
@@ -63,8 +70,8 @@ export function checkMachines(
           facts.hasSnapDocker && SNAP,
           portFault(facts, cluster),
           facts.addresses.length === 0 && "it has no address that others could reach. Give it one",
-        ].filter((fault) => typeof fault === "string");
-    if (faults.length > 0) refusals.set(login, faults.join(". Also, "));
+        ].filter(isSentence);
+    if (faults.length > 0) refusals.set(login, joinSentences(faults, ". Also, "));
     else warnings.push(...cautions(facts).map((text) => `${login}: ${text}`));
   }
   if (Math.abs(referenceMs) > MAX_CLOCK_OFFSET_MS) {
@@ -129,7 +136,7 @@ function nameFault(
   { name }: Facts,
   others: readonly Surveyed[],
   cluster: ClusterFacts | undefined,
-): string | undefined {
+): Sentence | undefined {
   const isSame = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
   const rename = "Rename it with `hostnamectl set-hostname NAME`";
   const namesake = others.find(({ facts }) => isSame(facts.name));
@@ -138,8 +145,10 @@ function nameFault(
   }
   const node = cluster?.nodes.find((one) => isSame(one.name));
   if (node === undefined) return undefined;
-  const remove = node.isReady ? "" : `, or remove the old node with \`skep node rm ${name}\``;
-  return `the cluster has a node with its name, ${name}. ${rename}${remove}`;
+  const remove = node.isReady
+    ? ""
+    : advising`, or remove the old node with ${cmd`skep node rm ${name}`}`;
+  return advising`the cluster has a node with its name, ${name}. ${rename}${remove}`;
 }
 
 /** The offset of the clock that most others agree with. In a tie, this computer is right. */

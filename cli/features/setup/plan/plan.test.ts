@@ -181,7 +181,7 @@ describe("an existing cluster", () => {
     ]);
     expect(rolesOf(planOf(bare("c"), { cluster }))).toBe("w");
     const asked = planOf(bare("c"), { cluster, role: "manager" });
-    expect([rolesOf(asked), asked.warnings]).toEqual([
+    expect([rolesOf(asked), asked.warnings.map(String)]).toEqual([
       "M",
       [expect.stringContaining("2 managers")],
     ]);
@@ -218,7 +218,7 @@ describe("an existing cluster", () => {
     ],
   ])("refuses a new machine (%#)", (given, reason) => {
     expect(
-      planOf(bare("b"), { cluster: managers("a"), ...given }).refusals.get("root@b"),
+      String(planOf(bare("b"), { cluster: managers("a"), ...given }).refusals.get("root@b")),
     ).toContain(reason);
   });
 });

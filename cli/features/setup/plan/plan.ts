@@ -6,6 +6,7 @@
 import { PEER_LEVEL, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { isTooOld } from "../../../../shared/domain/live-peers.ts";
 import { formatCidr, type IpNetwork } from "../../../../shared/util/ip.ts";
+import { advising, cmd, isSentence, type Sentence } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Probe, type Surveyed } from "../survey/survey.ts";
@@ -52,8 +53,8 @@ export interface Plan {
   /** Of a new cluster, unless the default will do. */
   readonly pool: string | undefined;
   /** The machines that are left out, by login. */
-  readonly refusals: ReadonlyMap<string, string>;
-  readonly warnings: readonly string[];
+  readonly refusals: ReadonlyMap<string, Sentence>;
+  readonly warnings: readonly Sentence[];
   /** What the firewalls must let through, also for machines that are left out. */
   readonly firewall: { readonly ips: readonly string[]; readonly ports: readonly string[] };
 }
@@ -86,7 +87,7 @@ function planAll(
   wanted: Wanted,
 ): Plan {
   const { network, version, recovers = false } = wanted;
-  const refusals = new Map<string, string>();
+  const refusals = new Map<string, Sentence>();
   const newcomers = all.flatMap((machine) => {
     if (nodeOf(machine, cluster) !== undefined) return [];
     const { login, facts } = machine;
@@ -174,7 +175,7 @@ function joinFault(
   cluster: ClusterFacts | undefined,
   isEncrypted: boolean,
   { version, network }: Wanted,
-): string | undefined {
+): Sentence | undefined {
   const { skepVersion = "" } = facts;
   if (skepVersion.localeCompare(version, "en", { numeric: true }) > 0) {
     return `it has Skep ${skepVersion}, which is newer than ${version}. Use that version's skep, or run \`apt remove skep\` there`;
@@ -189,7 +190,7 @@ function joinFault(
   const versions = new Set(cluster.nodes.flatMap((one) => (one.isManager ? one.version : [])));
   if (!versions.has(version)) {
     const theirs = [...versions].join(" and ") || "0.2.0";
-    return `it would get Skep ${version}, but the managers run ${theirs}. Run \`skep upgrade\` first, or give their version with --package`;
+    return advising`it would get Skep ${version}, but the managers run ${theirs}. Run ${cmd`skep upgrade`} first, or give their version with --package`;
   }
   const subnet = cluster.subnets.find((one) => isWithin(one, ip));
   if (subnet !== undefined) {
@@ -214,11 +215,11 @@ function cautions(
   cluster: ClusterFacts | undefined,
   { managers: wanted, version, replaces }: Wanted,
   isExposed: boolean,
-): readonly string[] {
+): readonly Sentence[] {
   const staying = cluster?.nodes.filter(({ id }) => id !== replaces) ?? [];
   const nodes = [...staying, ...joining];
   const managers = nodes.filter(({ isManager }) => isManager).length;
-  const roles = "`skep node promote` and `demote` change roles";
+  const roles = advising`${cmd`skep node promote`} and \`demote\` change roles`;
   const isFew = wanted === undefined && managers === 1 && nodes.length >= DEFAULT_MANAGERS;
   const isOlder = (one: string): boolean => one.localeCompare(version, "en", { numeric: true }) < 0;
   const older = staying.filter((node) => node.version !== "" && isOlder(node.version));
@@ -236,16 +237,17 @@ function cautions(
       `the engine of ${oldBuilders.map(({ facts }) => facts.name).join(", ")} is the old Docker 20.10. To use COPY --link or here-documents there, a Dockerfile needs the first line \`# syntax=docker/dockerfile:1\`. Debian 13 has a newer engine`,
     wanted !== undefined &&
       managers !== wanted &&
-      `the number of managers is ${managers}, not ${wanted}. ${roles}`,
+      advising`the number of managers is ${managers}, not ${wanted}. ${roles}`,
     joining.length > 0 &&
       managers % 2 === 0 &&
-      `${managers} managers survive no more failures than ${managers - 1}. ${roles}`,
+      advising`${managers} managers survive no more failures than ${managers - 1}. ${roles}`,
     joining.length > 0 &&
       isFew &&
-      `with one manager, no change is possible while it is down. ${roles}`,
+      advising`with one manager, no change is possible while it is down. ${roles}`,
     joining.length > 0 &&
       isExposed &&
       `the machines use public addresses, and ${plainNetworksText(cluster)} not encrypted`,
-    older.length > 0 && `some nodes run a version before ${version}. \`skep upgrade\` changes that`,
-  ].filter((text) => typeof text === "string");
+    older.length > 0 &&
+      advising`some nodes run a version before ${version}. ${cmd`skep upgrade`} changes that`,
+  ].filter(isSentence);
 }

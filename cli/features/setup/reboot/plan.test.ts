@@ -7,6 +7,7 @@ import {
   rebootOf,
   withReboot,
 } from "../../../../shared/domain/nodes/node-reboot.ts";
+import { sentenceCommands } from "../../../../shared/util/sentence.ts";
 import { rebootAt } from "../../../../test/lib/reboot.ts";
 import { verdictsOf } from "../../../api/api-verdict.ts";
 import {
@@ -158,6 +159,15 @@ describe("a run", () => {
         /^Another command reboots b/,
       );
     }
+  });
+
+  test("names another command's node once, and keeps the advised command", () => {
+    const { obstacles } = choose(
+      factsOf({ nodes: [a, at(b, "leaving"), c] }),
+      { ...ALL, upgrade: true },
+      [],
+    );
+    expect(obstacles.flatMap(sentenceCommands)).toMatchObject([{ command: "skep status" }]);
   });
 
   test("leaves out a node that is down, and refuses it by name", () => {

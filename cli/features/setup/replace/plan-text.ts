@@ -3,8 +3,8 @@
 import { STAND_IN_PREFIX } from "../../../../shared/domain/nodes/stand-in.ts";
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import { advising, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
-import { joinLines } from "../../../base/output.ts";
 import { isDown, isManager, nameOf } from "../nodes.ts";
 import { isPrivate } from "../plan/network.ts";
 import type { MachinePlan } from "../plan/plan.ts";
@@ -17,7 +17,7 @@ import type { Inheritance } from "./place.ts";
 /** What becomes of the old node's data. */
 export interface DataPlan {
   /** No flag overrides these. */
-  readonly obstacles: readonly string[];
+  readonly obstacles: readonly Sentence[];
   readonly left: readonly LeftData[];
   /** Only for a node that is down. The volumes of any other are moved. */
   readonly steps: readonly VolumeStep[];
@@ -31,7 +31,7 @@ export interface Replacement extends DataPlan {
   readonly contexts: readonly string[];
 }
 
-export function replacementText(plan: Replacement): string {
+export function replacementText(plan: Replacement): Sentence {
   const { facts, machine, left, contexts } = plan;
   const [old, isLost] = [nameOf(facts.node), isDown(facts.node)];
   const demotion = isManager(facts.node) ? [`Demote ${old}.`] : [];
@@ -50,13 +50,14 @@ export function replacementText(plan: Replacement): string {
   const waiting = plan.steps.flatMap(leftText);
   const heading = isLost ? "This loses:" : "Left behind:";
   const caution = `${old} is down. Go on only if it is off for good: if it is only cut off, its tasks still run.`;
-  return joinLines([
+  const lines = [
     escapedLine(`To replace ${old} with ${machine.name}, Skep will:`),
     ...steps.map((step, at) => `  ${at + 1}. ${escapedLine(step)}`),
     ...(left.length > 0 ? [heading, ...bullets(left.map(({ text }) => text))] : []),
     ...(waiting.length > 0 ? ["Left for you to do:", ...bullets(waiting)] : []),
     ...[...edgeText(plan), ...(isLost ? [caution] : [])].map(escapedLine),
-  ]);
+  ];
+  return advising`${joinSentences(lines, "\n")}\n`;
 }
 
 function entryText({ facts, machine, inheritance }: Replacement): readonly string[] {
@@ -113,11 +114,11 @@ function stepText(step: VolumeStep, target: string): string | undefined {
   }
 }
 
-export function leftText(step: VolumeStep): readonly string[] {
+export function leftText(step: VolumeStep): readonly Sentence[] {
   if (step.kind !== "leave") return [];
   const { Services } = step.volume;
   const waits = Services.length > 0 ? `, so ${Services.join(", ")} will wait` : "";
-  return [`The ${titleOf(step.volume)} stays in its backup${waits}: ${step.why}.`];
+  return [advising`The ${titleOf(step.volume)} stays in its backup${waits}: ${step.why}.`];
 }
 
 function edgeText({ facts, machine }: Replacement): readonly string[] {

@@ -6,7 +6,13 @@ import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
-import { shellWord } from "../../../../shared/util/plain-text.ts";
+import {
+  advising,
+  cmd,
+  isSentence,
+  joinSentences,
+  type Sentence,
+} from "../../../../shared/util/sentence.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { tooOldAmong } from "../../../api/node-versions.ts";
 import { capital } from "../../../base/output.ts";
@@ -24,38 +30,37 @@ import {
 } from "./facts.ts";
 
 /** With one of these, the node's holdings can't be read, or must not be trusted. */
-export function obstaclesToAsking(facts: ClusterFacts): readonly string[] {
+export function obstaclesToAsking(facts: ClusterFacts): readonly Sentence[] {
   const { node, others } = facts;
   if (!isReady(node)) return [absenceText(facts)];
   return tooOldAmong([node, ...others.filter(isManager)]);
 }
 
-function absenceText(facts: ClusterFacts): string {
+function absenceText(facts: ClusterFacts): Sentence {
   const { node } = facts;
   const homes = homesOn(facts).map(({ Name }) => Name);
   const single = servicesOn(facts)
     .filter(({ Spec }) => Spec.Labels?.[LABELS.failover.name] === "never")
     .map(({ Spec }) => Spec.Name);
-  const demote = isManager(node) ? `\`skep node demote ${node.ID}\`, then ` : "";
-  return [
+  const demote = isManager(node) ? advising`${cmd`skep node demote ${node.ID}`}, then ` : "";
+  const sentences = [
     `${nameOf(node)} is ${node.Status.State}, so Skep can neither move its data nor stop its tasks.`,
     homes.length > 0 && `It is the home of ${homes.join(", ")}, which would be lost.`,
     single.length > 0 &&
       `If it still runs, its removal starts a second task of ${single.join(", ")}.`,
-    `Start it again. If it is off for good: ${demote}\`skep node rm ${node.ID}\`.`,
-    "`skep node replace` puts another machine in its place.",
-  ]
-    .filter(Boolean)
-    .join(" ");
+    advising`Start it again. If it is off for good: ${demote}${cmd`skep node rm ${node.ID}`}.`,
+    advising`${cmd`skep node replace`} puts another machine in its place.`,
+  ];
+  return joinSentences(sentences.filter(isSentence), " ");
 }
 
 /** What the cluster needs the node for, whatever it stores. */
-export function roleObstacles(facts: ClusterFacts): readonly string[] {
+export function roleObstacles(facts: ClusterFacts): readonly Sentence[] {
   const obstacles = [managerObstacle(facts), edgeObstacle(facts)];
   return obstacles.filter((one) => one !== undefined);
 }
 
-function managerObstacle({ node, others, selfId }: ClusterFacts): string | undefined {
+function managerObstacle({ node, others, selfId }: ClusterFacts): Sentence | undefined {
   if (!isManager(node)) return undefined;
   const name = nameOf(node);
   const staying = others.filter(({ Spec }) => Spec.Role === "manager");
@@ -63,9 +68,9 @@ function managerObstacle({ node, others, selfId }: ClusterFacts): string | undef
   if (staying.length === 0) {
     const next = others.find(isReady);
     const remedy = next
-      ? `Run \`skep node promote ${shellWord(nameOf(next))}\`, and then this command at that node.`
+      ? advising`Run ${cmd`skep node promote ${nameOf(next)}`}, and then this command at that node.`
       : "Add another node first.";
-    return `${name} is the last manager, and has the only copy of the cluster's state. ${remedy}`;
+    return advising`${name} is the last manager, and has the only copy of the cluster's state. ${remedy}`;
   }
   if (up.length * 2 <= staying.length) {
     const away = staying.filter((one) => !up.includes(one)).map(nameOf);
@@ -81,26 +86,26 @@ function managerObstacle({ node, others, selfId }: ClusterFacts): string | undef
   );
 }
 
-function edgeObstacle({ node, http: { Routes, Edges } }: ClusterFacts): string | undefined {
+function edgeObstacle({ node, http: { Routes, Edges } }: ClusterFacts): Sentence | undefined {
   if (!Edges.some(({ NodeID }) => NodeID === node.ID)) return undefined;
   if (Edges.some(({ NodeID, State }) => NodeID !== node.ID && State === "running"))
     return undefined;
   const hosts = [...new Set(Routes.map(({ Host }) => Host))];
-  return (
-    `No other edge than ${nameOf(node)} serves ${hosts.join(", ")}. Make one with ` +
-    "`skep node update --label-add skep.edge=on NODE`, and check it with `skep http edges`."
-  );
+  const label = cmd`skep node update --label-add skep.edge=on NODE`;
+  const remedy = advising`Make one with ${label}, and check it with ${cmd`skep http edges`}.`;
+  return advising`No other edge than ${nameOf(node)} serves ${hosts.join(", ")}. ${remedy}`;
 }
 
-export function homeObstacles(facts: ClusterFacts, { refusals }: Rehearsal): readonly string[] {
+export function homeObstacles(facts: ClusterFacts, { refusals }: Rehearsal): readonly Sentence[] {
   const folders = homesOn(facts).filter(isFolder);
   const used = folders.filter(({ Services }) => Services.length > 0);
   return [
-    ...used.map(
-      ({ Name, Services }) =>
-        `The folder ${Name} has the data of ${Services.join(", ")}, and Skep moves no folders. ` +
-        `Stop the service, copy the folder to another node, run \`skep volume forget ${shellWord(Name)}\`, ` +
-        "and deploy with a constraint for that node.",
+    ...used.map(({ Name, Services }) =>
+      joinSentences([
+        `The folder ${Name} has the data of ${Services.join(", ")}, and Skep moves no folders. `,
+        "Stop the service, copy the folder to another node, ",
+        advising`run ${cmd`skep volume forget ${Name}`}, and deploy with a constraint for that node.`,
+      ]),
     ),
     ...refusals.map((refusal) => `${capital(refusal)}.`),
   ];
@@ -115,7 +120,7 @@ export function oldCopyObstacles(
   facts: ClusterFacts,
   oldCopies: readonly NodeCopy[],
   { services = [] }: ProblemList,
-): readonly string[] {
+): readonly Sentence[] {
   const failing = services.filter(
     ({ isOk, state }) => !isOk && state !== "starting" && state !== "updating",
   );
@@ -124,12 +129,13 @@ export function oldCopyObstacles(
     const users = usersOf(facts, [Volume]);
     const verdict = failing.find(({ id }) => users.some((user) => user.ID === id));
     if (verdict === undefined) return [];
-    const [volume, copy] = [shellWord(Volume), `--copy ${ID}`];
-    return (
-      `${describeVerdict(verdict)}. Its volume ${Volume} has moved away from ${name}, which has ` +
-      `the copy from before the move. Fix the service, go back with \`skep volume use ${volume} ` +
-      `${shellWord(name)} ${copy}\`, or give that copy up with \`skep volume discard ${volume} ${copy}\`.`
-    );
+    const use = cmd`skep volume use ${Volume} ${name} --copy ${ID}`;
+    const discard = cmd`skep volume discard ${Volume} --copy ${ID}`;
+    return joinSentences([
+      `${describeVerdict(verdict)}. Its volume ${Volume} has moved away from ${name}, which has `,
+      "the copy from before the move. ",
+      advising`Fix the service, go back with ${use}, or give that copy up with ${discard}.`,
+    ]);
   });
 }
 
@@ -176,7 +182,7 @@ export function imageObstacles(
   { node, services }: ClusterFacts,
   { builtImages, keptImages }: Holdings,
   rehearsal: Rehearsal,
-): readonly string[] {
+): readonly Sentence[] {
   const name = nameOf(node);
   const built = services.flatMap(({ ID, Spec }) => {
     const image = Spec.TaskTemplate?.ContainerSpec?.Image ?? "";
@@ -187,15 +193,18 @@ export function imageObstacles(
     const lacking = planned.flatMap(({ To }) => (To && !holders.includes(To) ? To : []));
     if (holders.length > 0 && lacking.length === 0) return [];
     const lack = holders.length === 0 ? "no other node has it" : `${lacking[0]} lacks it`;
-    return (
-      `${Spec.Name} runs the image ${image}, which was built on ${name}, and ${lack}. Build or ` +
-      `load it on a manager, then run \`skep service update --image ${shellWord(image)} ${Spec.Name}\`.`
-    );
+    const update = cmd`skep service update --image ${image} ${Spec.Name ?? ID}`;
+    return joinSentences([
+      `${Spec.Name} runs the image ${image}, which was built on ${name}, and ${lack}. `,
+      advising`Build or load it on a manager, then run ${update}.`,
+    ]);
   });
-  const kept = keptImages.map(
-    (image) =>
-      `${name} keeps the image ${image} for the cluster, and the manager that answers has no copy ` +
-      "yet. Managers fetch it automatically if their disks have room; `skep image ls` shows it then.",
+  const kept = keptImages.map((image) =>
+    joinSentences([
+      `${name} keeps the image ${image} for the cluster, and the manager that answers has no copy `,
+      "yet. Managers fetch it automatically if their disks have room; ",
+      advising`${cmd`skep image ls`} shows it then.`,
+    ]),
   );
   return [...built, ...kept];
 }

@@ -3,6 +3,7 @@ import type { PlannedService } from "../../../../shared/domain/api/plan-report.t
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
+import { sentenceCommands } from "../../../../shared/util/sentence.ts";
 import { DOWN, manager, problem, service, task, UNREACHABLE, worker } from "../upgrade/testing.ts";
 import { awaitedAfterDrain, baselineOf, unwellServices } from "./awaited.ts";
 import {
@@ -212,6 +213,20 @@ test("a node that is down is refused, with its volumes and the tasks that must n
   const services = [service("db", { Labels: { "skep.failover": "never" } })];
   const down = facts({ node: worker("old", DOWN), services, volumes: [home("data", ["db"])] });
   expect(obstaclesToAsking(down).join()).toMatch(/home of data.*second task of db.*node rm old/);
+});
+
+test("a refusal keeps the commands of its obstacles and of the data that it would lose", () => {
+  const volumes = [home("/srv/my pg", ["db"])];
+  const holdings = { ...NOTHING, copies: [copy({ IsUnique: true })] };
+  const plan = planRetirement(facts({ volumes }), holdings, {
+    moves: [],
+    refusals: [],
+    services: [],
+  });
+  expect(refusalOf(plan, () => false).flatMap(sentenceCommands)).toMatchObject([
+    { command: "skep volume forget '/srv/my pg'" },
+    { command: "skep volume discard data --copy c1" },
+  ]);
 });
 
 test("a manager of 0.4.0 can't say what a node has", () => {

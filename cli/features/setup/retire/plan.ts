@@ -4,8 +4,13 @@ import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
+import {
+  advising,
+  joinSentences,
+  reworded,
+  type Sentence,
+} from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
-import { joinLines } from "../../../base/output.ts";
 import { volumesText } from "../../volume-moves/move-progress.ts";
 import { isManager, nameOf } from "../nodes.ts";
 import { isPrivate } from "../plan/network.ts";
@@ -24,7 +29,7 @@ export interface Retirement {
   readonly facts: ClusterFacts;
   readonly rehearsal: Rehearsal;
   /** No flag overrides these. */
-  readonly obstacles: readonly string[];
+  readonly obstacles: readonly Sentence[];
   /** True if all obstacles end when the manager that answers has fetched the images. */
   readonly awaitsImages?: boolean;
   readonly left: readonly LeftData[];
@@ -59,7 +64,7 @@ export function planRetirement(
 export function refusalOf(
   { obstacles, left }: Pick<Retirement, "obstacles" | "left">,
   isAbandoned: (data: LeftData) => boolean,
-): readonly string[] {
+): readonly Sentence[] {
   const lost = left.filter((data) => data.isOnlyCopy && !isAbandoned(data));
   if (lost.length === 0) return bullets(obstacles);
   return [
@@ -75,12 +80,12 @@ export function asPlainWorker(spec: NodeSpec): NodeSpec {
   return { ...spec, ...(edge === "on" && { Labels }), Role: "worker" };
 }
 
-export function bullets(texts: readonly string[]): readonly string[] {
-  return texts.map((text) => `  - ${escapedLine(text)}`);
+export function bullets(texts: readonly Sentence[]): readonly Sentence[] {
+  return texts.map((text) => advising`  - ${reworded(text, escapedLine)}`);
 }
 
 /** @param moves as their dry runs have measured them */
-export function planText(plan: Retirement, moves: readonly MoveReport[]): string {
+export function planText(plan: Retirement, moves: readonly MoveReport[]): Sentence {
   const { facts, left } = plan;
   const name = nameOf(facts.node);
   const steps = [
@@ -91,12 +96,13 @@ export function planText(plan: Retirement, moves: readonly MoveReport[]): string
     `Remove ${name} from the cluster.`,
   ];
   const edge = facts.http.Edges.find(({ NodeID }) => NodeID === facts.node.ID);
-  return joinLines([
+  const lines = [
     `To retire ${escapedLine(name)}, Skep will:`,
     ...steps.map((step, at) => `  ${at + 1}. ${escapedLine(step)}`),
     ...(left.length > 0 ? ["Left behind:", ...bullets(left.map(({ text }) => text))] : []),
     ...(edge === undefined ? [] : [escapedLine(edgeText(name, edge.Addr))]),
-  ]);
+  ];
+  return advising`${joinSentences(lines, "\n")}\n`;
 }
 
 function edgeText(name: string, address: string): string {

@@ -48,7 +48,7 @@ describe("the plan", () => {
       worker("v", OLD),
       worker("w", { ...DOWN, SkepVersion: "" }),
     ];
-    expect(versionObstacles(nodes, to)).toEqual([
+    expect(versionObstacles(nodes, to).map(String)).toEqual([
       expect.stringMatching(/^v runs Skep 0\.4\.0, and .* Upgrade every node to 0\.5\.0 first/),
       expect.stringMatching(/^w runs a Skep before 0\.5\.0, and /),
     ]);
@@ -60,7 +60,7 @@ describe("the plan", () => {
     [worker("w", { ...OLD, ...DOWN }), /gone for good: `skep node rm w`\.$/],
     [manager("m", { ...OLD, ...DOWN }), /`skep node demote m`, then `skep node rm m`\.$/],
   ])("names a step that works for an older node (%#)", (node, step) => {
-    expect(versionObstacles([node], "0.6.0")).toEqual([expect.stringMatching(step)]);
+    expect(versionObstacles([node], "0.6.0").map(String)).toEqual([expect.stringMatching(step)]);
   });
 
   test("refuses a package that would skip a version", () => {
