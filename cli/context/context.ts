@@ -25,8 +25,6 @@ export interface CliContext {
   readonly onAnswer?: (document: unknown, commands?: unknown) => void;
   /** From now on, advice is about the cluster that these flags lead to. */
   readonly adviseFor?: (flags: GlobalOptions) => void;
-  /** Remembers an answer's commands for `advise`. Give it to each other client of the cluster. */
-  readonly onAnswer?: (document: unknown, commands?: unknown) => void;
   /** Removes control characters on a terminal. A text that may name a command needs `say`. */
   readonly write: (text: string) => void;
   /** Writes text unchanged. */

@@ -111,7 +111,6 @@ function contextFor(
     advise,
     onAnswer,
     adviseFor,
-    onAnswer,
     write: (text) => {
       const plain = process.stdout.isTTY ? plainText(text) : text;
       process.stdout.write(hasColours(process.stdout) ? paintTable(plain) : plain);

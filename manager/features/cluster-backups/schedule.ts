@@ -14,6 +14,7 @@ import { SECRET_ROLES } from "../../../shared/features/volume-backups/backup-sec
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
+
 import { advising, bareCmd, cmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import { bareText } from "../../../shared/util/typed-text.ts";
 import type { AnsweringAction } from "../../api/action.ts";
@@ -65,8 +66,8 @@ function cleanOption(field: string, label: Label, typed: string | undefined): st
   if (typed === undefined) return undefined;
   const clean = cleanValue(label, typed);
   if (typeof clean === "string" && label.parse(clean) !== undefined) return clean.trim();
-  const why = typeof clean === "string" ? "" : `; ${clean.problem}`;
-  return refuse(field, `${show(typed)}: expected ${label.expected}${why}`);
+  const why = typeof clean === "string" ? "" : advising`; ${clean.problem}`;
+  return refuse(field, advising`${show(typed)}: expected ${label.expected}${why}`);
 }
 
 /** The schedule's text may name the time zone too. */

@@ -5,6 +5,7 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { EdgeStatus } from "../../../shared/features/sites/http-report.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { EdgeReports } from "./edge-reports.ts";
 
 const MAX_NAMED_NODES = 3;
@@ -31,9 +32,10 @@ export function statusOfEdge(node: Node, reports: EdgeReports | undefined): Edge
 }
 
 /** Returns one sentence for all edges with the same problem. */
-export function edgeWarnings(edges: readonly EdgeStatus[]): readonly string[] {
+export function edgeWarnings(edges: readonly EdgeStatus[]): readonly Sentence[] {
   if (edges.length === 0) {
-    return [`no node is an edge. Choose one: docker node update --label-add ${EDGE_LABEL}=on NODE`];
+    const label = bareCmd`docker node update --label-add ${EDGE_LABEL}=on NODE`;
+    return [advising`no node is an edge. Choose one: ${label}`];
   }
   const troubled = edges.filter(({ Problem }) => Problem !== "");
   return [...groupBy(troubled, ({ Problem }) => Problem)].map(([problem, alike]) => {

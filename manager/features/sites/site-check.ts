@@ -26,7 +26,7 @@ function changesRules(spec: ServiceSpec, before: ServiceSpec): boolean {
   return differs && hasRoutes(spec) && hasRoutes(before);
 }
 
-function ofEdges(tx: ReadTx, reports: EdgeReports | undefined): readonly string[] {
+function ofEdges(tx: ReadTx, reports: EdgeReports | undefined): readonly Sentence[] {
   return edgeWarnings(edgesIn(tx).map((node) => statusOfEdge(node, reports)));
 }
 

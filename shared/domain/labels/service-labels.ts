@@ -3,6 +3,7 @@
  * stack file. label-values.ts reads such labels, and unknown-labels.ts judges all others.
  */
 import { parseDuration, respellDuration } from "../../util/duration.ts";
+import type { WithSentences } from "../../util/sentence.ts";
 import { parseSize } from "../../util/size.ts";
 import { lettersOf } from "../../util/spelling.ts";
 import { parseSwitch, type Unclear } from "../../util/typed-text.ts";
@@ -54,7 +55,7 @@ export interface LabelValues<Value> {
    * It gets the text without surrounding spaces and quotes. It returns the text itself if `parse`
    * reads that correctly, or if it can't make sense of it.
    */
-  readonly respell?: (text: string) => string | Unclear;
+  readonly respell?: (text: string) => string | WithSentences<Unclear>;
 }
 
 export interface Label<Value = unknown> extends LabelValues<Value> {

@@ -30,6 +30,7 @@ import {
   type VolumesByPath,
 } from "../../domain/volumes/image-volumes.ts";
 import { isUnnamed, mountsOf, targetOf } from "../../domain/volumes/kept-mounts.ts";
+import { advising, cmd, type Sentence } from "../../util/sentence.ts";
 
 /** `down` and `restore` are stops that a removal or a restore follows. */
 export type Verb = "stop" | "start" | "restart" | "down" | "restore";
@@ -66,7 +67,8 @@ export type KeepVerdict =
   /** The next start must ask the node. */
   | { readonly kind: "later" }
   | { readonly kind: "keep"; readonly volumes: VolumesByPath }
-  | { readonly kind: "guard" | "refuse"; readonly text: string };
+  | { readonly kind: "guard"; readonly text: string }
+  | { readonly kind: "refuse"; readonly text: Sentence };
 
 export function decideKeeping(facts: KeepFacts): KeepVerdict {
   const { answer } = facts;
@@ -81,7 +83,8 @@ function decideUnseen(facts: KeepFacts, { why, imagePaths }: Silence): KeepVerdi
   const doubt = `cannot tell whether ${spec.Name} has data in an anonymous volume: ${why}`;
   const isOnlyDoubt = hasVolume === undefined && (isStopped || verb === "stop" || verb === "start");
   if (isOnlyDoubt || !isStrict) return { kind: "guard", text: `${doubt}. If so, they are lost` };
-  return { kind: "refuse", text: `${doubt}. Try again when its node answers. ${wayAhead(facts)}` };
+  const text = advising`${doubt}. Try again when its node answers. ${wayAhead(facts)}`;
+  return { kind: "refuse", text };
 }
 
 function decideSeen(facts: KeepFacts, { volumes, areEmpty }: Sighting): KeepVerdict {
@@ -98,7 +101,8 @@ function decideSeen(facts: KeepFacts, { volumes, areEmpty }: Sighting): KeepVerd
   const isKeptOnce = paths.every((path) => covers(spec, path));
   if (isKeptOnce || !isStrict)
     return { kind: "guard", text: `${spec.Name} loses ${loss}. ${remedy}` };
-  return { kind: "refuse", text: `${spec.Name} would lose ${loss}. ${remedy}. ${wayAhead(facts)}` };
+  const danger = `${spec.Name} would lose ${loss}`;
+  return { kind: "refuse", text: advising`${danger}. ${remedy}. ${wayAhead(facts)}` };
 }
 
 /** Returns undefined if nobody can tell. */
@@ -113,10 +117,11 @@ function getsAnonymousVolume(
 }
 
 /** Names the one service, because the flag on a whole stack gives up the others' data too. */
-function wayAhead({ spec, verb }: KeepFacts): string {
+function wayAhead({ spec, verb }: KeepFacts): Sentence {
   const alone = verb === "down" || verb === "restore" ? "stop" : verb;
   const how = verb === "restart" ? "restart it apart from the others, with" : "first run";
-  return `If the data may go, ${how} \`skep ${alone} --discard-anon-volumes ${spec.Name}\``;
+  const discard = cmd`skep ${alone} --discard-anon-volumes ${spec.Name ?? ""}`;
+  return advising`If the data may go, ${how} ${discard}`;
 }
 
 /** A job's data end with its run anyway, and a process has no image. */

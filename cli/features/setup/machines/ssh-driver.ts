@@ -84,7 +84,7 @@ export class SshMachine implements Machine {
     setMaxListeners(0, signal, this.#closed.signal);
     this.api = new ApiClient(
       { name: address.text, address: { kind: "dial", dial: () => this.#dial() } },
-      onAnswer && { onAnswer },
+      { onAnswer },
     );
   }
 

@@ -77,7 +77,7 @@ async function findManager(
   for (const { ID } of managers) {
     const login = logins[ID];
     if (ID === retiredId || login === undefined) continue;
-    const api = new ApiClient(targetFrom(contextHostOf(login)), onAnswer && { onAnswer });
+    const api = new ApiClient(targetFrom(contextHostOf(login)), { onAnswer });
     try {
       if ((await selfId({ ...context, api: () => api })) === ID) return { login, api };
       warn(context, `${login} is no longer the node ${ID}`);

@@ -17,7 +17,7 @@ import {
 } from "../../../../shared/features/sites/rule-labels.ts";
 import type { TrustReport } from "../../../../shared/features/sites/trust.ts";
 import { contains, overlap, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
-import { advising, type Sentence, sentenceText } from "../../../../shared/util/sentence.ts";
+import { advising, type Sentence } from "../../../../shared/util/sentence.ts";
 import { bareAddress } from "../../../api/json.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -56,9 +56,9 @@ export function usersProblem(tx: ReadTx, service: Service): Sentence | undefined
 }
 
 /** No request can cause these, but a label that 0.3.0 has stored can. */
-export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
+export function ruleWarnings(tx: ReadTx, service: Service): readonly Sentence[] {
   const { spec } = service;
-  const warnings = [...labelProblems(spec, [...RULE_LABELS, ...EXCEPTION_LABELS])].map(
+  const warnings: Sentence[] = [...labelProblems(spec, [...RULE_LABELS, ...EXCEPTION_LABELS])].map(
     ([name, problem]) => `${name} has no effect: ${problem}`,
   );
   if (service.hasAuthExceptions) warnings.push(...exceptionWarnings(tx, spec));
@@ -67,10 +67,12 @@ export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
     warnings.push(...exceptionLabelsOf(spec).map(({ name }) => `${name} has no effect: ${until}`));
   }
   if (isProtected(tx, service)) {
-    const around = openWays(tx, service).map(sentenceText);
-    warnings.push(...around.map((way) => `visitors can get around its rules, because ${way}`));
+    const around = openWays(tx, service);
+    warnings.push(
+      ...around.map((way) => advising`visitors can get around its rules, because ${way}`),
+    );
   }
-  return warnings.map((warning) => `${spec.Name}: ${warning}`);
+  return warnings.map((warning) => advising`${spec.Name ?? ""}: ${warning}`);
 }
 
 /** Names the edges that make no exception, and who else needs no password. */
