@@ -1,4 +1,5 @@
 /** The leader's actions for `skep notify`. */
+
 import { createHash } from "node:crypto";
 import type { Receiver } from "../../../shared/domain/objects.ts";
 import { SEVERITIES } from "../../../shared/domain/verdict/problem.ts";
@@ -16,6 +17,7 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
+import { advising, bareCmd, cmd } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -89,15 +91,19 @@ export const addReceiver: AnsweringAction<AddedReceiver> = (document) => {
 function checkIsNew(others: readonly Receiver[], name: string, url: URL): void {
   const twin = others.find((other) => other.url === url.href);
   if (twin !== undefined) {
-    const remedy = `To change it, remove it first: skep notify rm ${twin.name}`;
-    refuse("", `the receiver ${twin.name} has this URL already. ${remedy}`, "ALREADY_EXISTS");
+    const remedy = advising`To change it, remove it first: ${bareCmd`skep notify rm ${twin.name}`}`;
+    refuse(
+      "",
+      advising`the receiver ${twin.name} has this URL already. ${remedy}`,
+      "ALREADY_EXISTS",
+    );
   }
   if (others.some((other) => other.name === name)) {
     refuse("Name", `${show(name)}: another receiver has this name`, "ALREADY_EXISTS");
   }
   if (others.length >= MAX_RECEIVERS) {
     const most = `a cluster has at most ${MAX_RECEIVERS} receivers`;
-    refuse("", `${most}. Remove one with \`skep notify rm\``, "FAILED_PRECONDITION");
+    refuse("", advising`${most}. Remove one with ${cmd`skep notify rm`}`, "FAILED_PRECONDITION");
   }
 }
 
@@ -126,8 +132,10 @@ function showName(name: string): string {
 
 export function findReceiver(tx: ReadTx, name: string): Receiver {
   const found = [...tx.all("receiver")].find((receiver) => receiver.name === name);
-  const hint = "`skep notify ls` lists the names";
-  return found ?? refuse("", `no receiver is named ${showName(name)}. ${hint}`, "NOT_FOUND");
+  const hint = advising`${cmd`skep notify ls`} lists the names`;
+  return (
+    found ?? refuse("", advising`no receiver is named ${showName(name)}. ${hint}`, "NOT_FOUND")
+  );
 }
 
 export const removeReceiver: AnsweringAction<Pick<AddedReceiver, "Name">> =
