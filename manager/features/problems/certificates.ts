@@ -6,8 +6,7 @@ import type { Node } from "../../../shared/domain/objects.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { shellWord } from "../../../shared/util/plain-text.ts";
-import { sentenceText } from "../../../shared/util/sentence.ts";
+import { advising, cmd, sentenceText } from "../../../shared/util/sentence.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import { type HostStatus, renewAdvice } from "../sites/certificates/status.ts";
@@ -73,7 +72,7 @@ export function siteCertificateFindings(
               command: sh`skep http ls`,
             }
           : {
-              text: `Pass a file with a new certificate and its key to \`skep secret set ${shellWord(Secret)}\`.`,
+              text: advising`Pass a file with a new certificate and its key to ${cmd`skep secret set ${Secret}`}.`,
               command: sh`skep http ls`,
             },
       nodes: [],

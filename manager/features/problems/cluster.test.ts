@@ -321,12 +321,9 @@ test("an expired certificate's cause is its end", () => {
   const status = { Source: "secret", Secret: "own", State: "expired", NotAfter };
   const statuses = new Map([["a.test", { ...status, Problem: renewAdvice("own") }]]);
   const scene = { now: Date.parse(NotAfter) + DAY_MS, hasLasted: () => true };
-  expect(siteCertificateFindings(scene, statuses)).toMatchObject([
-    {
-      cause: "It expired at 2026-03-01 04:00 UTC.",
-      next: { text: expect.stringContaining("`skep secret set own`") },
-    },
-  ]);
+  const found = siteCertificateFindings(scene, statuses);
+  expect(found).toMatchObject([{ cause: "It expired at 2026-03-01 04:00 UTC." }]);
+  expect(String(found[0].next.text)).toContain("`skep secret set own`");
 });
 
 const site = service("shop", {

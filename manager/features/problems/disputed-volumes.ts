@@ -1,8 +1,11 @@
 /** Finds volumes of which a node has newer data than the restored managers knew. */
+
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { disputeAdvice, whoHas } from "../../volumes/advice.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
+import { storedChoice } from "./advised.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { namesOf } from "./wording.ts";
 
@@ -37,7 +40,7 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       kind: "waiting-volume",
       severity: services.length > 0 ? "critical" : "warning",
       title: `A node has newer data of ${namesOf(volumes)} than the managers know`,
-      cause: advice.isPending ? advice.text : `${whoHas(copies)}.`,
+      cause: advice.isPending ? storedSentence(advice.text) : `${whoHas(copies)}.`,
       startedMs: Math.min(...copies.map(({ meta }) => meta.updatedMs)),
       ...(!advice.isPending && { needsAction: true }),
       evidence: {},
@@ -48,7 +51,8 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       next: {
         text,
         command: advice.safeCommand ?? sh`skep volume ls`,
-        ...(alternatives.length > 0 && { intro: `${intro} ${text}`.trim(), alternatives }),
+        ...(alternatives.length > 0 &&
+          storedChoice({ intro: `${intro} ${text}`.trim(), alternatives })),
       },
       services,
       nodes: nodes.map(nodeSubject),

@@ -1,5 +1,7 @@
 /** Finds a drill of the backups that has failed. */
+
 import { sh } from "../../../shared/util/command-line.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { drillOf } from "../cluster-backups/drill/plan-drill.ts";
 import type { Finding, Scene } from "./finding.ts";
 import { printedIn, reasonText, sentence } from "./wording.ts";
@@ -19,7 +21,7 @@ export function drillFindings({ tx }: Scene): readonly Finding[] {
       evidence: printedIn(error),
       consequences: [{ text: "A recovery from these backups may fail too" }],
       next: {
-        text: "`skep backup drill --last` shows all that it found. Fix the cause, then drill again.",
+        text: advising`${cmd`skep backup drill --last`} shows all that it found. Fix the cause, then drill again.`,
         command: sh`skep backup drill`,
       },
       services: [],

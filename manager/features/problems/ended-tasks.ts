@@ -9,6 +9,7 @@ import { isConnectedTo } from "../../../shared/domain/verdict/role.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
+import { advising } from "../../../shared/util/sentence.ts";
 import { isJob, mayHaveDoneTheWork, restartRulesOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
 import { failureOf, upMsOf } from "./streak.ts";
@@ -71,7 +72,7 @@ export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
     ...cause,
     kind: isJob(facts.mode) ? "failed-job" : "missing-replicas",
     says: [isJob(facts.mode) ? what : `${what} and is not restarted`],
-    cause: `${cause.cause} Its restart policy allows ${allowed}.`,
+    cause: advising`${cause.cause} Its restart policy allows ${allowed}.`,
     sinceMs: failure.atMs,
     needsAction: true,
     next: {

@@ -8,6 +8,7 @@ import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
+import { advising } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { stackOf } from "../stacks/members.ts";
 import { cannotStart } from "./start-errors.ts";
@@ -116,7 +117,7 @@ function endOfRun(scene: ServiceScene, failure: Failure): Explanation {
     cause:
       reason?.kind === "exit" && reason.detail === undefined
         ? `Its process exits with code ${exitCode} ${when}.`
-        : `Its task fails ${when}: ${reasonText(err || "no reason given")}`,
+        : advising`Its task fails ${when}: ${reasonText(err || "no reason given")}`,
     next: readLogs(scene, "Read its log."),
   };
 }

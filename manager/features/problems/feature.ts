@@ -3,6 +3,7 @@
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes/shutdown-topic.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { OOM_KILLS_TOPIC } from "../../../shared/domain/tasks/oom-topic.ts";
 import type { Rows, Topic } from "../../../shared/domain/topic.ts";
 import {
@@ -37,6 +38,7 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
+import { sentenceText, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
@@ -253,7 +255,7 @@ function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] 
   ];
 }
 
-function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
+function statusOf(keeper: ProblemKeeper, store: Store): WithSentences<ProblemList> {
   const services = keeper.verdicts().toSorted((a, b) => compareNames(a.name, b.name));
   const list = keeper.list();
   // The ledger keeps a problem for some seconds, and this one advises a removal that is done.
@@ -262,7 +264,11 @@ function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
     nodes.length > 0 &&
     store.view((tx) => nodes.every((one) => tx.get("node", one.id as NodeId) === undefined)) &&
     !services.some(({ problem }) => problem === id);
-  return { ...list, problems: list.problems.filter((one) => !isRemoved(one)), services };
+  return {
+    ...keeper.withAdvice({ ...list, problems: list.problems.filter((one) => !isRemoved(one)) }),
+    // A reason may quote a task's error, or the message of an update or a hold.
+    services: services.map((one) => ({ ...one, reason: storedSentence(one.reason) })),
+  };
 }
 
 function findingsFor({ Kind, Name }: WhyReport, views: ViewReader | undefined): Partial<WhyReport> {
@@ -294,7 +300,7 @@ export const PROBLEMS: ManagerFeature = {
       handler: async ({ query, caller, signal }, ports) => {
         const { views, store, plans } = ports;
         const list = statusOf(keeperOf(views), store);
-        const isLost = list.problems.some(({ id }) => id.startsWith(QUORUM_LOST));
+        const isLost = list.problems.some(({ id }) => sentenceText(id).startsWith(QUORUM_LOST));
         if (isLost || query.get("indispensable") !== "1") return json(list);
         const soleImages = await askSoleImages(ports, signal);
         return json({ ...list, indispensable: plans?.indispensable(caller, soleImages) });

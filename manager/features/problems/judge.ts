@@ -43,7 +43,7 @@ import { frozenTaskFindings } from "./frozen-tasks.ts";
 import { diskFindings } from "./full-disks.ts";
 import { withImpacts } from "./impact.ts";
 import { ipv4OnlyNotices } from "./ipv4-only.ts";
-import { fewNotices, type Ledger, record } from "./ledger.ts";
+import { type Ledger, record, recordNotices } from "./ledger.ts";
 import { leftDataFindings } from "./left-data.ts";
 import { localBackupFindings } from "./local-backups.ts";
 import { fullAuditFindings, waitingLoginFindings } from "./logins.ts";
@@ -197,10 +197,14 @@ export class Judge {
       .slice(0, MAX_WITNESSES);
     const disks = Object.fromEntries([...this.#disks].slice(0, MAX_INHERITED));
     // A new leader keeps the last one's notices until the nodes have reported.
-    const { needReboot = [], notices = [] } = this.#isSettled
+    const {
+      needReboot = [],
+      notices = [],
+      noticeCommands = [],
+    } = this.#isSettled
       ? {
           needReboot: nodesNeedingReboot(scene),
-          notices: fewNotices([
+          ...recordNotices([
             ...observed.notices,
             ...restoreNotices(scene),
             ...oomKillNotices(scene),
@@ -210,7 +214,8 @@ export class Judge {
           ]),
         }
       : this.#ledger;
-    this.#ledger = { open, ended, disks, streaks: this.#streaksOf(troubled), needReboot, notices };
+    const streaks = this.#streaksOf(troubled);
+    this.#ledger = { open, ended, disks, streaks, needReboot, notices, noticeCommands };
     return this.#ledger;
   }
 

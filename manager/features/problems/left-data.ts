@@ -1,6 +1,9 @@
 /** Finds the services that run on new data, while their earlier data are elsewhere. */
+
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import { advising, joinSentences } from "../../../shared/util/sentence.ts";
 import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
 import { leftDataOf, type Split, splitsOf } from "../../volumes/mounts/separated.ts";
 import {
@@ -13,7 +16,7 @@ import {
   whereText,
 } from "../../volumes/mounts/words.ts";
 import { type Finding, ownedBy, type Scene, serviceSubject } from "./finding.ts";
-import { namesOf, sentence } from "./wording.ts";
+import { namesOf, quoted, sentence } from "./wording.ts";
 
 const MAX_CAUSES = 3;
 
@@ -64,13 +67,13 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
     kind: "left-data",
     severity: record ? "critical" : "warning",
     title: `${namesOf(who)} ${runs} on new data while ${its} earlier data are elsewhere`,
-    cause: causes.slice(0, MAX_CAUSES).map(sentence).join(" "),
+    cause: joinSentences(causes.slice(0, MAX_CAUSES).map(sentence), " "),
     startedMs: record?.meta.createdMs ?? now,
     evidence: {},
     consequences: [],
     next: use
       ? {
-          text: `Take it to the earlier data, or accept the new ones with \`${accept}\`.`,
+          text: advising`Take it to the earlier data, or accept the new ones with ${quoted(accept)}.`,
           command: use,
           alternatives: [
             {
@@ -82,9 +85,9 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
           ],
         }
       : {
-          text: `${back}. Or accept the new data.`,
+          text: storedSentence(`${back}. Or accept the new data.`),
           command: accept,
-          intro: `${back}.`,
+          intro: storedSentence(`${back}.`),
           alternatives: [acceptance],
         },
     services: [subject],

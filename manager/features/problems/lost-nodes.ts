@@ -1,11 +1,11 @@
 /** Finds nodes that are down. Those that went down together are one finding, with what they cause. */
 
-import type { Advice } from "../../../shared/domain/advice.ts";
 import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { absenceOf } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeHome } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { nodeReasonIn } from "../../../shared/domain/old-texts/node.ts";
 import type { Consequence, NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -14,6 +14,7 @@ import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { advising, bareCmd, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
@@ -24,12 +25,13 @@ import { copiesOf } from "../../volumes/copies.ts";
 import { REPLICATED_LABEL } from "../../volumes/labels.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
+import { type FoundStep, storedChoice } from "./advised.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { isOldManager, willStop } from "./second-cluster.ts";
 import type { CheckedService } from "./service-check.ts";
 import { waitersOf, waitOf } from "./service-findings.ts";
 import type { Trouble } from "./trouble.ts";
-import { namesOf, sentence } from "./wording.ts";
+import { namesOf, paragraphOf, sentence } from "./wording.ts";
 
 /** A short break of the network heals by itself. */
 const DOWN_MS = 6_000;
@@ -155,11 +157,11 @@ function findingOf(
   const start = startAdvice(tx, first);
   const hasOthers = stranded.length > 1 && offered !== all;
   const replacement = replaceAdvice(tx, first);
-  const opening = [start, replacement].filter(Boolean).join(" ");
+  const opening = paragraphOf([start, replacement]);
   const choice = choiceFor(records, offered ?? stranded[0]?.homes, opening, hasOthers);
   const step = nextStepOf(first, start, restoreAdvice(records, withData, ids), advice);
   // A safe command brings the data back from a machine that is in the cluster.
-  const text = [step.text, !advice?.safeCommand && replacement].filter(Boolean).join(" ");
+  const text = paragraphOf([step.text, !advice?.safeCommand && replacement]);
   return {
     key: `lost-node ${first.id}`,
     aliases: [...ids],
@@ -182,16 +184,17 @@ function findingOf(
 function choiceFor(
   records: VolumeRecords,
   given: readonly VolumeHome[] | undefined,
-  start: string,
+  start: Sentence,
   hasOthers: boolean,
-): Advice | undefined {
+): Omit<FoundStep, "text"> | undefined {
   const homes = [...new Set(given)];
   const advice = recoveryAdvice(records, homes);
   if (advice === undefined || advice.alternatives.length === 0) return undefined;
-  const { intro, alternatives } = dataChoice(records, homes, advice);
-  const others = hasOthers && "`skep volume ls` has the choices for the other services.";
-  const sentences = [advice.safeCommand === undefined && start, others, intro];
-  return { intro: sentences.filter(Boolean).join(" "), alternatives };
+  const choice = storedChoice(dataChoice(records, homes, advice));
+  const others =
+    hasOthers && advising`${cmd`skep volume ls`} has the choices for the other services.`;
+  const sentences = [advice.safeCommand === undefined && start, others, choice.intro];
+  return { ...choice, intro: paragraphOf(sentences) };
 }
 
 /** A manager renews its expired certificate automatically, but a worker needs a person. */
@@ -212,7 +215,9 @@ function expiryOf(
   const names = namesOf(expired.map(({ name }) => name));
   const isOld = expired.some(({ node }) => levelOf(node) < SUCCESSION_LEVEL);
   const upgrade = isOld ? "upgrade Skep to 0.4.0 or later, and then " : "";
-  const orElse = advice?.text ?? "If it is gone for good, see skep volume ls.";
+  const orElse = advice
+    ? storedSentence(advice.text)
+    : advising`If it is gone for good, see ${bareCmd`skep volume ls`}.`;
   const join = {
     text: `On ${names}, ${upgrade}run the join command that this prints. A node returns as the same node, with its volumes.`,
     command: sh`skep join-token worker`,
@@ -223,11 +228,11 @@ function expiryOf(
   };
   return {
     cause: `The certificate of ${first.name} expired at ${formatMinute(first.endMs)}, if this manager's clock is right.`,
-    next: { ...join, text: `${join.text} ${orElse}`, alternatives: [join, list] },
+    next: { ...join, text: advising`${join.text} ${orElse}`, alternatives: [join, list] },
   };
 }
 
-function causeOf(node: Node, them: string): string {
+function causeOf(node: Node, them: string): Sentence {
   const { message } = node.status;
   if (message !== "" && nodeReasonIn(message)?.kind !== "no-heartbeat") return sentence(message);
   return `The managers hear nothing from ${them}. The machine, its network or its skepd has failed.`;
@@ -258,9 +263,9 @@ function startAdvice(tx: ReadTx, node: Node): string {
 }
 
 /** That command shows its plan and asks, and nobody can paste it without naming a machine. */
-function replaceAdvice(tx: ReadTx, node: Node): string | undefined {
+function replaceAdvice(tx: ReadTx, node: Node): Sentence | undefined {
   if (isOldManager(tx, node)) return undefined;
-  return `To put a new machine in its place, run ${sh`skep node replace ${argumentFor(node)} USER@HOST`}.`;
+  return advising`To put a new machine in its place, run ${bareCmd`skep node replace ${argumentFor(node)} USER@HOST`}.`;
 }
 
 function argumentFor(node: Node): string {
@@ -300,14 +305,16 @@ function nextStepOf(
   start: string,
   restore: string | undefined,
   advice: VolumeAdvice | undefined,
-): NextStep {
-  if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };
-  if (advice !== undefined) return { text: `${start} ${advice.text}`, command: sh`skep volume ls` };
+): FoundStep {
+  if (advice?.safeCommand !== undefined)
+    return { text: storedSentence(advice.text), command: advice.safeCommand };
+  if (advice !== undefined)
+    return { text: storedSentence(`${start} ${advice.text}`), command: sh`skep volume ls` };
   if (restore !== undefined) return { text: `${start} ${restore}`, command: sh`skep volume ls` };
   if (node.manager !== undefined) {
     const text = `${start} If it is gone for good, demote and remove it, and add another manager.`;
     return { text, command: sh`skep raft status` };
   }
-  const text = `${start} If it is gone for good, remove it with skep node rm.`;
+  const text = advising`${start} If it is gone for good, remove it with ${bareCmd`skep node rm`}.`;
   return { text, command: sh`skep node ps ${argumentFor(node)}` };
 }

@@ -1,6 +1,8 @@
 /** Finds receivers of notifications that fail, because no message can tell them of that. */
+
 import { sh } from "../../../shared/util/command-line.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { advising } from "../../../shared/util/sentence.ts";
 import type { Finding, Scene } from "./finding.ts";
 import { reasonText } from "./wording.ts";
 
@@ -15,7 +17,7 @@ export function receiverFindings({ tx, now }: Scene): readonly Finding[] {
     kind: "notifications",
     severity: "warning",
     title: `Notifications don't reach ${plainLine(name)}`,
-    cause: `The last attempts failed: ${reasonText(failed?.reason ?? "no reason given")}`,
+    cause: advising`The last attempts failed: ${reasonText(failed?.reason ?? "no reason given")}`,
     startedMs: failed?.atMs ?? now,
     evidence: {},
     consequences: [],

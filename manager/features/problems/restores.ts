@@ -2,9 +2,11 @@
 
 import { rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
 import type { MoveLoss, Service, VolumeMove } from "../../../shared/domain/objects.ts";
-import { adviceOf, type Notice } from "../../../shared/domain/verdict/problem.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
+import { adviceOf } from "../../../shared/domain/verdict/problem.ts";
 import { formatSecond } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
+import { advising, cmd, sentenceText } from "../../../shared/util/sentence.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { isFault } from "../restore-on-loss/decide.ts";
@@ -13,6 +15,7 @@ import { namesIn } from "../restore-on-loss/groups.ts";
 import { ASSESSMENTS } from "../restore-on-loss/restores-loop.ts";
 import { MANUAL } from "../volume-backups/labels.ts";
 import { copiesLeftBy, namesOf as volumesOf } from "../volume-moves/transfers.ts";
+import { type FoundNotice, plainStep } from "./advised.ts";
 import { type Finding, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 import {
   homeOf,
@@ -23,7 +26,7 @@ import {
   remedyFor,
   volumesText,
 } from "./restore-words.ts";
-import { namesOf, reasonText, sentence } from "./wording.ts";
+import { namesOf, paragraphOf, reasonText, sentence } from "./wording.ts";
 
 const KIND = "restore-on-loss";
 /** A backup that was missed is made up for within this time. */
@@ -73,16 +76,16 @@ function withOutlooks(finding: Finding, lost: readonly Assessment[]): Finding {
     const isOneTeams = others.every(({ owner }) => owner === service?.owner);
     return text === undefined
       ? []
-      : { text, ...(service && isOneTeams && { service: service.id }) };
+      : { text: storedSentence(text), ...(service && isOneTeams && { service: service.id }) };
   });
   if (outlooks.length === 0) return finding;
   const { next } = finding;
   const told = outlooks.slice(0, MAX_OUTLOOKS).map(({ text }) => reasonText(text));
-  const { intro = "", alternatives } = adviceOf(next);
+  const choice = next.alternatives === undefined && adviceOf(plainStep(next));
   return {
     ...finding,
     consequences: [...finding.consequences, ...outlooks],
-    next: { ...next, text: [...told, next.text].join(" "), ...(intro && { intro }), alternatives },
+    next: { ...next, text: paragraphOf([...told, next.text]), ...choice },
   };
 }
 
@@ -110,9 +113,10 @@ function faultFinding(scene: Scene, one: Assessment): Finding | undefined {
   const services = namesOf(group.services.map((service) => serviceSubject(service).name));
   const isRebooting = [...scene.tx.all("node")].some(({ spec }) => rebootOf(spec) !== undefined);
   const home = homeOf(one);
+  const title = sentence(`${volumesText(names)} can't be restored automatically`);
   return {
     ...about(scene, key, names, group.services),
-    title: sentence(`${volumesText(names)} can't be restored automatically`).slice(0, -1),
+    title: sentenceText(title).slice(0, -1),
     cause: sentence(REASONS[verdict](one)),
     startedMs: scene.now,
     ...(verdict === "no-target" && isRebooting && { isExpected: true }),
@@ -171,7 +175,7 @@ function newsFinding(scene: Scene, move: Restore): Finding {
 }
 
 /** A notice ends when a person has deleted or taken the old copies, or with the move's record. */
-export function restoreNotices(scene: Scene): readonly Notice[] {
+export function restoreNotices(scene: Scene): readonly FoundNotice[] {
   const { tx, volumes: records } = scene;
   return restoresIn(scene).flatMap((move) => {
     const source = tx.get("node", move.sourceId);
@@ -182,10 +186,10 @@ export function restoreNotices(scene: Scene): readonly Notice[] {
     const done = `At ${formatSecond(move.releasedMs ?? 0)} Skep restored ${volumesText(names)} on ${move.targetHostname}, and ${lostText(move.loss)} were lost.`;
     const kept =
       copy &&
-      `\`${sh`skep volume discard ${copy.volume} --copy ${copy.id}`}\` deletes the old copy of ${copy.volume}.`;
+      advising`${cmd`skep volume discard ${copy.volume} --copy ${copy.id}`} deletes the old copy of ${copy.volume}.`;
     return {
       kind: "restored-volumes",
-      text: [done, lossSentences(move), kept].filter(Boolean).join(" "),
+      text: paragraphOf([done, lossSentences(move), kept]),
       services: [...new Set(names.flatMap((name) => records.servicesOf(name)))].map(serviceSubject),
       nodes: [{ id: move.sourceId, name: move.sourceHostname }],
       ...ownedBy(names.map((name) => ownerOfVolume(tx, name))),

@@ -3,6 +3,7 @@
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { ProblemSource } from "../../api/problem-source.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { CommitWatch } from "./evidence/commit-watch.ts";
@@ -31,6 +32,8 @@ export interface ProblemKeeper extends ProblemSource {
   readonly commits: CommitWatch;
   noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void;
   copy(known: string): LedgerCopy;
+  /** Returns the list, or a part of it, with the commands that its problems and notices advise. */
+  withAdvice(list: ProblemList): WithSentences<ProblemList>;
 }
 
 /** Unlike a duty's view, a follower has this one too. */

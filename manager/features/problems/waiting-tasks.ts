@@ -3,6 +3,7 @@
 import { onSystem } from "../../../shared/domain/advice.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { withoutLastResorts } from "../../../shared/domain/old-texts/task.ts";
 import { blamesContainer } from "../../../shared/domain/old-texts/volume.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
@@ -20,13 +21,13 @@ import { errorOf, reasonOf } from "../../../shared/domain/task-reasons/reason-of
 import { faultSentence } from "../../../shared/domain/task-reasons/volumes.ts";
 import type { TaskError } from "../../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
-import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import { advising, cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
 import { binds } from "../../volumes/home.ts";
@@ -35,11 +36,12 @@ import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
 import { emptyStartOf } from "../../volumes/recovery.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { waitText } from "../volume-moves/wait-text.ts";
+import { type FoundStep, storedChoice } from "./advised.ts";
 import { readLogs } from "./failure-cause.ts";
 import { subjectOfNode } from "./finding.ts";
 import { checkTheMount, mountKeyOf } from "./silent-mounts.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
-import { gistOf, reasonText, sentence } from "./wording.ts";
+import { gistOf, quoted, reasonText, sentence } from "./wording.ts";
 
 const NO_PLACE_MS = 10_000;
 const UNHEALTHY_MS = 20_000;
@@ -206,7 +208,7 @@ function isForContainer(wait: MoveWait): boolean {
   return wait.kind === "container-end" || wait.kind === "outdated-copy";
 }
 
-function waitsForVolume({ name }: ServiceScene, task: Task, cause: string): Trouble {
+function waitsForVolume({ name }: ServiceScene, task: Task, cause: Sentence): Trouble {
   return {
     kind: "waiting-volume",
     says: ["waits for its volume", "wait for their volume"],
@@ -221,7 +223,7 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
   const reason = reasonOf(task.status);
   const isGone = reason?.kind === "volume-fault";
   const advice = recoveryAdvice(scene.volumes, homes);
-  const choice = advice?.alternatives[0] && dataChoice(scene.volumes, homes, advice);
+  const choice = advice?.alternatives[0] && storedChoice(dataChoice(scene.volumes, homes, advice));
   // Without a choice, the error's own commands stay. An empty start is no first step.
   const cause = isGone || choice ? causeOf(reason) : undefined;
   const told = cause ?? withoutLastResorts(task.status.err ?? "");
@@ -231,7 +233,7 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
   const isLostForGood = isGone || orphans.length > 0;
   return {
     ...base,
-    ...(isGone && { cause: `The ${reasonText(told)}` }),
+    ...(isGone && { cause: advising`The ${reasonText(told)}` }),
     ...(homes[0] && {
       sharedKey: `volume ${homes.map(({ id }) => id).join(" ")}`,
       nodeId: homes[0].nodeId,
@@ -260,8 +262,9 @@ function nextForVolume(
   advice: VolumeAdvice | undefined,
   gone: readonly string[] | undefined,
   orphans: readonly string[],
-): NextStep {
-  const { safeCommand, refillCommand, first, isPending, text = "" } = advice ?? {};
+): FoundStep {
+  const { safeCommand, refillCommand, first, isPending } = advice ?? {};
+  const text = storedSentence(advice?.text ?? "");
   if (safeCommand !== undefined)
     return { text: "Use the volume on the node that has it now.", command: safeCommand };
   if (refillCommand !== undefined) return { text, command: refillCommand };
@@ -280,17 +283,19 @@ function nextForVolume(
         ? "Skep can offer no copy or backup of it now. If the removed machine still has it, join that machine again."
         : "Bring it back: Skep can offer no copy or backup of it now.",
       ...(gone?.some(meansFolder)
-        ? ["If you have moved its project, run `skep up --yes` in the new folder."]
+        ? [advising`If you have moved its project, run ${cmd`skep up --yes`} in the new folder.`]
         : []),
       ...(lost.length > 0
-        ? [`To start afresh, which gives up its data: \`${emptyStartOf(volumes, lost)}\`.`]
+        ? [
+            advising`To start afresh, which gives up its data: ${quoted(emptyStartOf(volumes, lost))}.`,
+          ]
         : []),
     ];
-    return { text: sentences.join(" "), command };
+    return { text: joinSentences(sentences, " "), command };
   }
   const loss =
     "If you can't bring the volume back, go on with that. It lacks what was written later.";
-  return { text: `${first.text} ${loss}`, command: first.command };
+  return { text: storedSentence(`${first.text} ${loss}`), command: first.command };
 }
 
 function noPlace(
@@ -302,7 +307,7 @@ function noPlace(
   const demands = plainLine(constraints.join(", "), MAX_CONSTRAINTS);
   const cause =
     reason.kind === "no-node" && reason.refusals.length > 0
-      ? `No node can take its task: ${reasonText(refusalsText(reason.refusals))}`
+      ? advising`No node can take its task: ${reasonText(refusalsText(reason.refusals))}`
       : sentence(err);
   const asksTooMuch = isRefusedBy(reason, "resources") && Resources?.Reservations !== undefined;
   const advice = asksTooMuch
@@ -313,7 +318,7 @@ function noPlace(
   return {
     sharedKey: `place ${gistOf(err)} ${demands}`,
     says: ["waits for a node", "wait for a node"],
-    cause: demands === "" ? cause : `${cause} It asks for ${demands}.`,
+    cause: demands === "" ? cause : advising`${cause} It asks for ${demands}.`,
     next: { text: advice, command: sh`skep why ${name}` },
   };
 }

@@ -1,9 +1,21 @@
 /** Builds the parts of sentences and commands that all kinds of problems share. */
 
+import { namedCommands } from "../../../shared/domain/old-texts/advice.ts";
 import { commandErrorIn } from "../../../shared/domain/old-texts/command.ts";
 import type { Evidence } from "../../../shared/domain/verdict/problem.ts";
+import type { CommandLine, CommandTarget } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
+import {
+  advising,
+  commandSentence,
+  joinSentences,
+  reworded,
+  type Sentence,
+  sentenceCommands,
+  sentenceText,
+  toSentence,
+} from "../../../shared/util/sentence.ts";
 
 const MAX_NAMED = 3;
 const MAX_NAME = 100;
@@ -23,6 +35,22 @@ export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
 }
 
+/** Puts a command in backticks, as `cmd` does with a template. */
+export function quoted(
+  command: CommandLine,
+  runsOn: CommandTarget = { kind: "cluster" },
+): Sentence {
+  return advising`\`${commandSentence({ command, runsOn })}\``;
+}
+
+/** Joins the sentences that are there. */
+export function paragraphOf(sentences: readonly (Sentence | false | undefined)[]): Sentence {
+  return joinSentences(
+    sentences.flatMap((one) => one || []),
+    " ",
+  );
+}
+
 const MAX_PRINTED_LINES = 10;
 
 /** Returns what a user's command printed, as evidence. */
@@ -33,15 +61,18 @@ export function printedIn(error: string): Pick<Evidence, "logLines"> {
     : { logLines: lines.map((line) => abridgedLine(line, MAX_REASON)) };
 }
 
-/** Makes the end of a sentence from an error, without what a user's command printed. */
-export function reasonText(text: string): string {
-  const line = abridgedLine(commandErrorIn(text).summary.trim(), MAX_REASON);
-  return /[.!?…]$/.test(line) ? line : `${line}.`;
+/**
+ * Makes the end of a sentence from an error, without what a user's command printed. Most errors
+ * come from the store or from a node, so the result has the commands that the error names.
+ */
+export function reasonText(error: Sentence): Sentence {
+  const line = abridgedLine(commandErrorIn(sentenceText(error)).summary.trim(), MAX_REASON);
+  const commands = [...sentenceCommands(error), ...namedCommands(line)];
+  return toSentence(/[.!?…]$/.test(line) ? line : `${line}.`, commands);
 }
 
-export function sentence(text: string): string {
-  const line = reasonText(text);
-  return line.charAt(0).toUpperCase() + line.slice(1);
+export function sentence(error: Sentence): Sentence {
+  return reworded(reasonText(error), (line) => line.charAt(0).toUpperCase() + line.slice(1));
 }
 
 const VARYING = new RegExp(

@@ -302,7 +302,8 @@ export async function teamsForTest() {
   const users = [{ kind: "volume", bytes: 1, serviceId: "", name: "boss_data", path: "" }];
   const disk = { use: "engine", path: "/", usedBytes: 1, freeBytes: 1, inodesUsed: 0, users };
   const disks = new Map([[NODE_ID, [disk]]]);
-  views.publish(PROBLEMS_VIEW, { list: () => list, verdicts, disks }, life.signal);
+  const keeper = { list: () => list, withAdvice: (part) => part, verdicts, disks };
+  views.publish(PROBLEMS_VIEW, keeper, life.signal);
   const held = STACKS.map((stack) => [
     `${stack}_data`,
     { copies: [{ role: "other", stack, identity: "" }] },
