@@ -1,5 +1,6 @@
 /** Plans: what would a change do? And `why`: where can a task run, and where not? */
 
+import { withCommands } from "../../shared/domain/api/listed-commands.ts";
 import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
 import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
@@ -63,9 +64,11 @@ const why: HandlerOf<"GET /skep/v1/why/:name"> = async (
 ) => {
   const answer = await askOnce(plansOf(ports), { kind: "why", caller, name }, signal);
   if (answer.kind !== "json" || answer.status !== 200) return answer;
-  let report = answer.value as WhyReport;
+  // The features read and add plain texts.
+  const plain: WhyReport = JSON.parse(JSON.stringify(answer.value));
+  let report = answer.value;
   for (const { explain } of ports.features) {
-    report = { ...report, ...(await explain?.(report, ports, signal)) };
+    report = { ...report, ...withCommands(await explain?.(plain, ports, signal), undefined) };
   }
   return json(report);
 };

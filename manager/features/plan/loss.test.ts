@@ -1,7 +1,9 @@
 /** What `skep status --without` and the notice say of a cluster on virtual time. */
+
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
+import { sentenceCommands } from "../../../shared/util/sentence.ts";
 import { META } from "../../../test/lib/objects.ts";
 import { on } from "../../../test/lib/volume-cases.ts";
 import { mounting, VolumeCluster } from "../../../test/lib/volume-cluster.ts";
@@ -301,5 +303,7 @@ test("says so if the node is unknown, or down already", async () => {
   const { cluster, without } = await clusterWith({});
   expect((await without("nobody")).message).toContain("node nobody not found");
   await cluster.setState("c", "down");
-  expect((await without("c")).headline).toContain("host-c is down already");
+  const { headline } = await without("c");
+  expect(String(headline)).toContain("host-c is down already");
+  expect(sentenceCommands(headline)).toMatchObject([{ command: "skep status" }]);
 });

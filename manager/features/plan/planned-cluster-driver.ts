@@ -6,6 +6,7 @@
 import { setMaxListeners } from "node:events";
 import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
+import { withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import type { PlanReport, WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import type { Access, Service, UpdateStatus } from "../../../shared/domain/objects.ts";
 import type { Cost, LossReport } from "../../../shared/features/plan/loss.ts";
@@ -44,6 +45,7 @@ import { JumpingClock } from "./jumping-clock.ts";
 import { expectLoss, jobCosts } from "./loss.ts";
 import { startPlannedAgents } from "./planned-agents.ts";
 import { reportOn } from "./report.ts";
+import { type SentAnswer, toSent } from "./sent-answer.ts";
 import { sightOf, silenced } from "./stakes.ts";
 import { isWaiting } from "./waiting.ts";
 import { explainName } from "./why.ts";
@@ -127,8 +129,8 @@ export class PlannedCluster {
     };
   }
 
-  ask(question: PlanQuestion): Promise<ApiAnswer> {
-    return this.#questions.run(() => this.#ask(question)).catch(refused);
+  async ask(question: PlanQuestion): Promise<SentAnswer> {
+    return toSent(await this.#questions.run(() => this.#ask(question)).catch(refused));
   }
 
   close(): void {
@@ -140,9 +142,8 @@ export class PlannedCluster {
     const visible = (tx: ReadTx): ReadTx => sightOf(tx, question.caller, now)[0];
     if (question.kind === "why") {
       const { name } = question;
-      return json<WhyReport>(
-        this.#store.view((tx) => explainName(tx, name, now, this.#memory, visible(tx))),
-      );
+      const why = this.#store.view((tx) => explainName(tx, name, now, this.#memory, visible(tx)));
+      return withStoredTexts(json<WhyReport>(why));
     }
     // The copy's jobs end as soon as it begins to run.
     const jobs =
@@ -155,7 +156,7 @@ export class PlannedCluster {
       const Objects = this.#store.view((tx) =>
         reportOn(tx, this.#log, now, rightsOf(tx, question.caller, now)),
       );
-      return json<PlanReport>({ Objects, Finished: this.#finished });
+      return withStoredTexts(json<PlanReport>({ Objects, Finished: this.#finished }));
     }
     if (question.lists)
       this.#views.publish(VOLUME_LISTS, listsFrom(question.lists), this.#life.signal);
@@ -164,9 +165,12 @@ export class PlannedCluster {
       throw new ClusterError("UNIMPLEMENTED", "a plan runs no containers, so it has no logs");
     }
     // Only values can leave this thread.
-    if (answer.kind === "list") return json(JSON.parse([...answer.parts].join("")));
+    if (answer.kind === "list")
+      return withStoredTexts(json(JSON.parse([...answer.parts].join(""))));
     if (question.method !== "GET") await this.#settle(isPartOfDeploy(question));
-    return SERVICE.test(splitTarget(question.url).path) ? asDone(answer) : answer;
+    const { path } = splitTarget(question.url);
+    const done = SERVICE.test(path) ? asDone(answer) : answer;
+    return question.method === "GET" && !path.startsWith("/skep/") ? withStoredTexts(done) : done;
   }
 
   async #lose(question: LossQuestion, now: Instant, jobs: readonly Cost[]): Promise<ApiAnswer> {
@@ -285,6 +289,12 @@ function updatesGoOn(tx: ReadTx, log: ChangeLog): boolean {
     goOn ||= waits && log.of("service").has(id);
   });
   return goOn;
+}
+
+/** For an answer that consists of tasks' errors, updates' messages and other texts of the store. */
+function withStoredTexts(answer: ApiAnswer): ApiAnswer {
+  if (answer.kind !== "json") return answer;
+  return { ...answer, value: withCommands(answer.value, undefined) };
 }
 
 function refused(error: unknown): ApiAnswer {
