@@ -2,7 +2,7 @@
 
 import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
-import { AdvisingError, ClusterError } from "../../shared/util/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { advising } from "../../shared/util/sentence.ts";
 import type { LocalNodeStatus } from "./lifecycle.ts";
 
@@ -17,7 +17,7 @@ export function refusalOfSwarmRoute(status: LocalNodeStatus): ClusterError | und
     case "pending":
       return unavailable("joining");
     case "error":
-      return unavailable("broken", status.error, new AdvisingError(storedSentence(status.error)));
+      return unavailable("broken", storedSentence(status.error));
     case "active":
       if (status.isManager && status.error !== "") {
         return new ClusterError(

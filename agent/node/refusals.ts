@@ -4,14 +4,13 @@ import { SWARM_TEXTS, unavailable } from "../../shared/domain/api/swarm-errors.t
 import { madeBy, type Successor } from "../../shared/domain/nodes/manager-ipc.ts";
 import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
-import { AdvisingError, ClusterError } from "../../shared/util/errors.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import type { CertificateFacts } from "./node-plan.ts";
 
 /** @param problem why this node's manager is down, if it should run */
 export function joinTimeout(problem: string): ClusterError {
   if (problem === "") return unavailable("joinTimeout");
-  const cause = new AdvisingError(storedSentence(problem));
-  return unavailable("joinTimeout", `So far: ${problem}`, cause);
+  return unavailable("joinTimeout", storedSentence(`So far: ${problem}`));
 }
 
 export function wrongUnlockKey(): ClusterError {

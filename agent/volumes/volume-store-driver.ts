@@ -27,7 +27,7 @@ import {
   type VolumeOwner,
 } from "../../shared/domain/volumes/volume-identity.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
+import { advising, type Sentence } from "../../shared/util/sentence.ts";
 import {
   type NewVolume,
   NO_SETTINGS,
@@ -158,7 +158,8 @@ export class VolumeStore {
     const mark = old?.settings?.labels[CREATOR_LABEL];
     const found =
       name === volume ? (await this.find(name, signal))?.identity : mark && markedIdentity(mark);
-    if (found && isForeign(team, found)) throw refusal(`it has ${foreignText(volume, team)}`);
+    if (found && isForeign(team, found))
+      throw refusal(advising`it has ${foreignText(volume, team)}`);
   }
 
   /** Throws what would keep `adopt` from its work once the tasks have ended. */

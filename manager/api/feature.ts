@@ -12,7 +12,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
+import type { Sentence, WithSentences } from "../../shared/util/sentence.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { DutyOptions } from "../store/duty.ts";
 import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
@@ -96,10 +96,10 @@ export interface ManagerFeature {
   readonly aroundWrite?: <R>(tx: WriteTx, asked: ClientWrite, write: (tx: WriteTx) => R) => R;
   /** Returns what the feature adds to an answer of `skep why`. Any manager calls it. */
   readonly explain?: (
-    report: WhyReport,
+    subject: Pick<WhyReport, "Kind" | "Name">,
     ports: GatewayPorts,
     signal: AbortSignal,
-  ) => Promise<Partial<WhyReport>>;
+  ) => Promise<Partial<WithSentences<WhyReport>>>;
   /** The leader runs these for `POST /skep/v1/services/NAME/ACTION`. */
   readonly serviceActions?: Readonly<Record<string, ServiceAction>>;
   /** The leader runs these when a route calls `control.actOnCluster`. */

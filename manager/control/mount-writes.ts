@@ -5,7 +5,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import type { Content } from "../../shared/domain/volumes/looks-topic.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import { advising, commandSentence, type Sentence } from "../../shared/util/sentence.ts";
+import { advising, quotedCommand, type Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { type DutyView, NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { writeHome } from "../volumes/home.ts";
@@ -48,11 +48,8 @@ export function judgeMounts(
     const { weight, text } = remark;
     if (weight !== "guard") return { service, text, kind: weight };
     if (guard === "refuse") return { service, text, kind: "doubt" };
-    const accept = commandSentence({
-      command: acceptCommand(service),
-      runsOn: { kind: "cluster" },
-    });
-    const advised = advising`${text}. To continue without them: \`${accept}\``;
+    const accept = quotedCommand(acceptCommand(service));
+    const advised = advising`${text}. To continue without them: ${accept}`;
     const isProblem = guard === undefined && outcome !== "adds-writer";
     return { service, text: isProblem ? advised : text, kind: "warning" };
   };

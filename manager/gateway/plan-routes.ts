@@ -1,10 +1,9 @@
 /** Plans: what would a change do? And `why`: where can a task run, and where not? */
 
-import { withCommands } from "../../shared/domain/api/listed-commands.ts";
-import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
 import { noRoute } from "../../shared/domain/api/refusals.ts";
 import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
 import type { AddressesReport } from "../../shared/features/sites/floating/address-report.ts";
+import { sentenceText } from "../../shared/util/sentence.ts";
 import { askLeader } from "../api/ask-leader.ts";
 import type { GatewayPorts, PlanAnswers, PlanQuestion, Plans } from "../api/ports.ts";
 import { NO_BYTES } from "../api/requests.ts";
@@ -64,11 +63,10 @@ const why: HandlerOf<"GET /skep/v1/why/:name"> = async (
 ) => {
   const answer = await askOnce(plansOf(ports), { kind: "why", caller, name }, signal);
   if (answer.kind !== "json" || answer.status !== 200) return answer;
-  // The features read and add plain texts.
-  const plain: WhyReport = JSON.parse(JSON.stringify(answer.value));
   let report = answer.value;
+  const subject = { Kind: report.Kind, Name: sentenceText(report.Name) };
   for (const { explain } of ports.features) {
-    report = { ...report, ...withCommands(await explain?.(plain, ports, signal), undefined) };
+    report = { ...report, ...(await explain?.(subject, ports, signal)) };
   }
   return json(report);
 };

@@ -13,6 +13,7 @@ import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { inOrder, sh } from "../../shared/util/command-line.ts";
+import { sentenceText } from "../../shared/util/sentence.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
 import { choiceOf, emptyStart } from "../volumes/alternatives.ts";
 import { earlierWriter, isKeeper, isSameSlot, type Need, renamedWriter } from "../volumes/claim.ts";
@@ -321,7 +322,7 @@ export function writerReason({ view, task, needs }: VolumeTask): TaskError | und
     const isRun = runOf(view.volumes.service(writer.serviceId)?.spec) !== undefined;
     const advice =
       node?.status.state === "down"
-        ? `Two writers damage data, so only if that machine is off: ${removalOf(node)}`
+        ? `Two writers damage data, so only if that machine is off: ${sentenceText(removalOf(node))}`
         : "";
     const who = { task: writer.id, ...(isRun && { run: writer.serviceName }) };
     const volumes = [shownName(name)];

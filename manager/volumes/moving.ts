@@ -7,6 +7,7 @@ import { shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
+import { sentenceText } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
 import { disputeAdvice } from "./advice.ts";
 import { awaitedReason } from "./awaited.ts";
@@ -69,7 +70,7 @@ function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): Task
     const node = records.nodeOf(copy.nodeId);
     const place = { volumes: [name], node: copy.nodeId, hostname };
     if (copy.isInUse && node !== undefined && isReachable(node)) {
-      const advice = `Two writers damage data, so if it never ends, switch that machine off before ${removalOf(node)}`;
+      const advice = `Two writers damage data, so if it never ends, switch that machine off before ${sentenceText(removalOf(node))}`;
       return taskError({ kind: "copy-in-use", ...place }, advice);
     }
     if (role === "other" && fate && nodeId !== undefined && isAt(copy, nodeId, records.nodeOf))

@@ -1,5 +1,5 @@
 /** A text for people, which keeps the commands that it advises as data. The reader addresses them. */
-import { type AdvisedCommand, sh } from "./command-line.ts";
+import { type AdvisedCommand, type CommandLine, type CommandTarget, sh } from "./command-line.ts";
 
 class Advising {
   readonly text: string;
@@ -71,16 +71,25 @@ export function advising(
 
 /** A command for the cluster, in backticks. It takes its values as `sh` does. */
 export function cmd(...template: Parameters<typeof sh>): Sentence {
-  return advising`\`${bareCmd(...template)}\``;
+  return quotedCommand(sh(...template));
 }
 
 /** Like `cmd`, without the backticks. */
 export function bareCmd(...template: Parameters<typeof sh>): Sentence {
-  return commandSentence({ command: sh(...template), runsOn: { kind: "cluster" } });
+  return commandSentence(sh(...template));
 }
 
-export function commandSentence(advised: AdvisedCommand): Sentence {
-  return toSentence(advised.command, [advised]);
+/** A sentence says in its own words that a command is for one node, so such a command stays as it is. */
+export function commandSentence(
+  command: CommandLine,
+  runsOn: CommandTarget = { kind: "cluster" },
+): Sentence {
+  return "node" in runsOn ? command : toSentence(command, [{ command, runsOn }]);
+}
+
+/** Like `commandSentence`, in backticks. */
+export function quotedCommand(command: CommandLine, runsOn?: CommandTarget): Sentence {
+  return advising`\`${commandSentence(command, runsOn)}\``;
 }
 
 /** An array's own `join` would drop the commands. */

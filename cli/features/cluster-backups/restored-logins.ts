@@ -2,17 +2,14 @@
 import { LOGINS_PATH } from "../../../shared/features/access/api.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { errorSentence } from "../../../shared/util/errors.ts";
-import { advising, cmd, commandSentence, joinSentences } from "../../../shared/util/sentence.ts";
+import { advising, cmd, joinSentences, quotedCommand } from "../../../shared/util/sentence.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 
 const NEXT_STEP = joinSentences([
   advising`Check them with ${cmd`skep access ls`}, then repeat each later `,
   advising`${cmd`skep access rm`} and ${cmd`skep access update`}, also with --new-key`,
 ]);
-const CONFIRM = commandSentence({
-  command: sh`skep access confirm`,
-  runsOn: { kind: "manager-root" },
-});
+const CONFIRM = quotedCommand(sh`skep access confirm`, { kind: "manager-root" });
 
 /** Never rejects, because the restore has succeeded. */
 export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
@@ -30,7 +27,7 @@ export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
   const names = valid.map(({ Name, Role }) => `${Name} (${Role})`).join(", ");
   // A cluster of 0.4.0 lets them in at once.
   const [state, last] = valid.some(({ Waits }) => Waits)
-    ? ["wait", advising`. Then let them in: \`${CONFIRM}\``]
+    ? ["wait", advising`. Then let them in: ${CONFIRM}`]
     : ["are valid", ""];
   warn(
     context,

@@ -15,7 +15,12 @@ import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
-import { advising, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
+import {
+  advising,
+  joinSentences,
+  type Sentence,
+  sentenceText,
+} from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { capital, escapedTexts, table } from "../../base/output.ts";
@@ -147,13 +152,13 @@ function placesText(planned: readonly PlannedTask[]): string {
   const lines = [...byNode]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([node, names]) => `      ${node.padEnd(width)}  ${someOf(names, names.length)}\n`);
-  return someLines(lines);
+  return sentenceText(someLines(lines));
 }
 
-function someLines(lines: readonly string[], what = "nodes"): string {
+function someLines(lines: readonly Sentence[], what = "nodes"): Sentence {
   const more = lines.length - MAX_NODES;
-  const shown = lines.slice(0, MAX_NODES).join("");
-  return more > 0 ? `${shown}      and ${more} more ${what} (--json names all)\n` : shown;
+  const shown = joinSentences(lines.slice(0, MAX_NODES));
+  return more > 0 ? advising`${shown}      and ${more} more ${what} (--json names all)\n` : shown;
 }
 
 function someOf(names: readonly string[], count: number): string {
@@ -169,7 +174,7 @@ function waitingText(what: string, waiting: WaitingTasks, address?: Address): st
   const nodes = refused.map(
     ({ Node, Refusal = "" }) => `      ${Node.padEnd(width)}  ${Refusal}\n`,
   );
-  return `  ! ${someOf(Tasks, Count)} ${what}: ${Cause}\n${someLines(nodes)}${Choice ? choiceText("    ", Choice, address) : ""}`;
+  return `  ! ${someOf(Tasks, Count)} ${what}: ${Cause}\n${sentenceText(someLines(nodes))}${Choice ? choiceText("    ", Choice, address) : ""}`;
 }
 
 function summary({ Objects }: PlanReport): string {
@@ -244,13 +249,13 @@ function scaleText({ Min, Max, Signals, Decision, LastChange }: ScaleReport, now
   return `Its count follows the load within ${Min}..${Max}:\n${signals.join("")}${Decision}\n${last ?? ""}`;
 }
 
-function volumeText(volume: VolumeReport, now: number): string {
+function volumeText(volume: VolumeReport, now: number): Sentence {
   const { Name, Node, State, Backup } = volume;
   const place = Node === "" ? `: ${State}` : ` is on ${Node} (${State})`;
   const noun = Name.startsWith("/") ? "Folder" : "Volume";
-  const warnings = volumeWarnings(volume).map((warning) => `  ! ${warning}\n`);
+  const warnings = volumeWarnings(volume).map((warning) => advising`  ! ${warning}\n`);
   const backup = Backup === undefined ? "" : ` Last backup: ${lastBackupText(Backup, now)}.`;
-  return `${noun} ${Name}${place}.${backup}\n${warnings.join("")}`;
+  return advising`${noun} ${Name}${place}.${backup}\n${joinSentences(warnings)}`;
 }
 
 const PAST_COLUMNS = {

@@ -11,8 +11,8 @@ import {
 import { openDrops, reportDrop } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { parseDurationWithDays } from "../../../shared/util/duration.ts";
-import { escapedLine, shellWord } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, reworded } from "../../../shared/util/sentence.ts";
+import { escapedLine } from "../../../shared/util/plain-text.ts";
+import { advising, cmd, reworded, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { formatAgo, usageError } from "../../base/units.ts";
@@ -58,15 +58,14 @@ export function doubtOf(
   volume: string,
   { ID, How }: SnapshotReport,
   { ReliesOnDump = false }: SnapshotList,
-): { readonly text: string; readonly isRisky: boolean } | undefined {
+): { readonly text: Sentence; readonly isRisky: boolean } | undefined {
   const subject = `snapshot ${shortSnapshotId(ID)} of ${volume}`;
   const torn = "paused no task, so its files may not fit each other";
   if (!hasOnlyDump(How, ReliesOnDump))
     return How === "live" ? { text: `${subject} ${torn}`, isRisky: false } : undefined;
-  const command = `skep volume extract ${shellWord(volume)} PATH --snapshot ${shortSnapshotId(ID)}`;
-  const text =
-    `${subject} ${How === undefined ? "probably " : ""}${torn}. Only the dump of skep.backup.command ` +
-    `is reliable: get it with \`${command}\`, and load it into a new database`;
+  const command = cmd`skep volume extract ${volume} PATH --snapshot ${shortSnapshotId(ID)}`;
+  const remedy = advising`get it with ${command}, and load it into a new database`;
+  const text = advising`${subject} ${How === undefined ? "probably " : ""}${torn}. Only the dump of skep.backup.command is reliable: ${remedy}`;
   return { text, isRisky: true };
 }
 

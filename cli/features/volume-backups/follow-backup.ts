@@ -4,7 +4,7 @@ import { backupCommand } from "../../../shared/features/volume-backups/backup-wo
 import type { BackupStep } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repository.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, commandSentence } from "../../../shared/util/sentence.ts";
+import { advising, cmd, quotedCommand } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -42,11 +42,8 @@ export async function followBackup(
     });
   } catch (error) {
     if (!signal.aborted) throw error;
-    const cancel = commandSentence({
-      command: backupCommand(name, "cancel"),
-      runsOn: { kind: "cluster" },
-    });
-    throw new CliError(EXIT.interrupted, advising`the backup goes on; \`${cancel}\` ends it`);
+    const cancel = quotedCommand(backupCommand(name, "cancel"));
+    throw new CliError(EXIT.interrupted, advising`the backup goes on; ${cancel} ends it`);
   } finally {
     show("", "");
   }

@@ -5,7 +5,7 @@ import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import type { ScaleDetails, ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
-import { answerIn, askLeader } from "../../api/ask-leader.ts";
+import { answerIn } from "../../api/ask-leader.ts";
 import { lookUp } from "../../api/lookup.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
 import { idOf, json, type Route, write } from "../../api/route.ts";
@@ -45,15 +45,14 @@ async function scaleAtLeader<Answer>(
 }
 
 export async function explainScale(
-  { Kind, Name }: WhyReport,
+  { Kind, Name }: Pick<WhyReport, "Kind" | "Name">,
   ports: GatewayPorts,
   signal: AbortSignal,
-): Promise<Partial<WhyReport>> {
+): Promise<Partial<WithSentences<WhyReport>>> {
   const [service] =
     Kind === "service" ? ports.store.view((tx) => tx.by("service", "name", Name)) : [];
   if (service === undefined || rangeOf(service.spec) === undefined) return {};
-  const asked = { action: ACTION, subject: service.id, argumentsJson: new Uint8Array() };
-  const { Points: _, ...Scale } = await askLeader<ScaleDetails>(ports, asked, signal);
+  const { Points: _, ...Scale } = await scaleAtLeader<ScaleDetails>(ports, service.id, signal);
   return { Scale };
 }
 

@@ -1,6 +1,7 @@
 /** Creates a service that starts no task, or replaces the spec of one that is still held. */
 
 import type { Migration, Service } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import {
@@ -14,7 +15,7 @@ import {
 } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
+import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { completeSpec, labelsOf, type ManagerFeature } from "../../api/feature.ts";
 import { NO_BYTES, type UpdateRequest } from "../../api/requests.ts";
@@ -86,8 +87,10 @@ export function warnOfHold(
   _tx: ReadTx,
   { Name }: ServiceSpec,
   stored: Service | undefined,
-): readonly string[] {
-  return stored !== undefined && isHeldForMigration(stored) ? [`${Name} ${HELD_REASON}`] : [];
+): readonly Sentence[] {
+  return stored !== undefined && isHeldForMigration(stored)
+    ? [storedSentence(`${Name} ${HELD_REASON}`)]
+    : [];
 }
 
 function withoutHoldWarning(feature: ManagerFeature): ManagerFeature {

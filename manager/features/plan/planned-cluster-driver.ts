@@ -165,12 +165,9 @@ export class PlannedCluster {
       throw new ClusterError("UNIMPLEMENTED", "a plan runs no containers, so it has no logs");
     }
     // Only values can leave this thread.
-    if (answer.kind === "list")
-      return withStoredTexts(json(JSON.parse([...answer.parts].join(""))));
+    if (answer.kind === "list") return json(JSON.parse([...answer.parts].join("")));
     if (question.method !== "GET") await this.#settle(isPartOfDeploy(question));
-    const { path } = splitTarget(question.url);
-    const done = SERVICE.test(path) ? asDone(answer) : answer;
-    return question.method === "GET" && !path.startsWith("/skep/") ? withStoredTexts(done) : done;
+    return SERVICE.test(splitTarget(question.url).path) ? asDone(answer) : answer;
   }
 
   async #lose(question: LossQuestion, now: Instant, jobs: readonly Cost[]): Promise<ApiAnswer> {

@@ -12,7 +12,7 @@ import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { advising } from "../../../shared/util/sentence.ts";
+import { advising, quotedCommand } from "../../../shared/util/sentence.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
@@ -29,7 +29,7 @@ import {
   type Scene,
   serviceSubject,
 } from "./finding.ts";
-import { gistOf, hashOf, namesOf, printedIn, quoted, reasonText, sentence } from "./wording.ts";
+import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence } from "./wording.ts";
 
 type Reports = Pick<BackupsView, "reportOf">;
 
@@ -97,7 +97,7 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
       { text: "No old snapshot is removed until the size recovers, or you accept it" },
     ],
     next: {
-      text: advising`Check the data. If they are lost, run ${quoted(restore)}. If the smaller size is right, accept it.`,
+      text: advising`Check the data. If they are lost, run ${quotedCommand(restore)}. If the smaller size is right, accept it.`,
       command: accept,
       intro: "Check the data.",
       alternatives: [

@@ -2,9 +2,8 @@
 
 import type { ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { advising } from "../../../shared/util/sentence.ts";
+import { advising, quotedCommand } from "../../../shared/util/sentence.ts";
 import type { Finding } from "./finding.ts";
-import { quoted } from "./wording.ts";
 
 /** Follows each finding's `explainedBy` to the first cause. Of a circle, one finding stays. */
 export function withCausesJoined(findings: readonly Finding[]): readonly Finding[] {
@@ -61,7 +60,8 @@ function withEffect(cause: Finding, effect: Finding): Finding {
   const consequence = { text: effect.title, ...(first && !second && { service: first.id }) };
   // An effect on other nodes may have a second cause, so it keeps its advice.
   const { text: step, command, runsOn } = effect.next;
-  const advice = command === undefined ? step : advising`${step} Run ${quoted(command, runsOn)}.`;
+  const advice =
+    command === undefined ? step : advising`${step} Run ${quotedCommand(command, runsOn)}.`;
   const text = overlap(cause.nodes, effect.nodes)
     ? effect.cause
     : advising`${effect.cause} ${advice}`;

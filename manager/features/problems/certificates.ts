@@ -36,19 +36,19 @@ export function siteCertificateFindings(
   ownerOf: (host: string) => string | undefined = () => undefined,
 ): readonly Finding[] {
   const troubled = [...statuses].flatMap(([host, status]) => {
-    const { State, Source, Secret = "", NotAfter } = status;
-    const Problem = status.Problem && sentenceText(status.Problem);
+    const { State, Source, Secret = "", NotAfter, Problem } = status;
     const endMs = NotAfter === undefined ? undefined : Date.parse(NotAfter);
     const endsSoon = Source === "secret" && endMs !== undefined && endMs - scene.now < OWN_MS;
     const isBad = State === "waiting" ? false : State === "expired" || Problem !== undefined;
     if (!(isBad || endsSoon) || !scene.hasLasted("certificate", `site ${host}`, SITE_MS)) return [];
     const ends = `it ${State === "expired" ? "expired" : "expires"} at ${formatMinute(endMs ?? 0)}`;
     // The next step says how to renew it.
-    const isJustOld = Problem === undefined || Problem === sentenceText(renewAdvice(Secret));
+    const isJustOld =
+      Problem === undefined || sentenceText(Problem) === sentenceText(renewAdvice(Secret));
     return { host, status, reason: isJustOld ? ends : Problem, owner: ownerOf(host) };
   });
   const groups = groupBy(troubled, ({ host, status, reason, owner }) =>
-    keyFor(owner, `${status.State} ${gistOf(reason.replaceAll(host, ""))}`),
+    keyFor(owner, `${status.State} ${gistOf(sentenceText(reason).replaceAll(host, ""))}`),
   );
   return [...groups].flatMap(([gist, alike]) => {
     const [first] = alike;

@@ -9,7 +9,7 @@ import { isConnectedTo } from "../../../shared/domain/verdict/role.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import { advising } from "../../../shared/util/sentence.ts";
+import { advising, quotedCommand } from "../../../shared/util/sentence.ts";
 import { isJob, mayHaveDoneTheWork, restartRulesOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
 import { failureOf, upMsOf } from "./streak.ts";
@@ -120,7 +120,7 @@ export function endedTrouble(scene: ServiceScene): Trouble | undefined {
       : {
           ...readLogs(
             scene,
-            `Read its log. If it is a server, run \`${restart}\`. If it was to run once, ${ifOnce}.`,
+            advising`Read its log. If it is a server, run ${quotedCommand(restart)}. If it was to run once, ${ifOnce}.`,
           ),
           alternatives: [
             readLogs(scene, `Read its log. If it was to run once, ${ifOnce}.`),

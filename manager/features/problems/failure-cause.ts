@@ -1,14 +1,13 @@
 /** Says why a task failed, and what to do about that. */
 
-import type { Alternative } from "../../../shared/domain/advice.ts";
 import { startLimitText } from "../../../shared/domain/labels/start-timeout.ts";
 import { wasUnhealthy } from "../../../shared/domain/task-reasons/reason.ts";
 import { followedBy } from "../../../shared/domain/task-reasons/words-table.ts";
 import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
-import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
+import { type AdvisedCommand, type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
-import { advising } from "../../../shared/util/sentence.ts";
+import { advising, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { stackOf } from "../stacks/members.ts";
 import { cannotStart } from "./start-errors.ts";
@@ -42,7 +41,10 @@ export function causeOf(scene: ServiceScene, failure: Failure): FailureCause {
   };
 }
 
-export function readLogs({ name }: ServiceScene, text: string): Alternative {
+export function readLogs<Text extends Sentence>(
+  { name }: ServiceScene,
+  text: Text,
+): AdvisedCommand & { readonly text: Text } {
   return { text, command: sh`skep service logs --tail 100 ${name}` };
 }
 

@@ -1,5 +1,6 @@
 /** Offers the list of problems and the nodes' disks. README.md has the picture. */
 
+import { listCommands, withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes/shutdown-topic.ts";
@@ -271,16 +272,22 @@ function statusOf(keeper: ProblemKeeper, store: Store): WithSentences<ProblemLis
   };
 }
 
-function findingsFor({ Kind, Name }: WhyReport, views: ViewReader | undefined): Partial<WhyReport> {
+function findingsFor(
+  { Kind, Name }: Pick<WhyReport, "Kind" | "Name">,
+  views: ViewReader | undefined,
+): Partial<WithSentences<WhyReport>> {
   const service = Kind === "service" ? Name : Name.slice(0, Name.lastIndexOf("."));
-  const { notices = [], problems = [] } = views?.read(PROBLEMS_VIEW)?.list() ?? {};
+  const keeper = views?.read(PROBLEMS_VIEW);
+  const list = keeper?.list();
+  const { notices = [], problems = [] } = list ?? {};
   const own = notices.filter(({ services }) => services.some(({ name }) => name === service));
   // The advice is about a problem's first service. The others may be those of another team.
   const update = problems.find((one) => one.kind === "update" && one.services[0]?.name === service);
-  return {
+  const findings = {
     ...(own.length > 0 && { Notices: own.map(({ text }) => text) }),
     ...(update && { Next: adviceOf(update.next) }),
   };
+  return withCommands(findings, listCommands(list && keeper?.withAdvice(list)));
 }
 
 export const PROBLEMS: ManagerFeature = {

@@ -1,9 +1,8 @@
 /** Finds the services that run on new data, while their earlier data are elsewhere. */
 
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
-import { advising, joinSentences } from "../../../shared/util/sentence.ts";
+import { advising, joinSentences, quotedCommand } from "../../../shared/util/sentence.ts";
 import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
 import { leftDataOf, type Split, splitsOf } from "../../volumes/mounts/separated.ts";
 import {
@@ -16,7 +15,7 @@ import {
   whereText,
 } from "../../volumes/mounts/words.ts";
 import { type Finding, ownedBy, type Scene, serviceSubject } from "./finding.ts";
-import { namesOf, quoted, sentence } from "./wording.ts";
+import { namesOf, sentence } from "./wording.ts";
 
 const MAX_CAUSES = 3;
 
@@ -57,7 +56,7 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
     text: "If the new data are right, accept them. The earlier data stay on their disk.",
   };
   const use = record && useCommand(tx, record);
-  const back = record ? wayBack(tx, record) : split && splitRemedy(split.record, split.home);
+  const back = record ? wayBack(tx, record) : split ? splitRemedy(split.record, split.home) : "";
   const who = record ? [subject.name] : [...new Set(split?.tasks.map(slotName))];
   const [runs, its] = who.length > 1 ? ["run", "their"] : ["runs", "its"];
   const key = `left-data ${subject.name}`;
@@ -73,7 +72,7 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
     consequences: [],
     next: use
       ? {
-          text: advising`Take it to the earlier data, or accept the new ones with ${quoted(accept)}.`,
+          text: advising`Take it to the earlier data, or accept the new ones with ${quotedCommand(accept)}.`,
           command: use,
           alternatives: [
             {
@@ -85,9 +84,9 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
           ],
         }
       : {
-          text: storedSentence(`${back}. Or accept the new data.`),
+          text: advising`${back}. Or accept the new data.`,
           command: accept,
-          intro: storedSentence(`${back}.`),
+          intro: advising`${back}.`,
           alternatives: [acceptance],
         },
     services: [subject],

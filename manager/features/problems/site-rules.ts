@@ -2,7 +2,6 @@
 
 import type { Service } from "../../../shared/domain/objects.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { sentenceText } from "../../../shared/util/sentence.ts";
 import { sitesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { openWays } from "../sites/rules/checks.ts";
@@ -38,14 +37,11 @@ export function siteRuleFindings(scene: Scene): readonly Finding[] {
 
 function tell(tx: ReadTx, site: Service): Pick<Finding, "title" | "cause"> | undefined {
   const { name } = serviceSubject(site);
-  const [way] = openWays(tx, site).map(sentenceText);
+  const [way] = openWays(tx, site);
   if (way !== undefined) {
     return { title: `Visitors can get around the rules of ${name}`, cause: sentence(way) };
   }
   const problem = usersProblem(tx, site);
   if (problem === undefined) return undefined;
-  return {
-    title: `The site ${name} refuses every password`,
-    cause: sentence(sentenceText(problem)),
-  };
+  return { title: `The site ${name} refuses every password`, cause: sentence(problem) };
 }

@@ -27,7 +27,13 @@ import type { MoveWait } from "../../../shared/features/volume-moves/move-report
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
+import {
+  advising,
+  cmd,
+  joinSentences,
+  quotedCommand,
+  type Sentence,
+} from "../../../shared/util/sentence.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
 import { binds } from "../../volumes/home.ts";
@@ -41,7 +47,7 @@ import { readLogs } from "./failure-cause.ts";
 import { subjectOfNode } from "./finding.ts";
 import { checkTheMount, mountKeyOf } from "./silent-mounts.ts";
 import type { ServiceScene, Trouble } from "./trouble.ts";
-import { gistOf, quoted, reasonText, sentence } from "./wording.ts";
+import { gistOf, reasonText, sentence } from "./wording.ts";
 
 const NO_PLACE_MS = 10_000;
 const UNHEALTHY_MS = 20_000;
@@ -287,7 +293,7 @@ function nextForVolume(
         : []),
       ...(lost.length > 0
         ? [
-            advising`To start afresh, which gives up its data: ${quoted(emptyStartOf(volumes, lost))}.`,
+            advising`To start afresh, which gives up its data: ${quotedCommand(emptyStartOf(volumes, lost))}.`,
           ]
         : []),
     ];

@@ -3,12 +3,9 @@
 import { namedCommands } from "../../../shared/domain/old-texts/advice.ts";
 import { commandErrorIn } from "../../../shared/domain/old-texts/command.ts";
 import type { Evidence } from "../../../shared/domain/verdict/problem.ts";
-import type { CommandLine, CommandTarget } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
 import {
-  advising,
-  commandSentence,
   joinSentences,
   reworded,
   type Sentence,
@@ -33,14 +30,6 @@ export function namesOf(names: readonly string[], word: "and" | "or" = "and"): s
 
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
-
-/** Puts a command in backticks, as `cmd` does with a template. */
-export function quoted(
-  command: CommandLine,
-  runsOn: CommandTarget = { kind: "cluster" },
-): Sentence {
-  return advising`\`${commandSentence({ command, runsOn })}\``;
 }
 
 /** Joins the sentences that are there. */

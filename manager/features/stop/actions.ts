@@ -3,6 +3,7 @@
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import {
@@ -136,7 +137,7 @@ function obstacleOf(service: Service): Sentence | undefined {
   // Skep can neither end a Swarm's tasks, nor may it start its own beside them.
   const { heading } = service.migration ?? {};
   if (heading === "skep" || heading === "swarm") return "is on its way between a Swarm and Skep";
-  if (isHeldForMigration(service)) return HELD_REASON;
+  if (isHeldForMigration(service)) return storedSentence(HELD_REASON);
   // A start would run its command a second time.
   if (runOf(service.spec) === undefined) return undefined;
   return advising`is a one-off run. ${cmd`skep service rm ${nameOf(service)}`} ends it`;

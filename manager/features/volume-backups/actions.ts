@@ -164,7 +164,7 @@ export const followBackup: AnsweringAction<BackupProgress> = (document) => {
     const job = findJob(tx, record.id);
     const LeftOut = job === undefined ? [] : leftOutMounts(tx, job.service);
     const warnings = [
-      storedSentence(warningOf(record) ?? ""),
+      warningOf(record),
       (job && skippedCommand(job)) ?? "",
       ...othersDrops(tx, job, record.id),
     ];

@@ -225,7 +225,8 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     const isThere = binds(home) ? isAt(home, move.sourceId, view.nodeOf) : move.sourceId === "";
     if (!isThere) return `the home of ${name} has changed`;
     const inSwarm = migrationObstacle(view.services(), name, (one) => shown(view, "service", one));
-    if (inSwarm !== undefined && !awaitsNewHome(view.services(), name, view.nodeOf)) return inSwarm;
+    if (inSwarm !== undefined && !awaitsNewHome(view.services(), name, view.nodeOf))
+      return sentenceText(inSwarm);
     // No task runs with a volume that a recovered cluster awaits, unless its node has come back.
     const isIdle = view.awaited.has(name) && !tasksOf(view, [name]).some(isLive);
     const obstacle =

@@ -3,6 +3,7 @@
 import type { MountOutcome } from "../../../shared/domain/api/stack.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
+import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { VolumeLists } from "./lists.ts";
 import type { Place } from "./storage.ts";
@@ -45,7 +46,7 @@ export interface MountVerdict {
   readonly place: Place;
   readonly outcome: MountOutcome;
   /** Absent if there is nothing to say. */
-  readonly remark?: { readonly weight: "warning" | "guard" | "refusal"; readonly text: string };
+  readonly remark?: { readonly weight: "warning" | "guard" | "refusal"; readonly text: Sentence };
 }
 
 export interface Findings {

@@ -6,6 +6,12 @@ import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
+import {
+  advising,
+  joinSentences,
+  quotedCommand,
+  type Sentence,
+} from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -56,9 +62,9 @@ export function useCommand(
 }
 
 /** A whole sentence, without its full stop. */
-export function wayBack(tx: ReadTx, record: MountRecord): string {
+export function wayBack(tx: ReadTx, record: MountRecord): Sentence {
   const use = useCommand(tx, record);
-  if (use !== undefined) return `To use them: \`${use}\``;
+  if (use !== undefined) return advising`To use them: ${quotedCommand(use)}`;
   if (record.nodeIds !== undefined) return "To use them, let that machine join again";
   const part = record.subpath === "" ? "it" : `its folder ${record.subpath.slice(1)}`;
   if (record.needsImage)
@@ -73,12 +79,12 @@ export function leftText(
   record: MountRecord,
   content: Content,
   isGuarded: boolean,
-): string {
+): Sentence {
   const { target, name, writer, nodeIds, needsImage } = record;
   const back = wayBack(tx, record);
   if (nodeIds !== undefined) {
     const what = `${hostsOf(tx, record)} has a ${titleOf(name)}${contentText(content)}`;
-    return `${service}: ${what}, but the task may run on another node, without those data. ${back}`;
+    return advising`${service}: ${what}, but the task may run on another node, without those data. ${back}`;
   }
   const whose =
     writer === service ? "its earlier data" : `the earlier data of ${shown(tx, "service", writer)}`;
@@ -89,7 +95,7 @@ export function leftText(
   const where = `${service}: ${what}. They ${verb} in ${whereText(tx, record)}${contentText(content)}`;
   if (!isGuarded) return where;
   const example = content.example ? [`A container may have written ${content.example}`] : [];
-  return [where, ...example, back].join(". ");
+  return joinSentences([where, ...example, back], ". ");
 }
 
 /** Says which tasks lack the data. `held` comes from `contentText`. */

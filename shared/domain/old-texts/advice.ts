@@ -1,6 +1,6 @@
 /**
- * Finds the commands in a text, and tells where they must run. A node before 0.6.0 sends only texts.
- * The store and the nodes' reports have only texts too, because such a node must be able to read them.
+ * Finds the commands in a text, and tells where they must run. A node before 0.6.0 sends only
+ * texts. So do the store and the nodes' reports, which such a node must be able to read and write.
  */
 import type { AdvisedCommand, CommandLine, CommandTarget } from "../../util/command-line.ts";
 import { type Sentence, toSentence } from "../../util/sentence.ts";

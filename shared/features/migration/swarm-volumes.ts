@@ -4,6 +4,7 @@ import type { Service } from "../../domain/objects.ts";
 import { mountsOf } from "../../domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../domain/volumes/local-volumes.ts";
 import type { NodeId } from "../../util/ids.ts";
+import { advising, cmd, type Sentence } from "../../util/sentence.ts";
 
 /** False once the service has arrived in Skep, and until it begins to go back. */
 function mayRunInSwarm({ migration }: Service): boolean {
@@ -43,11 +44,11 @@ export function migrationObstacle(
   services: Iterable<Service>,
   name: string,
   shown: (service?: string) => string,
-): string | undefined {
+): Sentence | undefined {
   for (const service of services) {
     if (!mayRunInSwarm(service) || !volumesOfSlots(service).includes(name)) continue;
     const Name = shown(service.spec.Name);
-    return `the Docker Swarm may run ${Name} with ${name}; complete \`skep migrate move ${Name}\` first`;
+    return advising`the Docker Swarm may run ${Name} with ${name}; complete ${cmd`skep migrate move ${Name}`} first`;
   }
   return undefined;
 }

@@ -2,6 +2,7 @@
 
 import { titleOf } from "../../domain/volumes/folders.ts";
 import { type CommandLine, sh } from "../../util/command-line.ts";
+import { advising, quotedCommand, type Sentence } from "../../util/sentence.ts";
 import { CLUSTER_REPOSITORY } from "./repository.ts";
 
 /** Like "volume data", or "the cluster". */
@@ -22,16 +23,15 @@ export function acceptCommand(change: "size" | "stop", name: string): CommandLin
 }
 
 /** @param drop as `dropText` returns it */
-export function dropWarning(name: string, drop: string): string {
-  return (
-    `the backup of ${name} is far smaller than before: ${drop}. Old snapshots stay until the size ` +
-    `recovers, or you accept it with \`${acceptCommand("size", name)}\``
-  );
+export function dropWarning(name: string, drop: string): Sentence {
+  const accept = quotedCommand(acceptCommand("size", name));
+  const remedy = advising`Old snapshots stay until the size recovers, or you accept it with ${accept}`;
+  return advising`the backup of ${name} is far smaller than before: ${drop}. ${remedy}`;
 }
 
-export function stopWarning(name: string, reason: string, hadBackup: boolean): string {
-  const remedy = `If that is intended, say so with \`${acceptCommand("stop", name)}\``;
-  return `${titleOf(name)} is ${hadBackup ? "no longer" : "not"} backed up, because ${reason}. ${remedy}`;
+export function stopWarning(name: string, reason: string, hadBackup: boolean): Sentence {
+  const remedy = advising`If that is intended, say so with ${quotedCommand(acceptCommand("stop", name))}`;
+  return advising`${titleOf(name)} is ${hadBackup ? "no longer" : "not"} backed up, because ${reason}. ${remedy}`;
 }
 
 export function ownSourceText(name: string): string {
