@@ -259,7 +259,9 @@ export class ApiClient {
     const text = await readText(response);
     if (!isJson(response) || text === "") return text as Answer;
     const document = JSON.parse(text);
-    this.#listeners.onAnswer?.(document, response.headers[COMMANDS_HEADER]);
+    // A long list of tasks is not worth a walk if it names no command.
+    if (/(?:skep|docker) /.test(text))
+      this.#listeners.onAnswer?.(document, response.headers[COMMANDS_HEADER]);
     return document;
   }
 

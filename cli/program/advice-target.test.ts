@@ -86,9 +86,22 @@ test.each([
   ["run skep up --yes (skep up)", "run @skep up --yes (@skep up)"],
   ["`skep upgrade`, my-skep up, echo 'skep up'", "`skep upgrade`, my-skep up, echo 'skep up'"],
   ["skep volume rm '$a (b)' && skep up", "@skep volume rm '$a (b)' && @skep up"],
+  ['invalid value "a: skep up"', 'invalid value "a: skep up"'],
   ["  | hint: skep up\n  cd /srv && skep up", "  | hint: skep up\n  cd /srv && skep up"],
 ])("addresses only the given commands in %j", (text, expected) => {
   const lines = ["skep up", "skep up --yes", "skep why web", "skep volume rm '$a (b)'"];
   const commands = lines.map((command) => ({ command }));
   expect(addressed(text, commands, (command) => `@${command}`)).toBe(expected);
+});
+
+test.each([
+  [{ context: "skep" }, "see `skep --context skep why web`"],
+  [{ host: "ssh://root@skep" }, "see `skep -H ssh://root@skep why web`"],
+  [{ host: "ssh://a.skep" }, "see `skep -H ssh://a.skep why web`"],
+])("a text that is addressed twice has the flags %j once", async (flags, expected) => {
+  const env = newEnv();
+  await writeContext("skep", "ssh://root@a.example", env);
+  const advise = (text) =>
+    addressed(text, [{ command: "skep why web" }], addressFrom(flags, env, false));
+  expect(advise(advise("see `skep why web`"))).toBe(expected);
 });

@@ -16,8 +16,10 @@ const PROGRAM = new RegExp(
   "g",
 );
 
-/** A task's output has a bar before it, and a line that begins with ssh or cd has its place already. */
-const PLACED_LINE = /^ *(?:\||ssh|cd) .*/;
+/** A task's output has a bar before it, a user's value has double quotes, and ssh and cd name a place. */
+const FOREIGN = /^ *(?:\||ssh|cd) .*|"[^"\n]*"/;
+/** A context or a host may be called skep, and a text may be addressed twice. */
+const COMMAND_START = /(?<=^|[ `(])(?<!--context )/;
 
 /** Addresses these commands where the text has them word for word, and changes nothing else. */
 export function addressed(
@@ -29,7 +31,10 @@ export function addressed(
   if (own.length === 0) return text;
   const longestFirst = own.toSorted((a, b) => b.command.length - a.command.length);
   const lines = longestFirst.map(({ command }) => command.replace(/[^\w ]/g, "\\$&")).join("|");
-  const pattern = new RegExp(`${PLACED_LINE.source}|(?<![\\w'-])(?:${lines})(?![\\w-])`, "gm");
+  const pattern = new RegExp(
+    `${FOREIGN.source}|${COMMAND_START.source}(?:${lines})(?![\\w-])`,
+    "gm",
+  );
   return text.replace(pattern, (found) => {
     const advised = own.find(({ command }) => command === found);
     return advised === undefined ? found : address(found, advised.runsOn);

@@ -5,7 +5,7 @@ import { withCommands } from "../../shared/domain/api/listed-commands.ts";
 import { parseJson } from "../../shared/util/document.ts";
 import type { WithSentences } from "../../shared/util/sentence.ts";
 import type { GatewayPorts } from "./ports.ts";
-import { type ClusterActionRequest, type ClusterActionResult, warningsIn } from "./requests.ts";
+import { type ClusterActionRequest, warningsIn } from "./requests.ts";
 import { type Handler, idOf, type JsonAnswer, json, write } from "./route.ts";
 
 /** For an action that answers with a document, whose type it declares: `AnsweringAction<Answer>`. */
@@ -18,15 +18,20 @@ export async function askLeader<Answer>(
 }
 
 /** Unlike `askLeader`'s, this document keeps the commands that its texts advise. */
-export function answerIn<Answer>(result: ClusterActionResult): WithSentences<Answer> {
-  return withCommands(parseJson(result.answerJson) as Answer, result.commands);
+export async function askToPassOn<Answer>(
+  { control }: GatewayPorts,
+  request: ClusterActionRequest,
+  signal: AbortSignal,
+): Promise<WithSentences<Answer>> {
+  const { answerJson, commands } = await write(control.actOnCluster(request, signal));
+  return withCommands(parseJson(answerJson) as Answer, commands);
 }
 
 /** Gives the action the path's `id` and the body, and answers with its document. */
 export function asking<Answer>(action: string): Handler<JsonAnswer<Answer>, never> {
-  return async (request, { control }) => {
+  return async (request, ports) => {
     const asked = { action, subject: idOf(request), argumentsJson: request.body };
-    return json(answerIn<Answer>(await write(control.actOnCluster(asked, request.signal))));
+    return json(await askToPassOn<Answer>(ports, asked, request.signal));
   };
 }
 

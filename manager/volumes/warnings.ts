@@ -9,6 +9,7 @@ import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
 import { titleOf } from "../../shared/domain/volumes/folders.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
+import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
@@ -69,10 +70,9 @@ function constraintWarnings(tx: ReadTx, service: Described, byDefault: boolean):
     });
 }
 
-export function policyWarnings(tx: ReadTx): readonly string[] {
+export function policyWarnings(tx: ReadTx): readonly Sentence[] {
   if (clusterWaits(tx)) return [];
-  return [
-    "WARNING: Tasks with local volumes fail over to other nodes, where their volumes are empty. " +
-      "`skep settings set volume-policy home` makes them wait for their data.",
-  ];
+  const risk = "Tasks with local volumes fail over to other nodes, where their volumes are empty";
+  const remedy = cmd`skep settings set volume-policy home`;
+  return [advising`WARNING: ${risk}. ${remedy} makes them wait for their data.`];
 }

@@ -97,6 +97,11 @@ export function joinSentences(sentences: readonly Sentence[], separator = ""): S
   return toSentence(sentences.join(separator), sentences.flatMap(sentenceCommands));
 }
 
+/** A `Set` would keep two sentences that have the same text. */
+export function distinctSentences(sentences: readonly Sentence[]): readonly Sentence[] {
+  return [...new Map(sentences.map((one) => [sentenceText(one), one])).values()];
+}
+
 /** Changes the text, and keeps the commands that are still whole. */
 export function reworded(sentence: Sentence, change: (text: string) => string): Sentence {
   return toSentence(change(sentenceText(sentence)), sentenceCommands(sentence));

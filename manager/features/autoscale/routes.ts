@@ -5,10 +5,10 @@ import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import type { ScaleDetails, ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
-import { answerIn } from "../../api/ask-leader.ts";
+import { askToPassOn } from "../../api/ask-leader.ts";
 import { lookUp } from "../../api/lookup.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
-import { idOf, json, type Route, write } from "../../api/route.ts";
+import { idOf, json, type Route } from "../../api/route.ts";
 import { describeScale } from "./describe.ts";
 import { SCALED_SERVICES } from "./scaled-service.ts";
 import { rangeIn } from "./writes.ts";
@@ -35,13 +35,12 @@ const describe: AnsweringAction<ScaleDetails | readonly ScaleReport[]> =
 
 export const DESCRIBE_ACTIONS: Readonly<Record<string, ClusterAction>> = { [ACTION]: describe };
 
-async function scaleAtLeader<Answer>(
-  { control }: GatewayPorts,
+function scaleAtLeader<Answer>(
+  ports: GatewayPorts,
   subject: string,
   signal: AbortSignal,
 ): Promise<WithSentences<Answer>> {
-  const asked = { action: ACTION, subject, argumentsJson: new Uint8Array() };
-  return answerIn<Answer>(await write(control.actOnCluster(asked, signal)));
+  return askToPassOn(ports, { action: ACTION, subject, argumentsJson: new Uint8Array() }, signal);
 }
 
 export async function explainScale(

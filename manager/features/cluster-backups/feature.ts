@@ -1,9 +1,9 @@
 /** Backs up the cluster's state and built images with restic, by a schedule (README.md). */
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import type { BackupProgress } from "../../../shared/features/volume-backups/backup-report.ts";
-import { answerIn, asking } from "../../api/ask-leader.ts";
+import { asking, askToPassOn } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { type HandlerOf, json, type Route, read, write } from "../../api/route.ts";
+import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { backupFamilies } from "../volume-backups/metrics.ts";
 import { backUpCluster, followClusterBackup, makeSheet } from "./actions.ts";
 import { startClusterBackups } from "./backups-loop.ts";
@@ -16,7 +16,7 @@ const showSchedule: HandlerOf<"GET /skep/v1/backup/schedule"> = ({ signal, now }
 const followRun: HandlerOf<"GET /skep/v1/backup/run"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Run: query.get("run") });
   const asked = { action: "follow-cluster-backup", argumentsJson };
-  return json(answerIn<BackupProgress>(await write(ports.control.actOnCluster(asked, signal))));
+  return json(await askToPassOn<BackupProgress>(ports, asked, signal));
 };
 
 const ROUTES: readonly Route[] = [

@@ -337,8 +337,6 @@ test("answers and refusals keep their commands on the way out of the thread", as
   };
   const stored = [200, "skep volume ls"];
   expect(await commandsOf({ kind: "why", caller: SKEPD, name: "web.1" })).toEqual(stored);
-  expect(await commandsOf(call("GET", "/tasks"))).toEqual(stored);
-  expect(await commandsOf(call("GET", "/v1.44/tasks/t1"))).toEqual(stored);
   const removal = call("DELETE", "/skep/v1/receivers/nobody");
   expect(await commandsOf(removal)).toEqual([404, "skep notify ls"]);
   plan.close();

@@ -17,7 +17,7 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
-import { advising, cmd, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
+import { advising, cmd, distinctSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { type ClusterAction, type ServiceAction, serviceAction } from "../../api/action.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -60,7 +60,7 @@ export const forgetVolumes: ClusterAction = (document) => {
       for (const one of recordsOf(name)) endRecords(tx, one);
       if (!meansFolder(name) && view.mountersOf(name).length === 0) noteForgotten(tx, name);
     }
-    return [...new Map(warnings.map((one) => [sentenceText(one), one])).values()];
+    return distinctSentences(warnings);
   };
 };
 

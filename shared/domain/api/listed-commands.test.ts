@@ -28,6 +28,11 @@ test.each([undefined, "", "[", "{}", ["[]"]])("a document with the list %j is se
   expect(linesOf(commandsIn(RECEIVED, list))).toEqual(SEARCHED);
 });
 
+test("a user's spec is not searched", () => {
+  const task = { Spec: { Args: ["skep up"] }, Labels: { a: "skep up" }, Err: "see skep status" };
+  expect(linesOf(commandsIn([task], undefined))).toEqual(["skep status"]);
+});
+
 test("more commands than a header takes are found all the same", () => {
   const many = Array.from({ length: 500 }, (_, at) => cmd`skep why ${`web${at}`}`);
   expect(listCommands(many)).toBe("");

@@ -15,12 +15,15 @@ import { namedCommands } from "../old-texts/advice.ts";
 
 export const COMMANDS_HEADER = "skep-commands";
 
+/** What users have written is no advice, even if it reads like a command. */
+const USERS_FIELDS: ReadonlySet<string> = new Set(["Spec", "PreviousSpec", "Specs", "Labels"]);
+
 /** Clients take 16 KB of headers. */
 const MAX_LIST_BYTES = 8_000;
 
 /** Returns JSON in ASCII. It is empty for too long a list, which reads like an older node's answer. */
 export function listCommands(document: unknown): string {
-  const commands = sentencesIn(document).flatMap(sentenceCommands);
+  const commands = collect(document, sentenceCommands);
   const list = `[${[...new Set(commands.map((one) => JSON.stringify(one)))]}]`.replace(
     /[^ -~]/g,
     (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`,
@@ -30,7 +33,7 @@ export function listCommands(document: unknown): string {
 
 /** @param list what another process has sent beside the document. Without one, its texts are searched */
 export function commandsIn(document: unknown, list: unknown): readonly AdvisedCommand[] {
-  return parseList(list) ?? sentencesIn(document).map(sentenceText).flatMap(namedCommands);
+  return parseList(list) ?? collect(document, (one) => namedCommands(sentenceText(one)));
 }
 
 /** Gives a received document's texts their commands back, so that they can be passed on. */
@@ -45,10 +48,18 @@ export function withCommands<Document>(document: Document, list: unknown): WithS
   return (commands.length === 0 ? document : revive(document)) as WithSentences<Document>;
 }
 
-function sentencesIn(value: unknown, found: Sentence[] = []): readonly Sentence[] {
-  if (isSentence(value)) found.push(value);
-  else if (typeof value === "object" && value !== null)
-    for (const one of Object.values(value)) sentencesIn(one, found);
+function collect(
+  document: unknown,
+  commandsOf: (sentence: Sentence) => readonly AdvisedCommand[],
+): readonly AdvisedCommand[] {
+  const found: AdvisedCommand[] = [];
+  const visit = (value: unknown): void => {
+    if (isSentence(value)) for (const one of commandsOf(value)) found.push(one);
+    else if (Array.isArray(value)) for (const one of value) visit(one);
+    else if (typeof value === "object" && value !== null)
+      for (const key in value) if (!USERS_FIELDS.has(key)) visit(Reflect.get(value, key));
+  };
+  visit(document);
   return found;
 }
 

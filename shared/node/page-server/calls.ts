@@ -7,7 +7,6 @@ import type {
   ServerResponse,
 } from "node:http";
 import { pipeline } from "node:stream/promises";
-import { COMMANDS_HEADER } from "../../domain/api/listed-commands.ts";
 import { noRoute } from "../../domain/api/refusals.ts";
 import { parseJson, refuse } from "../../util/document.ts";
 import { ClusterError } from "../../util/errors.ts";
@@ -82,7 +81,7 @@ async function callAs(
     signal,
   });
   response.setHeader("Cache-Control", "no-store");
-  await relay(answer, response, ["content-type", "content-length", COMMANDS_HEADER]);
+  await relay(answer, response, ["content-type", "content-length"]);
 }
 
 /** All other addresses are views of the page, such as /services/web. */

@@ -18,13 +18,17 @@ import type { SoleImage } from "../../../../shared/features/plan/loss.ts";
 import type { AddressStatus } from "../../../../shared/features/sites/floating/address-report.ts";
 import { formatExactDuration } from "../../../../shared/util/duration.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
+import {
+  advising,
+  cmd,
+  distinctSentences,
+  type Sentence,
+} from "../../../../shared/util/sentence.ts";
 import { DAY_MS } from "../../../../shared/util/time-units.ts";
 import { isJob, managersLevel } from "../../../api/api-verdict.ts";
 import { joinLines } from "../../../base/output.ts";
 import type { LoginOptions } from "../machines/login-driver.ts";
 import { isDown, isReady, nameOf } from "../nodes.ts";
-import { distinct } from "../sentences.ts";
 import { type Cluster, inOrder, roleOf, troublesOf } from "../upgrade/plan.ts";
 
 export interface Facts extends Cluster {
@@ -81,7 +85,7 @@ export function choose(
     named.length === 0 &&
       nodes.length === 0 &&
       `An earlier run has left only nodes that are down: ${down.map(nameOf).join(", ")}. Start them to finish it, or name the nodes to reboot.`,
-    ...distinct(judged.flatMap((node) => obstacleTo(cluster, node) ?? [])),
+    ...distinctSentences(judged.flatMap((node) => obstacleTo(cluster, node) ?? [])),
   ].flatMap((text) => text || []);
   const blank = { availability: "active", waits: [], keeps: [], enough: {} } as const;
   const queued: Reboot = {

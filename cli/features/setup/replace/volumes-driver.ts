@@ -5,6 +5,7 @@ import type { MoveReport } from "../../../../shared/features/volume-moves/move-r
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import {
   advising,
+  distinctSentences,
   joinSentences,
   reworded,
   type Sentence,
@@ -21,7 +22,6 @@ import { isDown, nameOf } from "../nodes.ts";
 import { type ClusterFacts, homesOn } from "../retire/facts.ts";
 import { readCluster } from "../retire/read-driver.ts";
 import { AGAIN } from "../retire/retire-driver.ts";
-import { distinct } from "../sentences.ts";
 import {
   anchorOf,
   backedUp,
@@ -91,7 +91,9 @@ export async function bringVolumesBack(
       kind !== "leave" && !failures.has(volume.Name);
     const [group] = groupsOf(steps.filter(isOpen));
     if (group === undefined) {
-      const errors = distinct(steps.flatMap(({ volume }) => failures.get(volume.Name) ?? []));
+      const errors = distinctSentences(
+        steps.flatMap(({ volume }) => failures.get(volume.Name) ?? []),
+      );
       if (errors.length === 0) return steps;
       const stays = `${escapedLine(nameOf(facts.node))} stays in the cluster`;
       const lines = errors.map((error) => reworded(error, escapedLine));

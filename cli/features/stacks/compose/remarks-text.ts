@@ -6,6 +6,7 @@ import { afterField, labelIn } from "../../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import {
   advising,
+  distinctSentences,
   joinSentences,
   reworded,
   type Sentence,
@@ -28,7 +29,9 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
   const having = (...verdicts: readonly Verdict[]): readonly Remark[] =>
     remarks.filter(({ verdict }) => verdicts.includes(verdict));
   const linesOf = (some: readonly Remark[], before: string): readonly Sentence[] =>
-    distinct(some.map((one) => advising`${before}${reworded(lineOf(one, placeOf), escapedLine)}`));
+    distinctSentences(
+      some.map((one) => advising`${before}${reworded(lineOf(one, placeOf), escapedLine)}`),
+    );
   const refused = isStrict ? having("refused", "lost") : having("refused");
   if (refused.length > 0) {
     const under = (heading: string, some: readonly Remark[]): readonly Sentence[] =>
@@ -56,10 +59,6 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
   ];
   const lines = notes.map((line) => advising`${reworded(line, escapedLine)}\n`);
   return { notes: joinSentences(lines), refusal: undefined };
-}
-
-function distinct(lines: readonly Sentence[]): readonly Sentence[] {
-  return [...new Map(lines.map((line) => [sentenceText(line), line])).values()];
 }
 
 /** Says once, with their names, what is said alike of several whole services. */

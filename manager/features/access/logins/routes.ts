@@ -10,9 +10,9 @@ import { certifyLogin } from "../../../../shared/node/access-ca.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { parseJson, refuse } from "../../../../shared/util/document.ts";
 import { sentenceText, type WithSentences } from "../../../../shared/util/sentence.ts";
-import { acting, answerIn, asking } from "../../../api/ask-leader.ts";
+import { acting, asking, askToPassOn } from "../../../api/ask-leader.ts";
 import type { GatewayPorts } from "../../../api/ports.ts";
-import { type HandlerOf, idOf, json, type Route, read, write } from "../../../api/route.ts";
+import { type HandlerOf, idOf, json, type Route, read } from "../../../api/route.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { Written } from "./actions.ts";
 import { caOf, withCa } from "./ca.ts";
@@ -41,15 +41,14 @@ const createLogin: HandlerOf<"POST /skep/v1/access/logins"> = async (request, po
   const given = parseCreate(parseJson(request.body));
   const asked = { action: "create-login", subject: given.Name ?? "" };
   const argumentsJson = await withCa(given, request);
-  const acted = ports.control.actOnCluster({ ...asked, argumentsJson }, request.signal);
-  const written = answerIn<Written>(await write(acted));
+  const written = await askToPassOn<Written>(ports, { ...asked, argumentsJson }, request.signal);
   return json(await certified(ports, written, given.CSR, request.signal), 201);
 };
 
 const updateLogin: HandlerOf<"POST /skep/v1/access/logins/:id/update"> = async (request, ports) => {
   const { CSR } = parseUpdate(parseJson(request.body));
   const asked = { action: "update-login", subject: idOf(request), argumentsJson: request.body };
-  const written = answerIn<Written>(await write(ports.control.actOnCluster(asked, request.signal)));
+  const written = await askToPassOn<Written>(ports, asked, request.signal);
   return json(await certified(ports, written, CSR, request.signal));
 };
 
