@@ -95,6 +95,6 @@ test.each([
   ["/info", "/info", { ...INACTIVE, state: "error" }],
 ] as const)("%s lists the commands in the node's status", async (_, path, status) => {
   await start(() => expect.fail());
-  proxy.status = { ...status, error: wayOut("/var/lib/skep/raft") };
+  proxy.status = { ...status, error: String(wayOut("/var/lib/skep/raft")) };
   expect(await commandsOf("GET", path)).toEqual(["skep backup ls", "skep backup restore"]);
 });

@@ -33,7 +33,7 @@ import {
   receiveBackup,
   removeRaftState,
   removeState,
-  wayOutOf,
+  withWayOut,
   writeState,
 } from "./adapters/state-file.ts";
 import {
@@ -285,7 +285,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   #withRemedy(damage: string): string {
-    return `${damage}; repair it, or ${wayOutOf(this.#options.stateDir)}`;
+    return withWayOut(`${damage}; repair it, or`, this.#options.stateDir);
   }
 
   /** An attempt may hang, so it must not delay a stop. */
@@ -431,11 +431,11 @@ export class NodeLifecycle implements NodeLife {
     const isIt = (): boolean => this.#phase.kind === "active" && this.#phase.member === member;
     if (!isIt()) return;
     const { state } = member;
-    const { log } = this.#options;
+    const { log, stateDir } = this.#options;
     log.error({ ...gone, node: state.nodeId }, "this node can no longer take part in its swarm");
     if (gone.kind === "locked") this.#become({ kind: "locked", state });
     else {
-      const reason = `${gone.reason}; to use this machine again, ${wayOutOf(this.#options.stateDir)}`;
+      const reason = withWayOut(`${gone.reason}; to use this machine again,`, stateDir);
       this.#become({ kind: "error", reason, state });
     }
     // The managers have already replaced a removed node's tasks.

@@ -6,7 +6,6 @@
 
 import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { parseJoinToken } from "../../shared/domain/nodes/join-token.ts";
-import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
 import { writeCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
@@ -100,5 +99,5 @@ function explain(error: unknown, stateDir: string): unknown {
   };
   if (error.code === "UNIMPLEMENTED") return refusal("upgrade the managers to Skep 0.4.0 or later");
   if (error.code !== "PERMISSION_DENIED") return error;
-  return refusal(advising`${error.message}. Instead, ${storedSentence(wayOutOf(stateDir))}`);
+  return refusal(advising`${error.message}. Instead, ${wayOutOf(stateDir)}`);
 }

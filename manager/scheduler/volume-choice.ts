@@ -1,6 +1,6 @@
 /** Decides where a task with local volumes or folders may run, or what it waits for. */
 
-import type { Advice, Alternative } from "../../shared/domain/advice.ts";
+import type { Alternative } from "../../shared/domain/advice.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
@@ -15,7 +15,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import { inOrder, sh } from "../../shared/util/command-line.ts";
 import { sentenceText } from "../../shared/util/sentence.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
-import { choiceOf, emptyStart } from "../volumes/alternatives.ts";
+import { choiceOf, emptyStart, type WordedAdvice } from "../volumes/alternatives.ts";
 import { earlierWriter, isKeeper, isSameSlot, type Need, renamedWriter } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
@@ -57,7 +57,7 @@ export type VolumeChoice =
       readonly reason: TaskError;
       readonly until?: Instant;
       /** The commands of the error as a list, which is not stored. */
-      readonly advice?: Advice;
+      readonly advice?: WordedAdvice;
     };
 
 export interface VolumeTask {
@@ -220,7 +220,7 @@ function waitFor(
   const ways = isKept ? [scaleUp(input)] : areUp ? waysWhileUp(input, homes, keepers) : [];
   const last = lost?.isPending ? undefined : emptyStart(volumes, names);
   const sentences = [
-    lost?.text,
+    lost && sentenceText(lost.text),
     ...ways.map(({ aim, command }) => `${aim}: \`${command}\`.`),
     last &&
       `To start without the data: \`${last.command}\`, or the label ${VOLUME_LABEL.name}=anywhere`,

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { sentenceCommands } from "../../shared/util/sentence.ts";
 import { disputeAdvice, recoveryAdvice } from "./advice.ts";
 import { dataChoice, emptyStart } from "./alternatives.ts";
 import { copy, HOME, recordsWith } from "./testing.ts";
@@ -8,9 +9,16 @@ const RESTORE = "skep volume restore data --snapshot 1a2b3c4d --home-is-off";
 const UPDATE = "skep service update --detach";
 const HOLD = "--label-add skep.volume=home";
 const at = (lastWriteMs, files = 1) => ({ size: { bytes: 1, files, lastWriteMs } });
-const commandsIn = (advice) => [...(advice?.text ?? "").matchAll(/`(.+?)`/g)].map(([, one]) => one);
 const ON_C = { id: "c2", nodeId: "c", role: "other" };
 const MOVE = { id: "m1", step: "copying", targetId: "c", volumes: [{ name: "data" }] };
+
+/** Also checks that the text has each of its commands as data. */
+function commandsIn(advice) {
+  const text = advice?.text ?? "";
+  const quoted = [...String(text).matchAll(/`(.+?)`/g)].map(([, one]) => one);
+  expect(sentenceCommands(text).map(({ command }) => command)).toEqual(quoted);
+  return quoted;
+}
 
 test.each([
   ["a copy before an older backup", { copies: [copy({})], backupMs: 300 }, [OLD, RESTORE]],
@@ -255,7 +263,8 @@ test("a dispute offers the copy that a container uses, and then the home's", () 
   const alternatives = [OLD, "skep volume use data host-b", "skep volume forget data"].map(
     (command) => expect.objectContaining({ command }),
   );
-  expect(withoutC).toEqual({ text: away, intro: away, alternatives });
+  const plain = { ...withoutC, text: String(withoutC.text) };
+  expect(plain).toEqual({ text: away, intro: away, alternatives });
 });
 
 function restoredWith(state, snapshot = "5e6f7a8b") {
@@ -335,7 +344,8 @@ test.each([
   ["a restored home", disputeAdvice, { copies: [{ ...UNMEASURED, isDisputed: true }] }],
 ])("no command chooses between an unmeasured copy and %s", (_name, advise, state) => {
   const advice = advise(recordsWith(state), [advise === disputeAdvice ? "data" : HOME]);
-  const text = expect.stringMatching(/^host-c has a copy/);
+  const { text } = advice;
+  expect(String(text)).toMatch(/^host-c has a copy/);
   expect(advice).toEqual({ text, intro: text, alternatives: [], isPending: true });
   expect(commandsIn(advice)).toEqual(["skep volume ls"]);
 });

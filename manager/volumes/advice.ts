@@ -5,7 +5,6 @@
  * INVARIANT: the first command line ends the task's wait, however many commands that takes.
  */
 
-import type { Advice } from "../../shared/domain/advice.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { freeCopyAdvice } from "../../shared/domain/task-reasons/volumes.ts";
@@ -13,8 +12,15 @@ import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { type CommandLine, inOrder } from "../../shared/util/command-line.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
+import {
+  advising,
+  cmd,
+  paragraphOf,
+  quotedCommand,
+  type Sentence,
+} from "../../shared/util/sentence.ts";
 import { formatBytes } from "../../shared/util/size.ts";
-import { alternativesOf, emptyStart, type Way } from "./alternatives.ts";
+import { alternativesOf, emptyStart, type Way, type WordedAdvice } from "./alternatives.ts";
 import { canAnswer, isDisputed } from "./copies.ts";
 import { describeBackups } from "./last-backup.ts";
 import { isLost, type VolumeRecords } from "./records.ts";
@@ -30,15 +36,15 @@ import {
   unmeasuredCopies,
 } from "./recovery.ts";
 
-export interface VolumeAdvice extends Advice {
+export interface VolumeAdvice extends WordedAdvice {
   /** All of it as one paragraph, for a task's error and for the readers of 0.4.0. */
-  readonly text: string;
+  readonly text: Sentence;
   /** When an age in the text changes. */
   readonly until?: Instant;
   /** The first command line of the text, if it loses no write that the managers know of. */
   readonly safeCommand?: CommandLine;
   /** The way with the newest data, unless it starts a volume empty: where they are, and its command. */
-  readonly first?: { readonly text: string; readonly command: CommandLine };
+  readonly first?: { readonly text: Sentence; readonly command: CommandLine };
   /** The empty start, if other replicas have the data. */
   readonly refillCommand?: CommandLine;
   /** True while data are on their way or being measured. That is no time to offer an empty start. */
@@ -106,7 +112,7 @@ function describeWay(way: Way, now?: Instant): Pick<VolumeAdvice, "text" | "unti
     lacking.length > 0 &&
       `There is ${backups ? "none" : "no copy or backup"} of ${lacking.join(", ")}.`,
   ];
-  return { ...backups, text: sentences.filter(Boolean).join(" ") };
+  return { ...backups, text: paragraphOf(sentences) };
 }
 
 /** Names each volume's newest copy if that is out of reach. */
@@ -137,7 +143,7 @@ function arrivalAdvice(records: VolumeRecords, names: readonly string[]): Volume
   return move && pending(`The data are on their way to ${move.targetHostname}.`);
 }
 
-function pending(text: string): VolumeAdvice {
+function pending(text: Sentence): VolumeAdvice {
   return { text, intro: text, alternatives: [], isPending: true };
 }
 
@@ -164,7 +170,7 @@ function measuringAdvice(records: VolumeRecords, choices: Choices): VolumeAdvice
     return hasRival ? unmeasuredCopies(records, offered.name) : [];
   });
   if (copies.length === 0) return undefined;
-  const text = `${whoHas(copies)}. Skep names the newest data once it has measured that. To choose sooner, take a copy from \`skep volume ls\` with the command "skep volume use".`;
+  const text = advising`${whoHas(copies)}. Skep names the newest data once it has measured that. To choose sooner, take a copy from ${cmd`skep volume ls`} with the command "skep volume use".`;
   return pending(text);
 }
 
@@ -215,10 +221,11 @@ export function recoveryAdvice(
           : "To go on";
     const when =
       isHomeDown(records, way) && !losesNothing(way) ? "If the node is off for good" : verb;
-    return { ...facts, text: way.line ? `${facts.text} ${when}: \`${way.line}\`.` : facts.text };
+    const text = advising`${facts.text} ${when}: ${quotedCommand(way.line)}.`;
+    return way.line ? { ...facts, text } : facts;
   });
   const away = awayText(records, choices);
-  const text = [away, ...texts.map((one) => one.text)].filter(Boolean).join(" ");
+  const text = paragraphOf([away, ...texts.map((one) => one.text)]);
   if (text === "") return undefined;
   const until = Math.min(...texts.flatMap((one) => one.until ?? []));
   return {
@@ -253,10 +260,11 @@ export function disputeAdvice(
         ({ kind, name }) => kind === "nothing" || (kind === "home" && !disputed.includes(name)),
       )
     )
-      return `To start without it: \`${way.line}\`.`;
+      return advising`To start without it: ${quotedCommand(way.line)}.`;
     const isAtHome = first?.kind === "home" && decided.every(({ kind }) => kind === "home");
     const what = isAtHome ? `the data on ${hostnameOf(first.node)}` : "it";
-    return `${describeWay(way).text} To go on with ${what}: \`${way.line}\`.`.trim();
+    const goOn = advising`To go on with ${what}: ${quotedCommand(way.line)}.`;
+    return paragraphOf([describeWay(way).text, goOn]);
   });
   const away = awayText(records, choices);
   // Tasks may have written at a home that has not set the volume aside.
@@ -271,7 +279,7 @@ export function disputeAdvice(
         best.kind === "copy" && (best.copy.isDisputed || isTheVolume(records, best.copy));
       return isNewest && !others.some((one) => isRival(one, best.name));
     });
-  const text = [away, ...texts].filter(Boolean).join(" ");
+  const text = paragraphOf([away, ...texts]);
   return {
     text,
     ...listOf(records, ways, isSafe, away),
@@ -285,8 +293,8 @@ function listOf(
   ways: readonly Way[],
   isFirstSafe: boolean,
   away: string | undefined,
-): Advice {
+): WordedAdvice {
   const facts = ways.filter(({ line }) => line === "").map((way) => describeWay(way).text);
-  const intro = [away, ...facts].filter(Boolean).join(" ");
+  const intro = paragraphOf([away, ...facts]);
   return { ...(intro && { intro }), alternatives: alternativesOf(records, ways, isFirstSafe) };
 }

@@ -1,15 +1,34 @@
 /** Words each way to go on with a task's volumes as an alternative: what it does, and what it loses. */
 
-import type { Advice, Alternative } from "../../shared/domain/advice.ts";
+import type { Alternative } from "../../shared/domain/advice.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
 import { formatSecond, type Instant } from "../../shared/util/clock.ts";
-import { type CommandLine, sh } from "../../shared/util/command-line.ts";
+import type { CommandLine } from "../../shared/util/command-line.ts";
+import {
+  advising,
+  cmd,
+  joinSentences,
+  paragraphOf,
+  reworded,
+  type Sentence,
+  sentenceText,
+} from "../../shared/util/sentence.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { isDisputed } from "./copies.ts";
 import { isLost, type VolumeRecords } from "./records.ts";
 import { dataTimeOf, emptyStartOf, isTheVolume, type Source } from "./recovery.ts";
+
+export interface WordedAlternative extends Omit<Alternative, "text"> {
+  readonly text: Sentence;
+}
+
+/** An `Advice` whose texts still have their commands. */
+export interface WordedAdvice {
+  readonly intro?: Sentence;
+  readonly alternatives: readonly WordedAlternative[];
+}
 
 /** One way to go on. */
 export interface Way {
@@ -20,7 +39,7 @@ export interface Way {
 
 /** What a way does with one volume. */
 interface Step {
-  readonly does: string;
+  readonly does: Sentence;
   readonly loses?: string;
   /** True if nothing tells how new these data are. */
   readonly isUndated?: true;
@@ -34,7 +53,7 @@ export function alternativesOf(
   records: VolumeRecords,
   ways: readonly Way[],
   isFirstSafe: boolean,
-): readonly Alternative[] {
+): readonly WordedAlternative[] {
   const stepsOf = ({ sources }: Way): readonly Step[] =>
     sources.flatMap((source) => stepOf(records, source) ?? []);
   const withData = ways.filter(({ sources }) =>
@@ -50,14 +69,14 @@ export function alternativesOf(
       const { text, loses } = wordsOf(stepsOf(way));
       return {
         command: way.line,
-        text: isRanked && withData.includes(way) ? `${text} ${rank}` : text,
+        text: isRanked && withData.includes(way) ? advising`${text} ${rank}` : text,
         ...(loses !== "" && !(isFirst && isFirstSafe) && { loses }),
       };
     });
 }
 
 /** The last resort. */
-export function emptyStart(records: VolumeRecords, names: readonly string[]): Alternative {
+export function emptyStart(records: VolumeRecords, names: readonly string[]): WordedAlternative {
   const { text, loses } = wordsOf([withoutData(records, names)]);
   return { command: emptyStartOf(records, names), text, ...(loses !== "" && { loses }) };
 }
@@ -70,9 +89,9 @@ export function emptyStart(records: VolumeRecords, names: readonly string[]): Al
 export function choiceOf(
   records: VolumeRecords,
   homes: readonly VolumeHome[],
-  advice: Advice | undefined,
-  last?: Alternative,
-): Advice {
+  advice: WordedAdvice | undefined,
+  last?: WordedAlternative,
+): WordedAdvice {
   const { intro, alternatives: others = [] } = advice ?? {};
   const isNew = last !== undefined && others.every(({ command }) => command !== last.command);
   const alternatives = isNew ? [...others, last] : others;
@@ -81,7 +100,7 @@ export function choiceOf(
     ? `Go on only if ${down.hostname} is off for good.`
     : homes.some(({ fault }) => fault !== undefined) && "Go on only if you can't bring it back.";
   const givesUp = alternatives[0]?.loses || homes.some(({ id }) => records.isReplicated(id));
-  const text = [intro, givesUp && caution].filter(Boolean).join(" ");
+  const text = paragraphOf([intro, givesUp && caution]);
   return { ...(text !== "" && { intro: text }), alternatives };
 }
 
@@ -89,18 +108,19 @@ export function choiceOf(
 export function dataChoice(
   records: VolumeRecords,
   homes: readonly VolumeHome[],
-  advice: Advice,
-): Advice {
+  advice: WordedAdvice,
+): WordedAdvice {
   const lost = homes.filter((home) => isLost(records, home)).map(({ id }) => id);
   return choiceOf(records, homes, advice, emptyStart(records, lost));
 }
 
-function wordsOf(steps: readonly Step[]): { readonly text: string; readonly loses: string } {
-  const joined = (texts: readonly string[]): string => [...new Set(texts)].join(", and ");
-  const text = joined(steps.map(({ does }) => does));
+function wordsOf(steps: readonly Step[]): { readonly text: Sentence; readonly loses: string } {
+  const actions = new Map(steps.map(({ does }) => [sentenceText(does), does]));
+  const losses = new Set(steps.flatMap(({ loses }) => loses ?? []));
+  const all = joinSentences([...actions.values()], ", and ");
   return {
-    text: `${text.charAt(0).toUpperCase()}${text.slice(1)}.`,
-    loses: joined(steps.flatMap(({ loses }) => loses ?? [])),
+    text: reworded(all, (text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
+    loses: [...losses].join(", and "),
   };
 }
 
@@ -126,7 +146,7 @@ function stepOf(records: VolumeRecords, source: Source): Step | undefined {
     case "backup": {
       const note =
         source.last === undefined
-          ? `, which \`${sh`skep volume snapshots ${name}`}\` shows last`
+          ? advising`, which ${cmd`skep volume snapshots ${name}`} shows last`
           : source.precedesDrop
             ? " (later ones are far smaller)"
             : "";
@@ -153,11 +173,11 @@ function copyStep(records: VolumeRecords, copy: VolumeCopy): Step {
 }
 
 /** A backup often follows a move within a minute, so the time has its seconds. */
-function dated(does: string, atMs: Instant | undefined, note = ""): Step {
+function dated(does: string, atMs: Instant | undefined, note: Sentence = ""): Step {
   const loses = "what was written later";
   return atMs === undefined
-    ? { does: does + note, loses, isUndated: true }
-    : { does: `${does} from ${formatSecond(atMs)}${note}`, loses };
+    ? { does: advising`${does}${note}`, loses, isUndated: true }
+    : { does: advising`${does} from ${formatSecond(atMs)}${note}`, loses };
 }
 
 function withoutData(records: VolumeRecords, names: readonly string[]): Step {

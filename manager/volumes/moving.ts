@@ -106,7 +106,7 @@ function reasonAmong(
 export function holdReason(view: VolumeView, task: Task, nodeId?: NodeId): TaskError | undefined {
   const names = view.volumesOf(task).map(({ name }) => name);
   if (names.length === 0) return awaitedReason(view, task);
-  const advise = (): string => disputeAdvice(view, names)?.text ?? "";
+  const advise = (): string => sentenceText(disputeAdvice(view, names)?.text ?? "");
   return reasonAmong(view, names, nodeId, advise) ?? awaitedReason(view, task);
 }
 

@@ -102,6 +102,14 @@ export function distinctSentences(sentences: readonly Sentence[]): readonly Sent
   return [...new Map(sentences.map((one) => [sentenceText(one), one])).values()];
 }
 
+/** Joins the sentences that are there. */
+export function paragraphOf(sentences: readonly (Sentence | false | undefined)[]): Sentence {
+  return joinSentences(
+    sentences.flatMap((one) => one || []),
+    " ",
+  );
+}
+
 /** Changes the text, and keeps the commands that are still whole. */
 export function reworded(sentence: Sentence, change: (text: string) => string): Sentence {
   return toSentence(change(sentenceText(sentence)), sentenceCommands(sentence));

@@ -215,7 +215,8 @@ export class VolumeCluster extends VirtualCluster {
   list(): readonly VolumeReport[] {
     return this.store.view((tx) => {
       const view = VolumeView.of(tx);
-      return reportVolumes(view, [...view.names(), ...view.backups.keys()]);
+      const rows = reportVolumes(view, [...view.names(), ...view.backups.keys()]);
+      return JSON.parse(JSON.stringify(rows));
     });
   }
 

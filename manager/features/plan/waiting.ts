@@ -1,5 +1,6 @@
 /** Groups the tasks that are not running yet by their reason, and explains it node by node. */
 
+import type { Advice } from "../../../shared/domain/advice.ts";
 import type { NodeAnswer, WaitingTasks } from "../../../shared/domain/api/plan-report.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
@@ -26,13 +27,15 @@ export function isWaiting(task: Task): boolean {
   return isWanted(task) && (compareTaskStates(state, "assigned") < 0 || isHeldByAgent);
 }
 
-export function waitingTasks(
+export type WaitAdvice<Choice> = { readonly Cause?: string; readonly Choice?: Choice };
+
+export function waitingTasks<Choice = Advice>(
   tx: ReadTx,
   tasks: readonly Task[],
   view: SchedulerView,
   now: Instant,
-  advise?: (task: Task) => Pick<WaitingTasks, "Cause" | "Choice">,
-): readonly WaitingTasks[] {
+  advise?: (task: Task) => WaitAdvice<Choice>,
+): readonly (Omit<WaitingTasks, "Choice"> & WaitAdvice<Choice>)[] {
   const groups = new Map<string, Task[]>();
   for (const task of tasks) {
     const key = JSON.stringify([reasonOf(tx, task, now), task.specVersion, task.status.state]);

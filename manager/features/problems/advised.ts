@@ -1,7 +1,6 @@
 /** The parts of findings whose texts may advise commands. The ledger lists those beside the texts. */
 
-import type { Advice, Alternative } from "../../../shared/domain/advice.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
+import type { Alternative } from "../../../shared/domain/advice.ts";
 import type { Consequence, NextStep, Notice } from "../../../shared/domain/verdict/problem.ts";
 import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 
@@ -28,13 +27,5 @@ export function plainStep({ intro, alternatives, ...step }: FoundStep): NextStep
     ...withPlainText(step),
     ...(intro !== undefined && { intro: sentenceText(intro) }),
     ...(alternatives && { alternatives: alternatives.map(withPlainText) }),
-  };
-}
-
-/** The advice on volumes has plain texts, because the same words become a task's stored error. */
-export function storedChoice({ intro, alternatives }: Advice): Omit<FoundStep, "text"> {
-  return {
-    ...(intro !== undefined && { intro: storedSentence(intro) }),
-    alternatives: alternatives.map((one) => ({ ...one, text: storedSentence(one.text) })),
   };
 }

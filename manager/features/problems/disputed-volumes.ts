@@ -1,11 +1,10 @@
 /** Finds volumes of which a node has newer data than the restored managers knew. */
 
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { paragraphOf } from "../../../shared/util/sentence.ts";
 import { disputeAdvice, whoHas } from "../../volumes/advice.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
-import { storedChoice } from "./advised.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { namesOf } from "./wording.ts";
 
@@ -33,14 +32,14 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
     );
     const hint = services.length === 0 ? " Deploy its service again first." : "";
     const text = `Say which copy the tasks shall use. Skep keeps the other one.${hint}`;
-    const { intro = "", alternatives } = advice;
+    const { intro, alternatives } = advice;
     return {
       key: `disputed-volume ${volumes[0]}`,
       aliases: volumes.map((volume) => `copies ${volume}`),
       kind: "waiting-volume",
       severity: services.length > 0 ? "critical" : "warning",
       title: `A node has newer data of ${namesOf(volumes)} than the managers know`,
-      cause: advice.isPending ? storedSentence(advice.text) : `${whoHas(copies)}.`,
+      cause: advice.isPending ? advice.text : `${whoHas(copies)}.`,
       startedMs: Math.min(...copies.map(({ meta }) => meta.updatedMs)),
       ...(!advice.isPending && { needsAction: true }),
       evidence: {},
@@ -51,8 +50,7 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       next: {
         text,
         command: advice.safeCommand ?? sh`skep volume ls`,
-        ...(alternatives.length > 0 &&
-          storedChoice({ intro: `${intro} ${text}`.trim(), alternatives })),
+        ...(alternatives.length > 0 && { intro: paragraphOf([intro, text]), alternatives }),
       },
       services,
       nodes: nodes.map(nodeSubject),

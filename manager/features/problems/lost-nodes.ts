@@ -5,7 +5,6 @@ import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { absenceOf } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeHome } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { nodeReasonIn } from "../../../shared/domain/old-texts/node.ts";
 import type { Consequence, NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -14,7 +13,13 @@ import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising, bareCmd, cmd, type Sentence } from "../../../shared/util/sentence.ts";
+import {
+  advising,
+  bareCmd,
+  cmd,
+  paragraphOf,
+  type Sentence,
+} from "../../../shared/util/sentence.ts";
 import { SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
@@ -25,13 +30,13 @@ import { copiesOf } from "../../volumes/copies.ts";
 import { REPLICATED_LABEL } from "../../volumes/labels.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
-import { type FoundStep, storedChoice } from "./advised.ts";
+import type { FoundStep } from "./advised.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { isOldManager, willStop } from "./second-cluster.ts";
 import type { CheckedService } from "./service-check.ts";
 import { waitersOf, waitOf } from "./service-findings.ts";
 import type { Trouble } from "./trouble.ts";
-import { namesOf, paragraphOf, sentence } from "./wording.ts";
+import { namesOf, sentence } from "./wording.ts";
 
 /** A short break of the network heals by itself. */
 const DOWN_MS = 6_000;
@@ -190,7 +195,7 @@ function choiceFor(
   const homes = [...new Set(given)];
   const advice = recoveryAdvice(records, homes);
   if (advice === undefined || advice.alternatives.length === 0) return undefined;
-  const choice = storedChoice(dataChoice(records, homes, advice));
+  const choice = dataChoice(records, homes, advice);
   const others =
     hasOthers && advising`${cmd`skep volume ls`} has the choices for the other services.`;
   const sentences = [advice.safeCommand === undefined && start, others, choice.intro];
@@ -215,9 +220,7 @@ function expiryOf(
   const names = namesOf(expired.map(({ name }) => name));
   const isOld = expired.some(({ node }) => levelOf(node) < SUCCESSION_LEVEL);
   const upgrade = isOld ? "upgrade Skep to 0.4.0 or later, and then " : "";
-  const orElse = advice
-    ? storedSentence(advice.text)
-    : advising`If it is gone for good, see ${bareCmd`skep volume ls`}.`;
+  const orElse = advice?.text ?? advising`If it is gone for good, see ${bareCmd`skep volume ls`}.`;
   const join = {
     text: `On ${names}, ${upgrade}run the join command that this prints. A node returns as the same node, with its volumes.`,
     command: sh`skep join-token worker`,
@@ -306,10 +309,9 @@ function nextStepOf(
   restore: string | undefined,
   advice: VolumeAdvice | undefined,
 ): FoundStep {
-  if (advice?.safeCommand !== undefined)
-    return { text: storedSentence(advice.text), command: advice.safeCommand };
+  if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };
   if (advice !== undefined)
-    return { text: storedSentence(`${start} ${advice.text}`), command: sh`skep volume ls` };
+    return { text: advising`${start} ${advice.text}`, command: sh`skep volume ls` };
   if (restore !== undefined) return { text: `${start} ${restore}`, command: sh`skep volume ls` };
   if (node.manager !== undefined) {
     const text = `${start} If it is gone for good, demote and remove it, and add another manager.`;

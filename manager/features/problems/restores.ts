@@ -6,7 +6,7 @@ import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { adviceOf } from "../../../shared/domain/verdict/problem.ts";
 import { formatSecond } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { advising, cmd, sentenceText } from "../../../shared/util/sentence.ts";
+import { advising, cmd, paragraphOf, sentenceText } from "../../../shared/util/sentence.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { isFault } from "../restore-on-loss/decide.ts";
@@ -26,7 +26,7 @@ import {
   remedyFor,
   volumesText,
 } from "./restore-words.ts";
-import { namesOf, paragraphOf, reasonText, sentence } from "./wording.ts";
+import { namesOf, reasonText, sentence } from "./wording.ts";
 
 const KIND = "restore-on-loss";
 /** A backup that was missed is made up for within this time. */

@@ -7,14 +7,14 @@ import type { Node } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
+import { advising, bareCmd, paragraphOf, type Sentence } from "../../../shared/util/sentence.ts";
 import { isFormerManager, SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
 import { SECOND_CLUSTER } from "../succession/view.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
-import { namesOf, paragraphOf } from "./wording.ts";
+import { namesOf } from "./wording.ts";
 
 /** A former manager that has just been started stops within this time. */
 const STOP_MS = 10_000;

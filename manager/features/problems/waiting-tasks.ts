@@ -3,7 +3,6 @@
 import { onSystem } from "../../../shared/domain/advice.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { withoutLastResorts } from "../../../shared/domain/old-texts/task.ts";
 import { blamesContainer } from "../../../shared/domain/old-texts/volume.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
@@ -33,6 +32,7 @@ import {
   joinSentences,
   quotedCommand,
   type Sentence,
+  sentenceText,
 } from "../../../shared/util/sentence.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
@@ -42,7 +42,7 @@ import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
 import { emptyStartOf } from "../../volumes/recovery.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { waitText } from "../volume-moves/wait-text.ts";
-import { type FoundStep, storedChoice } from "./advised.ts";
+import type { FoundStep } from "./advised.ts";
 import { readLogs } from "./failure-cause.ts";
 import { subjectOfNode } from "./finding.ts";
 import { checkTheMount, mountKeyOf } from "./silent-mounts.ts";
@@ -199,9 +199,11 @@ function heldByMove(
   if (move === undefined && reason.kind === "earlier-writer") return undefined;
   const obstacle = wait === undefined ? err : waitText(wait);
   const { id } = scene.service;
-  if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, obstacle)) return undefined;
+  if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, sentenceText(obstacle))) return undefined;
   const cause =
-    wait === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
+    wait === undefined
+      ? `its task ${err}`
+      : advising`its task ${err}. That can't go on: ${obstacle}`;
   if (!(wait === undefined ? isKind(reason, "copy-in-use", "outdated-copy") : isForContainer(wait)))
     return waitsForVolume(scene, task, cause);
   const text = "Stop and remove the container that uses the volume.";
@@ -229,7 +231,7 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
   const reason = reasonOf(task.status);
   const isGone = reason?.kind === "volume-fault";
   const advice = recoveryAdvice(scene.volumes, homes);
-  const choice = advice?.alternatives[0] && storedChoice(dataChoice(scene.volumes, homes, advice));
+  const choice = advice?.alternatives[0] && dataChoice(scene.volumes, homes, advice);
   // Without a choice, the error's own commands stay. An empty start is no first step.
   const cause = isGone || choice ? causeOf(reason) : undefined;
   const told = cause ?? withoutLastResorts(task.status.err ?? "");
@@ -269,8 +271,7 @@ function nextForVolume(
   gone: readonly string[] | undefined,
   orphans: readonly string[],
 ): FoundStep {
-  const { safeCommand, refillCommand, first, isPending } = advice ?? {};
-  const text = storedSentence(advice?.text ?? "");
+  const { text = "", safeCommand, refillCommand, first, isPending } = advice ?? {};
   if (safeCommand !== undefined)
     return { text: "Use the volume on the node that has it now.", command: safeCommand };
   if (refillCommand !== undefined) return { text, command: refillCommand };
@@ -301,7 +302,7 @@ function nextForVolume(
   }
   const loss =
     "If you can't bring the volume back, go on with that. It lacks what was written later.";
-  return { text: storedSentence(`${first.text} ${loss}`), command: first.command };
+  return { text: advising`${first.text} ${loss}`, command: first.command };
 }
 
 function noPlace(

@@ -6,7 +6,6 @@ import type { Evidence } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
 import {
-  joinSentences,
   reworded,
   type Sentence,
   sentenceCommands,
@@ -30,14 +29,6 @@ export function namesOf(names: readonly string[], word: "and" | "or" = "and"): s
 
 export function counted(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? "" : "s"}`;
-}
-
-/** Joins the sentences that are there. */
-export function paragraphOf(sentences: readonly (Sentence | false | undefined)[]): Sentence {
-  return joinSentences(
-    sentences.flatMap((one) => one || []),
-    " ",
-  );
 }
 
 const MAX_PRINTED_LINES = 10;

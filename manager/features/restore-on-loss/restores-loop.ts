@@ -6,6 +6,7 @@ import { LOSS_PROBES } from "../../../shared/features/restore-on-loss/probes-top
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { newId, type ServiceId } from "../../../shared/util/ids.ts";
+import { isSentence, sentenceText } from "../../../shared/util/sentence.ts";
 import type { ActingPorts } from "../../api/feature.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { runDuty } from "../../store/duty.ts";
@@ -147,7 +148,7 @@ export class RestoresLoop {
       const target = targetOf(tx, scheduler, group);
       if (typeof target === "string" || isReachable(group.node)) return target;
       const move = planRestore(tx, scheduler, group, target, { now, newId: () => "" });
-      return typeof move === "string" ? move : target;
+      return isSentence(move) ? sentenceText(move) : target;
     };
     return guardedGroups(tx, view).map((group) => {
       const { id, nodeId } = group.volumes[0].home;
@@ -192,7 +193,7 @@ export class RestoresLoop {
     const { verdict, loss } = assess({ tx, view, now }, group, target, reach);
     if (verdict !== "restore") return undefined;
     const move = planRestore(tx, scheduler, group, target, { now, newId: () => newId(rng) });
-    if (typeof move === "string") return undefined;
+    if (isSentence(move)) return undefined;
     tx.create("volumeMove", { ...move, loss });
     return move;
   }

@@ -64,10 +64,11 @@ function jobOf(tx: ReadTx, name: string): BackupJob {
   const { lapse: stored, serviceId = "" } = tx.get("volumeBackup", name) ?? {};
   // The stored words name the service.
   const isOthers = stored !== undefined && tx.hides("service", serviceId);
-  const lapse = inSwarm ?? (isOthers ? "a service of another stack has it" : stored?.reason);
+  const told = stored && storedSentence(stored.reason);
+  const lapse = inSwarm ?? (isOthers ? "a service of another stack has it" : told);
   const reason = isNotLocal(tx, name) ? NOT_LOCAL : lapse;
   if (reason !== undefined) {
-    const message = advising`cannot back up ${titleOf(name)}, because ${storedSentence(reason)}`;
+    const message = advising`cannot back up ${titleOf(name)}, because ${reason}`;
     refuse("", message, "FAILED_PRECONDITION");
   }
   if (tx.get("volumeHome", name)?.used !== true) {

@@ -114,7 +114,7 @@ function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly 
     .map(({ id: name }) => {
       const reason = whyNotBackedUp(tx, next, name);
       const hasBackup = tx.get("volumeBackup", name)?.last !== undefined;
-      const withoutBackup = `${titleOf(name)} will get no backup, because ${reason}`;
+      const withoutBackup = advising`${titleOf(name)} will get no backup, because ${reason}`;
       return named(spec, hasBackup ? stopWarning(name, reason, true) : withoutBackup);
     });
 }

@@ -17,6 +17,7 @@ import {
   BACKUP_LABEL_NAME,
   needsNoBackup,
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import { advising, cmd, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { mayTouch } from "../../volumes/owner.ts";
@@ -108,10 +109,10 @@ export function lapseOf(
   const former = heir ?? ownerOf(tx, record);
   // The label speaks only for its own service, and another one may write the volume too.
   const owner = former && needsNoBackup(former.spec) ? heirOf(tx, record.id) : former;
-  return owner && { owner, reason: whyNotBackedUp(tx, owner, record.id) };
+  return owner && { owner, reason: sentenceText(whyNotBackedUp(tx, owner, record.id)) };
 }
 
-export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): string {
+export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): Sentence {
   const { id, spec } = service;
   const Name = shown(tx, "service", spec.Name);
   if (settingsOf(spec) === undefined) return `${Name} has no label ${BACKUP_LABEL_NAME}`;
@@ -120,7 +121,7 @@ export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): st
   if (!volume.writes) return `${Name} mounts it read-only`;
   if (!needsHome(spec, volume)) return severalTasks(Name);
   if (isHeldForMigration(service))
-    return `the Docker Swarm runs ${Name} until \`skep migrate move\``;
+    return advising`the Docker Swarm runs ${Name} until ${cmd`skep migrate move`}`;
   return isNotLocal(tx, name) ? NOT_LOCAL : "it has no home where a task has run";
 }
 

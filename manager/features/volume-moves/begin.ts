@@ -9,7 +9,6 @@ import type {
   VolumeHome,
   VolumeMove,
 } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { faultText } from "../../../shared/domain/task-reasons/volumes.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
@@ -22,7 +21,13 @@ import {
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { advising, cmd, sentenceText } from "../../../shared/util/sentence.ts";
+import {
+  advising,
+  cmd,
+  isSentence,
+  reworded,
+  type Sentence,
+} from "../../../shared/util/sentence.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { shown } from "../../store/shown.ts";
@@ -75,11 +80,9 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
   for (const name of request.given?.keys() ?? [request.name])
     checkName(view.volumes, { ...request, name });
   const move = planMove(tx, view, request, context);
-  if (typeof move === "string") {
+  if (isSentence(move)) {
     const verb = request.given === undefined ? "move" : request.cause;
-    // A move that meets the same obstacle later stores it as its error.
-    const why = storedSentence(move);
-    refuse("", advising`cannot ${verb} volume ${request.name}: ${why}`, "FAILED_PRECONDITION");
+    refuse("", advising`cannot ${verb} volume ${request.name}: ${move}`, "FAILED_PRECONDITION");
   }
   tx.create("volumeMove", move);
   return move;
@@ -104,7 +107,7 @@ export function planMove(
   view: SchedulerView,
   request: MoveRequest,
   { now, newId }: MoveContext,
-): VolumeMove | string {
+): VolumeMove | Sentence {
   const { name, given, cause, isDryRun = false } = request;
   const { volumes } = view;
   const found = currentHome(volumes, name);
@@ -193,17 +196,17 @@ function teamObstacle(
   view: VolumeView,
   move: VolumeMove,
   { causers = [] }: MoveRequest,
-): string | undefined {
+): Sentence | undefined {
   const names = namesOf(move);
   const isEntitled = (causer: Service): boolean => {
     const sharers = sharersOf(view, names).map(({ service }) => service);
     return mayTouch(tx, [causer, ...sharers.filter(({ owner }) => owner === causer.owner)], names);
   };
   if (causers.every((some) => some.some(isEntitled))) return undefined;
-  return "a team's service would move another stack's volume. An admin moves it with `skep volume move`";
+  return advising`a team's service would move another stack's volume. An admin moves it with ${cmd`skep volume move`}`;
 }
 
-function busyObstacle(view: VolumeView, { volumes }: VolumeMove): string | undefined {
+function busyObstacle(view: VolumeView, { volumes }: VolumeMove): Sentence | undefined {
   for (const { name } of volumes) {
     const doomed = view.recordedCopiesOf(name).find(({ role, fate, nodeId }) => {
       return role === "other" && fate !== undefined && isReachable(view.nodeOf(nodeId));
@@ -211,13 +214,13 @@ function busyObstacle(view: VolumeView, { volumes }: VolumeMove): string | undef
     if (doomed !== undefined)
       return `${doomed.hostname} is putting its copy of ${name} away; try again`;
     const other = view.movesOf(name).find(isUnderWay);
-    if (other !== undefined) return sentenceText(underWayText(name, other, true));
+    if (other !== undefined) return underWayText(name, other, true);
   }
   return undefined;
 }
 
 /** Says what is wrong with the move's volumes or their services. It holds until the homes change. */
-export function volumeObstacle(view: VolumeView, move: VolumeMove): string | undefined {
+export function volumeObstacle(view: VolumeView, move: VolumeMove): Sentence | undefined {
   const homes = move.volumes.map(({ name }) => currentHome(view, name));
   for (const [at, volume] of move.volumes.entries()) {
     const { name, identity } = volume;
@@ -225,8 +228,7 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
     const isThere = binds(home) ? isAt(home, move.sourceId, view.nodeOf) : move.sourceId === "";
     if (!isThere) return `the home of ${name} has changed`;
     const inSwarm = migrationObstacle(view.services(), name, (one) => shown(view, "service", one));
-    if (inSwarm !== undefined && !awaitsNewHome(view.services(), name, view.nodeOf))
-      return sentenceText(inSwarm);
+    if (inSwarm !== undefined && !awaitsNewHome(view.services(), name, view.nodeOf)) return inSwarm;
     // No task runs with a volume that a recovered cluster awaits, unless its node has come back.
     const isIdle = view.awaited.has(name) && !tasksOf(view, [name]).some(isLive);
     const obstacle =
@@ -242,7 +244,7 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): string | und
       view.servicesOf(name).some(({ spec }) => view.hides("service", spec.Name ?? ""))
     )
       return `${name} has copies that differ, and another stack uses it. Ask an admin`;
-    if (dispute !== undefined) return dispute.text.replace(/\.$/, "");
+    if (dispute !== undefined) return reworded(dispute.text, (text) => text.replace(/\.$/, ""));
     if (!home.used) return `no task has run with ${name} yet`;
     if (home.fault !== undefined) return faultText(name, home.fault, home.hostname);
     if (identity !== "" && home.identity !== identity) return `${name} was replaced`;

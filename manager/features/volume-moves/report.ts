@@ -41,7 +41,7 @@ export function reportMove(
     Bytes: Math.max(bytes, BytesDone),
     BytesDone,
     ...(progress?.waitsFor !== undefined && {
-      Waits: storedSentence(waitText(progress.waitsFor)),
+      Waits: waitText(progress.waitsFor),
       WaitsFor: progress.waitsFor,
     }),
     ...(error !== undefined && { Error: storedSentence(error) }),

@@ -20,6 +20,7 @@ import type { MoveStep, VolumeMove } from "../../../shared/domain/objects.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { invariant } from "../../../shared/util/errors.ts";
+import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 
 export const EDGES: Readonly<Record<MoveStep, readonly MoveStep[]>> = {
   probing: ["copying", "probed", "failed"],
@@ -57,7 +58,7 @@ export function canGiveUp({ step }: VolumeMove): boolean {
   return step === "probing" || step === "adopting" || EDGES[step].includes("undoing");
 }
 
-export function givenUp(move: VolumeMove, error: string, now: Instant): VolumeMove {
+export function givenUp(move: VolumeMove, why: Sentence, now: Instant): VolumeMove {
   const step = move.step === "probing" ? "failed" : "undoing";
-  return { ...become(move, step, now), error, releasedMs: now };
+  return { ...become(move, step, now), error: sentenceText(why), releasedMs: now };
 }

@@ -1,29 +1,31 @@
 /** Says in words what a move waits for. */
 
+import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { putAwayReason } from "../../../shared/domain/task-reasons/volumes.ts";
 import { waitsForEndOf } from "../../../shared/domain/task-reasons/words-table.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
+import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { waitsForTurnOf } from "../../orchestrator/turns.ts";
 
-export function waitText(wait: MoveWait): string {
+export function waitText(wait: MoveWait): Sentence {
   switch (wait.kind) {
     case "node-down":
       return `${wait.node} is down`;
     case "pull":
       return `${wait.node} pulls ${wait.image}`;
     case "backup":
-      return `waits for the backup of ${wait.volume}; \`skep volume backup --cancel ${wait.volume}\` ends it`;
+      return advising`waits for the backup of ${wait.volume}; ${cmd`skep volume backup --cancel ${wait.volume}`} ends it`;
     case "task-end":
       return `${waitsForEndOf(wait.slot)}${wait.runsOnce ? ", which runs only once" : ""}`;
     case "turn":
       return waitsForTurnOf(wait.slot);
     case "task-start":
-      return `${wait.slot}: ${wait.detail}`;
+      return advising`${wait.slot}: ${storedSentence(wait.detail)}`;
     case "container-end":
       return waitsForEndOf(`a container on ${wait.node}`);
     case "outdated-copy":
       return putAwayReason(wait.node, wait.volume);
     case "order":
-      return `${wait.node}: ${wait.detail}`;
+      return advising`${wait.node}: ${storedSentence(wait.detail)}`;
   }
 }

@@ -1,6 +1,5 @@
 /** Describes volumes for `skep volume ls` and `skep why`. */
 
-import type { Advice } from "../../../shared/domain/advice.ts";
 import type { VolumeReport, VolumeState } from "../../../shared/domain/api/volume-report.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
@@ -9,9 +8,15 @@ import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { BackupSummary } from "../../../shared/features/volume-backups/backup-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
+import {
+  advising,
+  paragraphOf,
+  quotedCommand,
+  type Sentence,
+  type WithSentences,
+} from "../../../shared/util/sentence.ts";
 import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
-import { choiceOf, emptyStart } from "../../volumes/alternatives.ts";
+import { choiceOf, emptyStart, type WordedAdvice } from "../../volumes/alternatives.ts";
 import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isOnEveryNode } from "../../volumes/home.ts";
@@ -23,9 +28,14 @@ import type { VolumeView } from "../../volumes/volume-view.ts";
 import { reportCopy } from "./copy-report.ts";
 import { reportSource } from "./source-report.ts";
 
+export interface VolumeRow extends Omit<VolumeReport, "Advice" | "Choice"> {
+  readonly Advice?: Sentence;
+  readonly Choice?: WordedAdvice;
+}
+
 /** Leaves out volumes that neither have a home nor need one. */
-export function reportVolumes(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
-  const rows = new Map<string, VolumeReport>();
+export function reportVolumes(view: VolumeView, names: Iterable<string>): readonly VolumeRow[] {
+  const rows = new Map<string, VolumeRow>();
   for (const row of rowsOf(view, names)) {
     // Each service has a home of its own for a folder, but users see one folder on one node.
     const key = `${row.NodeID} ${row.Name}`;
@@ -39,23 +49,13 @@ export function reportVolumes(view: VolumeView, names: Iterable<string>): readon
   return [...rows.values()].sort((a, b) => compareNames(a.Name, b.Name));
 }
 
-/** For an answer. The advice counts as a stored text, because a task's error has the same words. */
-export function withStoredCommands(report: VolumeReport): WithSentences<VolumeReport> {
-  const { StaysBecause, Move, Advice, Choice, Backup } = report;
+export function withStoredCommands(report: VolumeRow): WithSentences<VolumeReport> {
+  const { StaysBecause, Move, Backup } = report;
   return {
     ...report,
     ...(StaysBecause && { StaysBecause: storedSentence(StaysBecause) }),
     ...(Move?.Error && { Move: { ...Move, Error: storedSentence(Move.Error) } }),
-    ...(Advice && { Advice: storedSentence(Advice) }),
-    ...(Choice && { Choice: choiceWithCommands(Choice) }),
     ...(Backup && { Backup: backupWithCommands(Backup) }),
-  };
-}
-
-function choiceWithCommands({ intro, alternatives }: Advice): WithSentences<Advice> {
-  return {
-    ...(intro !== undefined && { intro: storedSentence(intro) }),
-    alternatives: alternatives.map((one) => ({ ...one, text: storedSentence(one.text) })),
   };
 }
 
@@ -69,7 +69,7 @@ function backupWithCommands(summary: BackupSummary): WithSentences<BackupSummary
   };
 }
 
-function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
+function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRow[] {
   return [...new Set(names)].sort(compareNames).flatMap((name) => {
     const home = currentHome(view, name);
     const backup = view.backups.get(name);
@@ -138,13 +138,13 @@ function adviceOf(
   view: VolumeView,
   name: string,
   home: VolumeHome | undefined,
-): Pick<VolumeReport, "Advice" | "Choice"> {
+): Pick<VolumeRow, "Advice" | "Choice"> {
   const beside = (): readonly string[] => view.namesBeside([name]);
   const dispute = isDisputed(view, name) ? disputeAdvice(view, beside()) : undefined;
   const homesOf = (names: readonly string[]): readonly VolumeHome[] =>
     names.map((one) => currentHome(view, one)).filter(binds);
-  const choice = (fact: string, { intro = "", alternatives }: Advice): Advice => ({
-    intro: `${titleOf(name)} ${fact}. ${intro}`.trim(),
+  const choice = (fact: string, { intro, alternatives }: WordedAdvice): WordedAdvice => ({
+    intro: paragraphOf([`${titleOf(name)} ${fact}.`, intro]),
     alternatives,
   });
   if (dispute !== undefined) {
@@ -161,12 +161,11 @@ function adviceOf(
   const names = lost.map(({ id }) => id);
   const advice = disputeAdvice(view, all) ?? recoveryAdvice(view, homes);
   const empty = waiting.length > 0 && !advice?.isPending ? emptyStart(view, names) : undefined;
-  const ways = [advice?.text, empty && `To start without the data: \`${empty.command}\`.`].filter(
-    Boolean,
-  );
-  if (ways.length === 0) return {};
+  const last = empty && advising`To start without the data: ${quotedCommand(empty.command)}.`;
+  const ways = paragraphOf([advice?.text, last]);
+  if (ways === "") return {};
   return {
-    Advice: `${titleOf(name)} is out of reach. ${ways.join(" ")}`,
+    Advice: advising`${titleOf(name)} is out of reach. ${ways}`,
     Choice: choice("is out of reach", choiceOf(view, homes, advice, empty)),
   };
 }

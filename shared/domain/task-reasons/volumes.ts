@@ -4,6 +4,7 @@
  */
 
 import { shellWord } from "../../util/plain-text.ts";
+import { advising, cmd, paragraphOf, type Sentence } from "../../util/sentence.ts";
 import { shownName, titleOf } from "../volumes/folders.ts";
 import type { VolumeFault } from "../volumes/volume-identity.ts";
 import type { FilterName } from "./placement.ts";
@@ -91,17 +92,19 @@ export function faultSentence({
     : `${titleOf(first)} on ${hostname} is not the one that had the data.`;
 }
 
+function remedyOf(fault: VolumeFault): string {
+  return fault === "missing"
+    ? "Bring it back, or start on an empty one"
+    : "Bring that one back, or start on this one";
+}
+
 /** @param advice whole sentences about other copies and backups, which come before an empty start */
 function faultWords(reason: FaultReason, advice = ""): string {
-  const last =
-    reason.fault === "missing"
-      ? "Bring it back, or start on an empty one"
-      : "Bring that one back, or start on this one";
   const forget =
     reason.noteFile === undefined
       ? `\`skep volume forget ${reason.volumes.join(" ")}\``
       : `\`rm ${shellWord(reason.noteFile)}\` on that node`;
-  return `${followedBy(faultSentence(reason), " ", advice)} ${last} with ${forget}`;
+  return `${followedBy(faultSentence(reason), " ", advice)} ${remedyOf(reason.fault)} with ${forget}`;
 }
 
 /** For a move or a migration that meets the fault before any task does. */
@@ -109,9 +112,12 @@ export function faultText(
   name: string,
   fault: VolumeFault,
   hostname: string,
-  advice?: string,
-): string {
-  return faultWords({ kind: "volume-fault", volumes: [shownName(name)], fault, hostname }, advice);
+  advice?: Sentence,
+): Sentence {
+  const volumes = [shownName(name)];
+  const fact = faultSentence({ kind: "volume-fault", volumes, fault, hostname });
+  const remedy = advising`${remedyOf(fault)} with ${cmd`skep volume forget ${volumes}`}`;
+  return paragraphOf([fact, advice, remedy]);
 }
 
 function titlesOf(volumes: readonly string[]): string {

@@ -29,7 +29,7 @@ export function dropWarning(name: string, drop: string): Sentence {
   return advising`the backup of ${name} is far smaller than before: ${drop}. ${remedy}`;
 }
 
-export function stopWarning(name: string, reason: string, hadBackup: boolean): Sentence {
+export function stopWarning(name: string, reason: Sentence, hadBackup: boolean): Sentence {
   const remedy = advising`If that is intended, say so with ${quotedCommand(acceptCommand("stop", name))}`;
   return advising`${titleOf(name)} is ${hadBackup ? "no longer" : "not"} backed up, because ${reason}. ${remedy}`;
 }

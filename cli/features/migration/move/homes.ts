@@ -2,7 +2,6 @@
 
 import type { ApiTask, ApiVolume } from "../../../../shared/domain/api/api-types.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
-import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import { faultText } from "../../../../shared/domain/task-reasons/volumes.ts";
@@ -20,16 +19,9 @@ import {
   MISSING,
   markedIdentity,
   UNMARKED,
-  type VolumeFault,
 } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { SeenHome } from "../../../../shared/features/migration/api.ts";
-import {
-  advising,
-  cmd,
-  joinSentences,
-  type Sentence,
-  sentenceText,
-} from "../../../../shared/util/sentence.ts";
+import { advising, cmd, paragraphOf, type Sentence } from "../../../../shared/util/sentence.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { foldersOf } from "./places.ts";
 import { firstOf } from "./steps.ts";
@@ -113,12 +105,10 @@ export function faultOfHome(facts: Facts, name: string, nodeId?: string): Senten
   const node = nodeOf(facts, nodeId ?? NodeID);
   const isHome = (node?.id ?? nodeId ?? NodeID) === NodeID;
   const advice = Copies && advising`${cmd`skep volume ls`} lists its other copies.`;
-  const faultOn = (hostname: string, fault: VolumeFault): Sentence =>
-    storedSentence(faultText(name, fault, hostname, advice && sentenceText(advice)));
   // A node that is drained in Skep, or has joined again, still has its volumes for the Swarm.
   const answers = node !== undefined && node.trouble === undefined;
   if (isHome && State !== "ready" && !(State.startsWith("node ") && answers)) {
-    if (State === "missing" || State === "replaced") return faultOn(Node, State);
+    if (State === "missing" || State === "replaced") return faultText(name, State, Node, advice);
     if (State === "node removed" && Advice) return `${Node} was removed, and ${Advice}`;
     const forget = advising`To go on without its data: ${cmd`skep volume forget ${shownName(name)}`}`;
     const fact = `${titleOf(name)} has its home on ${Node} (${State}).`;
@@ -126,14 +116,13 @@ export function faultOfHome(facts: Facts, name: string, nodeId?: string): Senten
     const hasCopy = State === "node removed" && holdersOf(facts, name).length > 0;
     const use = cmd`skep volume forget ${name} && skep volume use ${name} NODE`;
     const copy = hasCopy && advising`To go on with a node's copy: ${use}.`;
-    const sentences = [fact, advice, copy, forget].flatMap((sentence) => sentence || []);
-    return joinSentences(sentences, " ");
+    return paragraphOf([fact, advice, copy, forget]);
   }
   if (node?.engineVolumes === undefined || parseFolderName(name) !== undefined) return undefined;
   const volume = volumeOn(node, name);
   const check = { name, mustExist: true, identity: isHome ? Identity : "", oneWriter: false };
   const fault = faultOf(check, volume === undefined ? MISSING : identityOf(volume));
-  return fault && faultOn(node.hostname, fault);
+  return fault && faultText(name, fault, node.hostname, advice);
 }
 
 function identityOf({ Labels, CreatedAt = "" }: ApiVolume): string {

@@ -3,7 +3,6 @@
 import type { FinishedRecovery } from "../../../../shared/contract/cluster-state.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { AwaitedVolume, Node } from "../../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import { parseFolderName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { Replacement } from "../../../../shared/features/cluster-backups/recovery.ts";
@@ -165,8 +164,7 @@ function refuseNewerCopy(tx: ReadTx, name: string, takenMs: number): void {
   const home = records.homeOf(name);
   const advice = binds(home) ? recoveryAdvice(records, [home])?.text : undefined;
   const problem = `${newer.hostname} has a copy that may be newer than the backup`;
-  const remedy =
-    advice === undefined ? advising`${cmd`skep volume ls`} shows it` : storedSentence(advice);
+  const remedy = advice ?? advising`${cmd`skep volume ls`} shows it`;
   deny(advising`${problem}. ${remedy}`);
 }
 
