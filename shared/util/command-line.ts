@@ -2,7 +2,7 @@
 import type { Branded } from "./ids.ts";
 import { shellWord } from "./plain-text.ts";
 
-/** Whole, and ready to paste into a POSIX shell. Only this module makes one. */
+/** Whole, and ready to paste into a POSIX shell. An author makes one only with this module. */
 export type CommandLine = Branded<string, "CommandLine">;
 
 export interface NamedNode {

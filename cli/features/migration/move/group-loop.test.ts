@@ -184,7 +184,8 @@ describe("nothing is written", () => {
     change(world);
     world.writesLeft = 0;
     const outcome = await moveGroup(world.ports, TIMEOUT_MS);
-    expect(outcome).toEqual({ kind: "refused", reason: expect.stringContaining(reason) });
+    expect(outcome.kind).toBe("refused");
+    expect(String(outcome.reason)).toContain(reason);
   });
 });
 
