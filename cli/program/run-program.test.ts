@@ -104,3 +104,12 @@ test.each([
   expect(await printed(LISTED)).toContain("the label is skep up now; see `skep -H b why web`");
   expect(await printed({})).toContain("the label is skep -H b up now; see `skep -H b why web`");
 });
+
+test("a migration's docker commands stay with the Swarm", async () => {
+  const message = advising`${cmd`docker service rm a`}, ${cmd`skep migrate back`}`;
+  const host = await serve(() => [400, { message }, { [COMMANDS_HEADER]: listCommands(message) }]);
+  const skep = await job({}, { n1: "root@a" });
+  const line = `-H ${host} migrate status --engine ${host}`;
+  const { stderr } = await skep(line).catch((error) => error);
+  expect(stderr).toContain(`\`docker service rm a\`, \`skep -H ${host} migrate back\``);
+});

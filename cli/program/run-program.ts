@@ -72,13 +72,15 @@ function contextFor(
   const received = new Map<string, AdvisedCommand>();
   const onAnswer = (document: unknown, list: unknown): void => {
     if (fromHere === undefined) return;
+    for (const one of commandsIn(document, list)) received.set(one.command, one);
+  };
+  const advise = (text: Sentence): string => {
+    const all = [...sentenceCommands(text), ...received.values()];
     // During a migration, docker's commands are for the Swarm.
     const program = name().startsWith("migrate") ? "skep " : "";
-    for (const one of commandsIn(document, list))
-      if (one.command.startsWith(program)) received.set(one.command, one);
+    const commands = all.filter(({ command }) => command.startsWith(program));
+    return addressed(sentenceText(text), commands, address);
   };
-  const advise = (text: Sentence): string =>
-    addressed(sentenceText(text), [...sentenceCommands(text), ...received.values()], address);
   const nameCluster = (): void => {
     if (unnamed === undefined) return;
     const reached = choiceText({ ...unnamed, endpoint: { host: api().target.name } });

@@ -9,11 +9,11 @@ import type { CommandLine } from "../../shared/util/command-line.ts";
 import {
   advising,
   cmd,
+  distinctSentences,
   joinSentences,
   paragraphOf,
   reworded,
   type Sentence,
-  sentenceText,
 } from "../../shared/util/sentence.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { isDisputed } from "./copies.ts";
@@ -115,9 +115,8 @@ export function dataChoice(
 }
 
 function wordsOf(steps: readonly Step[]): { readonly text: Sentence; readonly loses: string } {
-  const actions = new Map(steps.map(({ does }) => [sentenceText(does), does]));
   const losses = new Set(steps.flatMap(({ loses }) => loses ?? []));
-  const all = joinSentences([...actions.values()], ", and ");
+  const all = joinSentences(distinctSentences(steps.map(({ does }) => does)), ", and ");
   return {
     text: reworded(all, (text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
     loses: [...losses].join(", and "),

@@ -21,7 +21,9 @@ export function toTrailers(error: ClusterError | undefined): OutgoingHttpHeaders
   if (error === undefined) return { "grpc-status": "0" };
   const message = encodeURI(error.message.slice(0, MAX_MESSAGE_CHARACTERS).toWellFormed());
   const reason = error.reason && Buffer.from(JSON.stringify(error.reason)).toString("base64");
-  const commands = listCommands(error.sentence);
+  // A cut may go through a line of commands. Without a list, the receiver finds those that are left.
+  const isCut = error.message.length > MAX_MESSAGE_CHARACTERS;
+  const commands = isCut ? "" : listCommands(error.sentence);
   const room = MAX_TRAILER_BYTES - message.length - (reason?.length ?? 0);
   return {
     "grpc-status": String(error.grpcStatus),

@@ -117,7 +117,8 @@ export async function deleteVolumes(
       context.write(`Deleted volume ${volumeText(volume)}\n`);
     } catch (error) {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;
-      kept.push({ ...volume, Kept: error.message, IsOutOfReach: !isBecause(error, "in-use") });
+      const Kept = context.advise?.(error.sentence) ?? error.message;
+      kept.push({ ...volume, Kept, IsOutOfReach: !isBecause(error, "in-use") });
     }
   }
   return kept;
