@@ -148,7 +148,7 @@ interface Listeners {
   readonly beforeChange?: () => void;
   /** Is called once if the skepd is older than the previous release. */
   readonly onTooOld?: (version: string) => void;
-  /** Gets each answer's document or message, and the list of its commands if it came with one. */
+  /** Gets each document or message that may name a command, and the list that came with it. */
   readonly onAnswer?: ((document: unknown, commands?: unknown) => void) | undefined;
 }
 

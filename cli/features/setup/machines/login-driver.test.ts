@@ -9,10 +9,10 @@ const PASSWORD = "it's a $ecret";
 const ANSWER = [
   "HTTP/1.1 200 OK",
   "Content-Type: application/json",
-  "Content-Length: 4",
+  "Content-Length: 9",
   "Skep-Commands: []",
   "",
-  '"OK"',
+  '"skep up"',
 ];
 
 /** Stand-ins that run the command on this machine, for a user who needs a password. */
@@ -83,14 +83,14 @@ test.each([
 });
 
 test("an answer of skepd counts although ssh has ended before it arrives", async () => {
-  expect(await logIn("hasty", undefined, (box) => box.api.call("/_ping"))).toBe("OK");
+  expect(await logIn("hasty", undefined, (box) => box.api.call("/_ping"))).toBe("skep up");
 });
 
-test("the context gets each answer of a machine's skepd, with its list of commands", async () => {
+test("the context gets an answer of a machine's skepd, with its list of commands", async () => {
   const answers = [];
   const onAnswer = (...answer) => answers.push(answer);
   await logIn("hasty", undefined, (box) => box.api.call("/_ping"), { onAnswer });
-  expect(answers).toEqual([["OK", "[]"]]);
+  expect(answers).toEqual([["skep up", "[]"]]);
 });
 
 test("warns if ssh's configuration has accepted an unknown key", async () => {
