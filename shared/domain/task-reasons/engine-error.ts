@@ -4,7 +4,7 @@ import type { TaskReason } from "./reason.ts";
 
 /** In the words of Docker, Podman and Node. */
 const IS_TAKEN = /address already in use|port is already allocated/i;
-const PORT = /(?:[\d\]]:|port |\s:)(\d{1,5})(?![\d.])/;
+const PORT = /(?:[\d\]]:|port |\s:+)(\d{1,5})(?![\d.])/;
 const NO_IMAGE = /^No such image: (\S+)(?: \((.*)\))?$/s;
 
 export function readEngineError(text: string): TaskReason {
