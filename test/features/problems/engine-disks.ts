@@ -45,10 +45,13 @@ async function removeServices(): Promise<void> {
   );
 }
 
-/** A reader of logs holds rotated files open for a while, so their space comes back later. */
+/**
+ * After `logs --tail`, Docker 28 holds the rotated files open until Go collects its garbage, which an
+ * idle engine does every two minutes. Their space comes back only then.
+ */
 function hasRoom(host: Host): Promise<boolean> {
   const script = 'df -m --output=avail "$0" | tail -n 1; find "$0" -type f -size +5M -ls';
-  return eventually(`${host.name} has room`, 20_000, async () => {
+  return eventually(`${host.name} has room`, 35_000, async () => {
     const report = await host.runOk("sh", "-c", script, dataOf(host));
     expect(Number.parseInt(report, 10), report).toBeGreaterThan(60);
     return true;
