@@ -4,7 +4,8 @@ import type { TaskReason } from "./reason.ts";
 
 /** In the words of Docker, Podman and Node. */
 const IS_TAKEN = /address already in use|port is already allocated/i;
-const PORT = /(?:[\d\]]:|port |\s:+)(\d{1,5})(?![\d.])/;
+/** The port follows its word or an address. Docker and Node write IPv6 without brackets, as in `:::80`. */
+const PORT = /(?:port |(?:\.\d+|\]):|\s[\da-f:]*:)(\d{1,5})(?![\d.])/;
 const NO_IMAGE = /^No such image: (\S+)(?: \((.*)\))?$/s;
 
 export function readEngineError(text: string): TaskReason {
