@@ -45,13 +45,10 @@ async function removeServices(): Promise<void> {
   );
 }
 
-/**
- * After `logs --tail`, Docker 28 holds the rotated files open until Go collects its garbage, which an
- * idle engine does every two minutes. Their space comes back only then.
- */
-function hasRoom(host: Host): Promise<boolean> {
+/** A reader of logs holds rotated files open for a while, so their space comes back later. */
+function hasRoom(host: Host, waitMs = 20_000): Promise<boolean> {
   const script = 'df -m --output=avail "$0" | tail -n 1; find "$0" -type f -size +5M -ls';
-  return eventually(`${host.name} has room`, 35_000, async () => {
+  return eventually(`${host.name} has room`, waitMs, async () => {
     const report = await host.runOk("sh", "-c", script, dataOf(host));
     expect(Number.parseInt(report, 10), report).toBeGreaterThan(60);
     return true;
@@ -76,7 +73,8 @@ async function logsAreLimited(): Promise<void> {
       expect(await skep("logs", "--tail", "1", name)).toMatch(/done$/);
       return true;
     });
-    await hasRoom(host);
+    // After a tail, Docker 28 closes them only when it collects its garbage: every two minutes.
+    await hasRoom(host, host === hosts.first ? 35_000 : undefined);
     expect(await docker("service", "inspect", name)).not.toContain("max-size");
   });
   const before = await tasksOf("loud-host-1");
