@@ -212,7 +212,7 @@ export function recordNotices(
 }
 
 /** Keeps a team's first few notices of each kind, and counts the others. */
-export function fewNotices(notices: readonly FoundNotice[]): readonly FoundNotice[] {
+function fewNotices(notices: readonly FoundNotice[]): readonly FoundNotice[] {
   const sorted = notices.toSorted((a, b) =>
     compareNames(sentenceText(a.text), sentenceText(b.text)),
   );

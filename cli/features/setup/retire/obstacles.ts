@@ -9,8 +9,8 @@ import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import {
   advising,
   cmd,
-  isSentence,
   joinSentences,
+  paragraphOf,
   type Sentence,
 } from "../../../../shared/util/sentence.ts";
 import { isJob } from "../../../api/api-verdict.ts";
@@ -51,7 +51,7 @@ function absenceText(facts: ClusterFacts): Sentence {
     advising`Start it again. If it is off for good: ${demote}${cmd`skep node rm ${node.ID}`}.`,
     advising`${cmd`skep node replace`} puts another machine in its place.`,
   ];
-  return joinSentences(sentences.filter(isSentence), " ");
+  return paragraphOf(sentences);
 }
 
 /** What the cluster needs the node for, whatever it stores. */

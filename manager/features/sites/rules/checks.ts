@@ -17,7 +17,12 @@ import {
 } from "../../../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
-import { advising, type Sentence, sentenceText } from "../../../../shared/util/sentence.ts";
+import {
+  advising,
+  distinctSentences,
+  type Sentence,
+  sentenceText,
+} from "../../../../shared/util/sentence.ts";
 import { portsOf } from "../../../allocator/allocation.ts";
 import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
@@ -72,7 +77,7 @@ function waysAround(
     ),
     ...specs.map((one) => whyIngressIsOpen(theCluster(tx)?.spec, one) ?? []),
   ];
-  return [...new Map(ways.flat().map((way) => [sentenceText(way), way])).values()];
+  return distinctSentences(ways.flat());
 }
 
 /** Lists the ways that are open now. */
