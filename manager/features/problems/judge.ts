@@ -71,6 +71,7 @@ import { siteRuleFindings } from "./site-rules.ts";
 import { stalledMoveFindings } from "./stalled-moves.ts";
 import type { Trouble } from "./trouble.ts";
 import type { Standing, Verdicts } from "./verdicts.ts";
+import { Witnesses } from "./witnesses.ts";
 
 /** What the store does not know. */
 export interface Observations {
@@ -87,7 +88,6 @@ export interface Observations {
 const SETTLE_MS = 10_000;
 /** The checks that read all nodes, sites or backups run this seldom. */
 const SURVEY_MS = 5_000;
-const MAX_WITNESSES = 100;
 const MAX_INHERITED = 100;
 const STREAKS_A_SERVICE = 5;
 /** A few milliseconds of work. */
@@ -102,11 +102,11 @@ export class Judge {
   readonly #disks: Map<NodeId, readonly NodeDisk[]>;
   /** What `countAhead` has counted for the next pass. Tasks may have changed since. */
   readonly #counted = new Map<ServiceId, Standing>();
+  readonly #witnesses = new Witnesses();
   #lastTroubles: ReadonlyMap<ServiceId, Trouble> = new Map();
   #ledger: Ledger;
   #survey: { readonly atMs: Instant; readonly findings: readonly Finding[] } | undefined;
   #isSettled = false;
-  #witnesses: readonly TaskId[] = [];
 
   constructor(tx: ReadTx, inherited: Ledger, verdicts: Verdicts) {
     this.#verdicts = verdicts;
@@ -121,7 +121,7 @@ export class Judge {
 
   /** The tasks whose output the next pass wants. */
   get witnesses(): readonly TaskId[] {
-    return this.#witnesses;
+    return this.#witnesses.ids;
   }
 
   apply(tx: ReadTx, change: Change): void {
@@ -162,7 +162,7 @@ export class Judge {
     const scene = this.#sceneOf(tx, seen, this.#patience);
     this.#isSettled ||= this.#patience.heldMs("judging") >= SETTLE_MS;
     this.#tally.followNodes(tx);
-    const verdicts = this.#checkServices(scene);
+    const verdicts = this.#checkServices(scene).map((one) => this.#witnesses.keptIn(scene, one));
     const troubled = verdicts.filter(isTroubled);
     this.#lastTroubles = new Map(troubled.map(({ service, trouble }) => [service.id, trouble]));
     const observed = judgeEvidence(scene);
@@ -189,12 +189,10 @@ export class Judge {
     const worded = this.#withImpacts(scene, withMargins(told, members), verdicts);
     const { open, ended } = record(this.#ledger, worded, now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
-    this.#witnesses = [
+    this.#witnesses.choose(scene, [
       ...troubled.filter(({ service }) => shown.has(service.id)),
       ...troubled.filter(({ service }) => scene.keyOf(service.id) === undefined),
-    ]
-      .flatMap(({ trouble }) => trouble.witness ?? [])
-      .slice(0, MAX_WITNESSES);
+    ]);
     const disks = Object.fromEntries([...this.#disks].slice(0, MAX_INHERITED));
     // A new leader keeps the last one's notices until the nodes have reported.
     const {

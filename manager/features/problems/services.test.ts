@@ -131,6 +131,19 @@ describe("a crash loop", () => {
     ]);
   });
 
+  test("shows recent output of a service that fails faster than its log is read", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    cluster.logReadMs = 2_000;
+    cluster.crashEvery("d", 500);
+    await cluster.create("web", on("d", { TaskTemplate: { RestartPolicy: { Delay: 1 } } }));
+    await cluster.run(15);
+    expect(cluster.problems()[0].evidence.logLines).toEqual(["web says no"]);
+    cluster.logOf = () => ["still no"];
+    await cluster.run(10);
+    expect(cluster.problems()[0].evidence.logLines).toEqual(["still no"]);
+    expect(cluster.news).toEqual(["+ web keeps crashing"]);
+  });
+
   test("includes a command that keeps ending with 0", async () => {
     const cluster = await ProblemCluster.withManagers();
     cluster.crashEvery("d", 1_000, 0);

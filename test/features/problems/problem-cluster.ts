@@ -7,6 +7,7 @@ import { newService } from "../../../manager/orchestrator/next-spec.ts";
 import type { RaftStatus } from "../../../manager/raft/consensus.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { MoveCluster } from "../../lib/move-cluster.ts";
 
@@ -35,6 +36,7 @@ export class ProblemCluster extends MoveCluster {
   readonly unreachable = new Set<string>();
   /** What every task has printed. */
   logOf: (service: string) => readonly string[] = (service) => [`${service} says no`];
+  logReadMs = 0;
   /** Each start and end that the manager c has shown, like "+ web keeps crashing". */
   readonly news: string[] = [];
   readonly #loops = new Map<string, { loop: ProblemsLoop; life: AbortController }>();
@@ -147,6 +149,7 @@ export class ProblemCluster extends MoveCluster {
     const task = this.store.view((tx) => tx.get("task", taskId));
     const isUp = task && this.store.view((tx) => tx.get("node", task.nodeId))?.status.state;
     if (isUp !== "ready") return;
+    if (this.logReadMs > 0) await sleep(this.clock, this.logReadMs);
     yield { lines: this.logOf(task.serviceName).map((line) => ({ data: Buffer.from(line) })) };
   }
 
