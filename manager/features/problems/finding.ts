@@ -2,7 +2,12 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
-import type { Problem, ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
+import type {
+  Evidence,
+  Problem,
+  ProblemKind,
+  Subject,
+} from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { Sentence } from "../../../shared/util/sentence.ts";
@@ -33,7 +38,7 @@ export interface Finding
   readonly explainedBy?: readonly ProblemKind[];
   /** The keys of the findings that this one explains. It continues a problem that had such a key. */
   readonly joinedKeys?: readonly string[];
-  /** The failed task's output is on its way. Until then the earlier evidence stays. */
+  /** The failed task's output is on its way, or out of reach. An earlier task's output stays. */
   readonly awaitsEvidence?: boolean;
   /** Replaces the outlook that findings of this kind have in their impact. */
   readonly outlook?: string;
@@ -81,4 +86,8 @@ export function ownedBy(owners: readonly (string | undefined)[]): Pick<Finding, 
 /** Keeps the findings of teams apart, so that each team may read the whole of its own. */
 export function keyFor(owner: string | undefined, key: string): string {
   return owner === undefined ? key : `${key} ${owner}`;
+}
+
+export function hasOutput({ logLines, healthOutput }: Evidence): boolean {
+  return logLines !== undefined || healthOutput !== undefined;
 }

@@ -20,7 +20,7 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { advising, sentenceText, type WithSentences } from "../../../shared/util/sentence.ts";
 import { type FoundConsequence, type FoundNotice, plainStep, withPlainText } from "./advised.ts";
-import { type Finding, keyFor } from "./finding.ts";
+import { type Finding, hasOutput, keyFor } from "./finding.ts";
 import type { Streak } from "./streak.ts";
 import { hashOf } from "./wording.ts";
 
@@ -175,7 +175,8 @@ function isOfLaterDeploy({ kind, evidence }: Finding, earlier: Problem): boolean
 /** Keeps what a node or the store can't tell any more. */
 function evidenceOf({ evidence, awaitsEvidence }: Finding, earlier: Problem | undefined): Evidence {
   if (earlier === undefined) return evidence;
-  if (awaitsEvidence === true && earlier.evidence.task !== undefined) return earlier.evidence;
+  const hasWitness = earlier.evidence.task !== undefined && hasOutput(earlier.evidence);
+  if (awaitsEvidence === true && hasWitness) return earlier.evidence;
   const { deploy = evidence.deploy } = earlier.evidence;
   return { ...evidence, ...(deploy && { deploy }) };
 }

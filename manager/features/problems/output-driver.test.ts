@@ -27,3 +27,24 @@ test("reading the output of many tasks at once prints no warning of a leak", () 
   expect(warn).not.toHaveBeenCalled();
   warn.mockRestore();
 });
+
+test("the task that has waited longest is read next", async () => {
+  const asked = [];
+  const ends = [];
+  async function* read({ taskIds }) {
+    asked.push(...taskIds);
+    yield await new Promise((resolve) => ends.push(() => resolve({ lines: [] })));
+  }
+  const ports = { logs: { read }, telemetry: { health: async () => [] } };
+  const { signal } = new AbortController();
+  const outputs = new TaskOutputs(
+    { ...ports, clock: new HandClock(), logger: silentLogger },
+    [],
+    signal,
+  );
+  outputs.want([..."abcdefghij"]);
+  outputs.want([..."zabcdefghj"]);
+  expect(asked.join("")).toBe("abcdefgh");
+  for (const end of ends) end();
+  await vi.waitFor(() => expect(asked.join("")).toBe("abcdefghjz"));
+});

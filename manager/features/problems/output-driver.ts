@@ -34,6 +34,8 @@ export class TaskOutputs {
   readonly #ports: OutputPorts;
   readonly #signal: AbortSignal;
   readonly #fetching = new Set<TaskId>();
+  /** In the order of asking, so that each task gets its turn. */
+  readonly #waiting = new Set<TaskId>();
 
   /** @param inherited their evidence stands, because their nodes may be out of reach by now */
   constructor(ports: OutputPorts, inherited: readonly Problem[], signal: AbortSignal) {
@@ -51,6 +53,7 @@ export class TaskOutputs {
   /** Forgets all other tasks. */
   want(taskIds: readonly TaskId[]): void {
     for (const id of this.known.keys()) if (!taskIds.includes(id)) this.known.delete(id);
+    for (const id of this.#waiting) if (!taskIds.includes(id)) this.#waiting.delete(id);
     for (const id of taskIds) this.#ask(id);
   }
 
@@ -64,9 +67,20 @@ export class TaskOutputs {
   }
 
   #ask(id: TaskId): void {
-    if (this.known.has(id) || this.#fetching.has(id) || this.#fetching.size >= AT_ONCE) return;
+    if (this.known.has(id) || this.#fetching.has(id)) return;
+    this.#waiting.add(id);
+    this.#fetchNext();
+  }
+
+  #fetchNext(): void {
+    const [id] = this.#waiting;
+    if (id === undefined || this.#fetching.size >= AT_ONCE || this.#signal.aborted) return;
+    this.#waiting.delete(id);
     this.#fetching.add(id);
-    void this.#fetch(id).finally(() => this.#fetching.delete(id));
+    void this.#fetch(id).finally(() => {
+      this.#fetching.delete(id);
+      this.#fetchNext();
+    });
   }
 
   async #fetch(id: TaskId): Promise<void> {
@@ -76,13 +90,14 @@ export class TaskOutputs {
         logger.debug({ task: id, error: messageOf(error) }, "cannot read a failed task's output");
         return undefined;
       });
-    const [logLines = [], healthOutput] = await Promise.all([
+    const [logLines, healthOutput] = await Promise.all([
       within((signal) => this.#logOf(id, signal)),
       within((signal) => this.#healthOf(id, signal)),
     ]);
     const output = {
-      ...(logLines.length > 0 && { logLines }),
+      ...(logLines !== undefined && logLines.length > 0 && { logLines }),
       ...(healthOutput && { healthOutput }),
+      isUnread: logLines === undefined,
     };
     this.known.set(id, output);
   }
@@ -102,9 +117,12 @@ export class TaskOutputs {
       options,
       signal,
     )) {
+      if (item.warning !== undefined && texts.length === 0) throw new Error(item.warning);
       const more = item.lines.slice(-LINES).map(({ data }) => lineOf(data));
       texts = [...texts, ...more].slice(-LINES);
     }
+    // An aborted read just ends.
+    if (texts.length === 0) signal.throwIfAborted();
     return texts;
   }
 

@@ -9,6 +9,7 @@ import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import {
   type Finding,
+  hasOutput,
   keyFor,
   ownedBy,
   type Scene,
@@ -22,8 +23,11 @@ import type { Trouble } from "./trouble.ts";
 import { deployBefore } from "./updates.ts";
 import { gistOf, hashOf, namesOf } from "./wording.ts";
 
-/** What a task has printed. It is empty if the task's node did not tell. */
-export type TaskOutput = Pick<Evidence, "logLines" | "healthOutput">;
+/** What a task has printed. */
+export interface TaskOutput extends Pick<Evidence, "logLines" | "healthOutput"> {
+  /** True if the task's node did not tell its log. */
+  readonly isUnread?: boolean;
+}
 
 export interface Troubled extends CheckedService {
   readonly trouble: Trouble;
@@ -128,7 +132,9 @@ function findingOf(
   const members = alike.toSorted((a, b) => a.trouble.sinceMs - b.trouble.sinceMs || byName(a, b));
   const { service, trouble } = members[0] as Troubled;
   const { says, witness, sinceMs, specVersion = service.specVersion } = trouble;
-  const output = witness && outputs.get(witness);
+  const { isUnread, ...output } = (witness && outputs.get(witness)) ?? { isUnread: true };
+  // The log of a task that has left the store reads as empty.
+  const isUnknown = witness !== undefined && (isUnread || tx.get("task", witness) === undefined);
   const deploy = deployBefore(scene, service, specVersion, sinceMs);
   const nodeIds = new Set(members.flatMap((one) => one.trouble.nodeId ?? []));
   const nodes = [...nodeIds].flatMap((id) => subjectOfNode(tx, id) ?? []);
@@ -145,7 +151,7 @@ function findingOf(
     startedMs: sinceMs,
     ...(members.every((one) => one.trouble.needsAction) && { needsAction: true }),
     evidence: { ...trouble.evidence, ...output, ...(deploy && { deploy }) },
-    awaitsEvidence: witness !== undefined && output === undefined,
+    awaitsEvidence: isUnknown && !hasOutput(output),
     consequences: [
       ...members.toSorted(byName).flatMap(ownConsequences),
       ...followers.toSorted(byName).map(waitOf),

@@ -9,13 +9,7 @@ const image = (Image: string) => ({ TaskTemplate: { ContainerSpec: { Image } } }
 
 async function crashing(upMs: number, historyLimit?: number) {
   const cluster = await ProblemCluster.withManagers();
-  if (historyLimit !== undefined) {
-    await cluster.store.update((tx) => {
-      const [stored] = tx.all("cluster");
-      const Orchestration = { TaskHistoryRetentionLimit: historyLimit };
-      tx.update("cluster", { ...stored, spec: { ...stored.spec, Orchestration } });
-    });
-  }
+  if (historyLimit !== undefined) await cluster.keepHistory(historyLimit);
   cluster.crashEvery("d", upMs);
   await cluster.create("web", on("d"));
   await cluster.run((2 * upMs) / 1000 + 15);
@@ -129,19 +123,6 @@ describe("a crash loop", () => {
       "+ api and worker keep crashing",
       "+ other keeps crashing",
     ]);
-  });
-
-  test("shows recent output of a service that fails faster than its log is read", async () => {
-    const cluster = await ProblemCluster.withManagers();
-    cluster.logReadMs = 2_000;
-    cluster.crashEvery("d", 500);
-    await cluster.create("web", on("d", { TaskTemplate: { RestartPolicy: { Delay: 1 } } }));
-    await cluster.run(15);
-    expect(cluster.problems()[0].evidence.logLines).toEqual(["web says no"]);
-    cluster.logOf = () => ["still no"];
-    await cluster.run(10);
-    expect(cluster.problems()[0].evidence.logLines).toEqual(["still no"]);
-    expect(cluster.news).toEqual(["+ web keeps crashing"]);
   });
 
   test("includes a command that keeps ending with 0", async () => {

@@ -81,6 +81,14 @@ export class ProblemCluster extends MoveCluster {
     else this.#crashers.set(nodeId, { upMs, exitCode });
   }
 
+  async keepHistory(TaskHistoryRetentionLimit: number): Promise<void> {
+    await this.store.update((tx) => {
+      const [stored] = tx.all("cluster");
+      const Orchestration = { TaskHistoryRetentionLimit };
+      tx.update("cluster", { ...stored, spec: { ...stored.spec, Orchestration } });
+    });
+  }
+
   protected override onStep(): void {
     super.onStep();
     for (const [nodeId, crasher] of this.#crashers) {
@@ -119,7 +127,7 @@ export class ProblemCluster extends MoveCluster {
           if (isCurrent) this.manager(this.leader).commits.confirm(id);
           return copyOf(this.manager(this.leader).copy(known));
         },
-        logs: { read: ({ taskIds }) => this.#logOf(taskIds[0]) },
+        logs: { read: ({ taskIds }, _options, signal) => this.#logOf(taskIds[0], signal) },
         telemetry: { health: async () => [] },
       },
       life.signal,
@@ -145,12 +153,14 @@ export class ProblemCluster extends MoveCluster {
     } as RaftStatus;
   }
 
-  async *#logOf(taskId: string) {
+  async *#logOf(taskId: string, signal: AbortSignal) {
     const task = this.store.view((tx) => tx.get("task", taskId));
-    const isUp = task && this.store.view((tx) => tx.get("node", task.nodeId))?.status.state;
-    if (isUp !== "ready") return;
-    if (this.logReadMs > 0) await sleep(this.clock, this.logReadMs);
-    yield { lines: this.logOf(task.serviceName).map((line) => ({ data: Buffer.from(line) })) };
+    if (task === undefined) return;
+    if (this.logReadMs > 0) await sleep(this.clock, this.logReadMs, signal);
+    if (signal.aborted) return;
+    const node = this.store.view((tx) => tx.get("node", task.nodeId));
+    const lines = this.logOf(task.serviceName).map((line) => ({ data: Buffer.from(line) }));
+    yield node?.status.state === "ready" ? { lines } : { lines: [], warning: "the node is lost" };
   }
 
   #note(problems: readonly Problem[]): void {

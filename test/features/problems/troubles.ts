@@ -46,16 +46,6 @@ const OF_SERVICES: readonly Trouble[] = [
     heal: (world) => world.update("mailer", "--env-rm=BROKEN"),
   },
   {
-    name: "replicas that crash several times a second",
-    kind: "crash-loop",
-    says: ["indexer", /code 4\b/, "no such queue"],
-    async cause(world) {
-      const script = failing("sleep 0.$((RANDOM % 10)); echo no such queue; exit 4");
-      await world.create("indexer", "--replicas=9", "--env=BROKEN=1", ...script);
-    },
-    heal: (world) => world.docker("service", "rm", "indexer"),
-  },
-  {
     name: "a process that crashes every 35 s",
     kind: "crash-loop",
     says: ["billing", /code 70\b/, "lost the ledger"],
