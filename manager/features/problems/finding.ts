@@ -2,12 +2,7 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
-import type {
-  Evidence,
-  Problem,
-  ProblemKind,
-  Subject,
-} from "../../../shared/domain/verdict/problem.ts";
+import type { Problem, ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { Sentence } from "../../../shared/util/sentence.ts";
@@ -38,8 +33,12 @@ export interface Finding
   readonly explainedBy?: readonly ProblemKind[];
   /** The keys of the findings that this one explains. It continues a problem that had such a key. */
   readonly joinedKeys?: readonly string[];
-  /** The failed task's output is on its way, or out of reach. An earlier task's output stays. */
+  /** The failed task's output is on its way. Until then an earlier task's output stays. */
   readonly awaitsEvidence?: boolean;
+  /** The output could not be read. That of an earlier task stays if its `failure` was the same. */
+  readonly isUnread?: boolean;
+  /** Is equal for the tasks of one service and version that end alike. */
+  readonly failure?: string;
   /** Replaces the outlook that findings of this kind have in their impact. */
   readonly outlook?: string;
 }
@@ -86,8 +85,4 @@ export function ownedBy(owners: readonly (string | undefined)[]): Pick<Finding, 
 /** Keeps the findings of teams apart, so that each team may read the whole of its own. */
 export function keyFor(owner: string | undefined, key: string): string {
   return owner === undefined ? key : `${key} ${owner}`;
-}
-
-export function hasOutput({ logLines, healthOutput }: Evidence): boolean {
-  return logLines !== undefined || healthOutput !== undefined;
 }

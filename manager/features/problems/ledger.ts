@@ -20,7 +20,7 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { advising, sentenceText, type WithSentences } from "../../../shared/util/sentence.ts";
 import { type FoundConsequence, type FoundNotice, plainStep, withPlainText } from "./advised.ts";
-import { type Finding, hasOutput, keyFor } from "./finding.ts";
+import { type Finding, keyFor } from "./finding.ts";
 import type { Streak } from "./streak.ts";
 import { hashOf } from "./wording.ts";
 
@@ -30,6 +30,8 @@ export interface Entry {
   readonly problem: Problem;
   /** What the problem's texts advise, from `listCommands`. Absent from a leader before 0.6.0. */
   readonly commands?: string;
+  /** The `Finding.failure` that the problem's evidence belongs to. */
+  readonly failure?: string;
   /** Since when the checks don't find the problem. */
   readonly goneMs?: Instant;
 }
@@ -124,9 +126,10 @@ export function record(
       [...left].find(({ key }) => finding.joinedKeys?.includes(key)) ??
       [...left].find((entry) => entry.aliases.some((alias) => aliases.includes(alias)));
     if (earlier !== undefined) left.delete(earlier);
-    const problem = problemOf(finding, earlier?.problem, before.ended, now);
+    const problem = problemOf(finding, earlier, before.ended, now);
+    const { failure } = problem.evidence === earlier?.problem.evidence ? earlier : finding;
     const commands = listCommands([finding.cause, fewOf(finding.consequences), finding.next]);
-    return { key: finding.key, aliases, problem, commands } as Entry;
+    return { key: finding.key, aliases, problem, commands, failure } as Entry;
   });
   const ended = [...before.ended];
   for (const entry of left) {
@@ -143,18 +146,20 @@ export function record(
 
 function problemOf(
   finding: Finding,
-  earlier: Problem | undefined,
+  earlier: Entry | undefined,
   ended: readonly Problem[],
   now: Instant,
 ): Problem {
-  const { key, aliases: _, awaitsEvidence, explainedBy, joinedKeys, outlook, ...told } = finding;
+  const { key, aliases: _, explainedBy, joinedKeys, outlook, ...rest } = finding;
+  const { awaitsEvidence, isUnread, failure, ...told } = rest;
   // The start of a problem that comes again may lie in its last time.
   const prefix = `${hashOf(key)}-`;
   const lastEndMs = ended.findLast(({ id }) => id.startsWith(prefix))?.endedMs ?? 0;
-  const same = earlier && isOfLaterDeploy(finding, earlier) ? undefined : earlier;
-  const startedMs = same?.startedMs ?? Math.min(now, Math.max(told.startedMs, lastEndMs + 1));
+  const same = earlier && isOfLaterDeploy(finding, earlier.problem) ? undefined : earlier;
+  const startedMs =
+    same?.problem.startedMs ?? Math.min(now, Math.max(told.startedMs, lastEndMs + 1));
   return {
-    id: earlier?.id ?? prefix + startedMs.toString(36),
+    id: earlier?.problem.id ?? prefix + startedMs.toString(36),
     ...told,
     cause: sentenceText(told.cause),
     startedMs,
@@ -173,11 +178,13 @@ function isOfLaterDeploy({ kind, evidence }: Finding, earlier: Problem): boolean
 }
 
 /** Keeps what a node or the store can't tell any more. */
-function evidenceOf({ evidence, awaitsEvidence }: Finding, earlier: Problem | undefined): Evidence {
+function evidenceOf(finding: Finding, earlier: Entry | undefined): Evidence {
+  const { evidence, awaitsEvidence, isUnread, failure } = finding;
   if (earlier === undefined) return evidence;
-  const hasWitness = earlier.evidence.task !== undefined && hasOutput(earlier.evidence);
-  if (awaitsEvidence === true && hasWitness) return earlier.evidence;
-  const { deploy = evidence.deploy } = earlier.evidence;
+  const { task, logLines, healthOutput, deploy = evidence.deploy } = earlier.problem.evidence;
+  const hasOutput = task !== undefined && (logLines ?? healthOutput) !== undefined;
+  if (hasOutput && (awaitsEvidence || (isUnread && failure === earlier.failure)))
+    return earlier.problem.evidence;
   return { ...evidence, ...(deploy && { deploy }) };
 }
 

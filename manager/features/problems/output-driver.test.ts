@@ -5,6 +5,13 @@ import { on, ProblemCluster } from "../../../test/features/problems/problem-clus
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { TaskOutputs } from "./output-driver.ts";
 
+const PORTS = {
+  store: { view: (read) => read({ get: (_table, id) => ({ id }) }) },
+  telemetry: { health: async () => [] },
+  clock: new HandClock(),
+  logger: silentLogger,
+};
+
 test("the end of a long log line is kept", async () => {
   const cluster = await ProblemCluster.withManagers();
   cluster.logOf = () => [`FATAL ${"nested exception; ".repeat(900)}Access denied`];
@@ -19,10 +26,7 @@ test("the end of a long log line is kept", async () => {
 test("reading the output of many tasks at once prints no warning of a leak", () => {
   const warn = vi.spyOn(process, "emitWarning");
   const { signal } = new AbortController();
-  const outputs = { logs: { async *read() {} }, telemetry: { health: async () => [] } };
-  new TaskOutputs({ ...outputs, clock: new HandClock(), logger: silentLogger }, [], signal).want([
-    ..."abcdefgh",
-  ]);
+  new TaskOutputs({ ...PORTS, logs: { async *read() {} } }, [], signal).want([..."abcdefgh"]);
   expect(getEventListeners(signal, "abort").length).toBeGreaterThan(10);
   expect(warn).not.toHaveBeenCalled();
   warn.mockRestore();
@@ -35,13 +39,8 @@ test("the task that has waited longest is read next", async () => {
     asked.push(...taskIds);
     yield await new Promise((resolve) => ends.push(() => resolve({ lines: [] })));
   }
-  const ports = { logs: { read }, telemetry: { health: async () => [] } };
   const { signal } = new AbortController();
-  const outputs = new TaskOutputs(
-    { ...ports, clock: new HandClock(), logger: silentLogger },
-    [],
-    signal,
-  );
+  const outputs = new TaskOutputs({ ...PORTS, logs: { read } }, [], signal);
   outputs.want([..."abcdefghij"]);
   outputs.want([..."zabcdefghj"]);
   expect(asked.join("")).toBe("abcdefgh");

@@ -9,12 +9,13 @@ import type { TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { abridgedLine, plainLine, plainText } from "../../../shared/util/plain-text.ts";
 import { theCluster } from "../../store/the-cluster.ts";
-import type { Change, ReadTx } from "../../store/types.ts";
+import type { Change, ReadTx, Store } from "../../store/types.ts";
 import type { TelemetryStore } from "../../telemetry/telemetry-store.ts";
 import type { LogBroker } from "../logs/broker/log-broker-server.ts";
 import type { TaskOutput } from "./service-findings.ts";
 
 export interface OutputPorts {
+  readonly store: Pick<Store, "view">;
   readonly logs: Pick<LogBroker, "read">;
   readonly telemetry: Pick<TelemetryStore, "health">;
   readonly clock: Clock;
@@ -97,12 +98,14 @@ export class TaskOutputs {
     const output = {
       ...(logLines !== undefined && logLines.length > 0 && { logLines }),
       ...(healthOutput && { healthOutput }),
-      isUnread: logLines === undefined,
+      isUnread: logLines === undefined && healthOutput === undefined,
     };
     this.known.set(id, output);
   }
 
   async #logOf(id: TaskId, signal: AbortSignal): Promise<readonly string[]> {
+    if (this.#ports.store.view((tx) => tx.get("task", id)) === undefined)
+      throw new Error("the task is gone");
     const options = {
       stdout: true,
       stderr: true,

@@ -9,7 +9,6 @@ import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import {
   type Finding,
-  hasOutput,
   keyFor,
   ownedBy,
   type Scene,
@@ -25,7 +24,7 @@ import { gistOf, hashOf, namesOf } from "./wording.ts";
 
 /** What a task has printed. */
 export interface TaskOutput extends Pick<Evidence, "logLines" | "healthOutput"> {
-  /** True if the task's node did not tell its log. */
+  /** True if there is no output, and the task's log could not be read. */
   readonly isUnread?: boolean;
 }
 
@@ -132,9 +131,8 @@ function findingOf(
   const members = alike.toSorted((a, b) => a.trouble.sinceMs - b.trouble.sinceMs || byName(a, b));
   const { service, trouble } = members[0] as Troubled;
   const { says, witness, sinceMs, specVersion = service.specVersion } = trouble;
-  const { isUnread, ...output } = (witness && outputs.get(witness)) ?? { isUnread: true };
-  // The log of a task that has left the store reads as empty.
-  const isUnknown = witness !== undefined && (isUnread || tx.get("task", witness) === undefined);
+  const { isUnread = false, ...output } = (witness && outputs.get(witness)) ?? {};
+  const { exitCode, outOfMemory } = trouble.evidence ?? {};
   const deploy = deployBefore(scene, service, specVersion, sinceMs);
   const nodeIds = new Set(members.flatMap((one) => one.trouble.nodeId ?? []));
   const nodes = [...nodeIds].flatMap((id) => subjectOfNode(tx, id) ?? []);
@@ -151,7 +149,9 @@ function findingOf(
     startedMs: sinceMs,
     ...(members.every((one) => one.trouble.needsAction) && { needsAction: true }),
     evidence: { ...trouble.evidence, ...output, ...(deploy && { deploy }) },
-    awaitsEvidence: isUnknown && !hasOutput(output),
+    awaitsEvidence: witness !== undefined && !outputs.has(witness),
+    isUnread,
+    ...(witness && { failure: `${service.id} ${specVersion} ${exitCode} ${outOfMemory}` }),
     consequences: [
       ...members.toSorted(byName).flatMap(ownConsequences),
       ...followers.toSorted(byName).map(waitOf),

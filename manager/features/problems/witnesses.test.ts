@@ -2,12 +2,13 @@
 import { expect, test } from "vitest";
 import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 
+const QUICK = { TaskTemplate: { RestartPolicy: { Delay: 1 } } };
+
 async function crashingFast(names = ["web"]) {
   const cluster = await ProblemCluster.withManagers();
   cluster.logReadMs = 2_000;
   cluster.crashEvery("d", 500);
-  const spec = on("d", { TaskTemplate: { RestartPolicy: { Delay: 1 } } });
-  for (const name of names) await cluster.create(name, spec);
+  for (const name of names) await cluster.create(name, on("d", QUICK));
   await cluster.run(15);
   return cluster;
 }
@@ -24,8 +25,10 @@ test("the problem shows a recent log", async () => {
   expect(cluster.news).toEqual(["+ web keeps crashing"]);
 });
 
-test("a task that prints nothing replaces the log", async () => {
+test.each([0, 5])("a silent task replaces the log, with a history limit of %i", async (limit) => {
   const cluster = await crashingFast();
+  await cluster.keepHistory(limit);
+  cluster.logReadMs = 0;
   cluster.logOf = () => [];
   await cluster.run(10);
   expect(evidenceOf(cluster).logLines).toBeUndefined();
@@ -43,7 +46,21 @@ test("the log stays while reads time out", async () => {
   const cluster = await crashingFast();
   cluster.logReadMs = 10_000;
   await cluster.run(20);
+  cluster.leader = "b";
+  await cluster.run(20);
   expect(evidenceOf(cluster).logLines).toEqual(["web says no"]);
+});
+
+test.each([
+  ["another exit code", (cluster) => cluster.crashEvery("d", 500, 7)],
+  ["another version", (cluster) => cluster.update("web", on("d", QUICK, "app:2"))],
+])("the log does not stand in for that of %s", async (_name, change) => {
+  const cluster = await crashingFast();
+  cluster.logReadMs = 10_000;
+  await change(cluster);
+  await cluster.run(20);
+  expect(cluster.problems()).toHaveLength(1);
+  expect(cluster.problems()[0].evidence.logLines).toBeUndefined();
 });
 
 test("the exit code is current although no log can be read", async () => {
