@@ -47,3 +47,11 @@ test("the task that has waited longest is read next", async () => {
   for (const end of ends) end();
   await vi.waitFor(() => expect(asked.join("")).toBe("abcdefghjz"));
 });
+
+test("a new leader reads the output that the last one did not get", () => {
+  const read = vi.fn(async function* () {});
+  const inherited = [{ evidence: { task: "a", logLines: ["no"] } }, { evidence: { task: "b" } }];
+  const { signal } = new AbortController();
+  new TaskOutputs({ ...PORTS, logs: { read } }, inherited, signal).want(["a", "b"]);
+  expect(read.mock.calls.map(([{ taskIds }]) => taskIds)).toEqual([["b"]]);
+});

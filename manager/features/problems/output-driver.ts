@@ -45,7 +45,7 @@ export class TaskOutputs {
     // Each of the reads that run at once listens.
     setMaxListeners(0, signal);
     for (const { task, logLines, healthOutput } of inherited.map(({ evidence }) => evidence)) {
-      if (task === undefined) continue;
+      if (task === undefined || (logLines ?? healthOutput) === undefined) continue;
       const output = { ...(logLines && { logLines }), ...(healthOutput && { healthOutput }) };
       this.known.set(task as TaskId, output);
     }
