@@ -177,7 +177,10 @@ function isOfLaterDeploy({ kind, evidence }: Finding, earlier: Problem): boolean
   return kind === "update" && (evidence.deploy?.stackVersion ?? 0) > before;
 }
 
-/** Keeps what a node or the store can't tell any more. */
+/**
+ * Keeps what a node or the store can't tell any more. The deploy is the one before the problem, and
+ * stays when its service leaves the problem: a stack's rollback needs it to skip that version.
+ */
 function evidenceOf(finding: Finding, earlier: Entry | undefined): Evidence {
   const { evidence, awaitsEvidence, isUnread, failure } = finding;
   if (earlier === undefined) return evidence;

@@ -121,6 +121,23 @@ test("the rollback skips a deploy that began to crash after its update", async (
   expect((await rollBack()).To).toBe(1);
 });
 
+test("the rollback skips such a deploy after the first of its services has recovered", async () => {
+  const { cluster, up, rollBack, problem } = await shop();
+  cluster.logOf = () => ["no database"];
+  await up("web:2", "api:2", 30);
+  cluster.crashEvery("c", 3_000);
+  await cluster.run(3);
+  cluster.crashEvery("d", 3_000);
+  await cluster.run(40);
+  expect(problem().title).toBe("shop_api and shop_web keep crashing");
+  await cluster.scale("shop_web", 2);
+  cluster.crashEvery("c", undefined);
+  await cluster.run(120);
+  expect(problem().title).toBe("shop_web keeps crashing");
+  await up("web:3", "api:2", 30);
+  expect((await rollBack()).To).toBe(1);
+});
+
 test.each([
   ["api:1", "skep stack history shop"],
   ["api:2", TO_FIRST.command],
