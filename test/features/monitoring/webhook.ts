@@ -28,6 +28,8 @@ export interface Alarm {
   readonly text: string;
   /** Only Skep's messages have a next step. */
   readonly advice?: string;
+  /** Only Alertmanager has groups. */
+  readonly groupKey?: string;
 }
 
 export class Webhook {
@@ -58,14 +60,20 @@ export class Webhook {
     return [...last.values()].filter(({ isResolved }) => !isResolved);
   }
 
-  #fromAlertmanager({ alerts }): void {
+  #fromAlertmanager({ alerts, groupKey, status: ofGroup }): void {
+    const atMs = Date.now();
     for (const { status, fingerprint: id, labels, annotations } of alerts) {
       const text = `${labels.alertname} (${labels.severity}): ${annotations.summary} ${annotations.description}`;
       const isResolved = status === "resolved";
       this.#run.note(`  Alertmanager> [${status}] ${text}`);
       if (OF_LOAD.includes(labels.alertname)) continue;
-      this.alarms.push({ sender: "alertmanager", atMs: Date.now(), id, isResolved, text });
+      this.alarms.push({ sender: "alertmanager", atMs, id, isResolved, text, groupKey });
     }
+    if (ofGroup !== "resolved") return;
+    // An Alertmanager that has just started may end a group without knowing all its alerts, and
+    // the others then send nothing more.
+    for (const alarm of this.open.filter((one) => one.groupKey === groupKey))
+      this.alarms.push({ ...alarm, atMs, isResolved: true });
   }
 
   /** Prints the message as a chat would get it. */
