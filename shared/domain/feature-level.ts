@@ -6,7 +6,7 @@ import type { Shape } from "../util/document.ts";
 import type { Node } from "./objects.ts";
 
 /** The level of this build. */
-export const FEATURE_LEVEL = 6;
+export const FEATURE_LEVEL = 7;
 /** The level of the previous release. Every node that takes part in the cluster has it. */
 export const PEER_LEVEL: number = FEATURE_LEVEL - 1;
 /** The level of all that 0.2.0 and 0.1.0 have stored, and of a node without a version. */
@@ -18,6 +18,7 @@ const RELEASES = [
   { major: 0, minor: 4, level: 4 },
   { major: 0, minor: 5, level: 5 },
   { major: 0, minor: 6, level: 6 },
+  { major: 0, minor: 7, level: 7 },
 ] as const;
 
 /** A kind, a field or a label that came after the base level. */
