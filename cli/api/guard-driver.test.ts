@@ -2,7 +2,7 @@ import { PassThrough } from "node:stream";
 import type { Command } from "commander";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { programFor } from "../program/program.ts";
-import { guard } from "./guard-driver.ts";
+import { guard, guarded } from "./guard-driver.ts";
 
 function onTerminal(CI: string) {
   const terminal = Object.assign(new PassThrough(), { isTTY: true });
@@ -25,21 +25,30 @@ test.each(["", "0", "false"])("a quiet command shows what it asks about (CI=%s)"
   expect(shown).toEqual(["warning: it is unusual\n", "Go on? [y/N] "]);
 });
 
-test("a terminal in CI gets a warning and no question", async () => {
+test("a terminal in CI is refused, and is not told to add --yes", async () => {
   onTerminal("true");
-  const note = vi.fn();
-  await guard({ interactive: true, note }, {}, ["it is unusual"]);
-  expect(note.mock.calls).toEqual([["warning: it is unusual\n"]]);
+  await expect(guard({ interactive: true }, {}, ["it is unusual"])).rejects.toThrow(
+    /^nothing was changed, because of what would follow:\n {2}it is unusual$/,
+  );
 });
 
-test("the setting careful refuses only where --yes can go ahead, and says so", async () => {
-  const context = { note: vi.fn(), api: () => ({ call: async () => ({ Careful: true }) }) };
+test("careful refuses in a terminal instead of asking, and --yes overrules the setting", async () => {
+  onTerminal("");
+  const api = () => ({ call: async () => ({ Careful: true }) });
+  const context = { interactive: true, note: vi.fn(), api };
   const run = (options) => guard(context, options, ["it is unusual"]);
-  await expect(run({ careful: false })).rejects.toThrow("careful is on. To go ahead, add --yes");
-  await expect(run({ careful: true })).rejects.toThrow("--yes instead of --careful");
+  await expect(run({ careful: false })).rejects.toThrow("careful is on, so Skep does not ask");
+  await expect(run({ careful: true })).rejects.toThrow("Without --careful, Skep asks");
   await run({ careful: false, yes: true });
-  await run({});
-  expect(context.note).toHaveBeenCalledTimes(2);
+  expect(context.note.mock.calls).toEqual([["warning: it is unusual\n"]]);
+});
+
+test.each([
+  [{}, "refuse"],
+  [{ careful: true, yes: true }, "refuse"],
+  [{ yes: true }, "accept"],
+])("a script with %o tells the leader to %s", async (options, answer) => {
+  expect(await guarded({}, options, async (query) => query)).toEqual({ guard: answer });
 });
 
 test("every command with --careful has -y and --yes, and follows the setting", () => {

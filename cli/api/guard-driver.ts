@@ -1,16 +1,15 @@
 /**
- * Guards a command that works but is probably a mistake: a terminal asks first, a script gets a
- * warning, and `--careful` or the cluster's setting `careful` refuses before any change.
+ * Guards a command that works but is probably a mistake. In a terminal Skep asks first, and in a
+ * script it refuses. `--yes` accepts, and `--careful` or the setting `careful` refuses in both.
  */
 
 import { type Command, Option } from "commander";
-import { GUARD_LEVEL, type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
+import { type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
 import { SELF_PATH } from "../../shared/features/access/api.ts";
 import { advising, type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
 import { confirm } from "../context/confirm-driver.ts";
 import { type CliContext, warn } from "../context/context.ts";
-import { requireLevel } from "./node-versions.ts";
 
 export interface GuardOptions {
   /** If false, the cluster's setting decides. Absent for a command without the two flags. */
@@ -20,7 +19,7 @@ export interface GuardOptions {
 
 /** @param ownYes the help of a `--yes` that also answers another question, and so suits `--careful` */
 export function withGuards(command: Command, ownYes?: string): Command {
-  const help = "Refuse what is probably a mistake, instead of warning of it";
+  const help = "Refuse what is probably a mistake, instead of asking";
   return command
     .addOption(new Option("--careful", help).conflicts(ownYes === undefined ? "yes" : []))
     .option("-y, --yes", ownYes ?? "Accept what is probably a mistake, without a question")
@@ -33,7 +32,7 @@ export async function isCareful(context: CliContext, options: GuardOptions): Pro
     const self = await context.api().call(SELF_PATH, { signal: context.signal });
     return self.Careful === true;
   } catch (error) {
-    // An older plan lacks the route, and a proxy may pass only Docker's routes.
+    // A proxy may pass only Docker's routes.
     if (error instanceof RefusalError && error.exitCode !== EXIT.unavailable) return false;
     throw error;
   }
@@ -46,11 +45,31 @@ export function mayAsk({ interactive }: CliContext): boolean {
   return interactive && process.stdin.isTTY === true && isWatched && SKEP_PLAN === undefined;
 }
 
-function withWayAhead(refusal: Sentence, { careful }: GuardOptions): Sentence {
-  const how = careful
-    ? "To go ahead, run the command with --yes instead of --careful."
-    : "The cluster's setting careful is on. To go ahead, add --yes.";
-  return advising`${refusal}\n${how}`;
+/** Each doubt names its own way ahead. Only a person who would have been asked hears of `--yes`. */
+function refusalFor(context: CliContext, { careful }: GuardOptions, refusal: Sentence): Sentence {
+  if (!mayAsk(context)) return refusal;
+  const why = careful
+    ? "Without --careful, Skep asks instead."
+    : "The cluster's setting careful is on, so Skep does not ask. To go ahead, add --yes.";
+  return advising`${refusal}\n${why}`;
+}
+
+/** What becomes of a doubt. */
+async function answerOf(context: CliContext, options: GuardOptions): Promise<Guard | "ask"> {
+  if (options.yes && !options.careful) return "accept";
+  return mayAsk(context) && !(await isCareful(context, options)) ? "ask" : "refuse";
+}
+
+async function ask(
+  context: CliContext,
+  doubts: readonly Sentence[],
+  question = "Go on?",
+): Promise<void> {
+  // `--quiet` drops notes, and would leave the person before a question that nobody can see.
+  const { advise = sentenceText, rawNote } = context;
+  const shown = { ...context, note: (text: Sentence) => rawNote(advise(text)) };
+  for (const doubt of doubts) warn(shown, doubt);
+  await confirm(shown, question);
 }
 
 /** For the doubts that the CLI has found itself. */
@@ -58,46 +77,37 @@ export async function guard(
   context: CliContext,
   options: GuardOptions,
   doubts: readonly Sentence[],
-  question = "Go on?",
+  question?: string,
 ): Promise<void> {
   if (doubts.length === 0) return;
-  if (await isCareful(context, options))
-    throw new CliError(EXIT.failed, withWayAhead(guardRefusal(doubts).sentence, options));
-  const asks = !options.yes && mayAsk(context);
-  // `--quiet` drops notes, and would leave the person before a question that nobody can see.
-  const { advise = sentenceText, rawNote } = context;
-  const shown = asks ? { ...context, note: (text: Sentence) => rawNote(advise(text)) } : context;
-  for (const doubt of doubts) warn(shown, doubt);
-  if (asks) await confirm(shown, question);
-}
-
-/** Call it before any change. An older leader would go on without a word. */
-export async function requireGuards(context: CliContext, { careful }: GuardOptions): Promise<void> {
-  if (careful) await requireLevel(context, GUARD_LEVEL, "--careful");
+  const answer = await answerOf(context, options);
+  if (answer === "ask") return ask(context, doubts, question);
+  if (answer === "refuse")
+    throw new CliError(EXIT.failed, refusalFor(context, options, guardRefusal(doubts).sentence));
+  for (const doubt of doubts) warn(context, doubt);
 }
 
 /** For the doubts that the leader finds. `send` puts its argument into the request's query. */
 export async function guarded<Answer>(
   context: CliContext,
   options: GuardOptions,
-  send: (query: { readonly guard?: Guard }) => Promise<Answer>,
+  send: (query: { readonly guard: Guard }) => Promise<Answer>,
 ): Promise<Answer> {
-  const refuses = await isCareful(context, options);
-  if (!refuses && options.yes) return send({ guard: "accept" });
-  if (!refuses && !mayAsk(context)) return send({});
+  const answer = await answerOf(context, options);
+  if (answer === "accept") return send({ guard: "accept" });
   try {
     return await send({ guard: "refuse" });
   } catch (error) {
     if (!(error instanceof RefusalError) || error.reason?.kind !== "guarded") throw error;
     const { exitCode, sentence, reason } = error;
-    if (refuses) throw new RefusalError(exitCode, withWayAhead(sentence, options), reason);
-    if (error.reason.doubts.length === 0) throw error;
-    await guard(context, {}, error.reason.doubts);
+    if (answer === "refuse" || reason.doubts.length === 0)
+      throw new RefusalError(exitCode, refusalFor(context, options, sentence), reason);
+    await ask(context, reason.doubts);
   }
   return send({ guard: "accept" });
 }
 
-/** Returns a context in which a guard warns or refuses, but never asks. */
+/** Returns a context in which a guard refuses instead of asking. */
 export function withoutQuestions(context: CliContext): CliContext {
   return { ...context, interactive: false };
 }

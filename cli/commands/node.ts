@@ -7,9 +7,8 @@ import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { advising, cmd } from "../../shared/util/sentence.ts";
 import { nodeTroubleOf } from "../api/api-verdict.ts";
-import { type GuardOptions, guarded, withGuards, withoutQuestions } from "../api/guard-driver.ts";
+import { type GuardOptions, isCareful, withGuards } from "../api/guard-driver.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
-import { requireLevel } from "../api/node-versions.ts";
 import { addTasks } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { capital, type OutputRow } from "../base/output.ts";
@@ -98,27 +97,25 @@ interface UpdateOptions extends GuardOptions {
 async function update(context: CliContext, name: string, options: UpdateOptions): Promise<void> {
   const { role, availability, labelAdd = [], labelRm = [] } = options;
   const added = parsePairs(labelAdd, "--label-add");
-  if (options.careful) await requireLevel(context, 6, "--careful");
-  // A drain loses no data, so a terminal does not ask.
-  const answer = await guarded(withoutQuestions(context), options, async (guard) => {
-    const { ID, Version, Spec } = await getNode(context, name);
-    const Labels = { ...Spec.Labels, ...added };
-    for (const key of labelRm) {
-      if (!Object.hasOwn(Labels, key)) {
-        const next = advising`${cmd`skep node inspect ${name}`} shows its labels.`;
-        throw new CliError(
-          EXIT.failed,
-          advising`--label-rm: node ${name} has no label "${escapedLine(key)}". ${next}`,
-        );
-      }
-      delete Labels[key];
+  // A drain loses no data, so only `--careful` refuses one that leaves a service without a task.
+  const guard = (await isCareful(context, options)) ? "refuse" : "accept";
+  const { ID, Version, Spec } = await getNode(context, name);
+  const Labels = { ...Spec.Labels, ...added };
+  for (const key of labelRm) {
+    if (!Object.hasOwn(Labels, key)) {
+      const next = advising`${cmd`skep node inspect ${name}`} shows its labels.`;
+      throw new CliError(
+        EXIT.failed,
+        advising`--label-rm: node ${name} has no label "${escapedLine(key)}". ${next}`,
+      );
     }
-    const Availability = availability ?? Spec.Availability;
-    return context.api().call(`/nodes/${ID}/update`, {
-      method: "POST",
-      query: { version: Version.Index, warnings: 1, ...guard },
-      body: { ...Spec, Labels, Role: role ?? Spec.Role, Availability },
-    });
+    delete Labels[key];
+  }
+  const Availability = availability ?? Spec.Availability;
+  const answer = await context.api().call(`/nodes/${ID}/update`, {
+    method: "POST",
+    query: { version: Version.Index, warnings: 1, guard },
+    body: { ...Spec, Labels, Role: role ?? Spec.Role, Availability },
   });
   const edge = added[EDGE_LABEL];
   const ofEdge = edge === undefined ? undefined : edgeLabelWarning(edge);

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
-import { isCareful, requireGuards, withGuards } from "../api/guard-driver.ts";
+import { isCareful, withGuards } from "../api/guard-driver.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
@@ -69,9 +69,8 @@ async function scale(
 ): Promise<void> {
   // `skep plan` sets the variable. Nothing changes there, and a plan has no plans.
   const mayStopHalfway = wanted.length > 1 && process.env["SKEP_PLAN"] === undefined;
-  if (mayStopHalfway && (await isCareful(context, options))) {
+  if (mayStopHalfway && (await isCareful(context, options)))
     await rehearse(context, wanted, options);
-  }
   for (const before of await send(context, wanted, options)) await settle(context, before, options);
 }
 
@@ -81,7 +80,6 @@ async function rehearse(
   wanted: readonly Wanted[],
   options: WaitOptions,
 ): Promise<void> {
-  await requireGuards(context, options);
   await planOf(context, ({ path }) => {
     const api = new ApiClient(targetFrom(`unix://${path}`));
     return send({ ...context, api: () => api, write() {}, note() {} }, wanted, options);

@@ -4,7 +4,6 @@ import { type Command, Option } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { withGuards } from "../api/guard-driver.ts";
-import { requireLevel } from "../api/node-versions.ts";
 import { addTasks, imageText, portsText } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputRow } from "../base/output.ts";
@@ -76,7 +75,6 @@ export function registerService(program: Command, context: CliContext): void {
     .description("Replace all tasks, by the update policy")
     .argument("<service...>")
     .action(async (names: string[], options: WaitOptions) => {
-      if (options.careful) await requireLevel(context, 6, "--careful");
       for (const name of names) await act(context, name, "restart", options);
     });
   addRemove(service, context, "/services").description("Remove services").argument("<service...>");

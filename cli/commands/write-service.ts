@@ -3,7 +3,7 @@ import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
 import { listsNextRuns } from "../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { guarded, requireGuards } from "../api/guard-driver.ts";
+import { guarded } from "../api/guard-driver.ts";
 import { withImageProgress } from "../api/image-progress.ts";
 import { NEW_IMAGE_TIMEOUT_MS } from "../api/stack-api.ts";
 import type { AnswerAt, OptionsAt } from "../connection/api-client.ts";
@@ -36,7 +36,6 @@ export async function writeService(
   query: OptionsAt<"POST", WritePath>["query"] = {},
 ): Promise<AnswerAt<"POST", WritePath>> {
   const { withRegistryAuth, resolveImage, image, quiet } = options;
-  await requireGuards(context, options);
   const auth =
     withRegistryAuth === true
       ? await loginFor(body.TaskTemplate?.ContainerSpec?.Image ?? "", process.env, context.signal)

@@ -3,7 +3,7 @@
 import type { Command } from "commander";
 import type { ServiceActionArguments } from "../../shared/contract/services.ts";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
-import { type GuardOptions, guarded, requireGuards } from "../api/guard-driver.ts";
+import { type GuardOptions, guarded } from "../api/guard-driver.ts";
 import { type CliContext, parsed, warn } from "../context/context.ts";
 import { waitUntilConverged } from "./converge.ts";
 
@@ -33,7 +33,6 @@ export async function act(
 ): Promise<void> {
   const before = await getService(context, name);
   const { ID, Spec } = before;
-  await requireGuards(context, options);
   const answer = await guarded(context, options, (guard) =>
     context.api().call(`/skep/v1/services/${ID}/${action}`, {
       method: "POST",

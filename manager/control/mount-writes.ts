@@ -1,11 +1,11 @@
 /** Puts a client's change of services through the check of mounts (../volumes/mounts). */
 
-import { type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
+import { doubtFor, type Guard, passGuard } from "../../shared/domain/api/guard.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { Content } from "../../shared/domain/volumes/looks-topic.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import { advising, quotedCommand, type Sentence } from "../../shared/util/sentence.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { type DutyView, NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { writeHome } from "../volumes/home.ts";
@@ -14,7 +14,6 @@ import { NO_LISTS, VOLUME_LISTS } from "../volumes/mounts/lists.ts";
 import { ANSWERS, type Answers, keyOf, type Look, STORAGE_LOOKS } from "../volumes/mounts/looks.ts";
 import { writeRecords } from "../volumes/mounts/records.ts";
 import type { MountRequest, MountVerdict } from "../volumes/mounts/scene.ts";
-import { acceptCommand } from "../volumes/mounts/words.ts";
 
 export interface Guarding {
   readonly views: ViewReader;
@@ -28,8 +27,6 @@ export interface MountRemark {
   readonly kind: "warning" | "doubt" | "refusal";
 }
 
-/** An error's text must fit into the headers of gRPC. */
-const MAX_DOUBTS = 5;
 /** While the nodes look, the store may learn of another node that has the storage. */
 const MAX_LOOK_ROUNDS = 2;
 
@@ -43,15 +40,12 @@ export function judgeMounts(
     ...request,
     isAccepted: guard === "accept",
   });
-  const remarkOf = ({ service, remark, outcome }: MountVerdict): MountRemark | never[] => {
+  const remarkOf = ({ service, remark }: MountVerdict): MountRemark | never[] => {
     if (remark === undefined) return [];
-    const { weight, text } = remark;
-    if (weight !== "guard") return { service, text, kind: weight };
-    if (guard === "refuse") return { service, text, kind: "doubt" };
-    const accept = quotedCommand(acceptCommand(service));
-    const advised = advising`${text}. To continue without them: ${accept}`;
-    const isProblem = guard === undefined && outcome !== "adds-writer";
-    return { service, text: isProblem ? advised : text, kind: "warning" };
+    const { weight, ahead } = remark;
+    if (weight !== "guard") return { service, text: remark.text, kind: weight };
+    const text = ahead ? doubtFor(guard, remark.text, ahead) : remark.text;
+    return { service, text, kind: guard === "accept" ? "warning" : "doubt" };
   };
   return { ...check, remarks: check.verdicts.flatMap(remarkOf) };
 }
@@ -71,9 +65,9 @@ export function settleMounts(
   const { remarks, ...check } = judgeMounts(tx, { changes: [{ before, after }] }, context);
   const texts = (kind: MountRemark["kind"]): readonly Sentence[] =>
     remarks.flatMap((one) => (one.kind === kind ? one.text : []));
-  const [[refusal], doubts] = [texts("refusal"), texts("doubt").slice(0, MAX_DOUBTS)];
+  const [refusal] = texts("refusal");
   if (refusal !== undefined) refuse("", refusal, "FAILED_PRECONDITION");
-  if (doubts.length > 0) throw guardRefusal(doubts);
+  passGuard(texts("doubt"), context.guard);
   storeMounts(tx, check);
   return texts("warning");
 }

@@ -206,7 +206,9 @@ export class LeaderWrites {
           const before = tx.get("node", id);
           updateNode(tx, id, request.versionIndex, spec, this.#membership());
           const drains = spec.Availability === "drain" && before?.spec.Availability !== "drain";
-          return passGuard(before && drains ? drainWarnings(tx, before) : [], guard);
+          const warnings = before && drains ? drainWarnings(tx, before) : [];
+          // A drain loses no data. Only a client that asks for it, as `--careful` does, is refused.
+          return passGuard(warnings, guard ?? "accept");
         };
       }
       case "cluster":

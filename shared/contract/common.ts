@@ -13,7 +13,7 @@ export interface Warned {
 }
 
 export interface GuardQuery {
-  /** Refuses or accepts a change that is probably a mistake. Without it, the leader only warns. */
+  /** `accept` lets a change pass that is probably a mistake. Without that, the leader refuses it. */
   readonly guard?: Guard;
 }
 

@@ -7,7 +7,7 @@ import { commitText, type StackRollback } from "../../../shared/domain/api/stack
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { refusalOf } from "../../../shared/util/errors.ts";
-import { type GuardOptions, guarded, requireGuards, withGuards } from "../../api/guard-driver.ts";
+import { type GuardOptions, guarded, withGuards } from "../../api/guard-driver.ts";
 import { listMembers, postToStack, stackFilter, stackPath } from "../../api/stack-api.ts";
 import { addTasks } from "../../api/task-rows.ts";
 import { capital, type OutputOptions, renderObject, renderRows } from "../../base/output.ts";
@@ -146,7 +146,6 @@ async function rollBack(
     ...(options.to !== undefined && { To: parseCount(options.to, "--to") }),
     ...(options.endSteps && { EndSteps: true }),
   };
-  await requireGuards(context, options);
   // The specs are for the wait alone, because they may hold passwords.
   const { Specs = {}, ...result } = await guarded(context, options, (guard) =>
     postToStack(context, name, "rollback", { ...body, WithSpecs: true }, guard),

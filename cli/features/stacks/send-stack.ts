@@ -40,7 +40,8 @@ export async function sendStack(
     const sent = postToStack(context, name, "deploy", deploy, { ...query, ...guard });
     return withImageProgress(context, isCheck ? [] : images, sent);
   };
-  const result = await (isCheck ? send({}) : guarded(context, guards, send));
+  // A check changes nothing. The guards judge the deploy that follows it.
+  const result = await (isCheck ? send({ guard: "accept" }) : guarded(context, guards, send));
   const { Warnings, Refusals } = result;
   return { ...result, Warnings: Warnings.map(withReason), Refusals: Refusals.map(withReason) };
 }

@@ -1,5 +1,6 @@
 /** What the check of mounts is given, and what each of its three questions returns. */
 
+import type { WayAhead } from "../../../shared/domain/api/guard.ts";
 import type { MountOutcome } from "../../../shared/domain/api/stack.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
@@ -46,7 +47,12 @@ export interface MountVerdict {
   readonly place: Place;
   readonly outcome: MountOutcome;
   /** Absent if there is nothing to say. */
-  readonly remark?: { readonly weight: "warning" | "guard" | "refusal"; readonly text: Sentence };
+  readonly remark?: {
+    readonly weight: "warning" | "guard" | "refusal";
+    readonly text: Sentence;
+    /** For a guard whose way ahead depends on the client. Otherwise `text` names it. */
+    readonly ahead?: WayAhead;
+  };
 }
 
 export interface Findings {

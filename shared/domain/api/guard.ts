@@ -1,15 +1,29 @@
 /**
- * A change that works but is probably a mistake is *guarded*. The query parameter `guard` says
- * what the leader does with it. Without that, the leader goes on and warns.
+ * A change that works but is probably a mistake is *guarded*: the leader refuses it, unless the
+ * query has `guard=accept`. Skep's own clients send `guard=refuse` otherwise. A request without
+ * the parameter comes from a client that has no way to say yes, such as the docker CLI.
  */
 
 import { ClusterError, type ErrorCode } from "../../util/errors.ts";
 import { joinSentences, type Sentence, sentenceText } from "../../util/sentence.ts";
 
 export const GUARD_PARAMETER = "guard";
-export const GUARD_LEVEL = 5;
 export const GUARDS = ["refuse", "accept"] as const;
 export type Guard = (typeof GUARDS)[number];
+
+/** How to make a guarded change on purpose. Both are whole sentences without the full stop. */
+export interface WayAhead {
+  /** For `skep` and the page: a line in the file, or a flag. */
+  readonly skep: Sentence;
+  /** For the docker CLI and other API clients: a line in the file, or a command to run first. */
+  readonly docker: Sentence;
+}
+
+/** Adds the way ahead that this client can use, unless it has accepted the harm already. */
+export function doubtFor(guard: Guard | undefined, harm: Sentence, ahead: WayAhead): Sentence {
+  if (guard === "accept") return harm;
+  return joinSentences([harm, guard === undefined ? ahead.docker : ahead.skep], ". ");
+}
 
 export function guardRefusal(
   doubts: readonly Sentence[],
@@ -23,11 +37,11 @@ export function guardRefusal(
 /** An error's text must fit into the headers of gRPC. */
 const MAX_DOUBTS = 5;
 
-/** Returns the doubts as warnings, or throws if the request asks for a refusal. */
+/** Throws unless the request accepts the doubts. Returns them, for the client to show. */
 export function passGuard(
   doubts: readonly Sentence[],
   guard: Guard | undefined,
 ): readonly Sentence[] {
-  if (guard === "refuse" && doubts.length > 0) throw guardRefusal(doubts.slice(0, MAX_DOUBTS));
+  if (guard !== "accept" && doubts.length > 0) throw guardRefusal(doubts.slice(0, MAX_DOUBTS));
   return doubts;
 }

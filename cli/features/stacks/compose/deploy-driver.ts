@@ -11,7 +11,7 @@ import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
-import { type GuardOptions, guard, requireGuards } from "../../../api/guard-driver.ts";
+import { type GuardOptions, guard } from "../../../api/guard-driver.ts";
 import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
@@ -109,7 +109,6 @@ async function prepare(
   const { project, folder, sources } = resolved;
   const { name: stack } = project;
   const { prune = false, strict = false } = options;
-  await requireGuards(context, options);
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
   // An older leader would ignore the request without a word.
