@@ -15,6 +15,7 @@ import { currentHome, isLive } from "./current-home.ts";
 import { binds, checkOf, homeAt, isAt, isReachable, type Rules, writeHome } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { type Storage, sharesData, writtenBy } from "./mounts/storage.ts";
+import { allowsSeveralWriters } from "./policy.ts";
 import { keeperOf } from "./records.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
 
@@ -101,7 +102,7 @@ export function renamedWriter(
 ): { readonly writer: Task; readonly name: string } | undefined {
   const writes = ({ serviceId: id, specVersion }: Task): readonly Storage[] => {
     const spec = view.specOf(id, specVersion) ?? {};
-    return labelOf(spec, VOLUME_LABEL) === "shared" ? [] : writtenBy({ id, spec });
+    return allowsSeveralWriters(spec) ? [] : writtenBy({ id, spec });
   };
   if (!view.follows(task.serviceId)) return undefined;
   for (const writer of view.tasksOfRemoved()) {

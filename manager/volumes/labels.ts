@@ -1,10 +1,17 @@
 /** The labels that say how a service's tasks stay with their local volumes. See policy.ts. */
 import { DURATION, type Label, oneOf, SWITCH } from "../../shared/domain/labels/service-labels.ts";
 
-export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow"> = {
+const VALUES = oneOf("home", "anywhere", "shared", "follow", "shared,follow");
+
+export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow" | "shared,follow"> = {
   name: "skep.volume",
   level: 3,
-  ...oneOf("home", "anywhere", "shared", "follow"),
+  laterValues: { "shared,follow": 7 },
+  ...VALUES,
+  respell: (text) => {
+    const words = text.toLowerCase().split(/\s*,\s*/);
+    return VALUES.parse(words.sort().reverse().join(",")) ?? text;
+  },
   about:
     "Says whether tasks wait for [the node that has their volumes](../guides/volumes.md), " +
     "whether several may write them at once, and whether the volumes move automatically.",

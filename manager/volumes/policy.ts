@@ -1,13 +1,14 @@
 /**
  * Says which of a service's volumes have a home, and what follows from that.
  *
- * | `skep.volume` | waits for the home  | one writer          |
- * |---------------|---------------------|---------------------|
- * | none          | as the cluster says | as the cluster says |
- * | `home`        | yes                 | yes                 |
- * | `follow`      | yes                 | yes                 |
- * | `anywhere`    | no                  | as the cluster says |
- * | `shared`      | as the cluster says | no                  |
+ * | `skep.volume`   | waits for the home  | one writer          |
+ * |-----------------|---------------------|---------------------|
+ * | none            | as the cluster says | as the cluster says |
+ * | `home`          | yes                 | yes                 |
+ * | `follow`        | yes                 | yes                 |
+ * | `anywhere`      | no                  | as the cluster says |
+ * | `shared`        | as the cluster says | no                  |
+ * | `shared,follow` | yes                 | no                  |
  *
  * A folder waits for its home whatever the cluster says. Swarm never makes a missing folder, so no
  * service of an upgraded cluster relies on a start with an empty one.
@@ -31,6 +32,7 @@ import {
 } from "../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { type LocalVolume, localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
+import { sharesHome } from "../../shared/domain/volumes/shared-home.ts";
 import type { ReadTx } from "../store/types.ts";
 import { RESTORE_LABEL, VOLUME_LABEL } from "./labels.ts";
 
@@ -42,14 +44,16 @@ export function clusterWaits(tx: Pick<ReadTx, "all">): boolean {
 }
 
 /**
- * Replicas that share a name, and the tasks of global services, each use their node's volume. A
- * folder that the deploy saw on one node keeps all replicas there, also if they only read it.
+ * The tasks of global services each use their node's volume, and so do replicas unless they share
+ * a home (sharing.ts). A folder that the deploy saw on one node keeps all replicas there, also if
+ * they only read it.
  */
 export function needsHome(spec: ServiceSpec, volume: LocalVolume): boolean {
   const { folder, writes } = volume;
   if (isPerNode(spec)) return false;
-  if (folder?.Node !== undefined) return folder.Found !== true || hasOneUser(spec, volume);
-  return hasOneUser(spec, volume) && (folder === undefined || writes);
+  const isOnOneNode = hasOneUser(spec, volume) || sharesHome(spec);
+  if (folder?.Node !== undefined) return folder.Found !== true || isOnOneNode;
+  return isOnOneNode && (folder === undefined || writes);
 }
 
 /** True if one task of the service at a time uses the volume. */
@@ -71,6 +75,17 @@ export function isBorrower(spec: ServiceSpec): boolean {
   return runOf(spec) !== undefined || ownerOfStep(spec) !== undefined;
 }
 
+/** True if the service's label says that several of its tasks may write a storage at once. */
+export function allowsSeveralWriters(spec: ServiceSpec): boolean {
+  const label = labelOf(spec, VOLUME_LABEL);
+  return label === "shared" || label === "shared,follow";
+}
+
+export function asksToFollow(spec: ServiceSpec): boolean {
+  const label = labelOf(spec, VOLUME_LABEL);
+  return label === "follow" || label === "shared,follow";
+}
+
 function impliesHome(spec: ServiceSpec): boolean {
   return hasLastingMounts(spec) || restoresOnLoss(spec);
 }
@@ -80,7 +95,7 @@ export function waitsForHome(spec: ServiceSpec, byDefault: boolean): boolean {
   const label = labelOf(spec, VOLUME_LABEL);
   return (
     label === "home" ||
-    label === "follow" ||
+    asksToFollow(spec) ||
     ((byDefault || impliesHome(spec)) && label !== "anywhere")
   );
 }
@@ -95,7 +110,7 @@ export function forbidsSecondWriter(spec: ServiceSpec, byDefault: boolean): bool
   return (
     label === "home" ||
     label === "follow" ||
-    ((byDefault || impliesHome(spec)) && label !== "shared")
+    ((byDefault || impliesHome(spec)) && !allowsSeveralWriters(spec))
   );
 }
 
@@ -115,7 +130,7 @@ export function hasFollowingVolumes(service: Described): boolean {
   const { spec } = service;
   const label = labelOf(spec, VOLUME_LABEL);
   if (label === "home" || label === "anywhere") return false;
-  if (label !== "follow") {
+  if (!asksToFollow(spec)) {
     if (!hasLastingMounts(spec) || !isSingleReplica(spec)) return false;
     const lasting = mountsOf(spec).filter(isLasting).map(firstNameOf);
     if (!homedVolumesOf(service).every(({ name }) => lasting.includes(name))) return false;
