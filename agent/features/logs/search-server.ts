@@ -168,7 +168,7 @@ async function runSearch(
     child.once("exit", (code, killer) => resolve(code === 0 ? undefined : `${killer ?? code}`));
   });
   // `ended` reports a child that has gone. Its input stays open, so that it notices skepd's end.
-  child.stdin.on("error", () => {}).write(`${JSON.stringify(job)}\n`);
+  child.stdin.write(`${JSON.stringify(job)}\n`);
   const remarks: LogRemark[] = [];
   for (const [at, task] of plan.containers.entries()) {
     const pipe = child.stdio[3 + at] as Writable;

@@ -56,7 +56,7 @@ export async function runProgram(words: readonly string[], options: RunOptions):
   onStart?.(child.pid);
   const [stdout, stderr] = [collect(child.stdout), collect(child.stderr, MAX_ERROR_BYTES)];
   // The program may end before it has read its input. Its exit code says why.
-  child.stdin.on("error", () => {}).end(input);
+  child.stdin.end(input);
 
   let timer: NodeJS.Timeout | undefined;
   let kill = (): void => {};
@@ -74,8 +74,7 @@ export async function runProgram(words: readonly string[], options: RunOptions):
       }, limitMs);
     }
     signal?.addEventListener("abort", kill, { once: true });
-    // An "error" now means that the kill has failed.
-    child.on("error", () => {}).once("close", () => resolve());
+    child.once("close", () => resolve());
   });
   clearTimeout(timer);
   signal?.removeEventListener("abort", kill);

@@ -1,6 +1,12 @@
 /** Starts a child that the caller talks to while it runs, or that outlives this process. */
-import { type ChildProcessByStdio, type SpawnOptions, spawn } from "node:child_process";
+import {
+  type ChildProcess,
+  type ChildProcessByStdio,
+  type SpawnOptions,
+  spawn,
+} from "node:child_process";
 import type { Readable, Writable } from "node:stream";
+import { ownErrors } from "../own-errors.ts";
 import { atNormalPriority } from "../thread-priority.ts";
 
 /** A time limit, a signal, or both. Either one kills the child, with SIGKILL unless `killSignal` says otherwise. */
@@ -52,18 +58,27 @@ export type PipedProgram = StartedProgram<readonly ["pipe", "pipe", "pipe"]>;
 
 /**
  * The child emits "error" if it can't start, and when the signal aborts. With `runsAs`, a missing
- * program ends with the code 127 instead.
+ * program ends with the code 127 instead. No error of the child or of its pipes needs a listener:
+ * "close" follows each, and the exit code says what has happened.
  */
 export function startProgram<const Stdio extends readonly Descriptor[]>(
   words: readonly string[],
   options: StartOptions<Stdio> & (Bound | Owned),
 ): StartedProgram<Stdio> {
+  const child = ownErrors(spawnAsRank(words, options));
+  // A process that is out of descriptors gets a child without `stdio`.
+  for (const pipe of child.stdio ?? []) if (pipe) ownErrors(pipe);
+  return child as StartedProgram<Stdio>;
+}
+
+function spawnAsRank(
+  words: readonly string[],
+  options: StartOptions<readonly Descriptor[]> & (Bound | Owned),
+): ChildProcess {
   const { cwd, env, detached, serialization, stdio, signal, limitMs, runsAs } = options;
   const bound = { signal, timeout: limitMs, killSignal: options.killSignal ?? "SIGKILL" };
   const common = { env, detached, serialization, stdio: [...stdio], ...bound };
-  if (runsAs === undefined) {
-    return spawn(words[0] ?? "", words.slice(1), { cwd, ...common }) as StartedProgram<Stdio>;
-  }
+  if (runsAs === undefined) return spawn(words[0] ?? "", words.slice(1), { cwd, ...common });
   const args = ["-c", AS_RANK, "sh", `${OOM_SCORES[runsAs]}`, `${cwd ?? "."}`, ...words];
-  return atNormalPriority(() => spawn("/bin/sh", args, common)) as StartedProgram<Stdio>;
+  return atNormalPriority(() => spawn("/bin/sh", args, common));
 }
