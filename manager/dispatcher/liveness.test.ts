@@ -31,6 +31,30 @@ function run(liveness: Liveness, from: number, to: number, beating: readonly Nod
   return { down, brakes };
 }
 
+describe("after a long pause of the leader", () => {
+  test("a node whose agent gave up meanwhile has 6 s to come back", () => {
+    const liveness = live(3);
+    liveness.disconnect(n0, "s-n0", 0);
+    liveness.disconnect(n1, "s-n1", 0);
+    const beating = ids(3).slice(1);
+    run(liveness, 0, 2_500, beating);
+    liveness.resume(2_500);
+    expect(run(liveness, 2_750, 8_000, beating).down).toEqual([]);
+    liveness.connect(n1, "s-n1", 8_000);
+    expect(run(liveness, 8_250, 20_000, beating).down).toEqual([[n0, 8_500]]);
+  });
+
+  test("further pauses hide a dead node for at most a minute", () => {
+    const liveness = live(3);
+    const down = [];
+    for (let at = 0; at < 100_000; at += 2_000) {
+      liveness.resume(at);
+      down.push(...run(liveness, at, at + 1_750, ids(3).slice(1)).down);
+    }
+    expect(down).toEqual([[n0, 63_000]]);
+  });
+});
+
 describe("with default settings a node is down", () => {
   test("3 s after its last heartbeat", () => {
     const { down } = run(live(3), 0, 10_000, ids(3).slice(1));

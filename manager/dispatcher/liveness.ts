@@ -2,6 +2,8 @@
  * Detects dead nodes after 3 s (Swarm: 15 s). These rules prevent false alarms:
  *
  * - time in which this process did not run does not count;
+ * - after a long pause of this process, agents get as long as they have to find a new leader,
+ *   because they have given up their sessions, and perhaps their next attempts too;
  * - an agent that reports a hang of its event loop gets that much longer;
  * - after a broken stream the agent has `reconnectMs` to come back;
  * - an agent that stops and leaves its tasks running has `restartMs`;
@@ -27,6 +29,11 @@ export class RunningTime {
   constructor(now: Instant, stepMs: number) {
     this.#last = now;
     this.#stepMs = stepMs;
+  }
+
+  /** The time since the last tick. */
+  gapMs(now: Instant): number {
+    return now - this.#last;
   }
 
   /** Also absorbs jumps of the wall clock. */
@@ -97,6 +104,7 @@ export class Liveness {
   readonly #nodes = new Map<NodeId, Presence>();
   #brakeSince: Instant | undefined;
   #massReturn: MassReturn | undefined;
+  #resumedAt: Instant = -Infinity;
 
   /** @param own the leader's node, whose agent it hears without a network */
   constructor(timing: Timing, own?: NodeId) {
@@ -114,6 +122,11 @@ export class Liveness {
         this.#nodes.set(nodeId, { kind: "unknown", since: now, told: false });
       }
     }
+  }
+
+  /** This process has been too busy to answer heartbeats until now. */
+  resume(now: Instant): void {
+    this.#resumedAt = now;
   }
 
   connect(nodeId: NodeId, session: string, now: Instant): void {
@@ -248,7 +261,14 @@ export class Liveness {
     return silentMs >= SUSPECT_PERIODS * this.#timing.periodMs;
   }
 
+  /** A leader that pauses again and again still notices a dead node in the end. */
   #deadline(presence: Presence): Instant {
+    const usual = this.#usualDeadline(presence);
+    const afterPause = this.#resumedAt + this.#timing.unknownMs;
+    return Math.max(usual, Math.min(afterPause, usual + MAX_RETURN_MS));
+  }
+
+  #usualDeadline(presence: Presence): Instant {
     const { timeoutMs, reconnectMs, unknownMs } = this.#timing;
     if (presence.kind === "connected") return presence.heardAt + timeoutMs + presence.allowanceMs;
     if (presence.kind === "restarting") return presence.until;

@@ -138,6 +138,10 @@ export class NodeWatch {
   }
 
   #now(): number {
-    return this.#time.at(this.#options.clock.now());
+    const wall = this.#options.clock.now();
+    const wasBusy = this.#time.gapMs(wall) > SWEEP_MS + this.#timing.periodMs;
+    const now = this.#time.at(wall);
+    if (wasBusy) this.#liveness.resume(now);
+    return now;
   }
 }
