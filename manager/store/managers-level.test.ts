@@ -70,7 +70,7 @@ test("a task's reason raises no level, and is stored once the level in use is 5"
 
 describe("a label of this build's level", () => {
   test("is refused beside an older manager, and the rest of its batch is stored", async () => {
-    const { store, entries } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.5.0"));
+    const { store, entries } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.6.0"));
     const [before, refused, after] = await Promise.allSettled([
       store.update((tx) => tx.create("task", task("t1", "web"))),
       store.update(addNewest),
@@ -81,8 +81,8 @@ describe("a label of this build's level", () => {
       reason: {
         code: "FAILED_PRECONDITION",
         message:
-          `the label ${NEWEST_LABEL} needs feature level 6 on every manager, but the manager host-b runs ` +
-          "Skep 0.5.0 (level 5): upgrade it to Skep 0.6.0 or later, or demote it",
+          `the label ${NEWEST_LABEL} needs feature level 7 on every manager, but the manager host-b runs ` +
+          "Skep 0.6.0 (level 6): upgrade it to Skep 0.7.0 or later, or demote it",
       },
     });
     expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([2, 2]);
@@ -95,28 +95,28 @@ describe("a label of this build's level", () => {
     const follower = storeForTest().store;
     follower.apply(entries);
     expect([...follower.image().chunks()]).toEqual([...store.image().chunks()]);
-    expect((await readImage(streamOf(follower.image().chunks()))).level).toBe(6);
+    expect((await readImage(streamOf(follower.image().chunks()))).level).toBe(7);
   });
 });
 
 test.each([
   [
     "a manager that is down",
-    running("b", "0.5.0", { state: "down" }),
-    "0.5.0 (level 5) and is down",
+    running("b", "0.6.0", { state: "down" }),
+    "0.6.0 (level 6) and is down",
   ],
   ["a manager without a description", running("b", undefined), "b has not reported its version"],
   ["a manager with any text for a version", running("b", "next"), "runs Skep next (level 2)"],
-  ["a promoted worker", running("b", "0.5.0", { role: "worker", wanted: "manager" }), "host-b"],
-  ["a demoted manager in Raft", running("b", "0.5.0", { wanted: "worker" }), "host-b"],
+  ["a promoted worker", running("b", "0.6.0", { role: "worker", wanted: "manager" }), "host-b"],
+  ["a demoted manager in Raft", running("b", "0.6.0", { wanted: "worker" }), "host-b"],
 ])("%s holds the level back", async (_what, other, words) => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), other);
-  expect(store.view(managersLevel)).toBe(5);
+  expect(store.view(managersLevel)).toBe(6);
   await expect(store.update(addNewest)).rejects.toThrow(words);
 });
 
 test.each([
-  ["an older worker", running("b", "0.5.0", { role: "worker" })],
+  ["an older worker", running("b", "0.6.0", { role: "worker" })],
   ["a manager of a later release", running("b", "1.0.0")],
   ["a manager of a release candidate", running("b", "0.10.0-rc.1")],
 ])("%s does not hold the level back", async (_what, other) => {
@@ -125,17 +125,17 @@ test.each([
   await store.update(addNewest);
 });
 
-test("a manager that is stored as 0.4.0 counts as 0.5.0, with which it may come back", async () => {
-  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.4.0"));
+test("a manager that is stored as 0.5.0 counts as 0.6.0, with which it may come back", async () => {
+  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.5.0"));
   await store.update(addHome);
-  expect(store.view((tx) => [tx.level, managersLevel(tx)])).toEqual([3, 5]);
-  await expect(store.update(addNewest)).rejects.toThrow("host-b runs Skep 0.4.0");
+  expect(store.view((tx) => [tx.level, managersLevel(tx)])).toEqual([3, 6]);
+  await expect(store.update(addNewest)).rejects.toThrow("host-b runs Skep 0.5.0");
 });
 
 test("the leader's own outdated description refuses nothing", async () => {
-  const { store } = await clusterOf(running("loopback", "0.5.0"));
+  const { store } = await clusterOf(running("loopback", "0.6.0"));
   await store.update(addNewest);
-  expect(store.view(managersLevel)).toBe(6);
+  expect(store.view(managersLevel)).toBe(7);
 });
 
 test("the level stays in use after the last such object has gone", async () => {
@@ -143,7 +143,7 @@ test("the level stays in use after the last such object has gone", async () => {
   await store.update(addNewest);
   await store.update((tx) => tx.remove("service", "db"));
   await store.update((tx) => tx.create("node", running("joining", undefined)));
-  expect(store.view(managersLevel)).toBe(6);
+  expect(store.view(managersLevel)).toBe(7);
   await store.update(addNewest);
   expect(entries.filter(({ data }) => raisedLevel(data) > 0)).toHaveLength(1);
 });
@@ -152,14 +152,14 @@ test("only a node of the level in use may manage, and `docker info` names one be
   const { store } = await clusterOf(running("a", SKEP_VERSION));
   const admit = (version: string) => () =>
     store.view((tx) => checkMayManage(tx, "node b", version));
-  expect(admit("0.5.0")).not.toThrow();
+  expect(admit("0.6.0")).not.toThrow();
   await store.update(addNewest);
-  expect(admit("0.6.1")).not.toThrow();
-  expect(admit("0.5.0")).toThrow("node b runs Skep 0.5.0 (level 5) and cannot be a manager");
+  expect(admit("0.7.1")).not.toThrow();
+  expect(admit("0.6.0")).toThrow("node b runs Skep 0.6.0 (level 6) and cannot be a manager");
   expect(admit("")).toThrow("node b has not reported its version");
   expect(store.view(levelWarnings)).toEqual([]);
-  await store.update((tx) => tx.create("node", running("b", "0.5.0")));
-  expect(store.view(levelWarnings)).toEqual([expect.stringContaining("host-b runs Skep 0.5.0")]);
+  await store.update((tx) => tx.create("node", running("b", "0.6.0")));
+  expect(store.view(levelWarnings)).toEqual([expect.stringContaining("host-b runs Skep 0.6.0")]);
 });
 
 test("a closure that throws raises no level", async () => {
@@ -173,13 +173,13 @@ test("a closure that throws raises no level", async () => {
 });
 
 test("a field raises the level in use to its own", async () => {
-  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.5.0"));
+  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.6.0"));
   await store.update((tx) => tx.create("service", { ...service("db"), hasAuthExceptions: true }));
   expect(store.view((tx) => tx.level)).toBe(5);
 });
 
 test("fields without a value need no level", async () => {
-  const { store } = await clusterOf(running("b", "0.5.0"));
+  const { store } = await clusterOf(running("b", "0.6.0"));
   const cluster = { ...clusterForTest(), waitsForVolumes: false, maxTasks: 0 };
   await store.update((tx) => tx.create("cluster", cluster));
   expect(store.view((tx) => tx.level)).toBe(2);
@@ -187,7 +187,7 @@ test("fields without a value need no level", async () => {
 
 test("a label that 0.1.0 stored keeps its service changeable, but gets no new value", async () => {
   const state = new State();
-  state.put("node", running("b", "0.5.0"));
+  state.put("node", running("b", "0.6.0"));
   state.put("service", labelled({ [NEWEST_LABEL]: "ssd" }));
   const { store } = storeForTest({ labels: LABELS_WITH_NEWEST });
   await store.restore(0 as LogIndex, streamOf(imageChunks(state.freeze())));

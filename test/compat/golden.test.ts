@@ -34,7 +34,7 @@ import { releasedObjects } from "./every-field.ts";
 import { CHECKOUT } from "./level-5-objects.ts";
 
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url));
-const VERSIONS = ["0.2.0", "0.3.0", "0.4.0", "0.5.0"];
+const VERSIONS = ["0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"];
 
 function apply(store: RaftStore, entries: readonly Entry[]): RaftStore {
   const committed = entries.map((entry) => ({
@@ -224,6 +224,17 @@ function expectLevel5(tx: ReadTx, name: string): void {
   );
 }
 
+/** What `storeLevel6` has made. */
+function expectLevel6(tx: ReadTx, name: string): void {
+  expect([...tx.all("cluster")]).toMatchObject([
+    { spec: { ClientDefaults: { Careful: true }, ImageCopies: { Off: true } } },
+  ]);
+  expect([...tx.all("clusterBackup")]).toMatchObject([{ servesStacks: true }]);
+  expect(tx.by("service", "name", `${name}-restored`)).toMatchObject([
+    { spec: { Labels: { "skep.backup.restore": "15m", "skep.backup.dump-only": "on" } } },
+  ]);
+}
+
 const contentOf = (store: RaftStore): unknown =>
   store.view((tx) => TABLE_NAMES.map((table) => [...tx.all(table)]));
 
@@ -242,6 +253,7 @@ describe.each(VERSIONS)("the files of version %s", (version) => {
     if (level >= 3) expectVolume(tx, name);
     if (level >= 4) expectLevel4(tx, name);
     if (level >= 5) expectLevel5(tx, name);
+    if (level >= 6) expectLevel6(tx, name);
   }
 
   function expectAll(tx: ReadTx): void {

@@ -16,6 +16,7 @@ import { buildRelease, RELEASES, releaseProgram } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 import { storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
 import { storeLevel5 } from "./level-5-objects.ts";
+import { storeLevel6 } from "./level-6-objects.ts";
 
 const WAIT_MS = 30_000;
 
@@ -98,10 +99,12 @@ try {
   const state = join(manager.plan.dataRoot, "swarm");
   await formSwarm(cluster.nodes);
   const level = levelOfVersion(version);
+  const skep = (...args: readonly string[]): Promise<void> => skepOf(manager, ...args);
   await createObjects(manager, "early");
   if (level >= 3) await createVolume(cluster, "early");
   if (level >= 4) await createLevel4(cluster, "early");
   if (level >= 5) await storeLevel5(manager, "early");
+  if (level >= 6) await storeLevel6(manager, skep, "early");
   await setSnapshotInterval(manager, 10);
   await eventually("there is a snapshot", WAIT_MS, () =>
     readdirSync(join(state, "raft/snapshots")).some((name) => name.endsWith(".snap")),
@@ -111,6 +114,7 @@ try {
   if (level >= 3) await createVolume(cluster, "late");
   if (level >= 4) await createLevel4(cluster, "late");
   if (level >= 5) await storeLevel5(manager, "late");
+  if (level >= 6) await storeLevel6(manager, skep, "late");
   await skepOf(manager, "backup", "create", join(state, "backup"));
   await manager.stop();
   copyFileSync(join(await buildRelease(version), "proto/types.proto"), join(state, "types.proto"));

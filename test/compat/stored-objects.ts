@@ -11,6 +11,7 @@ import { buildRelease, type Release } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 import { readLevel4, storeServices, storeSettings, storeTeam } from "./level-4-objects.ts";
 import { readLevel5, storeLevel5 } from "./level-5-objects.ts";
+import { readLevel6, storeLevel6 } from "./level-6-objects.ts";
 
 export const BOUND_MS = 20_000;
 
@@ -100,6 +101,7 @@ async function storeReceiver(manager: Host): Promise<void> {
 export const hasLevel3 = (release: Release): boolean => levelOfVersion(release) >= 3;
 const hasLevel4 = (release: Release): boolean => levelOfVersion(release) >= 4;
 const hasLevel5 = (release: Release): boolean => levelOfVersion(release) >= 5;
+const hasLevel6 = (release: Release): boolean => levelOfVersion(release) >= 6;
 
 /** Half of the objects are in a snapshot afterwards, and the others only in the log. */
 export async function storeObjects(release: Release, manager: Host): Promise<void> {
@@ -163,8 +165,7 @@ async function storeEarly(release: Release, manager: Host): Promise<void> {
     "web",
   );
   if (release !== "0.1.0") await storeSince020(release, manager, "early");
-  if (hasLevel4(release)) await storeLevel4(release, manager, "early");
-  if (hasLevel5(release)) await storeLevel5(manager, "early");
+  if (hasLevel4(release)) await storeSince040(release, manager, "early");
 }
 
 async function storeLate(release: Release, manager: Host): Promise<void> {
@@ -180,17 +181,18 @@ async function storeLate(release: Release, manager: Host): Promise<void> {
   ]);
   if (release !== "0.1.0") await storeSince020(release, manager, "late");
   if (hasLevel3(release)) await Promise.all([storeStackVersions(manager), storeReceiver(manager)]);
-  if (hasLevel4(release)) await storeLevel4(release, manager, "late");
-  if (hasLevel5(release)) await storeLevel5(manager, "late");
+  if (hasLevel4(release)) await storeSince040(release, manager, "late");
 }
 
-async function storeLevel4(release: Release, manager: Host, name: string): Promise<void> {
+async function storeSince040(release: Release, manager: Host, name: string): Promise<void> {
   const skep = (...args: readonly string[]): Promise<string> => oldSkep(release, manager, ...args);
   if (name === "early") await storeSettings(manager, skep, manager.folder);
   await Promise.all([
     storeTeam(manager, skep, manager.folder, name),
     storeServices(manager, skep, name),
   ]);
+  if (hasLevel5(release)) await storeLevel5(manager, name);
+  if (hasLevel6(release)) await storeLevel6(manager, skep, name);
 }
 
 /** A secret's versions, a schedule, a token of the page, and an image that was built here. */
@@ -273,6 +275,7 @@ export async function readObjects(
     ...objects,
     ...(hasLevel4(release) && (await readLevel4(manager))),
     ...(hasLevel5(release) && (await readLevel5(manager))),
+    ...(hasLevel6(release) && (await readLevel6(manager))),
   };
 }
 

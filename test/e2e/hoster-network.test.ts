@@ -14,13 +14,15 @@ import { unavailable } from "../lib/machine.ts";
 import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
-const PREVIOUS = "0.5.0";
+/** Loses large packets on a narrow link. */
+const OLD_RELEASE = "0.5.0";
 const WAIT_MS = 50_000;
 const ECHO = 7;
 const NETWORKS = { plain: "encrypted=false", secret: "encrypted" };
 const PORTS = ["7:7", "7:7/udp", "8080:8080"];
 
-const isSkipped = unavailable(...HOSTS_NEED, "wireguard-go", "wg") || releaseUnavailable(PREVIOUS);
+const isSkipped =
+  unavailable(...HOSTS_NEED, "wireguard-go", "wg") || releaseUnavailable(OLD_RELEASE);
 
 describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
   let hosts: Hosts;
@@ -36,7 +38,7 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
     await hosts.init();
     for (const [name, option] of Object.entries(NETWORKS))
       await createNetwork(name, "--ipv6", `--opt=${option}`);
-    await restartAll(await releaseProgram(PREVIOUS));
+    await restartAll(await releaseProgram(OLD_RELEASE));
     await Promise.all([create("asker", near, []), create("web", far, PORTS)]);
     await serveEchoes(await inside(far), ECHO, hosts.folder);
   }, 400_000);
@@ -64,8 +66,8 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
     near.dockerOk("service", "update", "-q", "--no-resolve-image", ...flags, "web");
 
   async function restartAll(program: string): Promise<void> {
+    await Promise.all(hosts.nodes.map((host) => host.stop()));
     for (const host of hosts.nodes) {
-      await host.stop();
       host.program = program;
       await host.start();
       await eventually("the node is ready", WAIT_MS, () => host.api("/readyz").then(() => true));

@@ -15,13 +15,13 @@ const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--name",
 const LABELS = {
   "skep.http": "db.example.com:80",
   "skep.http.auth": "secret:users",
-  "skep.http.auth.except": "192.0.4.0/24",
+  "skep.http.auth.except": "192.0.5.0/24",
 };
 const LABELLED = [...CREATE, ...Object.entries(LABELS).map((pair) => `--label=${pair.join("=")}`)];
 const IDLE = ["--replicas=0", "busybox"];
-const NEEDS_NEW = "uses feature level 5";
+const NEEDS_NEW = "uses feature level 6";
 
-const skipped = unavailable("docker") || releaseUnavailable("0.4.0", "0.5.0");
+const skipped = unavailable("docker") || releaseUnavailable("0.5.0", "0.6.0");
 
 async function restart(node: TestNode, program: string): Promise<void> {
   await node.stop();
@@ -41,11 +41,9 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   const worker = (): TestNode => cluster.named("worker-1");
 
   beforeAll(async () => {
-    release = await releaseProgram("0.5.0");
-    older = await releaseProgram("0.4.0");
+    release = await releaseProgram("0.6.0");
+    older = await releaseProgram("0.5.0");
     cluster = await TestCluster.start({ managers: 3, workers: 1, program: release });
-    const users = { Name: "users", Data: btoa("ada:a long password of hers\n") };
-    await cluster.first.api("/secrets/create", { method: "POST", body: users });
   }, 600_000);
   afterAll(() => cluster?.stop());
 
@@ -68,7 +66,7 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   test("a new follower forwards a label of the old leader's level", async () => {
     await upgrade(manager(2));
     expect(await cluster.leader()).not.toBe(manager(2));
-    expect(await levels()).toContain("manager-1 Ready 0.5.0 5");
+    expect(await levels()).toContain("manager-1 Ready 0.6.0 6");
     await manager(2).dockerOk(...LABELLED, ...IDLE);
     expect(await labelsAt(manager(1))).toEqual(LABELS);
   });
@@ -79,7 +77,7 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await manager(3).stop();
     await cluster.leader();
     await manager(2).dockerOk("service", "update", "--detach", "--label-add", "a=b", "db");
-    expect(await manager(2).skepOk("info")).toMatch(/^Level: +5$/m);
+    expect(await manager(2).skepOk("info")).toMatch(/^Level: +6$/m);
     await restart(manager(3), release);
     await expect
       .poll(() => labelsAt(manager(3)), { timeout: WAIT_MS })
@@ -87,7 +85,7 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     expect(manager(3).log()).not.toContain("every manager skips it");
   });
 
-  test("0.4.0 refuses a manager's data, says why, and changes nothing", async () => {
+  test("0.5.0 refuses a manager's data, says why, and changes nothing", async () => {
     const node = manager(1);
     await node.stop();
     const before = digests(join(node.plan.dataRoot, "swarm", "raft"));
@@ -103,15 +101,15 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
   });
 
-  test("0.4.0 refuses the backup and its restored data, which 0.5.0 opens", async () => {
-    const file = join(cluster.folder, "level-5.backup");
+  test("0.5.0 refuses the backup and its restored data, which 0.6.0 opens", async () => {
+    const file = join(cluster.folder, "level-6.backup");
     await manager(2).skepOk("backup", "create", file);
     await worker().stop();
     wipe(worker());
     await restart(worker(), older);
     const restore = ["backup", "restore", file, ...addressFlags(worker())];
     const { stderr } = await worker().skep(...restore);
-    expect(stderr).toContain("this state needs feature level 5");
+    expect(stderr).toContain("this state needs feature level 6");
     await restart(worker(), SKEPD);
     await worker().skepOk(...restore);
     await restart(worker(), older);

@@ -11,7 +11,7 @@ import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { askSteadily } from "../lib/requests/steady-requests.ts";
 import { eventually } from "../lib/wait.ts";
 
-const PREVIOUS = "0.5.0";
+const PREVIOUS = "0.6.0";
 const REPLICAS = 6;
 const READY_MS = 30_000;
 const PAUSE_MS = 20;
@@ -151,10 +151,10 @@ describe.skipIf(skipped)(`rolling upgrade from ${PREVIOUS}`, { timeout: 400_000 
   });
 });
 
-const lacksOlder = unavailable("docker") || releaseUnavailable("0.4.0", PREVIOUS);
+const lacksOlder = unavailable("docker") || releaseUnavailable("0.5.0", PREVIOUS);
 
-describe.skipIf(lacksOlder)("by hand, beside a node of 0.4.0", { timeout: 300_000 }, () => {
-  const STEP = `runs Skep 0.4.0, and Skep ${SKEP_VERSION} works only with 0.5.0 or later. Upgrade every node to 0.5.0 first`;
+describe.skipIf(lacksOlder)("by hand, beside a node of 0.5.0", { timeout: 300_000 }, () => {
+  const STEP = `runs Skep 0.5.0, and Skep ${SKEP_VERSION} works only with 0.6.0 or later. Upgrade every node to 0.6.0 first`;
   const SOON_MS = 60_000;
 
   const install = async (node: TestNode, program: string): Promise<void> => {
@@ -175,9 +175,9 @@ describe.skipIf(lacksOlder)("by hand, beside a node of 0.4.0", { timeout: 300_00
       return error.includes(STEP) && other.test(error);
     });
 
-  /** A cluster of 0.4.0 whose worker has a task that could run anywhere. */
+  /** A cluster of 0.5.0 whose worker has a task that could run anywhere. */
   async function oldCluster(managers: number) {
-    const old = await releaseProgram("0.4.0");
+    const old = await releaseProgram("0.5.0");
     const cluster = await TestCluster.start({ managers, workers: 1, program: old });
     onTestFinished(() => cluster.stop());
     const { first } = cluster;
@@ -199,12 +199,12 @@ describe.skipIf(lacksOlder)("by hand, beside a node of 0.4.0", { timeout: 300_00
     await install(manager, SKEPD);
     await refuses(manager, /worker-1 runs/);
     await install(manager, old);
-    await shows(manager, "worker-1 Ready 0.4.0");
+    await shows(manager, "worker-1 Ready 0.5.0");
     expect(await tasksAt(manager)).toBe(tasks);
   });
 
   test(
-    "a follower names an old node, and under a leader of 0.5.0 an old worker",
+    "a follower names an old node, and under a leader of 0.6.0 an old worker",
     LONG,
     async () => {
       const { cluster, old, tasks } = await oldCluster(3);
@@ -217,7 +217,7 @@ describe.skipIf(lacksOlder)("by hand, beside a node of 0.4.0", { timeout: 300_00
       await install(early, SKEPD);
       await refuses(early, /(manager|worker)-\d runs/);
       await install(early, old);
-      await shows(early, `${early.name} Ready 0.4.0`);
+      await shows(early, `${early.name} Ready 0.5.0`);
 
       for (const manager of managers) {
         await install(manager, await releaseProgram(PREVIOUS));
@@ -256,7 +256,7 @@ describe.skipIf(lacksOlder)("by hand, beside a node of 0.4.0", { timeout: 300_00
       eventually("the worker's status says why", SOON_MS, async () => {
         const format = "--format={{.Status.State}}: {{.Status.Message}}";
         const status = await manager.dockerOk("node", "inspect", format, worker.name);
-        return status.startsWith("disconnected: it runs Skep 0.4.0, which is too old");
+        return status.startsWith("disconnected: it runs Skep 0.5.0, which is too old");
       });
     await isRefused();
     await install(manager, SKEPD);

@@ -175,7 +175,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("skep run:", LONG, () => {
   });
 });
 
-describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.5.0"))(
+describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.6.0"))(
   "other nodes:",
   LONG,
   () => {
@@ -186,7 +186,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.5.0"))(
       hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "none"] });
       const [manager, old] = hosts.nodes;
       await old.stop();
-      old.program = await releaseProgram("0.5.0");
+      old.program = await releaseProgram("0.6.0");
       await old.start();
       for (const host of [manager, old])
         buildTestImages(host.engineAddress, findCommand("busybox"));
@@ -225,7 +225,7 @@ describe.skipIf(unavailable(...HOSTS_NEED) || releaseUnavailable("0.5.0"))(
       });
     });
 
-    test.concurrent("a worker of 0.5.0 takes a run", async () => {
+    test.concurrent("a worker of 0.6.0 takes a run", async () => {
       const result = await skep.sh("cd /; $RUN host-2 sh -c 'echo old; exit 2'");
       expect(result).toMatchObject({ code: 2, stdout: "old\n" });
     });

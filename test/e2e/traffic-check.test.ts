@@ -1,4 +1,4 @@
-/** Only the tasks that pass their traffic check get connections, also through a node of 0.5.0. */
+/** Only the tasks that pass their traffic check get connections, also through a node of 0.6.0. */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
@@ -11,7 +11,7 @@ const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--stop-s
 const ON_MANAGER = "--constraint=node.role==manager";
 /** Answers `/` with its host name, and `/primary` while that file exists. */
 const SERVER = "mkdir /w; hostname > /w/index.html; exec busybox httpd -f -p 80 -h /w";
-const isSkipped = unavailable(...HOSTS_NEED) || releaseUnavailable("0.5.0");
+const isSkipped = unavailable(...HOSTS_NEED) || releaseUnavailable("0.6.0");
 
 describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS }, () => {
   let hosts: Hosts;
@@ -22,7 +22,7 @@ describe.skipIf(isSkipped)("a traffic check", { ...LONG, timeout: 5 * WAIT_MS },
     hosts = await startHosts({ count: 3, engine: ["docker-28", "docker-28", "none"] });
     [manager, old] = [hosts.first, hosts.node(1)];
     await old.stop();
-    old.program = await releaseProgram("0.5.0");
+    old.program = await releaseProgram("0.6.0");
     await old.start();
     for (const { engineAddress } of [manager, old]) buildTestImages(engineAddress);
     await hosts.init();

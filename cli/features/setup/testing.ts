@@ -35,7 +35,7 @@ export function clusterOf(nodes, changes = {}, prefix = "203.0.113") {
   return {
     nodes: nodes.map(([name, isManager]) => {
       const ip = `${prefix}.${name.charCodeAt(0) - 96}`;
-      return { id: name, name, ip, isManager, isReady: true, version: "0.5.0" };
+      return { id: name, name, ip, isManager, isReady: true, version: "0.6.0" };
     }),
     managerAddresses: [`${prefix}.1:2377`],
     encryptsByDefault: true,

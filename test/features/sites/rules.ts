@@ -96,7 +96,7 @@ export function rules(use: () => World): void {
     );
   });
 
-  test.skipIf(releaseUnavailable("0.5.0"))(
+  test.skipIf(releaseUnavailable("0.6.0"))(
     "a password's exceptions hold on both edges, also an older one, and no rollback opens the site",
     { ...LONG, timeout: 300_000 },
     async () => {
@@ -126,7 +126,7 @@ export function rules(use: () => World): void {
 
       const { program } = edge;
       try {
-        await restart(edge, await releaseProgram("0.5.0"));
+        await restart(edge, await releaseProgram("0.6.0"));
         await answer(200, token);
         await answer(200, password);
       } finally {

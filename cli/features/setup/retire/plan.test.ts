@@ -229,9 +229,9 @@ test("a refusal keeps the commands of its obstacles and of the data that it woul
   ]);
 });
 
-test("a manager of 0.4.0 can't say what a node has", () => {
-  const mixed = facts({ others: [manager("a", { SkepVersion: "0.4.0" })] });
-  expect(obstaclesToAsking(mixed).join()).toContain("Upgrade every node to 0.5.0 first");
+test("a manager of 0.5.0 can't say what a node has", () => {
+  const mixed = facts({ others: [manager("a", { SkepVersion: "0.5.0" })] });
+  expect(obstaclesToAsking(mixed).join()).toContain("Upgrade every node to 0.6.0 first");
 });
 
 describe("after the drain", () => {
