@@ -198,6 +198,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "bench/task-memory/bench.ts",
       "measures what a task costs the leader in memory",
     ],
+    "large-stack": [
+      "bench/large-stack/bench.ts",
+      "measures what a stack of 50 and of 500 services costs a manager",
+    ],
     "deploy-memory": [
       "bench/deploy-memory/bench.ts",
       "shows what thousands of deploys leave in the memory of a manager and its skepd",

@@ -48,6 +48,7 @@ export class BenchManager {
   readonly api: ApiClient;
   readonly apiSocket: string;
   lateMs = 0;
+  busyMs = 0;
   leaderChanges = 0;
   isStopped = false;
   readonly #start: ManagerStart;
@@ -100,11 +101,15 @@ export class BenchManager {
 
   forgetDelays(): void {
     this.lateMs = 0;
+    this.busyMs = 0;
     this.leaderChanges = 0;
   }
 
   #hear(message: FromManager | Probed): void {
-    if (message.kind === "probed") this.lateMs = Math.max(this.lateMs, message.lateMs);
+    if (message.kind === "probed") {
+      this.lateMs = Math.max(this.lateMs, message.lateMs);
+      this.busyMs = Math.max(this.busyMs, message.busyMs);
+    }
     if (message.kind !== "status") return;
     const before = this.#status;
     if (before?.leader !== message.leader || before.hasLeader !== message.hasLeader) {
