@@ -81,6 +81,7 @@ import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import { hasRoutes, placesOf } from "../../shared/features/sites/labels.ts";
 import type { Shape } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import { storageKeys } from "../volumes/mounts/mounters.ts";
 import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
 
 export interface IndexRule<T> {
@@ -198,6 +199,7 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
       ),
       address: ofSpec((spec) => fixedAddressesOf(spec).map(({ address }) => address)),
       httpPlace: ofSpec((spec) => (hasRoutes(spec) ? [EVERY_SITE, ...placesOf(spec)] : [])),
+      storage: { keys: storageKeys, same: (before, after) => before.spec === after.spec },
       port: {
         keys: publishedPorts,
         same: (before, after) => before.spec === after.spec && before.endpoint === after.endpoint,

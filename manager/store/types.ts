@@ -78,8 +78,17 @@ export interface Indexes {
   /**
    * `port`: PORT/PROTOCOL, from the spec or the allocator. `address`: from `skep.address`.
    * `httpPlace`: HOST or HOST/PATH, from `skep.http` and its redirects.
+   * `storage`: read it through ../volumes/mounts/mounters.ts.
    */
-  readonly service: "name" | "network" | "secret" | "config" | "port" | "address" | "httpPlace";
+  readonly service:
+    | "name"
+    | "network"
+    | "secret"
+    | "config"
+    | "port"
+    | "address"
+    | "httpPlace"
+    | "storage";
   readonly task: "service" | "node" | "stopping";
   readonly network: "name";
   readonly cluster: "name";

@@ -1,5 +1,6 @@
 /** Refuses writes that ask for more tasks than the limit, and sets the limit. */
 
+import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { RANGE_LABEL, rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { conform, integer, object, refuse } from "../../shared/util/document.ts";
@@ -32,6 +33,19 @@ export function withinTaskLimit<Result>(
     if (tasks > had) checkRoom(tx, memory, { id, spec: after.spec, tasks, had });
     return result;
   };
+}
+
+/**
+ * For a write of many services, whose new specs the transaction has. Returns a function that tells
+ * whether one of them needs `withinTaskLimit`, which reads all services, after features have changed it.
+ */
+export function mayExceedLimit(
+  tx: ReadTx,
+  memory: ManagersMemory | undefined,
+): (asked: Service, admitted: Service) => boolean {
+  const fits = isSurelyWithin(tx, taskLimitOf(tx, memory).max);
+  const count = taskCounter(tx);
+  return (asked, admitted) => !fits || count(admitted) > count(asked);
 }
 
 interface Growth {

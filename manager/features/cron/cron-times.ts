@@ -36,9 +36,15 @@ export function parseCron(expression: string, timezone = "UTC"): CronTimes | und
   }
 }
 
+/** In lower case. Making a format takes a tenth of a millisecond, and much memory outside the heap. */
+const knownZones = new Set<string>();
+
 export function isTimezone(name: string): boolean {
+  if (knownZones.has(name.toLowerCase())) return true;
   try {
-    return new Intl.DateTimeFormat("en", { timeZone: name }) !== undefined;
+    new Intl.DateTimeFormat("en", { timeZone: name });
+    knownZones.add(name.toLowerCase());
+    return true;
   } catch {
     return false;
   }

@@ -7,6 +7,7 @@ import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { boundFolderOf, localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { formatDuration, formatGoDuration } from "../../../shared/util/duration.ts";
@@ -17,8 +18,9 @@ import { neverFailsOver } from "../../orchestrator/failover.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { REPLICATED_LABEL, RESTORE_LABEL, VOLUME_LABEL } from "../../volumes/labels.ts";
+import { mountersOfNames } from "../../volumes/mounts/mounters.ts";
 import { isBorrower, needsHome, restoresOnLoss } from "../../volumes/policy.ts";
-import { parseCron } from "../cron/cron-times.ts";
+import { type CronTimes, parseCron } from "../cron/cron-times.ts";
 import { MANUAL, settingsOf } from "../volume-backups/labels.ts";
 import { holdsData } from "../volume-backups/left-out.ts";
 
@@ -28,6 +30,8 @@ const LABEL = RESTORE_LABEL.name;
 const FIELD = `Labels[${show(LABEL)}]`;
 /** So many times of a schedule show its longest gap, also that over a weekend. */
 const TIMES_READ = 50;
+/** Those times take milliseconds to find, and the services of a deploy often have one schedule. */
+const gaps: WeakMap<ReadTx, Map<string, number>> = new WeakMap();
 
 /** Says why no restore could bring this service back. Each text continues "because". */
 export function unfitReasons({ id, spec }: Described): readonly string[] {
@@ -85,12 +89,12 @@ export const checkRestoreLabel: ServiceCheck = (tx, spec, stored, now) => {
     const remedy = advising`Give both the label in one ${deploy}, or stop ${name} until it has the label`;
     refuse(FIELD, advising`${name} shares volume ${volume}, and lacks the label. ${remedy}`);
   }
-  const earlier = before ? warningsOf(before.spec, now) : [];
+  const earlier = before ? warningsOf(tx, before.spec, now) : [];
   return [
     ...lacking.map(({ other, volume }) =>
       lackWarning(volume, shown(tx, "service", other.spec.Name)),
     ),
-    ...warningsOf(spec, now).filter((one) => !earlier.includes(one)),
+    ...warningsOf(tx, spec, now).filter((one) => !earlier.includes(one)),
   ].map((text) => `${spec.Name}: ${text}`);
 };
 
@@ -121,30 +125,35 @@ function volumeNames({ id, spec }: Described): readonly string[] {
 /** Returns the other services that mount one of its volumes, each with the first such volume. */
 function sharersOf(tx: ReadTx, service: Described): readonly { other: Service; volume: string }[] {
   const own = volumeNames(service);
-  if (own.length === 0) return [];
-  return [...tx.all("service")].flatMap((other) => {
+  return mountersOfNames(tx, own).flatMap((other) => {
     if (other.id === service.id || isBorrower(other.spec)) return [];
     const volume = volumeNames(other).find((name) => own.includes(name));
     return volume === undefined ? [] : { other, volume };
   });
 }
 
-function warningsOf(spec: ServiceSpec, now: Instant): readonly string[] {
+function warningsOf(tx: ReadTx, spec: ServiceSpec, now: Instant): readonly string[] {
   if (neverFailsOver(spec)) return [`${LABEL} restores nothing while skep.failover is never`];
   const { expression, timezone } = settingsOf(spec) ?? {};
   const maxAgeMs = labelOf(spec, RESTORE_LABEL) ?? 0;
   const allows = `${LABEL} allows an age of ${formatGoDuration(maxAgeMs)}`;
   if (expression === undefined) return [];
   if (expression === MANUAL) return [`its backups have no schedule, but ${allows}`];
-  const times = parseCron(expression, timezone);
+  const known = cached(gaps, tx, () => new Map<string, number>());
+  const key = `${now} ${timezone} ${expression}`;
+  const gapMs = cached(known, key, () => longestGapMs(parseCron(expression, timezone), now));
+  if (gapMs < maxAgeMs) return [];
+  return [
+    `its backups are up to ${formatDuration(gapMs)} apart, but ${allows}. Back up more often, or allow a greater age`,
+  ];
+}
+
+function longestGapMs(times: CronTimes | undefined, now: Instant): number {
   let gapMs = 0;
   for (let at = times?.next(now), read = 0; at !== undefined && read < TIMES_READ; read++) {
     const next = times?.next(at);
     gapMs = Math.max(gapMs, (next ?? at) - at);
     at = next;
   }
-  if (gapMs < maxAgeMs) return [];
-  return [
-    `its backups are up to ${formatDuration(gapMs)} apart, but ${allows}. Back up more often, or allow a greater age`,
-  ];
+  return gapMs;
 }

@@ -27,7 +27,7 @@ import {
 } from "../../orchestrator/next-spec.ts";
 import { withStatus } from "../../orchestrator/update-status.ts";
 import type { WriteTx } from "../../store/types.ts";
-import { withinTaskLimit } from "../../task-limit/limit-writes.ts";
+import { mayExceedLimit, withinTaskLimit } from "../../task-limit/limit-writes.ts";
 import { membersOf, nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 
@@ -111,10 +111,11 @@ export function writeServices(
         return true;
       }),
     );
+    const mayExceed = mayExceedLimit(tx, write.memory);
     return staged.flatMap(
       (one) =>
         outcome.attempt("service", nameOf(one.service), () =>
-          tx.rehearse(() => admit(write, one, reason)),
+          tx.rehearse(() => admit(write, one, reason, mayExceed)),
         ) ?? [],
     );
   });
@@ -149,7 +150,12 @@ function plan(write: StackWrite, wanted: WantedService, reason: Reason): Service
 }
 
 /** Takes the service's own change back, because checks expect the state before their service's write. */
-function admit(write: StackWrite, planned: Planned, { kind }: Reason): Planned {
+function admit(
+  write: StackWrite,
+  planned: Planned,
+  { kind }: Reason,
+  mayExceed: ReturnType<typeof mayExceedLimit>,
+): Planned {
   const { tx, outcome, features, memory, now, views } = write;
   const { stored } = planned;
   const { id, spec } = planned.service;
@@ -164,7 +170,8 @@ function admit(write: StackWrite, planned: Planned, { kind }: Reason): Planned {
     now,
   };
   const service = admitted(tx, asked, features);
-  withinTaskLimit(id, memory, () => put(tx, service))(tx);
+  if (mayExceed(planned.service, service)) withinTaskLimit(id, memory, () => put(tx, service))(tx);
+  else put(tx, service);
   outcome.warn("service", nameOf(service), warnings);
   return { ...planned, service };
 }

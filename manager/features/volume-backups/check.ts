@@ -22,6 +22,7 @@ import { refuseInUse } from "../../control/in-use.ts";
 import { nameKey } from "../../store/schema.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { mountersOfNames } from "../../volumes/mounts/mounters.ts";
 import { accessOf, secretsOfLabels, secretsOfService } from "../../volumes/repository-access.ts";
 import { parseCron } from "../cron/cron-times.ts";
 import { scheduleOf } from "./due.ts";
@@ -98,7 +99,10 @@ function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly 
   const jobs = jobsOf(tx, [stored]);
   if (jobs.length === 0) return [];
   const next = { ...stored, spec };
-  const others = [...tx.all("service")].filter(({ id }) => id !== stored.id);
+  const names = jobs.flatMap(({ homes }) => homes.map(({ id }) => id));
+  const others = mountersOfNames(tx, [...names, ...volumesToBackUp(stored)]).filter(
+    ({ id }) => id !== stored.id,
+  );
   // The tasks of the slots that a scaling removes are still there.
   const isScaledAway = ({ service, slot }: BackupJob): boolean =>
     service === next &&
@@ -175,7 +179,7 @@ function sharedWarnings(
   stored: Service | undefined,
   names: readonly string[],
 ): readonly string[] {
-  return [...tx.all("service")].flatMap((other) => {
+  return mountersOfNames(tx, names).flatMap((other) => {
     if (other.id === stored?.id || settingsOf(other.spec) === undefined) return [];
     const name = volumesToBackUp(other).find((one) => names.includes(one));
     if (name === undefined) return [];

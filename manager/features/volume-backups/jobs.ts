@@ -17,6 +17,7 @@ import {
 import { foreignText, isForeign } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { BackupOrder } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { dumpsOf } from "../../../shared/features/volume-backups/dumps.ts";
+import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
@@ -85,6 +86,7 @@ export function jobsOf(
         (a.id < b.id ? -1 : 1),
     );
   const taken = new Set<string>();
+  const mountersIn = mountersAmong(wanting.map(({ service }) => service));
   return wanting.flatMap(({ service, settings }) => {
     const tasks = groupBy(tx.by("task", "service", service.id), ({ slot }) => slot);
     // The only replica of a service that was scaled down may have any slot.
@@ -95,14 +97,14 @@ export function jobsOf(
     if (!tasks.has(1)) slots.push({ slot: 1, task: undefined });
     slots.sort((a, b) => Number(!a.task) - Number(!b.task) || a.slot - b.slot);
     return slots.flatMap(({ slot, task }) => {
-      const names = volumesOfRun(tx, service, slot, wanting).filter(
+      const names = volumesOfRun(tx, service, slot, mountersIn).filter(
         (name) => !taken.has(name) && mayTouch(tx, [service], [name]),
       );
       const homes = names.flatMap((name) => {
         const rivals = (): readonly Service[] =>
-          wanting
-            .map((other) => other.service)
-            .filter((other) => other !== service && volumesToBackUp(other, slot).includes(name));
+          mountersIn(slot, name).filter(
+            (other) => other !== service && volumesToBackUp(other, slot).includes(name),
+          );
         if (isBound(tx, service, slot, name))
           return standInHome(tx, name, tasks.get(slot) ?? [], rivals) ?? [];
         const home = tx.get("volumeHome", name);
@@ -115,6 +117,24 @@ export function jobsOf(
   });
 }
 
+type MountersIn = (slot: number, name: string) => readonly Service[];
+
+/** Finds the services whose task in a slot would mount a volume, in their given order. */
+function mountersAmong(services: readonly Service[]): MountersIn {
+  const slots = new Map<number, ReadonlyMap<string, readonly { service: Service }[]>>();
+  const mountsIn = (slot: number) =>
+    services.flatMap((service) =>
+      localVolumesOf(withPlainVolumes(service.spec), service.id, slot).map(({ name }) => ({
+        name,
+        service,
+      })),
+    );
+  return (slot, name) => {
+    const byName = cached(slots, slot, () => groupBy(mountsIn(slot), (mount) => mount.name));
+    return (byName.get(name) ?? []).map(({ service }) => service);
+  };
+}
+
 /**
  * An automatic restore takes all volumes of a task from one run. So the services that ask for it
  * and share volumes have one run for all of theirs, if their backups have the same settings.
@@ -123,28 +143,26 @@ function volumesOfRun(
   tx: ReadTx,
   service: Service,
   slot: number,
-  wanting: readonly { readonly service: Service }[],
+  mountersIn: MountersIn,
 ): readonly string[] {
   if (!restoresOnLoss(service.spec)) return volumesToBackUp(service, slot);
   const termsOf = (one: Service): unknown => {
     const { command: _, ...settings } = settingsOf(one.spec) ?? {};
     return [settings, secretsOfService(tx, one)];
   };
-  const mounts = ({ id, spec }: Service, name: string): boolean =>
-    localVolumesOf(spec, id, slot).some((volume) => volume.name === name);
   const together = new Set([service]);
   // The loop also visits what it adds to the set.
   for (const { id, spec } of together) {
-    for (const { service: other } of wanting) {
+    const sharers = localVolumesOf(spec, id, slot).flatMap(({ name }) => mountersIn(slot, name));
+    for (const other of sharers) {
       if (together.has(other) || !restoresOnLoss(other.spec) || leadsRun(other)) continue;
-      const shares = localVolumesOf(spec, id, slot).some(({ name }) => mounts(other, name));
-      if (shares && isSame(termsOf(other), termsOf(service))) together.add(other);
+      if (isSame(termsOf(other), termsOf(service))) together.add(other);
     }
   }
   // The tasks also need a volume that they only read, and that no other run saves.
   const isUnsaved = ({ name, folder }: LocalVolume): boolean =>
     folder === undefined &&
-    !wanting.some((other) => volumesToBackUp(other.service, slot).includes(name));
+    !mountersIn(slot, name).some((other) => volumesToBackUp(other, slot).includes(name));
   const names = [...together].flatMap((one) => [
     ...volumesToBackUp(one, slot),
     ...localVolumesOf(one.spec, one.id, slot).flatMap((volume) =>

@@ -1,4 +1,5 @@
 /** The labels that give a service's volumes backups, and the settings that follow from them. */
+
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import {
   DURATION,
@@ -17,6 +18,7 @@ import {
   KEEP_UNITS,
   type KeepRule,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { cached } from "../../../shared/util/cached.ts";
 import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import { parseSwitch } from "../../../shared/util/typed-text.ts";
 import { RESTORE_LABEL } from "../../volumes/labels.ts";
@@ -181,10 +183,16 @@ function maxRepackMiB(maxAgeMs: number): number {
   return Math.max(MIN_REPACK_MIB, Math.ceil(maxAgeMs / MINUTE_MS) * REPACK_MIB_PER_MINUTE);
 }
 
+const knownSettings: WeakMap<ServiceSpec, BackupSettings> = new WeakMap();
+
 /** Returns undefined for a service without backups. */
 export function settingsOf(spec: ServiceSpec): BackupSettings | undefined {
   const expression = labelOf(spec, BACKUP_LABEL);
   if (expression === undefined || expression === NO_BACKUP) return undefined;
+  return cached(knownSettings, spec, () => readSettings(spec, expression));
+}
+
+function readSettings(spec: ServiceSpec, expression: string): BackupSettings {
   const command = labelOf(spec, COMMAND_LABEL);
   const maxAgeMs = labelOf(spec, RESTORE_LABEL);
   const restores = maxAgeMs !== undefined;

@@ -10,6 +10,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAt } from "../home.ts";
 import { needsHome } from "../policy.ts";
+import { mountersNear, mountersOfNames } from "./mounters.ts";
 import {
   hasOwnData,
   imageVolumesOf,
@@ -155,7 +156,7 @@ export function keepersOf(tx: ReadTx, service: Service, record: MountRecord): re
   const program = programOf(record.image, record.writer);
   const hasData = (storage: Storage): boolean =>
     contains(storage, record) && usedHomeOf(tx, storage)?.nodeId === usedHomeOf(tx, record)?.nodeId;
-  return [...tx.all("service")]
+  return mountersNear(tx, record)
     .filter(({ id, spec }) => id !== service.id && spec.Name !== record.writer)
     .filter((other) => writtenBy(other).some(hasData) && hasOwnData(other) && mayWrite(tx, other))
     .filter(({ spec }) => !isAtImageVolume || programOf(imageOf(spec), spec.Name) === program);
@@ -165,7 +166,7 @@ export function keepersOf(tx: ReadTx, service: Service, record: MountRecord): re
 function isMountedElsewhere({ tx, changes }: Scene, service: Service, name: string): boolean {
   const isNew = ({ id }: Service): boolean =>
     changes.some(({ before, after }) => after.id === id && before === undefined);
-  return [...tx.all("service")]
+  return mountersOfNames(tx, [name])
     .filter((other) => other.id !== service.id && !isNew(other) && hasOwnData(other))
     .some((other) => storagesOf(other).some((storage) => storage.name === name));
 }

@@ -18,6 +18,7 @@ import type { DutyView } from "../../topics/duty-views.ts";
 import { hasRun } from "../home.ts";
 import { volumeOwnerOn } from "../owner.ts";
 import { isUnderWay } from "../under-way.ts";
+import { mountersOfNames } from "./mounters.ts";
 import { describedBy, usedHomeOf } from "./records.ts";
 import { isSamePlace, storageAt, storagesOf, writtenBy } from "./storage.ts";
 
@@ -177,6 +178,7 @@ function otherSlotsOf(tx: ReadTx, record: MountRecord): readonly MountRecord[] {
   const ends = [...name.matchAll(/1/g)].map(
     ({ index }) => [name.slice(0, index), name.slice(index + 1)] as const,
   );
+  if (ends.length === 0) return [];
   const differsInSlot = (other: string): boolean =>
     ends.some(
       ([head, tail]) =>
@@ -186,7 +188,9 @@ function otherSlotsOf(tx: ReadTx, record: MountRecord): readonly MountRecord[] {
     );
   const isOwnMount = (other: string): boolean =>
     tx.by("mountRecord", "storage", other).length > 0 ||
-    [...tx.all("service")].some((one) => writtenBy(one).some((mount) => mount.name === other));
+    mountersOfNames(tx, [other]).some((one) =>
+      writtenBy(one).some((mount) => mount.name === other),
+    );
   return [...tx.all("volumeHome")]
     .filter(({ id }) => id !== name && differsInSlot(id) && !isOwnMount(id))
     .filter(({ id }) => ownerOfVolume(tx, id) === ownerOfVolume(tx, name))

@@ -1,6 +1,5 @@
 /** Tells the paths that belong to a machine from those that may hold the data of a service. */
-import { isInFolder, plainPath } from "../../util/plain-path.ts";
-import { isAtOrIn } from "./folders.ts";
+import { plainPath } from "../../util/plain-path.ts";
 
 const SYSTEM_TREES: readonly string[] = [
   ...["/boot", "/dev", "/proc", "/run", "/sys", "/lib/modules", "/usr/lib/modules"],
@@ -16,9 +15,10 @@ const SYSTEM_PATHS: readonly string[] = [
 
 /** True if each machine has the path for its own purposes, so that it holds no service's data. */
 export function isSystemPath(path: string): boolean {
+  const plain = plainPath(path);
   // Desktops mount disks there.
-  if (isInFolder(path, "/run/media")) return false;
+  if (plain.startsWith("/run/media/")) return false;
   return (
-    SYSTEM_PATHS.includes(plainPath(path)) || SYSTEM_TREES.some((tree) => isAtOrIn(path, tree))
+    SYSTEM_PATHS.includes(plain) || SYSTEM_TREES.some((tree) => `${plain}/`.startsWith(`${tree}/`))
   );
 }
