@@ -16,7 +16,7 @@ import type {
   UseReport,
 } from "../features/volume-copies/copy-report.ts";
 import type { MoveReport, SizeReport } from "../features/volume-moves/move-report.ts";
-import type { Done, Warned } from "./common.ts";
+import type { Done, GuardQuery, Warned } from "./common.ts";
 import type { Bytes } from "./media.ts";
 
 export interface UseRequest {
@@ -117,12 +117,14 @@ export interface VolumeRoutes {
   };
   "GET /skep/v1/volume-copies/:id/deletion": { answer: DeletionProgress };
   "POST /skep/v1/volumes/use": { body: UseRequest; answer: UseReport };
-  "POST /skep/v1/volumes/:id/discard": { answer: DeletionReport };
+  "POST /skep/v1/volumes/:id/discard": { query: GuardQuery; answer: DeletionReport };
   "POST /skep/v1/volumes/:id/copies/discard": {
+    query: GuardQuery;
     body: { Copies: readonly string[] };
     answer: DeletionReport;
   };
   "POST /skep/v1/volumes/:id/remove": {
+    query: GuardQuery;
     body: {
       /** By default, the volume's home, or the only node that has it. */
       Node?: string | undefined;

@@ -345,7 +345,7 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/stacks/shop/removal");
     await cluster.first.skepOk("stack", "rm", "shop");
     const { Copies } = await eventually("the volume is free", 15_000, () =>
-      post("/volumes/shop_data/remove", {}),
+      post("/volumes/shop_data/remove?guard=accept", {}),
     );
     await get(`/volume-copies/${Copies[0].ID}/deletion`);
     await post("/volumes/forget", { Names: ["shop_cache"] });

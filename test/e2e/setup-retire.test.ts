@@ -96,7 +96,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
       const task = await old.engine("ps", "--quiet", "--filter", "name=fussy.1");
       await expect.poll(() => old.engine("exec", task, "cat", "/data/file")).toBe("kept\nkept");
       await desk.dockerOk("service", "rm", "fussy");
-      await eventually("its volume is gone", WAIT_MS, () => desk.skepOk("volume", "rm", "fussy"));
+      await eventually("its volume is gone", WAIT_MS, () =>
+        desk.skepOk("volume", "rm", "--yes", "fussy"),
+      );
     });
 
     test("refuses, names all that would be lost, and changes nothing", async () => {

@@ -53,7 +53,7 @@ export function listUntil(volume: string, list: SnapshotList, untilMs: number): 
   return { ...list, Snapshots, Drops: [...new Map(drops.map((d) => [d.Before.ID, d])).values()] };
 }
 
-/** Says what a person must know before tasks start on the snapshot. `isRisky` asks for a yes. */
+/** Says what a person must know before tasks start on the snapshot. `isRisky`: only its dump is reliable. */
 export function doubtOf(
   volume: string,
   { ID, How }: SnapshotReport,

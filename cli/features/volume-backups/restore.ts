@@ -24,7 +24,7 @@ import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { managersLevel } from "../../api/api-verdict.ts";
-import { type GuardOptions, guard, withGuards } from "../../api/guard-driver.ts";
+import { type GuardOptions, guard, mayAsk, withGuards } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
@@ -95,7 +95,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
       if (Warning !== undefined) warn(context, Warning);
     },
   );
-  const yesHelp = "Do not ask about a snapshot that relies on a dump, or a new volume";
+  const yesHelp = "Do not ask about a snapshot that paused no task, or a new volume";
   const restore = withGuards(volume.command("restore"), yesHelp)
     .summary("Bring a volume back from a backup")
     .description(
@@ -132,7 +132,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
     const pairs = targets.map((Name, at) => ({ Name, From: sources?.[at] }));
     const volumes = await chooseSnapshots(context, pairs, options);
     const unused = from === undefined ? [] : await unusedAmong(context, targets);
-    await warnOfDoubts(context, [...unused, ...volumes], options);
+    await guardDoubts(context, [...unused, ...volumes], options);
     const { report, text } = await restoreTogether(context, volumes, options);
     say(context, text, options.json && report);
   });
@@ -189,21 +189,18 @@ async function unusedAmong(context: CliContext, targets: readonly string[]): Pro
   const used = all.flatMap(({ Name, NodeID, Services }) => (NodeID || Services[0] ? Name : []));
   const why = advising`has no home, and no service waits for it. Check its name with ${cmd`skep volume ls`}`;
   const unused = targets.filter((name) => !used.includes(name));
-  return unused.map((name) => ({
-    doubt: { text: advising`volume ${name} ${why}`, isRisky: true },
-  }));
+  return unused.map((name) => ({ doubt: { text: advising`volume ${name} ${why}` } }));
 }
 
-async function warnOfDoubts(
+async function guardDoubts(
   context: CliContext,
   volumes: readonly Doubted[],
   options: RestoreOptions,
 ): Promise<void> {
-  const doubts = volumes.flatMap(({ doubt }) => doubt ?? []);
-  for (const { text, isRisky } of doubts) if (!isRisky) warn(context, text);
-  const risks = doubts.flatMap(({ text, isRisky }) => (isRisky ? text : []));
   const yes = options.yes === true || options.dryRun === true;
-  await guard(context, { ...options, yes }, risks, "Restore anyway?");
+  const ahead = yes || mayAsk(context) ? "" : ". To restore it anyway, add --yes";
+  const doubts = volumes.flatMap(({ doubt }) => (doubt ? advising`${doubt.text}${ahead}` : []));
+  await guard(context, { ...options, yes }, doubts, "Restore anyway?");
 }
 
 /** A repository may have a volume of the typed name, which the cluster does not know. */
@@ -258,7 +255,7 @@ interface Pair {
   readonly From?: string | undefined;
 }
 
-type Doubt = { readonly text: Sentence; readonly isRisky: boolean };
+type Doubt = { readonly text: Sentence };
 type Doubted = { readonly doubt: Doubt | undefined };
 type Chosen = SnapshotReport & Pair & Doubted;
 
@@ -340,7 +337,7 @@ async function restoreStack(
     const latest = snapshot.length > 0 && { snapshot: ofHome.map(() => "latest") };
     groups.push(await chooseSnapshots(context, ofHome, { ...options, ...latest }));
   }
-  await warnOfDoubts(context, groups.flat(), options);
+  await guardDoubts(context, groups.flat(), options);
   const reports: MoveReport[] = [];
   const restoreAll = async (): Promise<void> => {
     for (const group of groups) {

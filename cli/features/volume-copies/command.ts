@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import type { BodyOf } from "../../../shared/contract/lookup.ts";
+import type { Guard } from "../../../shared/domain/api/guard.ts";
 import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
 import type {
   CopyReport,
@@ -11,6 +12,7 @@ import { formatAge } from "../../../shared/util/duration.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
+import { guard, mayAsk } from "../../api/guard-driver.ts";
 import { COPIES, surveyCopies } from "../../api/survey.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { formatAgo } from "../../base/units.ts";
@@ -20,9 +22,11 @@ import { pollPatiently } from "../../context/follow-progress.ts";
 import { fullVolumeName, fullVolumeNames } from "../../project/names/volume-names.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
 
+const YES_HELP = "Do not ask; a script needs it to delete data that exist nowhere else";
 const VOLUMES = "/skep/v1/volumes";
-/** Before a question, because only a measurement finds late writes in an old copy. */
+/** Before a deletion without --yes, because only a measurement finds late writes in an old copy. */
 const THOROUGH_MS = 60_000;
+const STILL_MEASURES = "a node still measures, and may find writes that exist nowhere else";
 
 interface UseOptions {
   readonly copy?: readonly string[];
@@ -55,7 +59,7 @@ export function registerCopies(volume: Command, context: CliContext): void {
     .description("Delete a volume's old copies, or one of its copies. On a terminal it asks first.")
     .argument("<volume>")
     .option("--copy <id>", "Delete only this copy; can be repeated", gather)
-    .option("-y, --yes", "Do not ask")
+    .option("-y, --yes", YES_HELP)
     .action(async (name: string, options: DeleteOptions) =>
       discard(context, await fullVolumeName(context, name), options),
     );
@@ -69,11 +73,10 @@ export function registerCopies(volume: Command, context: CliContext): void {
     )
     .argument("<volume...>")
     .option("--node <node>", "Which node's volume, if several have one. Default: the home")
-    .option("-y, --yes", "Do not ask")
-    .action(async (names: string[], options: DeleteOptions) => {
-      for (const name of await fullVolumeNames(context, names, true))
-        await remove(context, name, options);
-    });
+    .option("-y, --yes", YES_HELP)
+    .action(async (names: string[], options: DeleteOptions) =>
+      remove(context, await fullVolumeNames(context, names, true), options),
+    );
 }
 
 async function use(
@@ -130,7 +133,7 @@ export function copyText(copy: CopyReport, now: number): string {
 }
 
 function asks(context: CliContext, { yes }: DeleteOptions): boolean {
-  return yes !== true && context.interactive && process.stdin.isTTY === true;
+  return yes !== true && mayAsk(context);
 }
 
 async function confirmDeletion(
@@ -150,10 +153,11 @@ function post(
   context: CliContext,
   name: string,
   action: "discard" | "copies/discard" | "remove",
+  guard: Guard,
   body?: BodyOf<`POST /skep/v1/volumes/:id/${typeof action}`>,
 ): Promise<DeletionReport> {
   const path = `${VOLUMES}/${encodeURIComponent(name)}/${action}` as const;
-  return context.api().call(path, { method: "POST", ...(body && { body }) });
+  return context.api().call(path, { method: "POST", query: { guard }, ...(body && { body }) });
 }
 
 function isNamedBy({ ID, Name, Role }: CopyReport, typed: string): boolean {
@@ -163,9 +167,11 @@ function isNamedBy({ ID, Name, Role }: CopyReport, typed: string): boolean {
 
 async function discard(context: CliContext, name: string, options: DeleteOptions): Promise<void> {
   let ids = options.copy;
-  if (asks(context, options)) {
-    const survey = await surveyCopies(context, name, THOROUGH_MS);
-    if (!survey.IsDone) warn(context, "a node still measures, and may find later writes");
+  let answer: Guard = options.yes ? "accept" : "refuse";
+  const survey = options.yes ? undefined : await surveyCopies(context, name, THOROUGH_MS);
+  const unsure = survey?.IsDone === false ? [STILL_MEASURES] : [];
+  if (survey !== undefined && asks(context, options)) {
+    for (const doubt of unsure) warn(context, doubt);
     const all = survey.Volumes[0]?.Copies ?? [];
     const named = ids?.map((typed) => all.find((copy) => isNamedBy(copy, typed)));
     const old = all.filter(({ Role, State }) => Role === "old" && State !== "not yet set aside");
@@ -174,31 +180,43 @@ async function discard(context: CliContext, name: string, options: DeleteOptions
     if (listed.length > 0 && listed.every((copy) => copy !== undefined)) {
       await confirmDeletion(context, name, listed);
       ids ??= old.map(({ ID }) => ID);
+      answer = "accept";
     }
-  }
+  } else await guard(context, options, unsure);
   const { Copies } = await (ids === undefined
-    ? post(context, name, "discard")
-    : post(context, name, "copies/discard", { Copies: ids }));
+    ? post(context, name, "discard", answer)
+    : post(context, name, "copies/discard", answer, { Copies: ids }));
   for (const copy of Copies) {
     context.write(`${escapedLine(`${copy.Node} deletes ${copy.Name}`)}\n`);
     if (copy.Name === name) await awaitDeletion(context, copy);
   }
 }
 
-async function remove(context: CliContext, name: string, options: DeleteOptions): Promise<void> {
-  const all = (await surveyCopies(context, name)).Volumes[0]?.Copies ?? [];
-  const check = { Node: options.node, DryRun: true };
-  const [found] = (await post(context, name, "remove", check)).Copies;
-  const isThis = ({ NodeID, Name }: CopyReport): boolean =>
-    NodeID === found?.NodeID && Name === name;
-  if (asks(context, options)) await confirmDeletion(context, name, all.filter(isThis));
-  await deleteVolume(context, name, found?.NodeID);
-  context.write(`${name}\n`);
-  for (const copy of all.filter((one) => !isThis(one)))
-    warn(
-      context,
-      `a copy of ${name} stays: ${copyText({ ...copy, IsUnique: true }, context.now())}`,
-    );
+/** Checks all volumes, and asks about each, before it deletes the first. */
+async function remove(
+  context: CliContext,
+  names: readonly string[],
+  options: DeleteOptions,
+): Promise<void> {
+  const answer = options.yes || asks(context, options) ? "accept" : "refuse";
+  const removals = [];
+  for (const name of new Set(names)) {
+    const all = (await surveyCopies(context, name)).Volumes[0]?.Copies ?? [];
+    const check = { Node: options.node, DryRun: true };
+    const [found] = (await post(context, name, "remove", answer, check)).Copies;
+    const isThis = ({ NodeID, Name }: CopyReport): boolean =>
+      NodeID === found?.NodeID && Name === name;
+    if (asks(context, options)) await confirmDeletion(context, name, all.filter(isThis));
+    removals.push({ name, node: found?.NodeID, others: all.filter((one) => !isThis(one)) });
+  }
+  for (const { name, node, others } of removals) {
+    await deleteVolume(context, name, node, answer);
+    context.write(`${name}\n`);
+    for (const copy of others) {
+      const text = copyText({ ...copy, IsUnique: true }, context.now());
+      warn(context, `a copy of ${name} stays: ${text}`);
+    }
+  }
 }
 
 /** Returns when the node has deleted the volume. */
@@ -206,8 +224,9 @@ export async function deleteVolume(
   context: CliContext,
   name: string,
   Node: string | undefined,
+  answer: Guard,
 ): Promise<void> {
-  const { Copies } = await post(context, name, "remove", { Node });
+  const { Copies } = await post(context, name, "remove", answer, { Node });
   for (const copy of Copies) await awaitDeletion(context, copy);
 }
 

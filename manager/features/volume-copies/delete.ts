@@ -25,6 +25,7 @@ import { isAt, isReachable } from "../../volumes/home.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { COPIES_VIEW } from "./copies-loop.ts";
+import { OnlyCopies } from "./only-copies-driver.ts";
 import { placesOf } from "./report.ts";
 import { lookUpCopy, lookUpLiveNode, requireAnswering, requireVolumeName } from "./request.ts";
 
@@ -60,10 +61,13 @@ function requireNoTask(view: VolumeView, copy: VolumeCopy): void {
     );
 }
 
-function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[]): DeletionReport {
+function requireUnused(view: VolumeView, copy: VolumeCopy): void {
+  requireAtRest(view, copy);
+  requireNoTask(view, copy);
+}
+
+function doom(tx: WriteTx, copies: readonly VolumeCopy[]): DeletionReport {
   for (const copy of copies) {
-    requireAtRest(view, copy);
-    requireNoTask(view, copy);
     if (tx.get("volumeCopy", copy.id) === undefined)
       blocked(`the old copy of ${copy.volume} on ${copy.hostname} can't be deleted yet`);
     tx.update("volumeCopy", { ...copy, fate: "delete", isDisputed: false });
@@ -77,29 +81,40 @@ function doom(tx: WriteTx, view: VolumeView, copies: readonly VolumeCopy[]): Del
   return { Copies };
 }
 
-export const discardOldCopies: AnsweringAction<DeletionReport> =
-  () =>
-  (tx, _now, { subject }) => {
+export const discardOldCopies: AnsweringAction<DeletionReport> = () => {
+  const onlyCopies = new OnlyCopies();
+  return (tx, _now, context) => {
+    const { subject } = context;
     const view = VolumeView.of(tx);
     const old = copiesOf(view, subject).filter((one) => one.role === "old" && !awaitsSetAside(one));
-    if (old.length > 0) return { answer: doom(tx, view, old) };
-    const message = `volume ${show(subject)} has no old copy that can be deleted yet`;
-    return refuse("", advising`${message}; ${cmd`skep volume ls`} lists them`, "NOT_FOUND");
+    if (old.length === 0) {
+      const message = `volume ${show(subject)} has no old copy that can be deleted yet`;
+      refuse("", advising`${message}; ${cmd`skep volume ls`} lists them`, "NOT_FOUND");
+    }
+    for (const copy of old) requireUnused(view, copy);
+    onlyCopies.guard(view, old, context);
+    return { answer: doom(tx, old) };
   };
+};
 
 export const discardCopies: AnsweringAction<DeletionReport> = (document) => {
   const { Copies = [] } = conform(document, DISCARD, "");
   if (Copies.length === 0) refuse("Copies", "expected the id of a copy");
-  return (tx, _now, { subject }) => {
+  const onlyCopies = new OnlyCopies();
+  return (tx, _now, context) => {
+    const { subject } = context;
     const view = VolumeView.of(tx);
     const all = copiesOf(view, subject);
-    const named = new Set(Copies.map((id) => lookUpCopy(all, id, `volume ${show(subject)}`)));
-    return { answer: doom(tx, view, [...named]) };
+    const named = [...new Set(Copies.map((id) => lookUpCopy(all, id, `volume ${show(subject)}`)))];
+    for (const copy of named) requireUnused(view, copy);
+    onlyCopies.guard(view, named, context);
+    return { answer: doom(tx, named) };
   };
 };
 
 export const removeVolume: AnsweringAction<DeletionReport> = (document) => {
   const { Node, DryRun = false } = conform(document, REMOVE, "");
+  const onlyCopies = new OnlyCopies();
   return (tx, _now, context) => {
     const { subject: name } = context;
     requireVolumeName(name, "");
@@ -115,9 +130,11 @@ export const removeVolume: AnsweringAction<DeletionReport> = (document) => {
       blocked(advising`a backup of ${name} is under way; ${cancel} ends it`);
     }
     const copy = copyToRemove(tx, view, Node, context);
+    requireUnused(view, copy);
+    onlyCopies.guard(view, [copy], context);
     const write = (): DeletionReport => {
       if (tx.get("volumeCopy", copy.id) === undefined) tx.create("volumeCopy", copy);
-      return doom(tx, view, [tx.get("volumeCopy", copy.id) as VolumeCopy]);
+      return doom(tx, [tx.get("volumeCopy", copy.id) as VolumeCopy]);
     };
     return { answer: tx.rehearse(write, () => !DryRun) };
   };

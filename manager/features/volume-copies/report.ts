@@ -51,7 +51,7 @@ export function placesOf(
   return hasAnswered ? places : [{ ...home, isHome: true }, ...places];
 }
 
-function describe(
+export function describeCopies(
   view: VolumeView,
   copies: CopiesView,
   volume: string,
@@ -125,7 +125,7 @@ export const surveyCopies: AnsweringAction<CopySurvey> = (document) => {
         ? []
         : {
             Name,
-            Copies: describe(view, copies, Name, !!only),
+            Copies: describeCopies(view, copies, Name, !!only),
             ...faultOfHome(view, copies, Name),
           },
     );

@@ -127,7 +127,7 @@ const emptyEtcd: Step = async (db) => {
   const confirmed = await db.confirmed();
   await db.stage.manager.dockerOk("rm", "--force", "pg-app");
   await db.type("skep down pg --yes");
-  await db.type("skep volume rm pg_etcd1 pg_etcd2 pg_etcd3");
+  await db.type("skep volume rm --yes pg_etcd1 pg_etcd2 pg_etcd3");
   for (const path of [behind, dataOf(db2.host, "pg_db2")]) rmSync(path, { recursive: true });
   await db1.host.runOk("mv", `${behind}.old`, behind);
 
@@ -224,7 +224,7 @@ async function twoLost(db: Database, last: "the primary" | "a standby"): Promise
   await db.type("skep stop pg_etcd");
   await db.type(`skep volume forget ${all.filter((one) => !own.includes(one)).join(" ")}`);
   await db.type("skep service rm pg_etcd");
-  await db.type(`skep volume rm ${own.find((one) => one.includes("etcd"))}`);
+  await db.type(`skep volume rm --yes ${own.find((one) => one.includes("etcd"))}`);
   await db.type("skep up pg");
   await eventually("both new members follow", ELECTION_MS, () => db.whole().then(() => true));
   await db.has(confirmed);

@@ -190,7 +190,7 @@ describe("a home that was only cut off", () => {
     for (const volume of operator.volumes) {
       expect((await operator.copiesOf(volume)).map(({ Role }) => Role)).toContain("old");
       const [command] = /skep volume discard [^`]+/.exec(notices()[0].text);
-      expect((await operator.type(command)).exitCode).toBe(0);
+      expect((await operator.type(`${command} --yes`)).exitCode).toBe(0);
       await cluster.run(5);
     }
     expect([runners(), notices()]).toEqual([["c"], []]);

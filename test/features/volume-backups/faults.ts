@@ -207,7 +207,7 @@ export class BackupFaults {
         await refusalOf(this.#manager, "volume", "backup", "data"),
         /volume data is gone/,
       );
-      await this.#manager.skepOk("volume", "restore", "data");
+      await this.#manager.skepOk("volume", "restore", "--yes", "data");
       assert.equal(await this.#read("dump"), "dumped\n");
     },
 

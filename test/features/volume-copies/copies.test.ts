@@ -140,7 +140,7 @@ test("`rm` deletes an unused volume and its home, and leaves its old copy listed
   expect(await refused("skep volume rm data")).toContain(`in use by service ${SERVICE}`);
   await ok(`skep stack rm ${STACK}`);
   expect(await refused("skep volume rm data --node host-a")).toContain("host-a does not have");
-  await ok("skep volume rm data");
+  await ok("skep volume rm --yes data");
   await pass(8);
   expect([volumesOn("b"), volumesOn("c"), operator.cluster.homes()]).toEqual(["data.old", "", {}]);
   expect(await ok("skep volume ls")).toMatch(/^data .*old \w+ on host-b/m);

@@ -104,7 +104,7 @@ function declaredBy(project: Project): StackVolumesRequest {
   return { Declared: namesOf(false), External: namesOf(true) };
 }
 
-/** Goes on after a refusal. Returns the volumes that stay. */
+/** Call it after a yes. It goes on after a refusal, and returns the volumes that stay. */
 export async function deleteVolumes(
   context: CliContext,
   volumes: readonly StackVolume[],
@@ -113,7 +113,7 @@ export async function deleteVolumes(
   for (const volume of volumes) {
     context.signal.throwIfAborted();
     try {
-      await deleteVolume(context, volume.Name, volume.NodeID);
+      await deleteVolume(context, volume.Name, volume.NodeID, "accept");
       context.write(`Deleted volume ${volumeText(volume)}\n`);
     } catch (error) {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;

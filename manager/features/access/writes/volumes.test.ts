@@ -116,7 +116,7 @@ test("a login can't delete a volume of its name that Skep has made for another",
   await ok(jane.create(db("shop", volume("shop_data"))));
   await ok(jane.send("DELETE", "/services/shop_db"));
   await settle("shop_data", "task:t");
-  const removal = jane.post("/skep/v1/volumes/shop_data/remove", {});
+  const removal = jane.post("/skep/v1/volumes/shop_data/remove?guard=accept", {});
   expect(await denied(removal)).toContain("hand-over shop --volume shop_data");
 });
 

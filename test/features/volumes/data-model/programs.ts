@@ -145,7 +145,8 @@ export class Programs {
         const id = createHash("sha256")
           .update(String(++this.#taken))
           .digest("hex");
-        const snapshot = { id, takenMs: clock.now(), bytes: sizeOf(copy.writes).bytes, series };
+        const taken = { takenMs: clock.now(), ...(order.pauseMs === 0 && { how: "live" }) };
+        const snapshot = { id, ...taken, bytes: sizeOf(copy.writes).bytes, series };
         this.#ledger.copies.add(copy);
         this.snapshots = [...this.snapshots, { location, snapshot, copy }];
         this.#expire(series, location, order.keep.last ?? Number.POSITIVE_INFINITY);

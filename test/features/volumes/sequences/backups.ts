@@ -180,7 +180,7 @@ export const BACKUPS: Sequences = {
       await replace("beside");
       await ok(backUp(stage, "beside"));
       await eventually("the volume is removed", SOON_MS, () =>
-        ok(stage.skep("volume", "rm", "lost")),
+        ok(stage.skep("volume", "rm", "--yes", "lost")),
       );
       renameSync(folder, `${folder}-unmounted`);
       mkdirSync(folder);

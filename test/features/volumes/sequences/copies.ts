@@ -176,7 +176,7 @@ export const COPIES: Sequences = {
       assert.equal(await rows(stage), "first second");
 
       const { ID, Name } = await oldCopyOn(stage, restored);
-      await ok(stage.skep("volume", "discard", "vol", "--copy", ID));
+      await ok(stage.skep("volume", "discard", "--yes", "vol", "--copy", ID));
       await eventually("the copy is deleted", SOON_MS, async () => {
         return !(await restored.engine("volume", "ls", "-q")).includes(Name);
       });
