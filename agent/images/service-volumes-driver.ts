@@ -17,7 +17,6 @@ import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { anonymousVolumesIn, parseVolumePaths } from "../../shared/domain/volumes/image-volumes.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
-import { conform, map, object, refuse, show, string } from "../../shared/util/document.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { type DeclaredVolumes, type Pull, volumesIn } from "./declared-volumes-driver.ts";
@@ -217,21 +216,4 @@ export class ServiceVolumes {
       return undefined;
     }
   }
-}
-
-const KEPT = object({ TaskID: string, Volumes: map(string) });
-
-/** Refuses a request to keep an anonymous volume that the task's container does not have. */
-export async function confirmVolumes(
-  volumes: Pick<ServiceVolumes, "inspect"> | undefined,
-  request: unknown,
-  signal: AbortSignal,
-): Promise<void> {
-  const { TaskID = "", Volumes = {} } = conform(request, KEPT, "");
-  if (!/^[a-z0-9]+$/.test(TaskID)) refuse("TaskID", `${show(TaskID)}: expected the id of a task`);
-  const seen = await volumes?.inspect(TaskID, signal);
-  const other = Object.entries(Volumes).find(([at, name]) => seen?.container.Volumes[at] !== name);
-  if (other === undefined) return;
-  const why = "expected a volume that the task's node reports of its container";
-  refuse(`Volumes[${show(other[0])}]`, `${show(other[1])}: ${why}`, "FAILED_PRECONDITION");
 }

@@ -19,10 +19,6 @@ export interface ServiceActionArguments {
   readonly Stop?: boolean;
   /** For `rebalance`: the tasks to move, each with the id of its new node. */
   readonly Moves?: readonly { readonly TaskID: string; readonly ToID: string }[];
-  /** For `keep-volumes`: the task that has the anonymous volumes. */
-  readonly TaskID?: string;
-  /** For `keep-volumes`: the volumes' names, by their paths in the container. */
-  readonly Volumes?: Readonly<Record<string, string>>;
 }
 
 /** A version of a secret or a config. */

@@ -21,7 +21,6 @@ import { answerNodeRoute } from "../../engine-proxy/adapters/node-routes.ts";
 import { writeStack } from "../../engine-proxy/adapters/stack-calls.ts";
 import { destinationOf, soughtOf } from "../../engine-proxy/destination.ts";
 import { hasBody, readDocument } from "../../http/messages-driver.ts";
-import { confirmVolumes } from "../../images/service-volumes-driver.ts";
 import { DAEMON_ANSWERS } from "./daemon-calls-server.ts";
 import { deny } from "./deny-driver.ts";
 import { isPlainPath, taskCallOf } from "./task-calls.ts";
@@ -84,7 +83,6 @@ async function answer(parts: ProxyParts, exchange: Exchange, login: SelfReport):
     const why = `${login.Name} has the role ${login.Role}, expected ${least}${engine}`;
     return deny(parts, `${method} ${path.slice(0, 100)}`, why);
   }
-  if (method === "POST" && path.endsWith("/keep-volumes")) return keepVolumes(parts, exchange);
   const trimmed = DAEMON_ANSWERS.get(path);
   return trimmed === undefined ? answerer(parts, exchange) : trimmed(parts, exchange, login);
 }
@@ -95,11 +93,4 @@ async function createNetwork(parts: ProxyParts, exchange: Exchange): Promise<voi
   if (isSwarmNetwork(document)) return toManager(parts, exchange, bytes);
   const why = "Driver: a network of one engine needs the role admin, expected overlay";
   deny(parts, "POST /networks/create", why);
-}
-
-/** The leader would give the stack any anonymous volume that the request names. */
-async function keepVolumes(parts: ProxyParts, exchange: Exchange): Promise<void> {
-  const { bytes, document } = await readDocument(exchange.incoming);
-  await confirmVolumes(parts.images?.()?.volumes, document, exchange.signal);
-  return toManager(parts, exchange, bytes);
 }

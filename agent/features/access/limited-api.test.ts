@@ -132,12 +132,3 @@ test.each([
   standing.note(after, now);
   expect(standing.isOver(now)).toBe(isOver);
 });
-
-test("passes on no anonymous volume that the task's node has not reported", async () => {
-  const { send, atManager } = await start();
-  const body = JSON.stringify({ TaskID: "t", Volumes: { "/data": "a".repeat(64) } });
-  const headers = `Connection: close\r\nContent-Type: application/json\r\nContent-Length: ${body.length}\r\n`;
-  const { text } = await send("POST /skep/v1/services/shop_db/keep-volumes", headers, body);
-  expect(text).toContain("expected a volume that the task's node reports");
-  expect(atManager).toEqual([]);
-});

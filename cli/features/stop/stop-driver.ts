@@ -8,7 +8,7 @@ import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
-import { type GuardOptions, guarded, withoutQuestions } from "../../api/guard-driver.ts";
+import { type GuardOptions, guarded, mayAsk } from "../../api/guard-driver.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, filtersQuery, warn } from "../../context/context.ts";
@@ -17,8 +17,6 @@ import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { awaitStack } from "../../waiting/await-stack.ts";
 import { waitUntilConverged } from "../../waiting/converge.ts";
 import { isWanted } from "../../waiting/rollout.ts";
-import { keepForOlderLeader } from "./older-leader-driver.ts";
-import { stopOrder } from "./order.ts";
 
 const DOING = { stop: "Stopping", start: "Starting", restart: "Restarting" } as const;
 
@@ -37,13 +35,21 @@ export async function changeServices(
   request: StopRequest,
   guards: GuardOptions = {},
 ): Promise<readonly ChangedService[]> {
-  const older = await keepForOlderLeader(context, request.Before ?? verb, request, guards);
-  // That leader knows no check, and would stop all services at once.
-  if (older && (request.Check || request.Before === "down")) return [];
-  return send(context, verb, older ?? request, guards);
+  const body = { ...request, Strict: true };
+  const result = await guarded(context, guards, (query) =>
+    context.api().call(`/skep/v1/${verb}`, { method: "POST", query, body }),
+  );
+  for (const note of result.Notes ?? []) context.note(`${escapedLine(note)}\n`);
+  for (const warning of result.Warnings ?? []) warn(context, warning);
+  for (const { Action, Name } of result.Services)
+    if (Action !== "none") context.write(`${DOING[Action]} service ${Name}\n`);
+  return result.Services;
 }
 
-/** Throws the request's refusal, for a command that does something else first. */
+/**
+ * Throws the request's refusal, for a command that does something else first. A person who will be
+ * asked about a guard is asked later, at the change itself.
+ */
 export async function checkChange(
   context: CliContext,
   verb: keyof typeof DOING,
@@ -51,64 +57,23 @@ export async function checkChange(
   guards: GuardOptions,
 ): Promise<void> {
   if (request.Services.length === 0) return;
-  await changeServices(withoutQuestions(context), verb, { ...request, Check: true }, guards);
-}
-
-async function send(
-  context: CliContext,
-  verb: keyof typeof DOING,
-  request: StopRequest,
-  guards: GuardOptions,
-): Promise<readonly ChangedService[]> {
-  const body = { ...request, Strict: true };
-  const result = await guarded(context, guards, (query) =>
-    context.api().call(`/skep/v1/${verb}`, { method: "POST", query, body }),
-  );
-  for (const note of result.Notes ?? []) context.note(`${escapedLine(note)}\n`);
-  for (const warning of request.Check ? [] : (result.Warnings ?? [])) warn(context, warning);
-  for (const { Action, Name } of result.Services)
-    if (Action !== "none") context.write(`${DOING[Action]} service ${Name}\n`);
-  return result.Services;
+  const query = { guard: guards.yes || mayAsk(context) ? "accept" : "refuse" } as const;
+  const body = { ...request, Strict: true, Check: true };
+  await context.api().call(`/skep/v1/${verb}`, { method: "POST", query, body });
 }
 
 interface Stop {
   readonly services: readonly ApiService[];
-  readonly request: Omit<StopRequest, "Services">;
+  readonly request: StopRequest;
   readonly guards: GuardOptions;
   readonly timeoutMs: number;
 }
 
 export async function stopAndWait(context: CliContext, stop: Stop): Promise<void> {
-  const { services } = stop;
-  refuseUnseen(await endTasks(context, stop));
+  const { services, request, guards, timeoutMs } = stop;
+  if (services.length > 0) await changeServices(context, "stop", request, guards);
+  refuseUnseen(await awaitEnd(context, services, timeoutMs));
   context.write(`${namesOf(services)} ${services.length === 1 ? "is" : "are"} stopped.\n`);
-}
-
-/** Returns what `awaitEnd` does. */
-async function endTasks(
-  context: CliContext,
-  { services, request, guards, timeoutMs }: Stop,
-): Promise<readonly string[]> {
-  if (services.length === 0) return [];
-  const whole = { ...request, Services: services.map(({ ID }) => ID) };
-  const older = await keepForOlderLeader(context, request.Before ?? "stop", whole, guards);
-  const deadline = context.now() + timeoutMs;
-  const groups = stopOrder(services);
-  const unseen: string[] = [];
-  // Only an older leader needs a request for each group.
-  for (const group of older ? groups : [groups.flat()]) {
-    const Services = group.map(({ ID }) => ID);
-    await send(context, "stop", { ...(older ?? whole), Services }, guards);
-    const next = older ? "Run the command again to stop the rest" : "The stop continues";
-    try {
-      unseen.push(...(await awaitEnd(context, group, deadline)));
-    } catch (error) {
-      if (context.signal.aborted) throw new CliError(EXIT.interrupted, `stopped waiting. ${next}`);
-      if (!(error instanceof CliError)) throw error;
-      throw new CliError(error.exitCode, advising`${error.sentence}. ${next}`);
-    }
-  }
-  return unseen;
 }
 
 function namesOf(services: readonly ApiService[]): string {
@@ -159,15 +124,20 @@ export async function readLeft(
 async function awaitEnd(
   context: CliContext,
   services: readonly ApiService[],
-  deadline: number,
+  timeoutMs: number,
 ): Promise<readonly string[]> {
+  const next = "The stop continues";
   const { ending, unseen } = await pollPatiently(context, advising`see ${cmd`skep ps`}`, {
-    deadline,
+    deadline: context.now() + timeoutMs,
     ask: () => readLeft(context, services),
     until: ({ ending }) => ending.length === 0,
+  }).catch((error: unknown) => {
+    if (context.signal.aborted) throw new CliError(EXIT.interrupted, `stopped waiting. ${next}`);
+    if (!(error instanceof CliError)) throw error;
+    throw new CliError(error.exitCode, advising`${error.sentence}. ${next}`);
   });
   if (ending.length === 0) return unseen;
-  throw new CliError(EXIT.notConverged, `tasks of ${namesOf(ending)} are still stopping`);
+  throw new CliError(EXIT.notConverged, `tasks of ${namesOf(ending)} are still stopping. ${next}`);
 }
 
 function mayRun(task: ApiTask): boolean {
@@ -234,11 +204,10 @@ export async function whileStopped(
   if (!isOff) await requireOff(context, subject);
   const running = services.filter(({ SkepStoppedAt }) => SkepStoppedAt === undefined);
   const Services = running.map(({ ID }) => ID);
-  const request = { Services, Before: "restore" } as const;
-  await checkChange(context, "stop", request, guards);
-  const stop = { services: running, request, guards, timeoutMs: DEFAULT_TIMEOUT_MS };
+  if (running.length > 0)
+    await changeServices(context, "stop", { Services, Before: "restore" }, guards);
   try {
-    const unseen = await endTasks(context, stop);
+    const unseen = await awaitEnd(context, running, DEFAULT_TIMEOUT_MS);
     // A node may have gone down during the stop.
     if (!isOff) await requireOff(context, subject);
     else if (unseen.length > 0)
@@ -253,7 +222,7 @@ export async function whileStopped(
   }
   if (running.length === 0) return;
   // A migration that had failed must not write the data that `work` has left.
-  const started = await changeServices(context, "start", { Services, OnlyResume: true });
+  const started = await changeServices(context, "start", { Services, OnlyResume: true }, guards);
   const isWhole = running.length === services.length;
   await awaitStarted(context, started, DEFAULT_TIMEOUT_MS, isWhole, services);
 }

@@ -3,7 +3,6 @@
 import { IMAGE_VOLUMES_LABEL } from "../../../shared/domain/volumes/image-volumes.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { withLastingMounts } from "../../volumes/lasting-mounts.ts";
-import { keepAnonymousVolumes } from "./keep.ts";
 import { noteLastingVolumes } from "./removal.ts";
 import { startAdoptions } from "./unread-loop.ts";
 
@@ -11,6 +10,5 @@ export const IMAGE_VOLUMES: ManagerFeature = {
   labels: [IMAGE_VOLUMES_LABEL],
   actingDuty: startAdoptions,
   complete: withLastingMounts,
-  serviceActions: { "keep-volumes": keepAnonymousVolumes },
   beforeRemove: (tx, { spec }) => noteLastingVolumes(tx, spec),
 };

@@ -50,7 +50,6 @@ const REQUEST = object({
   Strict: boolean,
   Before: choice("down", "restore"),
   Check: boolean,
-  Unchecked: NAMES,
 });
 
 type Request = TypeOf<typeof REQUEST>;
@@ -108,24 +107,13 @@ function keepersOf(
   route: Verb,
   request: Request,
 ): readonly Service[] {
-  const { Discard = mayBeOlderCli(asked, route, request), OnlyResume, Unchecked } = request;
-  if (route === "stop" && Unchecked !== undefined) return [];
+  const { Discard, OnlyResume } = request;
   const named = Discard ? [] : read(tx, asked);
   if (route !== "start") return named;
   if (OnlyResume) return named.filter(isStopped);
   const others = withDependencies(tx, read(tx, asked)).filter((id) => !asked.has(id));
   // A step that others await, like a migration with a database's image, has no data to keep.
   return [...named, ...read(tx, others).filter((one) => isStopped(one) || !isAwaited(tx, one))];
-}
-
-/**
- * A `skep` before 0.6.0 keeps the volumes itself, and does not send `--discard-anon-volumes`.
- * So the volumes that it has not kept count as given up.
- */
-function mayBeOlderCli(ids: ReadonlySet<string>, route: Verb, request: Request): boolean {
-  const { Services = [], Again, Strict } = request;
-  const hasItsFields = Strict === undefined && (route === "stop" || Again !== undefined);
-  return hasItsFields && Services.every((name) => ids.has(name));
 }
 
 function read(tx: ReadTx, ids: Iterable<ServiceId>): readonly Service[] {
@@ -147,8 +135,7 @@ export const stopServices: ClusterAction = action("stop", (tx, services, context
   const { now, request, kept } = context;
   const running = services.filter((service) => !isStopped(service));
   for (const { hasUncheckedVolumes: was = false, ...service } of services) {
-    const isUnchecked = !request.Discard && (was || kept.unchecked.includes(service.id));
-    const hasUncheckedVolumes = request.Unchecked?.includes(service.id) ?? isUnchecked;
+    const hasUncheckedVolumes = !request.Discard && (was || kept.unchecked.includes(service.id));
     if (isStopped(service) && hasUncheckedVolumes === was) continue;
     const schedule = service.schedule && endedRun(service.schedule, "stopped", now);
     const stopped = { stoppedMs: now, ...service, ...(schedule && { schedule }) };

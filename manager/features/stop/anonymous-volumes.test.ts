@@ -56,16 +56,13 @@ test.for([
   expect(isKept()).toBe(true);
 });
 
-test.for([{ Discard: true }, { Unchecked: [] }, { Check: true }])(
-  "a stop with %j keeps nothing",
-  async (more) => {
-    const { post, isKept, db } = await shopWith("running");
-    await post("stop", more);
-    expect(db().stoppedMs === undefined).toBe("Check" in more);
-    await post("start");
-    expect(isKept()).toBe(false);
-  },
-);
+test.for([{ Discard: true }, { Check: true }])("a stop with %j keeps nothing", async (more) => {
+  const { post, isKept, db } = await shopWith("running");
+  await post("stop", more);
+  expect(db().stoppedMs === undefined).toBe("Check" in more);
+  await post("start");
+  expect(isKept()).toBe(false);
+});
 
 test("a start gives up no volume of a dependency", async () => {
   const { post, isKept } = await shopWith("failed");
@@ -78,25 +75,37 @@ test("the start of a replica beside a running one is guarded", async () => {
   const before = shop.index();
   await expect(post("start?guard=refuse", { Strict: true })).rejects.toThrow("shop_db loses");
   expect(shop.index()).toBe(before);
-  const { Services, Warnings } = await post("start", { Strict: true });
+  const { Services, Warnings } = await post("start?guard=accept", { Strict: true });
   expect([Services[0].Action, Warnings.length]).toEqual(["start", 1]);
   expect(node.asked).not.toContain(2);
 });
 
-test("only a strict request is refused for two replicas", async () => {
+test.for(["stop", "restart", "services/shop_db/restart"])(
+  "%s of two replicas needs a yes, and names a way ahead for each client",
+  async (path) => {
+    const { shop, post, db } = await shopWith("running", "running");
+    const [before, byId] = [shop.index(), { Services: [db().id], Again: [] }];
+    await expect(post(path, byId)).rejects.toThrow(/shop_db loses.*guard=accept/);
+    await expect(post(`${path}?guard=refuse`)).rejects.toThrow("--discard-anon-volumes shop_db");
+    expect(shop.index()).toBe(before);
+    const { Warnings } = await post(`${path}?guard=accept&warnings=1`);
+    expect(Warnings).toEqual([expect.stringContaining("shop_db loses")]);
+  },
+);
+
+test("a yes is not enough for a strict request", async () => {
   const { post } = await shopWith("running", "running");
-  await expect(post("restart", { Strict: true })).rejects.toThrow("shop_db would lose");
-  for (const path of ["restart", "services/shop_db/restart?warnings=1"])
-    expect((await post(path)).Warnings).toEqual([expect.stringContaining("shop_db loses")]);
+  const strict = post("restart?guard=accept", { Strict: true });
+  await expect(strict).rejects.toThrow("shop_db would lose");
 });
 
 test("a stop leaves a silent node to the start, which a removal can't", async () => {
-  const { post, node, db, isKept } = await shopWith("running");
+  const { shop, post, node, db, isKept } = await shopWith("running");
   node.isSilent = true;
   await expect(post("stop", { Strict: true, Before: "down" })).rejects.toThrow("does not answer");
   await post("stop", { Strict: true });
   await post("stop", { Strict: true });
-  expect(db().hasUncheckedVolumes).toBe(true);
+  expect((await shop.ok("GET", "/services/shop_db")).SkepUncheckedVolumes).toBe(true);
   await expect(post("start", { Strict: true })).rejects.toThrow("Try again when its node answers");
   node.isSilent = false;
   await post("start", { Strict: true });
@@ -115,17 +124,9 @@ test.for([
   ["stop", "running", {}],
   ["restart", "running", { Again: [] }],
   ["start", "failed", { Again: [] }],
-])("an older CLI's %s gives up the volume that it has not kept", async ([path, state, more]) => {
-  for (const newer of [undefined, { Strict: true }, { Discard: false }]) {
-    const { post, isKept, db } = await shopWith(state);
-    await post(path, { Services: [db().id], ...more, ...newer });
-    expect(isKept()).toBe(newer !== undefined);
-  }
-});
-
-test("an older CLI's start keeps the volume of a dependency", async () => {
-  const { shop, post, isKept } = await shopWith("failed");
-  await post("start", { Services: [shop.service("shop_web").id], Again: [] });
+])("a %s by id keeps the volume", async ([path, state, more]) => {
+  const { post, isKept, db } = await shopWith(state);
+  await post(path, { Services: [db().id], ...more });
   expect(isKept()).toBe(true);
 });
 

@@ -1,6 +1,6 @@
 /** Gathers the facts for `decideKeeping`, and carries out its verdicts. */
 
-import { passGuard } from "../../../shared/domain/api/guard.ts";
+import { doubtFor, passGuard } from "../../../shared/domain/api/guard.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
@@ -47,7 +47,7 @@ export function settleVolumes(tx: WriteTx, services: readonly Service[], keeping
   const questions = services.flatMap((service) => questionFor(tx, service, verb) ?? []);
   const unchecked: ServiceId[] = [];
   const notes: string[] = [];
-  const warnings: string[] = [];
+  const doubts: Sentence[] = [];
   for (const { service, witness, answer } of survey.answers(tx, views, questions)) {
     const verdict = decideKeeping({
       verb,
@@ -59,17 +59,17 @@ export function settleVolumes(tx: WriteTx, services: readonly Service[], keeping
     });
     if (verdict.kind === "refuse")
       refuse("", verdict.text, answer.kind === "silent" ? "UNAVAILABLE" : "FAILED_PRECONDITION");
-    if (verdict.kind === "guard") warnings.push(verdict.text);
+    if (verdict.kind === "guard") doubts.push(doubtFor(guard, verdict.text, verdict.ahead));
     if (verdict.kind === "later") unchecked.push(service.id);
     if (verdict.kind === "keep" && !isCheck) {
       keepContainerVolumes(tx, service, { TaskID: witness.task.id, Volumes: verdict.volumes });
       notes.push(...keptTexts(service.spec, verdict.volumes));
     }
   }
-  return { unchecked, notes, warnings: passGuard(warnings, guard) };
+  return { unchecked, notes, warnings: passGuard(doubts, guard) };
 }
 
-/** Scripts count on a start beside running replicas, and on any command after an exit with 0. */
+/** A yes is enough for a start beside running replicas, and for any command after an exit with 0. */
 function isOnlyGuarded(tx: ReadTx, service: Service, { status }: Task, verb: Verb): boolean {
   if (status.state === "complete" && status.message !== KILLED) return true;
   return verb === "start" && !isStopped(service) && slotsOf(tx, service).flat().some(isWanted);

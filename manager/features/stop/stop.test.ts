@@ -330,21 +330,3 @@ test("a request with an unknown name changes nothing", async () => {
   expect([status, shop.service("shop_web")?.stoppedMs]).toEqual([404, undefined]);
   expect((await shop.ask("POST", "/skep/v1/stop", {})).status).toBe(400);
 });
-
-test("a stop without the task's node is recorded until the start, and only that needs level 5", async () => {
-  const shop = await shopForTest();
-  await shop.deploy({ Services: [shopApp("web")] });
-  const { id } = shop.service("shop_web");
-  const after = async (verb: string, Unchecked?: string[]) => {
-    await shop.ok("POST", `/skep/v1/${verb}`, { Services: [id], Unchecked });
-    const { SkepUncheckedVolumes } = await shop.ok("GET", `/services/${id}`);
-    return [SkepUncheckedVolumes, shop.store.view((tx) => tx.level)];
-  };
-  expect(await after("stop", [])).toEqual([undefined, 4]);
-  expect(await after("stop", [id])).toEqual([true, 5]);
-  expect(await after("stop")).toEqual([true, 5]);
-  expect(await after("stop", [])).toEqual([undefined, 5]);
-  await after("stop", [id]);
-  await after("start");
-  expect(await after("stop")).toEqual([undefined, 5]);
-});

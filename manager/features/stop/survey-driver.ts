@@ -95,11 +95,13 @@ async function unkeptOf(
   }
 }
 
-/** Returns undefined if no manager shows the image. */
+/** Returns undefined if no deploy has noted the image's paths, and no manager shows the image. */
 async function imagePathsOf(
   { containers, managers, signal }: Asking,
-  { spec }: Service,
+  { spec, imageVolumes }: Service,
 ): Promise<readonly string[] | undefined> {
+  const noted = imageVolumes?.find(({ image }) => image === imageOf(spec));
+  if (noted !== undefined) return noted.paths;
   // The engine knows no digest of an image that no registry has.
   for (const name of new Set([imageOf(spec), imageOf(spec).replace(/@.*/, "")])) {
     const asked = managers.map(({ id }) => containers.pathsOf(name, id, signal));

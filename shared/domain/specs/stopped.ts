@@ -12,17 +12,12 @@ export interface StopRequest {
   readonly OnlyResume?: boolean;
   /** Gives up the anonymous volumes of the `Services`, but not those of their dependencies. */
   readonly Discard?: boolean;
-  /** The loss of an anonymous volume is refused, and not only guarded. */
+  /** The loss of an anonymous volume is refused even with `guard=accept`. */
   readonly Strict?: boolean;
   /** What follows a stop. Neither can leave the question of anonymous volumes to the next start. */
   readonly Before?: "down" | "restore";
   /** The leader refuses as usual, but changes nothing. */
   readonly Check?: boolean;
-  /**
-   * From a client that has asked the nodes itself. A stop sets `Service.hasUncheckedVolumes` of the
-   * `Services` with these ids, and clears it of the others.
-   */
-  readonly Unchecked?: readonly string[];
 }
 
 export interface ChangedService {

@@ -1,6 +1,6 @@
 /**
  * Decides what becomes of a service's anonymous volumes when a command ends or replaces its
- * containers. Only `skep up` names such a volume, so a service of the docker CLI may still have one.
+ * containers. Several replicas have such volumes, and so may a service that an earlier release has created.
  *
  * |   | the node      | and                                                        | verdict  |
  * |---|---------------|------------------------------------------------------------|----------|
@@ -14,9 +14,10 @@
  * | H | names volumes | the first replica has lasting mounts at their paths        | `guard`  |
  * | I | names volumes | anything else                                              | `refuse` |
  *
- * Without `isStrict`, a refusal is a guard.
+ * A guard is refused unless the request has a yes. Without `isStrict`, a refusal is a guard too.
  */
 
+import type { WayAhead } from "../../domain/api/guard.ts";
 import { isHostImage } from "../../domain/images/host-image.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 import { imageOf } from "../../domain/specs/spec-parts.ts";
@@ -67,7 +68,7 @@ export type KeepVerdict =
   /** The next start must ask the node. */
   | { readonly kind: "later" }
   | { readonly kind: "keep"; readonly volumes: VolumesByPath }
-  | { readonly kind: "guard"; readonly text: string }
+  | { readonly kind: "guard"; readonly text: string; readonly ahead: WayAhead }
   | { readonly kind: "refuse"; readonly text: Sentence };
 
 export function decideKeeping(facts: KeepFacts): KeepVerdict {
@@ -82,7 +83,7 @@ function decideUnseen(facts: KeepFacts, { why, imagePaths }: Silence): KeepVerdi
   if (verb === "stop" && isSingleReplica(spec)) return { kind: "later" };
   const doubt = `cannot tell whether ${spec.Name} has data in an anonymous volume: ${why}`;
   const isOnlyDoubt = hasVolume === undefined && (isStopped || verb === "stop" || verb === "start");
-  if (isOnlyDoubt || !isStrict) return { kind: "guard", text: `${doubt}. If so, they are lost` };
+  if (isOnlyDoubt || !isStrict) return guarded(facts, `${doubt}. If so, they are lost`);
   const text = advising`${doubt}. Try again when its node answers. ${wayAhead(facts)}`;
   return { kind: "refuse", text };
 }
@@ -99,10 +100,14 @@ function decideSeen(facts: KeepFacts, { volumes, areEmpty }: Sighting): KeepVerd
   const loss = `the data in its anonymous volume at ${paths.join(" and ")}: ${why}`;
   const remedy = `Mount a volume there, or give a cache the label ${IMAGE_VOLUMES_LABEL.name}=discard`;
   const isKeptOnce = paths.every((path) => covers(spec, path));
-  if (isKeptOnce || !isStrict)
-    return { kind: "guard", text: `${spec.Name} loses ${loss}. ${remedy}` };
+  if (isKeptOnce || !isStrict) return guarded(facts, `${spec.Name} loses ${loss}. ${remedy}`);
   const danger = `${spec.Name} would lose ${loss}`;
   return { kind: "refuse", text: advising`${danger}. ${remedy}. ${wayAhead(facts)}` };
+}
+
+function guarded(facts: KeepFacts, text: string): KeepVerdict {
+  const docker = "If the data may go, add guard=accept to the query";
+  return { kind: "guard", text, ahead: { skep: wayAhead(facts), docker } };
 }
 
 /** Returns undefined if nobody can tell. */

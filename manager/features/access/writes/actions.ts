@@ -170,8 +170,7 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
 
 const SERVICE_ACTIONS: readonly string[] = [
   ...["restart", "rollback", "promote-update", "pause-update", "resume-update", "abort-update"],
-  ...["run", "pause-schedule", "resume-schedule", "rebalance", "pin", "unpin", "keep-volumes"],
-  "accept-data",
+  ...["run", "pause-schedule", "resume-schedule", "rebalance", "pin", "unpin", "accept-data"],
 ];
 
 function ofObject({ tx, rights }: Guard, { name, subject }: ClientWrite): void {

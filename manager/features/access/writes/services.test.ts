@@ -6,6 +6,7 @@ import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { inFirstSlot, usualNameOf } from "../../../volumes/lasting-mounts.ts";
+import { CONTAINERS } from "../../image-volumes/containers-driver.ts";
 import { app, bind, denied, file, ok, teamsForTest, volume } from "./testing.ts";
 
 const SOCKET = bind("/var/run/docker.sock");
@@ -20,7 +21,8 @@ const lasting = (name) =>
   });
 
 function startTask(store, { id: serviceId, spec }) {
-  const status = { state: "running", timestampMs: 0, message: "" };
+  const container = { containerId: "c", pid: 1, exitCode: 0 };
+  const status = { state: "running", timestampMs: 0, message: "", container };
   const lists = { networks: [], endpointPorts: [], assignedGeneric: [] };
   const place = { serviceId, serviceName: spec.Name, slot: 1, nodeId: NODE_ID, specVersion: 1 };
   const task = { id: "t", meta: {}, ...place, desiredState: "running", status, ...lists };
@@ -65,26 +67,27 @@ test("a volume stays sealed while a task stops that an ended update has not wait
 });
 
 describe("an anonymous volume of a service that the caller may not change", () => {
-  const container = { TaskID: "t", Volumes: { "/var/lib/db": ANONYMOUS } };
+  const containers = { volumesOf: async () => ({ "/var/lib/db": ANONYMOUS }) };
+  const views = { read: (key) => (key === CONTAINERS ? containers : undefined) };
 
   async function running(spec) {
-    const { admin, jane, named, store } = await teamsForTest();
+    const { admin, jane, named, store } = await teamsForTest([], views);
     await ok(admin.deploy({ Services: [spec] }));
     await startTask(store, named("service", "shop_web"));
     return {
       jane,
-      keep: () => jane.post("/skep/v1/services/shop_web/keep-volumes", container),
+      keep: () => jane.post("/skep/v1/stop", { Services: ["shop_web"] }),
       owner: () => store.view((tx) => ownerOfVolume(tx, ANONYMOUS)),
     };
   }
 
-  test("is kept on the caller's word if the service only has a port", async () => {
+  test("is kept by a stop if the service only has a port", async () => {
     const { keep, owner } = await running(app("web", {}, PORT));
     await ok(keep());
     expect(owner()).toBe("owner1");
   });
 
-  test("is kept by a stop if the service reaches its node, since each skepd checks the request", async () => {
+  test("is kept by a stop if the service reaches its node", async () => {
     const { keep, owner } = await running(app("web", { Mounts: [SOCKET] }));
     await ok(keep());
     expect(owner()).toBe("owner1");

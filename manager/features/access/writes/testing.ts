@@ -54,8 +54,8 @@ function requireNoOthers(tx, accessId, asked, said) {
   }
 }
 
-export async function teamsForTest(grants = []) {
-  const gateway = await gatewayForTest();
+export async function teamsForTest(grants = [], views = undefined) {
+  const gateway = await gatewayForTest(undefined, views);
   const { store } = gateway;
   const clock = new HandClock();
   const { features, consensus, image } = gateway.ports;

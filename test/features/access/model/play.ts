@@ -42,7 +42,7 @@ const PAUSES = [0.5, 1.5, 3, 3, 8];
 const LOGINS = ["joan", "joan", "joan", "kim", "max", "max"];
 const ADMIN_SHARE = 0.15;
 const ONLY_ADMIN = ["seal", "ship", "stage", ...Object.keys(ADMIN_ACTIONS)];
-const ONLY_LOGINS = ["plant", "imitate", "adopt", "look", "exec", "object"];
+const ONLY_LOGINS = ["plant", "imitate", "look", "exec", "object"];
 
 /** Actions that make sense together. A seed takes a few of these, so that they meet often. */
 const THEMES = [
@@ -54,7 +54,7 @@ const THEMES = [
   ["by-hand", "by-hand", "mount", "lose", "forget", "volume-rm", "use"],
   ["site", "site", "site", "grant", "rollback"],
   ["rollback", "stack-rollback", "stack-rollback", "steer", "edit", "election"],
-  ["imitate", "imitate", "image", "image", "adopt", "adopt"],
+  ["imitate", "imitate", "image", "image", "stop", "start"],
   [
     "scale",
     "restart",

@@ -2,9 +2,9 @@
 import { TASKS_PATH } from "../../../../shared/features/access/api.ts";
 import { beginUpdate, deployJob, runFromFile } from "./edits.ts";
 import type { Service } from "./given.ts";
-import { isAnonymous, STACK_LABEL } from "./specs.ts";
+import { STACK_LABEL } from "./specs.ts";
 import { type Actions, request, type Turn } from "./turn.ts";
-import { atMostOpen, open, type Verdict, type Verdicts, worst } from "./verdicts.ts";
+import { atMostOpen, type Verdict, type Verdicts, worst } from "./verdicts.ts";
 
 /** `line` gets the name of a service, and returns what follows `skep`. */
 function onService(line: (name: string, turn: Turn) => string) {
@@ -126,23 +126,6 @@ export const SERVICE_ACTIONS = {
     const line = `skep ${use} ${task.spec.Name}   # on ${task.host.name}`;
     if (await turn.type(line, (all) => all.ofEntry(task.service), asked))
       disks.enter(task, turn.who);
-  },
-
-  /** `skep stop` names a task's anonymous volumes so. This client names any on a node. */
-  adopt: (turn) => {
-    const { disks, cluster } = turn.world;
-    const task = turn.pick(disks.running.filter(({ service }) => service.stack === turn.stack));
-    if (task === undefined) return;
-    const { machine } = turn.chance(0.7) ? task.host : turn.pick(cluster.hosts);
-    const name = turn.pick([...machine.engineVolumes.keys()].filter(isAnonymous));
-    if (name === undefined) return;
-    const path = `/skep/v1/services/${task.service.id}/keep-volumes`;
-    const body = {
-      TaskID: task.taskId,
-      Volumes: { [turn.pick(["/var/lib/db/data", "/usr/bin"])]: name },
-    };
-    const line = `POST keep-volumes of ${task.spec.Name}   # ${JSON.stringify(body.Volumes)}`;
-    return turn.type(line, open, request("POST", path, body));
   },
 
   /** Creates a secret, a config or a network; or else changes or removes it. */

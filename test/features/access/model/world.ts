@@ -97,7 +97,6 @@ export class World {
     const terminal = new Terminal(this.cluster);
     terminal.headers = callerHeaders(caller);
     const skepd = new Skepd(this.cluster, undefined, terminal.callManager);
-    skepd.isLimited = caller.kind === "login";
     terminal.skepd = skepd;
     terminal.onAnswer = (method, path, refusal) => {
       this.#isDenied ||= refusal === 403;

@@ -59,15 +59,12 @@ export const STOPS: Sequences = {
       };
       await ok(stage.skepIn(folder, "up"));
       await killAfter("true");
-      assert.doesNotMatch(await ok(stage.skepIn(folder, "start", "--careful")), /anonymous/);
+      assert.doesNotMatch(await ok(stage.skepIn(folder, "start")), /anonymous/);
       await killAfter("echo row >/uploads/row");
-      await ok(stage.skep("settings", "set", "careful", "on"));
-      try {
-        assert.match(await refused(stage.skepIn(folder, "start")), /pair_app loses.*add --yes/s);
-        assert.match(await ok(stage.skepIn(folder, "start", "-d", "-y")), /pair_app loses/);
-      } finally {
-        await ok(stage.skep("settings", "set", "careful", "off"));
-      }
+      const refusal = await refused(stage.skepIn(folder, "start"));
+      assert.match(refusal, /pair_app loses.*--discard-anon-volumes/s);
+      assert.match(await refused(stage.skep("service", "restart", "pair_app")), /pair_app loses/);
+      assert.match(await ok(stage.skepIn(folder, "start", "-d", "-y")), /pair_app loses/);
     },
   },
   "stop-order": {
@@ -92,18 +89,6 @@ export const STOPS: Sequences = {
       await endsInOrder(stage, "ordered", () => endsInOrder(stage, "moving", drain));
       await set(2, "active");
       await endsInOrder(stage, "ordered", () => ok(stage.skepIn(folder, "down", "-y")));
-    },
-  },
-  "older-leader": {
-    title: "anonymous volumes are kept under a leader of 0.5.0, and on its nodes under a newer one",
-    hosts: { release: "0.5.0" },
-    async play(stage) {
-      for (const name of ["early", "late"]) await createStock(stage, name);
-      assert.match(await ok(stage.skep("restart", "early")), /keeps the data at/);
-      await stage.upgrade(stage.manager);
-      await ok(stage.releasedSkep("0.5.0", "/", "service", "restart", "late"));
-      for (const name of ["early", "late"])
-        assert.equal(await stage.exec(name, "ls /uploads"), "row");
     },
   },
 };

@@ -1,10 +1,7 @@
 /** Stands in for the manager's skepd, which answers some requests itself and adds to a deploy. */
-import {
-  confirmVolumes,
-  ServiceVolumes,
-} from "../../../../../agent/images/service-volumes-driver.ts";
+import { ServiceVolumes } from "../../../../../agent/images/service-volumes-driver.ts";
 import { EXIT, RefusalError } from "../../../../../cli/base/exit.ts";
-import { type CallOptions, errorOf } from "../../../../../cli/connection/api-client.ts";
+import type { CallOptions } from "../../../../../cli/connection/api-client.ts";
 import { SKEPD } from "../../../../../shared/domain/api/api-caller.ts";
 import type { SeenVolumes, StackDeploy } from "../../../../../shared/domain/api/stack.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
@@ -16,7 +13,6 @@ import {
 } from "../../../../../shared/domain/volumes/image-volumes.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../../../shared/features/migration/api.ts";
 import { lookAtPath } from "../../../../../shared/node/look-at-path.ts";
-import { refusalOf } from "../../../../../shared/util/errors.ts";
 import { silentLogger } from "../../../../../shared/util/logger.ts";
 import type { DataCluster } from "../data-cluster.ts";
 import type { Host } from "../host.ts";
@@ -28,8 +24,6 @@ const ENGINE_CALL = new RegExp(`^${NODES_PATH}/(\\w+)${NODE_CALLS.engine}(.*)$`)
 const NEVER = new AbortController().signal;
 
 export class Skepd {
-  /** True if the client is a login below admin. */
-  isLimited = false;
   readonly #cluster: DataCluster;
   readonly #checkouts: Checkouts;
   readonly #manager: Call;
@@ -60,11 +54,6 @@ export class Skepd {
     if (container !== undefined) return this.#inspect(container);
     const [, image] = /^\/images\/(.+)\/json$/.exec(path) ?? [];
     if (image !== undefined) return { Config: configOf(decodeURIComponent(image)) };
-    if (this.isLimited && path.endsWith("/keep-volumes")) {
-      await confirmVolumes(this.#volumes, options.body, NEVER).catch((error) => {
-        throw errorOf(refusalOf(error));
-      });
-    }
     if (path === "/info") return { Swarm: { NodeID: manager.nodeId } };
     if (path === "/volumes") return engineAnswer(manager, path);
     if (path === "/skep/v1/path") return this.#look(new URLSearchParams(query).get("path") ?? "");
