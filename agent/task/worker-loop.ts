@@ -11,6 +11,7 @@ import { DEFAULT_LOG_LIMIT } from "../../shared/domain/specs/log-limit.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
+import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
 import { LeasedSlots } from "../../shared/node/leased-slots.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
@@ -194,7 +195,7 @@ export class TaskWorker {
       const { task, spec } = other;
       const isOther = !isOwner && task.serviceId !== own?.serviceId;
       if (assigned && isOther && task.desiredState !== "remove") continue;
-      const volumes = localVolumesOf(spec, task.serviceId, task.slot);
+      const volumes = localDataOf(spec, task.serviceId, task.slot);
       if (volumes.some(({ name, writes }) => writes && name === volume)) return loop.id;
     }
     return undefined;

@@ -5,7 +5,7 @@ import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { titleOf } from "../../shared/domain/volumes/folders.ts";
-import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
+import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
 import { advising, cmd, type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -42,7 +42,7 @@ function warningFor(
   const stops = `stops until ${host} is active again`;
   if (![...tx.all("node")].some(isRefuge))
     return `${spec.Name} ${stops}, because no other node may run it`;
-  const volumes = localVolumesOf(spec, id, task.slot).filter(
+  const volumes = localDataOf(spec, id, task.slot).filter(
     (volume) => needsHome(spec, volume) && binds(tx.get("volumeHome", volume.name)),
   );
   const [cluster] = tx.all("cluster");

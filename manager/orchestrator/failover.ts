@@ -24,7 +24,7 @@ import { shellWord } from "../../shared/util/plain-text.ts";
 import { sentenceText } from "../../shared/util/sentence.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import type { FrozenTx } from "../store/types.ts";
-import { clusterWaits, homedVolumesOf, waitsFor } from "../volumes/policy.ts";
+import { type TieFacts, tieFactsOf, waitsForData } from "../volumes/ties.ts";
 import { FAILOVER_LABEL } from "./labels.ts";
 import { isJob, isPerNode, modeOf, replicasOf } from "./policy.ts";
 
@@ -89,15 +89,11 @@ export function failsOverAt(spec: ServiceSpec, task: Task, context: FailoverCont
 export function connectionsEndAt(
   service: Service | undefined,
   task: Task,
-  context: FailoverContext & { readonly waitsForVolumes: boolean },
+  context: FailoverContext & TieFacts,
 ): Instant {
   const node = context.nodes.get(task.nodeId);
-  const limitMs = !service || waitsForVolume(service, context.waitsForVolumes) ? PATIENT_MS : NEVER;
+  const limitMs = !service || waitsForData(service, context) ? PATIENT_MS : NEVER;
   return afterWait(node, Math.min(failoverMsOf(service?.spec ?? {}, node), limitMs), context);
-}
-
-function waitsForVolume(service: Service, byDefault: boolean): boolean {
-  return homedVolumesOf(service).some((volume) => waitsFor(service.spec, volume, byDefault));
 }
 
 function afterWait(node: Node | undefined, failoverMs: number, context: FailoverContext): Instant {
@@ -158,7 +154,7 @@ function describeAbsence(
   if (isScheduled(spec)) return `${down}; the run is not started again`;
   const runsOnce = spec.TaskTemplate?.RestartPolicy?.Condition === "none";
   if (isPerNode(modeOf(spec)) || runsOnce) return `${down}; the task waits for it`;
-  if (waitsForVolume(service, clusterWaits(tx))) {
+  if (waitsForData(service, tieFactsOf(tx))) {
     return `${down}; the task's data are there, so it waits (\`skep volume ls\`)`;
   }
   const when = failoverMs <= DETECTION_MS ? "" : ` after ${Math.round(failoverMs / 1000)} s`;

@@ -15,7 +15,7 @@ import { isJob, isPaused, shouldRestart, updateRulesOf } from "./policy.ts";
  */
 export function isOnTrial(plan: Plan, service: Service, task: Task): boolean {
   if (task.replaces !== undefined || task.status.state === "complete") return false;
-  return !plan.hasWorked(task) && updateRulesOf(service, plan.context.waitsForVolumes).startFirst;
+  return !plan.hasWorked(task) && updateRulesOf(service, plan.context).startFirst;
 }
 
 /** True if `next` may never get ready, so that the spec of `old` comes back beside it. */

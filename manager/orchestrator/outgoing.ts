@@ -102,11 +102,11 @@ function takeOver(
   incoming: readonly Task[],
   all: readonly Task[],
 ): void {
-  const { nodes, waitsForVolumes } = plan.context;
+  const { nodes } = plan.context;
   const goal = isJob(plan.view.mode) ? "complete" : "running";
   const replaced = new Set(incoming.map(({ replaces }) => replaces));
   const isClear = !all.some((task) => replaced.has(task.id) && mustStop(task, nodes));
-  const startsFirst = goal === "running" && updateRulesOf(service, waitsForVolumes).startFirst;
+  const startsFirst = goal === "running" && updateRulesOf(service, plan.context).startFirst;
   if (!startsFirst && tasks.length > 0) plan.act(...tasks.map((task) => desire(task, end)));
   else if (startsFirst || isClear) plan.act(...incoming.map((task) => desire(task, goal)));
 }

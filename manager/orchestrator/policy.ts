@@ -12,7 +12,7 @@ import { hasUnseenExit, isOwnFailure } from "../../shared/domain/tasks/interrupt
 import { isConnectedTo, roleOf } from "../../shared/domain/verdict/role.ts";
 import { NS_PER_MS } from "../../shared/util/time-units.ts";
 import { isScheduled } from "../features/cron/labels.ts";
-import { hasOneWriter } from "../volumes/policy.ts";
+import { type TieFacts, writesAlone } from "../volumes/ties.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 
 const DEFAULT_HISTORY_LIMIT = 5;
@@ -120,8 +120,11 @@ export interface UpdateRules {
   readonly timeoutMs: number | undefined;
 }
 
-/** @param waitsForVolumes the cluster's, which can turn start-first into stop-first */
-export function updateRulesOf(service: Service, waitsForVolumes = false): UpdateRules {
+/** @param ties they can turn start-first into stop-first */
+export function updateRulesOf(
+  service: Service,
+  ties: TieFacts = { waitsForVolumes: false },
+): UpdateRules {
   const field =
     service.updateStatus?.state === "rollback_started" ? "RollbackConfig" : "UpdateConfig";
   const config = service.spec[field] ?? DEFAULTS.service[field];
@@ -133,7 +136,7 @@ export function updateRulesOf(service: Service, waitsForVolumes = false): Update
     maxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
     startFirst:
       orderOf(service.spec, field) === "start-first" &&
-      !hasOneWriter(service, waitsForVolumes) &&
+      !writesAlone(service, ties) &&
       !hasFixedAddress(service.spec),
     timeoutMs: labelOf(service.spec, UPDATE_TIMEOUT_LABEL),
   };

@@ -4,7 +4,7 @@ import type { Service } from "../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { hasLastingMounts } from "../../shared/domain/volumes/image-volumes.ts";
-import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
+import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
 import { keeperSlotOf } from "../volumes/mounts/splits.ts";
 import { waitsFor } from "../volumes/policy.ts";
 import { serviceForTask } from "./canary-plan.ts";
@@ -89,7 +89,7 @@ function slotWithData(
   slots: readonly Slot[],
 ): number | undefined {
   if (hasLastingMounts(spec)) return 1;
-  const [home] = localVolumesOf(spec, id, 1)
+  const [home] = localDataOf(spec, id, 1)
     .filter((volume) => !volume.perSlot && waitsFor(spec, volume, waitsForVolumes))
     .flatMap(({ name }) => homes?.get(name) ?? []);
   const tasks = home ? slots.flatMap((slot) => slot.tasks) : [];

@@ -9,7 +9,7 @@ import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import { orderOf } from "../../shared/domain/specs/update-order.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
-import { hasOneWriter } from "../volumes/policy.ts";
+import { writesAlone } from "../volumes/ties.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { isOnTrial, isUnsureSuccessor } from "./fallback.ts";
@@ -24,7 +24,7 @@ export function runsUntilReplaced({ view, context }: Plan, service: Service, tas
   return (
     view.mode === "replicated" &&
     orderOf(service.spec, "UpdateConfig") === "start-first" &&
-    !hasOneWriter(service, context.waitsForVolumes) &&
+    !writesAlone(service, context) &&
     !hasFixedAddress(service.spec) &&
     task.status.state === "running" &&
     !isUnreachable(context.nodes.get(task.nodeId)) &&

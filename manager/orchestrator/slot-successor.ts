@@ -26,7 +26,7 @@ import { REJECTIONS, type TaskError } from "../../shared/domain/task-reasons/wor
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import { predecessorIdOf, succeeds, takesPlaceOf } from "../../shared/domain/tasks/successor.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { hasOneWriter } from "../volumes/policy.ts";
+import { writesAlone } from "../volumes/ties.ts";
 import type { Plan } from "./context.ts";
 import { lastWorking } from "./fallback.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
@@ -84,7 +84,7 @@ export function excludesPredecessor(plan: Plan, service: Service, next: Task, sl
   const addresses = old.networks.flatMap((network) => network.addresses);
   return (
     takesPlaceOf(next, old) ||
-    hasOneWriter(service, context.waitsForVolumes) ||
+    writesAlone(service, context) ||
     next.networks.some((network) => network.addresses.some((one) => addresses.includes(one)))
   );
 }

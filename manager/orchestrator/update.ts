@@ -91,7 +91,7 @@ export function planUpdate(
     }
     view.update = newUpdateRun(service.specVersion, stale, starting);
   }
-  const rules = updateRulesOf(service, plan.context.waitsForVolumes);
+  const rules = updateRulesOf(service, plan.context);
   const input: Input = { plan, service, rules, run: view.update };
   followStandIns(input, touched);
   if (maybeFail(input, touched)) return;

@@ -10,7 +10,6 @@ import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import { otherError, type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
-import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { inOrder, sh } from "../../shared/util/command-line.ts";
 import { sentenceText } from "../../shared/util/sentence.ts";
@@ -26,7 +25,9 @@ import { needsHome, waitsForHome } from "../volumes/policy.ts";
 import { isLost } from "../volumes/records.ts";
 import { nodeWord } from "../volumes/recovery.ts";
 import { foldersBeside, followedHomes } from "../volumes/shared-folders.ts";
+import { trackedVolumesOf } from "../volumes/ties.ts";
 import { rejectionOf } from "./filters.ts";
+import { chooseBeforeFirstData } from "./first-data.ts";
 import type { Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
@@ -78,6 +79,8 @@ export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
   if (homes.length > 0 && waits) return chooseHome(input, homes, now);
   const writer = writerReason(input);
   if (writer !== undefined) return { kind: "wait", reason: writer };
+  const early = chooseBeforeFirstData(input, (one) => fits(input, one), now);
+  if (early !== undefined) return early;
   for (const home of homes) {
     const choice = tryHome(input, home);
     if (choice !== undefined) return choice;
@@ -122,7 +125,7 @@ export function bondsOf({ view, task, requirements, needs }: VolumeTask): Bonds 
 
 /** True if a home, or a service that shares its data, has a say in where the task runs. */
 export function isTiedToData(input: VolumeTask): boolean {
-  if (input.needs.length > 0 || bondsOf(input).homes.length > 0) return true;
+  if (input.needs.some((need) => !need.isReleased) || bondsOf(input).homes.length > 0) return true;
   const sharers = sharersOf(input);
   return sharers.services.length > 0 || preferredNodes(input, sharers).length > 0;
 }
@@ -375,7 +378,7 @@ function sharersOf({ view: { volumes }, task, needs }: VolumeTask): Sharers {
     for (const { service, slot } of users) {
       if (service.id === task.serviceId || isPerNode(service.spec)) continue;
       services.set(service.id, service);
-      for (const volume of localVolumesOf(service.spec, service.id, slot)) {
+      for (const volume of trackedVolumesOf(service, slot, volumes)) {
         if (needsHome(service.spec, volume)) names.add(volume.name);
         addFolders(volume.name);
       }

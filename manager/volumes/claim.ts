@@ -8,6 +8,7 @@ import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
+import { plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { WriteTx } from "../store/types.ts";
 import { canAnswer } from "./copies.ts";
@@ -23,6 +24,8 @@ import type { Use, VolumeView } from "./volume-view.ts";
 export interface Need extends Rules {
   readonly name: string;
   readonly home: VolumeHome | undefined;
+  /** True for a plain folder that was forgotten. The placement gives it no home. */
+  readonly isReleased?: boolean;
 }
 
 export interface Claim extends Rules {
@@ -32,7 +35,7 @@ export interface Claim extends Rules {
 }
 
 export function needsOf(view: VolumeView, task: Task): readonly Need[] {
-  return view
+  const homed = view
     .volumesOf(task)
     .map((volume) => ({ task, volume }))
     .filter((use) => view.isHomed(use) || view.isKeeper(use))
@@ -41,6 +44,17 @@ export function needsOf(view: VolumeView, task: Task): readonly Need[] {
       const [home, rules] = [currentHome(view, name), view.rulesOf(asOwners(view, use))];
       return { name, home, ...rules, waits: rules.waits || awaitsReboot(view, task, home) };
     });
+  return [...homed, ...releasedFoldersOf(view, task)];
+}
+
+/** The check of such a folder tells the agent to start with whatever is at the path. */
+function releasedFoldersOf(view: VolumeView, { serviceId, specVersion, slot }: Task): Need[] {
+  const spec = view.specOf(serviceId, specVersion) ?? {};
+  return plainFoldersOf(spec, serviceId, slot).flatMap(({ name }) => {
+    const home = view.homes.get(name);
+    const rules = { waits: false, oneWriter: false, seeks: false };
+    return home === undefined || binds(home) ? [] : { name, home, isReleased: true, ...rules };
+  });
 }
 
 /** A home that reboots is awaited whatever the cluster says, unless the service can do without it. */
@@ -142,9 +156,9 @@ export function claimsOf(
   needs: readonly Need[],
   nodeId: NodeId,
 ): readonly Claim[] {
-  return needs.map(({ name, home, ...rules }) => {
+  return needs.map(({ name, home, isReleased, ...rules }) => {
     const stays = binds(home) && (isAt(home, nodeId, view.nodeOf) || isHeld(view, task, home));
-    const after = stays ? home : homeAt(name, nodeId, view.nodeOf, home);
+    const after = home && (stays || isReleased) ? home : homeAt(name, nodeId, view.nodeOf, home);
     return { before: view.homes.get(name), after, ...rules };
   });
 }

@@ -10,8 +10,8 @@
  * | `shared`        | as the cluster says | no                  |
  * | `shared,follow` | yes                 | no                  |
  *
- * A folder waits for its home whatever the cluster says. Swarm never makes a missing folder, so no
- * service of an upgraded cluster relies on a start with an empty one.
+ * A folder that a deploy has placed, or that the node makes, waits for its home whatever the cluster
+ * says. A plain folder (ties.ts) and one that other nodes may have too wait as the cluster says.
  *
  * A service with lasting mounts (../features/image-volumes) or with `skep.backup.restore` has the
  * policy `home` whatever the cluster says.
@@ -101,8 +101,11 @@ export function waitsForHome(spec: ServiceSpec, byDefault: boolean): boolean {
 }
 
 /** Like `waitsForHome`, but for one of the service's volumes or folders. */
-export function waitsFor(spec: ServiceSpec, { folder }: LocalVolume, byDefault: boolean): boolean {
-  return waitsForHome(spec, folder === undefined ? byDefault : folder.Found !== true);
+export function waitsFor(spec: ServiceSpec, volume: LocalVolume, byDefault: boolean): boolean {
+  const { folder, writes } = volume;
+  // Another node's folder has the same content only while no task writes it.
+  if (folder?.Found) return waitsForHome(spec, writes && byDefault);
+  return waitsForHome(spec, byDefault || (folder !== undefined && !folder.isPlain));
 }
 
 export function forbidsSecondWriter(spec: ServiceSpec, byDefault: boolean): boolean {

@@ -3,12 +3,14 @@
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
-import { overlap, parseFolderName } from "../../shared/domain/volumes/folders.ts";
+import { overlap, parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
+import { plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
 import type { ReadTx } from "../store/types.ts";
 import { currentHome } from "./current-home.ts";
 import { binds, isOnEveryNode } from "./home.ts";
-import { waitsForHome } from "./policy.ts";
+import { needsHome, waitsForHome } from "./policy.ts";
+import { tiedFoldersOf, tieFactsOf } from "./ties.ts";
 import type { VolumeView } from "./volume-view.ts";
 
 /** Returns the names of all folders that overlap this one, and none for a volume. */
@@ -51,7 +53,8 @@ export function followedHomes(
     if (volume.folder === undefined) return false;
     return !view.isHomed({ task, volume }) || !binds(currentHome(view, volume.name));
   });
-  const homes = [...new Set(homeless.flatMap(({ name }) => overlapping(view, name)))]
+  const names = [...homeless.flatMap(({ name }) => overlapping(view, name)), ...alike(view, task)];
+  const homes = [...new Set(names)]
     .filter((name) => holdsData(view, name))
     .map((name) => currentHome(view, name))
     .filter(binds)
@@ -61,9 +64,24 @@ export function followedHomes(
   return ofStack.length > 0 ? ofStack : homes;
 }
 
+/**
+ * A plain folder without a home follows only those of the very same path, as after a rename, because
+ * a path inside another folder may be a share or a socket.
+ */
+function alike(view: VolumeView, { serviceId, specVersion, slot }: Task): readonly string[] {
+  const present = view.service(serviceId)?.spec ?? {};
+  if (!view.waits(present)) return [];
+  const paths = plainFoldersOf(view.specOf(serviceId, specVersion) ?? {}, serviceId, slot)
+    .filter((volume) => needsHome(present, volume) && !view.homes.has(volume.name))
+    .map(({ name }) => shownName(name));
+  if (paths.length === 0) return [];
+  return [...view.homes.keys()].filter((name) => paths.includes(shownName(name))).sort();
+}
+
 /** True if a task that moves would leave a folder behind that it or another service writes. */
 export function staysAtFolder(tx: ReadTx, { id, spec }: Service): boolean {
   if (!waitsForHome(spec, true)) return false;
+  if (tiedFoldersOf({ id, spec }, tieFactsOf(tx)).length > 0) return true;
   return localVolumesOf(spec, id, 1).some(({ name, folder }) => {
     const own = parseFolderName(name);
     if (own === undefined || folder?.isMade !== true) return false;

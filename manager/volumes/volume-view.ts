@@ -24,13 +24,14 @@ import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import {
   type LocalVolume,
-  localVolumesOf,
   mountsLocalVolume,
   withPlainVolumes,
 } from "../../shared/domain/volumes/local-volumes.ts";
+import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
+import { deleteFrom } from "../../shared/util/delete-from.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import type { Viewer } from "../store/shown.ts";
 import { theCluster } from "../store/the-cluster.ts";
@@ -49,6 +50,7 @@ import {
   waitsForHome,
 } from "./policy.ts";
 import type { VolumeRecords } from "./records.ts";
+import { isTracked, trackedVolumesOf } from "./ties.ts";
 
 /** A task's mount of a volume. */
 export interface Use {
@@ -75,7 +77,7 @@ export class VolumeView implements VolumeRecords {
   restored: Cluster["restored"];
   /** What a recovered cluster has not got back, by name. */
   awaited: ReadonlyMap<string, AwaitedVolume> = new Map();
-  #clusterWaits = false;
+  waitsForVolumes = false;
   #viewer: Viewer | undefined;
   readonly #nodes = new Map<NodeId, Node>();
   /** Only specs with local volumes or other data, by version. */
@@ -107,7 +109,7 @@ export class VolumeView implements VolumeRecords {
 
   load(tx: ReadTx): void {
     this.#viewer = tx;
-    this.#clusterWaits = clusterWaits(tx);
+    this.waitsForVolumes = clusterWaits(tx);
     const cluster = theCluster(tx);
     this.restored = cluster?.restored;
     this.#putAwaited(cluster);
@@ -173,7 +175,7 @@ export class VolumeView implements VolumeRecords {
   putTask(task: Task): void {
     const spec = this.#specs.get(task.serviceId)?.get(task.specVersion);
     if (spec === undefined) return;
-    const volumes = localVolumesOf(spec, task.serviceId, task.slot);
+    const volumes = localDataOf(spec, task.serviceId, task.slot);
     cached(this.#taskVolumes, task.serviceId, () => new Map()).set(task.id, volumes);
     cached(this.#tasks, task.serviceId, () => new Map()).set(task.id, task);
     for (const volume of volumes) {
@@ -242,13 +244,15 @@ export class VolumeView implements VolumeRecords {
 
   volumesOf({ serviceId, specVersion, slot }: Task): readonly LocalVolume[] {
     const spec = this.#specs.get(serviceId)?.get(specVersion);
-    return spec === undefined ? NONE : localVolumesOf(spec, serviceId, slot);
+    if (spec === undefined) return NONE;
+    const present = this.#services.get(serviceId)?.spec ?? spec;
+    return localDataOf(spec, serviceId, slot).filter((one) => isTracked(present, one, this));
   }
 
   /** The service's current spec decides, because scaling and labels replace no task. */
   isHomed({ task, volume }: Use): boolean {
-    const service = this.#services.get(task.serviceId);
-    return service !== undefined && needsHome(service.spec, volume);
+    const spec = this.#services.get(task.serviceId)?.spec;
+    return spec !== undefined && needsHome(spec, volume) && isTracked(spec, volume, this);
   }
 
   /** True for the one of several replicas that waits for the data which the service had alone. */
@@ -257,7 +261,7 @@ export class VolumeView implements VolumeRecords {
     const [spec, home] = [this.#services.get(serviceId)?.spec, this.homes.get(volume.name)];
     if (!home || !spec || isPerNode(spec) || spec.Mode?.ReplicatedJob || volume.folder)
       return false;
-    if (needsHome(spec, volume) || !waitsFor(spec, volume, this.#clusterWaits)) return false;
+    if (needsHome(spec, volume) || !waitsFor(spec, volume, this.waitsForVolumes)) return false;
     const keepers = cached(this.#keepers, volume.name, () => new Map<ServiceId, number>());
     const tasks = this.#tasks.get(serviceId)?.values() ?? NONE;
     const keeper = cached(keepers, serviceId, () => keeperSlotOf(home, tasks, this.nodeOf) ?? 0);
@@ -268,16 +272,18 @@ export class VolumeView implements VolumeRecords {
     const spec = this.#services.get(task.serviceId)?.spec ?? {};
     const writesAlone = volume.writes && hasOneUser(spec, volume);
     const isShared = isOnEveryNode(this.homes.get(volume.name));
-    const waits = isShared ? waitsForHome(spec, false) : waitsFor(spec, volume, this.#clusterWaits);
+    const waits = isShared
+      ? waitsForHome(spec, false)
+      : waitsFor(spec, volume, this.waitsForVolumes);
     return {
       waits,
-      oneWriter: writesAlone && forbidsSecondWriter(spec, this.#clusterWaits),
+      oneWriter: writesAlone && forbidsSecondWriter(spec, this.waitsForVolumes),
       seeks: volume.folder !== undefined && !waits && waitsForHome(spec, true),
     };
   }
 
   waits(spec: ServiceSpec): boolean {
-    return waitsForHome(spec, this.#clusterWaits);
+    return waitsForHome(spec, this.waitsForVolumes);
   }
 
   /** Newest first. */
@@ -337,7 +343,7 @@ export class VolumeView implements VolumeRecords {
         if (service === undefined) return [];
         // A one-off run that has ended is kept for its exit code, and never starts again.
         if (runOf(service.spec) !== undefined && this.isFinishedJob(service)) return [];
-        const volume = localVolumesOf(service.spec, id, slot).find((one) => one.name === name);
+        const volume = trackedVolumesOf(service, slot, this).find((one) => one.name === name);
         return volume === undefined ? [] : [{ service, slot, volume }];
       });
   }
@@ -346,8 +352,8 @@ export class VolumeView implements VolumeRecords {
   namesBeside(names: readonly string[]): readonly string[] {
     const beside = names
       .flatMap((name) => this.usersOf(name))
-      .flatMap(({ service: { id, spec }, slot }) =>
-        localVolumesOf(spec, id, slot).filter((volume) => needsHome(spec, volume)),
+      .flatMap(({ service, slot }) =>
+        trackedVolumesOf(service, slot, this).filter((one) => needsHome(service.spec, one)),
       );
     return [...new Set([...names, ...beside.map(({ name }) => name)])].sort(compareNames);
   }
@@ -390,8 +396,8 @@ export class VolumeView implements VolumeRecords {
   }
 
   #putPolicy(waits: boolean): void {
-    if (waits === this.#clusterWaits) return;
-    this.#clusterWaits = waits;
+    if (waits === this.waitsForVolumes) return;
+    this.waitsForVolumes = waits;
     for (const name of this.names()) this.touched.add(name);
     this.revision++;
   }
@@ -441,7 +447,9 @@ export class VolumeView implements VolumeRecords {
   }
 
   #putSpec(id: ServiceId, version: number, spec: ServiceSpec): void {
-    if (mountsLocalVolume(withPlainVolumes(spec)) || writtenBy({ id, spec }).length > 0)
+    const isLocal =
+      mountsLocalVolume(withPlainVolumes(spec)) || localDataOf(spec, id, 1).length > 0;
+    if (isLocal || writtenBy({ id, spec }).length > 0)
       cached(this.#specs, id, () => new Map()).set(version, spec);
   }
 
@@ -461,7 +469,7 @@ export class VolumeView implements VolumeRecords {
     if (!isSameSpec) this.#undeclare(id);
     this.#services.set(id, service);
     if (isSameSpec) return;
-    for (const { name } of localVolumesOf(spec, id, 1)) {
+    for (const { name } of localDataOf(spec, id, 1)) {
       cached(this.#declared, name, () => new Set()).add(id);
       this.touched.add(name);
     }
@@ -478,7 +486,7 @@ export class VolumeView implements VolumeRecords {
     const service = this.#services.get(id);
     if (service === undefined) return;
     this.#services.delete(id);
-    for (const { name } of localVolumesOf(service.spec, id, 1)) {
+    for (const { name } of localDataOf(service.spec, id, 1)) {
       deleteFrom(this.#declared, name, id);
       this.touched.add(name);
     }
@@ -487,14 +495,4 @@ export class VolumeView implements VolumeRecords {
     }
     this.revision++;
   }
-}
-
-function deleteFrom<Key, Item>(
-  groups: Map<Key, { delete(item: Item): unknown; readonly size: number }>,
-  key: Key,
-  item: Item,
-): void {
-  const group = groups.get(key);
-  group?.delete(item);
-  if (group?.size === 0) groups.delete(key);
 }

@@ -7,7 +7,7 @@ import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
 import { titleOf } from "../../shared/domain/volumes/folders.ts";
-import { type LocalVolume, localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
+import type { LocalVolume } from "../../shared/domain/volumes/local-volumes.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -16,11 +16,11 @@ import { VOLUME_LABEL } from "./labels.ts";
 import {
   clusterWaits,
   hasFollowingVolumes,
-  hasOneWriter,
   homedVolumesOf,
   needsHome,
   waitsFor,
 } from "./policy.ts";
+import { type TieFacts, tiedFoldersOf, tieFactsOf, trackedVolumesOf, writesAlone } from "./ties.ts";
 
 type Described = Pick<Service, "id" | "spec">;
 
@@ -31,27 +31,37 @@ export function volumeWarnings(
 ): readonly string[] {
   // A new service's id is in no volume's name yet.
   const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
-  const byDefault = clusterWaits(tx);
-  return [...orderWarnings(service, byDefault), ...constraintWarnings(tx, service, byDefault)];
+  const facts = tieFactsOf(tx);
+  return [
+    ...orderWarnings(service, facts.waitsForVolumes, facts.homes),
+    ...constraintWarnings(tx, service, facts),
+  ];
 }
 
-export function orderWarnings(service: Described, byDefault: boolean): readonly string[] {
+export function orderWarnings(
+  service: Described,
+  byDefault: boolean,
+  homes: TieFacts["homes"] = new Map(),
+): readonly string[] {
+  const facts = { waitsForVolumes: byDefault, homes };
   const { Name } = service.spec;
-  if (!asksToStartFirst(service.spec) || !hasOneWriter(service, byDefault)) return [];
-  const name = homedVolumesOf(service).find(({ writes }) => writes)?.name ?? "";
+  if (!asksToStartFirst(service.spec) || !writesAlone(service, facts)) return [];
+  const homed = [...homedVolumesOf(service), ...tiedFoldersOf(service, facts)];
+  const name = homed.find(({ writes }) => writes)?.name ?? "";
   return [
     `${Name}: start-first runs as stop-first, because two tasks would write ${titleOf(name)}. ` +
       `If they may, add the label ${VOLUME_LABEL.name}=shared. Two writers destroy the data of most databases`,
   ];
 }
 
-function constraintWarnings(tx: ReadTx, service: Described, byDefault: boolean): readonly string[] {
+function constraintWarnings(tx: ReadTx, service: Described, facts: TieFacts): readonly string[] {
   const { spec } = service;
+  const byDefault = facts.waitsForVolumes;
   // One of several replicas waits for a volume's home too.
   const isBound = (volume: LocalVolume): boolean =>
     needsHome(spec, volume) ||
     (!isPerNode(spec) && !volume.folder && waitsFor(spec, volume, byDefault));
-  return localVolumesOf(spec, service.id, 1)
+  return trackedVolumesOf(service, 1, facts)
     .filter(isBound)
     .flatMap((volume) => {
       const { name } = volume;
@@ -59,7 +69,7 @@ function constraintWarnings(tx: ReadTx, service: Described, byDefault: boolean):
       const node = binds(home) ? tx.get("node", home.nodeId) : undefined;
       if (node === undefined || nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node))
         return [];
-      if (hasFollowingVolumes(service)) return [];
+      if (hasFollowingVolumes(service) && volume.folder === undefined) return [];
       const outcome = waitsFor(spec, volume, byDefault)
         ? "will wait"
         : "will start on a new volume";

@@ -25,6 +25,7 @@ export function volumeTransfers(fillers: Fillers): Capability {
       const side = startVolumeSide({
         topics: session.topics,
         volumes: runtime.volumes,
+        folderIdentity: runtime.folderIdentity,
         disk: HOST_DISK,
         unknownTasks: node.worker.unknownTasks,
         worker: node.worker,

@@ -18,12 +18,15 @@ import { NodeCopies } from "../volume-copies/copies-driver.ts";
 import { CopiesLoop } from "../volume-copies/copies-loop.ts";
 import { OrderExecutor, type OrderPorts } from "../volume-moves/orders-driver.ts";
 import { Transfers, type TransfersOptions } from "../volume-moves/transfers-loop.ts";
+import { FirstDataLoop, type FirstDataPorts } from "./first-data-loop.ts";
 import { LooksLoop, type LooksLoopPorts } from "./looks/looks-loop.ts";
 
 export interface VolumeSidePorts {
   readonly topics: NodeTopics;
   /** Undefined if skepd can't reach its engine's volumes. */
   readonly volumes: RuntimeVolumes | undefined;
+  /** Undefined if the engine's paths are not those of this machine. */
+  readonly folderIdentity: FirstDataPorts["folderIdentity"] | undefined;
   readonly disk: Disk;
   readonly dataRoot: string;
   readonly unknownTasks: UnknownTaskList;
@@ -46,7 +49,7 @@ export interface VolumeSide {
 }
 
 export function startVolumeSide(ports: VolumeSidePorts): VolumeSide {
-  const { topics, volumes, disk, dataRoot, clock, logger } = ports;
+  const { topics, volumes, folderIdentity, disk, dataRoot, clock, logger } = ports;
   const store = volumes && new VolumeStore(volumes, dataRoot, disk);
   const executor = store === undefined ? WITHOUT_VOLUMES : executorOf(ports, store);
   const topic = topics.follow(TRANSFERS, (orders) => transfers.apply(orders));
@@ -60,10 +63,13 @@ export function startVolumeSide(ports: VolumeSidePorts): VolumeSide {
   };
   const transfers: Transfers = new Transfers({ executor, store, report, clock, logger });
   const looks = store && new LooksLoop({ ...ports, store, root: volumes.root });
+  const firstData =
+    folderIdentity && new FirstDataLoop({ ...ports, folderIdentity, root: volumes?.root ?? "" });
   return {
     tasks: looks?.hooks ?? {},
     async stop() {
       looks?.stop();
+      firstData?.stop();
       await Promise.all([transfers.stop(), copies.stop()]);
     },
   };

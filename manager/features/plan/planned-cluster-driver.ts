@@ -9,6 +9,7 @@ import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import type { PlanReport, WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import type { Access, Service, UpdateStatus } from "../../../shared/domain/objects.ts";
+import { localDataOf } from "../../../shared/domain/volumes/plain-folders.ts";
 import type { Cost, LossReport } from "../../../shared/features/plan/loss.ts";
 import { systemRng } from "../../../shared/node/clock.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
@@ -34,7 +35,7 @@ import { NO_USAGE } from "../../telemetry/recent-usage.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
 import { listsFrom, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
-import { homedVolumesOf } from "../../volumes/policy.ts";
+import { needsHome } from "../../volumes/policy.ts";
 import { rightsOf } from "../access/rights.ts";
 import { SETTLE_MS } from "../rebalance/rebalance-loop.ts";
 import { MovesLoop } from "../volume-moves/moves-loop.ts";
@@ -252,7 +253,7 @@ function isPartOfDeploy(question: PlanQuestion): boolean {
 function hasUndecidedVolumes(tx: ReadTx): boolean {
   return [...tx.all("service")].some(
     (service) =>
-      homedVolumesOf(service).length > 0 &&
+      localDataOf(service.spec, service.id, 1).some((one) => needsHome(service.spec, one)) &&
       tx.by("task", "service", service.id).some((task) => isWaiting(task) && !task.status.err),
   );
 }

@@ -23,7 +23,7 @@ import { isUpToDate } from "../../orchestrator/up-to-date.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { newWarning } from "../../volumes/home.ts";
-import { clusterWaits } from "../../volumes/policy.ts";
+import { tieFactsOf } from "../../volumes/ties.ts";
 import type { ChangeLog } from "./change-log.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 import { fieldChanges } from "./field-changes.ts";
@@ -90,7 +90,7 @@ function serviceChange(
   if (isSame && Tasks.length + waiting.length + Moves.length + Warnings.length === 0) return [];
   const count = (action: PlannedTask["Action"]): number =>
     Tasks.filter(({ Action }) => Action === action).length;
-  const rules = updateRulesOf(service, clusterWaits(tx));
+  const rules = updateRulesOf(service, tieFactsOf(tx));
   const stopsEarly = waiting.length > 0 || isHeldBack(service) || isHeld(service);
   const isUpdated = !isSame && count("replace") > 0 && before !== undefined;
   const After = isUpdated

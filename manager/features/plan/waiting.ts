@@ -14,7 +14,7 @@ import { updateRulesOf } from "../../orchestrator/policy.ts";
 import { explainNodes } from "../../scheduler/explain-nodes.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { clusterWaits } from "../../volumes/policy.ts";
+import { tieFactsOf } from "../../volumes/ties.ts";
 import { awaitedDeploy } from "../secret-rollouts/due.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 
@@ -106,7 +106,7 @@ function reasonOf(tx: ReadTx, task: Task, now: Instant): string {
   if (old !== undefined && task.desiredState === "ready" && isOnNode(old) && err === "") {
     if (!isWanted(old)) return `${at}: starts when the old task has ended`;
     const service = tx.get("service", task.serviceId);
-    return service !== undefined && updateRulesOf(service, clusterWaits(tx)).startFirst
+    return service !== undefined && updateRulesOf(service, tieFactsOf(tx)).startFirst
       ? `${at}: start-first runs as stop-first, because it fits only in its old task's place`
       : `${at}: the old task runs until this one is prepared`;
   }

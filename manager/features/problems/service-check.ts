@@ -7,6 +7,7 @@ import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { isJob } from "../../orchestrator/policy.ts";
 import { homedVolumesOf } from "../../volumes/policy.ts";
+import { tiedFoldersOf, tieFactsOf } from "../../volumes/ties.ts";
 import {
   endedTrouble,
   failedWakeTrouble,
@@ -69,7 +70,9 @@ export function checkService(scene: ServiceScene): CheckedService | undefined {
   const awaited = lostNodes.filter((id) => id !== undefined);
   const lostTo =
     awaited.length === 0 ? backlog.lostNodes : new Set([...backlog.lostNodes, ...awaited]);
-  const hasHomes = lostTo.size > 0 && homedVolumesOf(service).length > 0;
+  const hasHomes =
+    lostTo.size > 0 &&
+    homedVolumesOf(service).length + tiedFoldersOf(service, tieFactsOf(scene.tx)).length > 0;
   const held = hasHomes ? [...backlog.stranded, ...backlog.waiting] : [];
   const homes = held.flatMap((task) => awaitedHomes(scene, task));
   const awaitsTakeover = hasOnlyStandbys(scene);

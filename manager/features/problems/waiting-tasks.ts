@@ -40,6 +40,7 @@ import { binds } from "../../volumes/home.ts";
 import { holdsTasks, isHeldByMove } from "../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
 import { emptyStartOf } from "../../volumes/recovery.ts";
+import { tieFactsOf, trackedVolumesOf } from "../../volumes/ties.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { waitText } from "../volume-moves/wait-text.ts";
 import type { FoundStep } from "./advised.ts";
@@ -73,7 +74,7 @@ export function awaitedHomes(scene: ServiceScene, task: Task): readonly VolumeHo
       : reason?.kind === "volume-fault";
   if (!isStranded && !isTold) return [];
   const spec = servedSpec(service);
-  return localVolumesOf(spec, service.id, task.slot)
+  return trackedVolumesOf({ id: service.id, spec }, task.slot, tieFactsOf(tx))
     .filter((volume) => isTold || waitsFor(spec, volume, clusterWaits(tx)))
     .map(({ name }) => tx.get("volumeHome", name))
     .filter(binds);

@@ -47,10 +47,10 @@ export function obstacleOf(tx: ReadTx, service: Service): string | undefined {
   const { spec } = service;
   if (modeOf(spec) !== "replicated") return "only replicated services can be rebalanced";
   if (restartRulesOf(spec).condition === "none") return "its tasks must run only once";
+  if (staysAtFolder(tx, service)) return "its tasks run where their folders are";
   // A move stops the old task first.
   if (hasFollowingVolumes(service)) return updateObstacleOf(service);
   if (staysAtHome(service, clusterWaits(tx))) return "its tasks run where their volumes are";
-  if (staysAtFolder(tx, service)) return "its tasks run where their folders are";
   if (hasFixedAddress(spec)) return "a second task cannot start with its fixed address";
   return updateObstacleOf(service);
 }

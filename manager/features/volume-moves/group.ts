@@ -9,7 +9,7 @@ import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
-import { type LocalVolume, localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import type { LocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
@@ -21,6 +21,7 @@ import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { followedHomes } from "../../volumes/shared-folders.ts";
+import { trackedVolumesOf } from "../../volumes/ties.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 
 /** A service's slot that mounts one of the group's volumes. */
@@ -118,7 +119,7 @@ export function groupOf(view: VolumeView, first: VolumeHome): Group {
   for (const name of homes.keys()) {
     for (const sharer of sharersOf(view, [name])) {
       const { service, slot } = sharer;
-      for (const volume of localVolumesOf(service.spec, service.id, slot)) add(service, volume);
+      for (const volume of trackedVolumesOf(service, slot, view)) add(service, volume);
       for (const home of followedHomes(view, standInFor(sharer), () => true)) {
         folders.set(home.id, home);
       }

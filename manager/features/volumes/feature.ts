@@ -1,4 +1,5 @@
 /** Gives each local volume and folder a home, and keeps its tasks there. */
+
 import { PATHS_LABEL } from "../../../shared/domain/volumes/folders.ts";
 import { FOLDERS_LABEL } from "../../../shared/domain/volumes/packed-folders.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
@@ -11,6 +12,7 @@ import { startHomes } from "./homes-loop.ts";
 import { LooksLoop } from "./looks-loop.ts";
 import { lookAtStorage } from "./plan-looks-driver.ts";
 import { VOLUME_ROUTES } from "./routes.ts";
+import { startTies } from "./ties-loop.ts";
 
 export const VOLUMES: ManagerFeature = {
   labels: [VOLUME_LABEL, REPLICATED_LABEL, PATHS_LABEL, FOLDERS_LABEL],
@@ -18,7 +20,10 @@ export const VOLUMES: ManagerFeature = {
   beforeRemove: noteRemoval,
   serviceActions: { "accept-data": acceptNewData },
   duty: startHomes,
-  actingDuty: (ports, signal) => void new LooksLoop(ports, signal),
+  actingDuty(ports, signal) {
+    new LooksLoop(ports, signal);
+    startTies(ports, signal);
+  },
   routes: VOLUME_ROUTES,
   clusterActions: {
     "forget-volumes": forgetVolumes,

@@ -24,6 +24,8 @@ export interface LocalVolume {
 interface LocalFolder extends PathNote {
   /** True if the agent makes the folder where it is missing. */
   readonly isMade: boolean;
+  /** True if the folder gets its home only when it holds data (plain-folders.ts). */
+  readonly isPlain?: boolean;
 }
 
 /** With these options, the local driver mounts something else: NFS, a bind, a device, a tmpfs. */
@@ -69,7 +71,7 @@ function isLocal({ Type, Source, VolumeOptions }: Mount): boolean {
   return Type === "volume" && !!Source && isLocalDriver(driver?.Name, driver?.Options);
 }
 
-/** Swarm's plain bind mount has no home: a node that lacks the path rejects the task. */
+/** Leaves out Swarm's plain bind mount, whose task a node that lacks the path rejects. */
 function folderOf(spec: ServiceSpec, mount: Mount): LocalFolder | undefined {
   const { Type, Source = "", BindOptions } = mount;
   if (Type !== "bind" || !Source.startsWith("/")) return undefined;

@@ -39,6 +39,10 @@ export function folderIdentity({ Kind, HasContent, IsShared }: PathReport, birth
   return `${HasContent ? FILLED : EMPTY}${birth}`;
 }
 
+export function isFilled(identity: string): boolean {
+  return identity.startsWith(FILLED);
+}
+
 /** What to expect of a folder on another node: content, unless it is the very folder that was empty. */
 export function expectedElsewhere(identity: string): string {
   return identity === "" || identity === UNMARKED ? FILLED : identity;

@@ -20,6 +20,12 @@ const replicas = (Replicas: number): ServiceSpec => ({ Mode: { Replicated: { Rep
 const noted = (notes: PathNotes): ServiceSpec => ({
   Labels: { "skep.paths": JSON.stringify(notes) },
 });
+/** Two writers of one folder must be different programs, or the leader takes one for a rename. */
+const tool = (mount: Mount, spec: ServiceSpec = {}): ServiceSpec => {
+  const { TaskTemplate, ...rest } = mounting([mount], spec);
+  const ContainerSpec = { ...TaskTemplate.ContainerSpec, Image: "tool" };
+  return { ...rest, TaskTemplate: { ...TaskTemplate, ContainerSpec } };
+};
 const nodesWith = (cluster: VolumeCluster, path: string): readonly string[] =>
   NODES.filter((id) => cluster.machine(id).folders.has(path));
 
@@ -125,7 +131,7 @@ describe("skep volume use with a folder", () => {
   /** The home is down, and the node `new` has its name. */
   async function reinstalled(second = made("/srv/pg", true)) {
     const { cluster, home } = await withDb();
-    await cluster.create("second", mounting([second]));
+    await cluster.create("second", tool(second));
     await cluster.run();
     await cluster.setState(home, "down");
     cluster.machine(home).endAll(255);
@@ -176,7 +182,7 @@ describe("skep volume use with a folder", () => {
   test("leaves no overlapping folder behind, and no task that uses one", async () => {
     const { cluster, home } = await withDb();
     const other = NODES.find((id) => id !== home);
-    await cluster.create("worker", mounting([made("/srv/pg/wal")]));
+    await cluster.create("worker", tool(made("/srv/pg/wal")));
     await cluster.create("readers", mounting([made("/srv/pg", true)], replicas(2)));
     await cluster.run();
     for (const name of ["db", "worker", "readers"]) {
@@ -236,7 +242,7 @@ describe("services that share a folder", () => {
     ["one around it, read by replicas", made("/srv", true), 2],
   ] as const)("follow its home: %s", async ([, mount, count]) => {
     const { cluster, home } = await withDb();
-    await cluster.create("other", mounting([mount], replicas(count)));
+    await cluster.create("other", tool(mount, replicas(count)));
     await cluster.run();
     expect(cluster.nodesOf("other")).toEqual(Array(count).fill(home));
     const obstacle = cluster.store.view((tx) =>
@@ -253,7 +259,7 @@ describe("services that share a folder", () => {
     const cluster = await VolumeCluster.start();
     await cluster.create("writer", mounting([made("/srv/site/html")]));
     await cluster.create("reader", mounting([made("/srv/site", true)], replicas(2)));
-    await cluster.create("editor", mounting([made("/srv/site/html")], on("c")));
+    await cluster.create("editor", tool(made("/srv/site/html"), on("c")));
     await cluster.run();
     expect(["writer", "reader", "editor"].flatMap((name) => cluster.nodesOf(name))).toEqual(
       Array(4).fill("c"),
@@ -280,7 +286,7 @@ describe("no home binds", () => {
   test.for([
     ["the engine's socket", made("/var/run/docker.sock")],
     ["a folder that services only read", made("/mnt/media", true)],
-    ["Swarm's plain bind mount", plain("/mnt/media")],
+    ["a plain bind mount in which no node has found data", plain("/mnt/media")],
   ] as const)("%s", async ([, mount]) => {
     const cluster = await VolumeCluster.start();
     for (const id of NODES) cluster.machine(id).folders.set(mount.Source ?? "", "filled:1");
@@ -361,12 +367,26 @@ describe("a folder that the deploy saw on a node", () => {
     expect(cluster.nodeOf("db")).toBe(home);
   });
 
-  test("lets a task move to a node that has content there too, and else makes it wait", async () => {
+  test("keeps a task that writes it, though another node has content there too", async () => {
+    const cluster = await VolumeCluster.start();
+    for (const id of NODES) cluster.machine(id).folders.set("/srv/pg", `filled:${id}`);
+    const notes = noted({ "/srv/pg": { Node: "c", Found: true } });
+    await cluster.create("db", mounting([plain("/srv/pg")], notes));
+    await cluster.run();
+    await cluster.setAvailability("c", "drain");
+    await cluster.run(30);
+    expect(cluster.reasonOf("db")).toContain("waits for folder /srv/pg on host-c");
+    await cluster.act("set-volume-policy", { Policy: "anywhere" });
+    await cluster.run();
+    expect(cluster.nodeOf("db")).not.toBe("c");
+  });
+
+  test("lets a reader move to a node that has content there too, and else makes it wait", async () => {
     const cluster = await VolumeCluster.start();
     cluster.machine("c").folders.set("/srv/pg", "filled:c");
     cluster.machine("a").folders.set("/srv/pg", "empty:a");
     const notes = noted({ "/srv/pg": { Node: "c", Found: true } });
-    await cluster.create("db", mounting([plain("/srv/pg")], notes));
+    await cluster.create("db", mounting([{ ...plain("/srv/pg"), ReadOnly: true }], notes));
     await cluster.run();
     expect(cluster.nodeOf("db")).toBe("c");
     await cluster.setAvailability("c", "drain");

@@ -1,11 +1,10 @@
 /** Answers the leader's questions about storages, and takes notes for them as tasks start and end. */
-import { isBind } from "../../../../shared/domain/labels/api-access.ts";
+
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import type { Rows } from "../../../../shared/domain/topic.ts";
 import { isVolumeName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import { boundFolderOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import {
   CAN_LOOK,
   type Content,
@@ -15,6 +14,7 @@ import {
   NONE,
   UNKNOWN,
 } from "../../../../shared/domain/volumes/looks-topic.ts";
+import { writtenPathOf } from "../../../../shared/domain/volumes/plain-folders.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { untilAborted } from "../../../../shared/node/until-aborted.ts";
@@ -169,7 +169,6 @@ export class LooksLoop {
 }
 
 function writtenFolderOf(mount: Mount): string | undefined {
-  const { Name, Options } = mount.VolumeOptions?.DriverConfig ?? {};
-  const path = isBind(mount) ? mount.Source : boundFolderOf(Name, Options);
-  return !path || mount.ReadOnly || isSystemPath(path) ? undefined : plainPath(path);
+  const path = writtenPathOf(mount);
+  return !path || isSystemPath(path) ? undefined : plainPath(path);
 }

@@ -118,10 +118,15 @@ export class Host {
       metricsAddr: "",
     });
     const { topics } = session;
-    const { engine: volumes, disk } = machine;
+    const { engine: volumes, disk, folderIdentity } = machine;
     const { unknownTasks } = worker;
     const ports = { ...common, unknownTasks, topics, volumes, disk, dataRoot: DATA_ROOT };
-    const side = startVolumeSide({ ...ports, worker, ...programs.portsOf(machine, clock) });
+    const side = startVolumeSide({
+      ...ports,
+      worker,
+      folderIdentity,
+      ...programs.portsOf(machine, clock),
+    });
     const store = new VolumeStore(volumes, DATA_ROOT, disk);
     carryOutOrders(topics, BACKUPS, programs.backups(machine, store, clock), signal);
     followProbes({ topics, clock, finds: async (probe) => this.#ports.finds(this, probe) }, signal);

@@ -1,0 +1,67 @@
+/** The leader's duty that gives a plain folder its home when the task's node finds data in it. */
+
+import type { Service } from "../../../shared/domain/objects.ts";
+import { FIRST_DATA, type FolderWatch } from "../../../shared/domain/volumes/first-data-topic.ts";
+import { plainFoldersOf } from "../../../shared/domain/volumes/plain-folders.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
+import type { ActingPorts } from "../../api/feature.ts";
+import { runDuty } from "../../store/duty.ts";
+import type { Change, ReadTx } from "../../store/types.ts";
+import { updateInParts } from "../../store/update-in-parts.ts";
+import { tieFolder, type WatchedFolder, watchedFoldersOf } from "./watched-folders.ts";
+
+export function startTies(ports: ActingPorts, signal: AbortSignal): void {
+  /** Has each service with plain folders. Undefined stands for folders that must be derived again. */
+  const watched = new Map<ServiceId, readonly WatchedFolder[] | undefined>();
+  const topic = ports.topics.open(FIRST_DATA, () => wake());
+
+  function putService({ id, spec }: Service): boolean {
+    if (plainFoldersOf(spec, id, 1).length === 0) return watched.delete(id);
+    watched.set(id, undefined);
+    return true;
+  }
+
+  function apply({ table, before, after }: Change): boolean {
+    if (table === "service") return after ? putService(after) : watched.delete(before.id);
+    if (table === "task") {
+      const { serviceId } = after ?? before;
+      if (watched.has(serviceId)) watched.set(serviceId, undefined);
+      return watched.has(serviceId);
+    }
+    if (table !== "volumeHome" && table !== "cluster") return false;
+    for (const id of watched.keys()) watched.set(id, undefined);
+    return watched.size > 0;
+  }
+
+  function plan(tx: ReadTx): readonly (readonly [WatchedFolder, identity: string])[] {
+    for (const [id, folders] of watched) {
+      const service = folders === undefined && tx.get("service", id);
+      if (service) watched.set(id, watchedFoldersOf(tx, service));
+    }
+    const all = [...watched.values()].flatMap((folders) => folders ?? []);
+    const orders = new Map<NodeId, Map<string, FolderWatch>>();
+    for (const { task, key, order } of all)
+      cached(orders, task.nodeId, () => new Map()).set(key, order);
+    topic.order(orders);
+    return all.flatMap((folder) => {
+      const found = topic.reportsOf(folder.task.nodeId)?.get(folder.key);
+      return found === undefined ? [] : [[folder, found.identity] as const];
+    });
+  }
+
+  const wake = runDuty(ports, signal, {
+    load: (tx) => {
+      watched.clear();
+      tx.each("service", putService);
+    },
+    apply,
+    plan,
+    execute: async (found) => {
+      await updateInParts(ports.store, found, signal, (tx, one) => tieFolder(tx, ...one));
+      return null;
+    },
+    failure: "cannot store the homes of folders yet",
+    neededBy: "cluster",
+  });
+}

@@ -1,0 +1,94 @@
+/** Decides which plain folders the nodes must watch for data, and what a finding does to their homes. */
+
+import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isTerminal } from "../../../shared/domain/task-state.ts";
+import type { FolderWatch } from "../../../shared/domain/volumes/first-data-topic.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
+import { mayTie, plainFoldersOf } from "../../../shared/domain/volumes/plain-folders.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { isLive, newVolumeWarning } from "../../volumes/current-home.ts";
+import { binds, hasRun, homeAt, isAt, writeHome } from "../../volumes/home.ts";
+import { describedBy, endSpread, hasOwnData } from "../../volumes/mounts/records.ts";
+import { clusterWaits, needsHome, waitsForHome } from "../../volumes/policy.ts";
+
+export interface WatchedFolder {
+  /** The name of its home. */
+  readonly name: string;
+  readonly task: Task;
+  /** The order's key. It changes when the task ends, so that the node looks once more. */
+  readonly key: string;
+  readonly order: FolderWatch;
+}
+
+interface Writer {
+  readonly name: string;
+  readonly task: Task;
+  /** The folder's number in the task's spec. */
+  readonly index: number;
+}
+
+/** INVARIANT: a node is asked only about the folders of a task that the managers have run there. */
+export function watchedFoldersOf(tx: ReadTx, service: Service): readonly WatchedFolder[] {
+  if (!hasOwnData(service)) return [];
+  const waits = waitsForHome(service.spec, clusterWaits(tx));
+  return [...groupBy(writersOf(tx, service), ({ name }) => name)].flatMap(([name, writers]) => {
+    const home = tx.get("volumeHome", name);
+    const last = lastWriterOf(writers);
+    // A home that exists follows a task that fails over, in case that the service waits again.
+    if (last === undefined || !(waits || binds(home)) || !mayChange(tx, home, last.task)) return [];
+    const { task, index } = last;
+    const hasEnded = isTerminal(task.status.state);
+    const order = { path: shownName(name), sinceMs: service.meta.createdMs, hasEnded };
+    return { name, task, key: `${task.id} ${index}${hasEnded ? " ended" : ""}`, order };
+  });
+}
+
+function writersOf(tx: ReadTx, service: Service): readonly Writer[] {
+  const { id, spec, files } = service;
+  // Replicas that each write their node's folder have no home, however many tasks there are.
+  if (!plainFoldersOf(spec, id, 1).some((volume) => needsHome(spec, volume))) return [];
+  return tx
+    .by("task", "service", id)
+    .filter(hasRun)
+    .flatMap((task) => {
+      const own = describedBy(tx, task)?.spec ?? {};
+      const isScaledAway = !isLive(task) || mostReplicas(spec) === 0;
+      return plainFoldersOf(own, id, task.slot).flatMap((volume, index) => {
+        const { name } = volume;
+        const isAlone = needsHome(spec, volume) && (!isScaledAway || needsHome(own, volume));
+        const counts = isAlone && mayTie(spec, shownName(name), files !== undefined);
+        return counts ? { name, task, index } : [];
+      });
+    });
+}
+
+/** Returns undefined while tasks run on several nodes, as just after scaling down. */
+function lastWriterOf(writers: readonly Writer[]): Writer | undefined {
+  const live = writers.filter(({ task }) => isLive(task));
+  if (new Set(live.map(({ task }) => task.nodeId)).size > 1) return undefined;
+  return (live.length > 0 ? live : writers).toSorted(
+    ({ task: a }, { task: b }) => b.meta.createdMs - a.meta.createdMs || (a.id < b.id ? -1 : 1),
+  )[0];
+}
+
+/** What a task has left behind undoes no `skep volume forget` or `use`. */
+function mayChange(tx: ReadTx, home: VolumeHome | undefined, task: Task): boolean {
+  if (home === undefined) return true;
+  return isLive(task) && !isAt(home, task.nodeId, (id) => tx.get("node", id));
+}
+
+/** Makes the task's node the home, unless the store has changed since the node was asked. */
+export function tieFolder(tx: WriteTx, asked: WatchedFolder, identity: string): void {
+  const { name, task, key } = asked;
+  const service = tx.get("service", task.serviceId);
+  if (!service || !watchedFoldersOf(tx, service).some((one) => one.key === key)) return;
+  const before = tx.get("volumeHome", name);
+  const home = homeAt(name, task.nodeId, (id) => tx.get("node", id), before);
+  const { hostname } = home;
+  const earlier = before?.hostname ?? hostname;
+  const warning = earlier !== hostname && newVolumeWarning(task, name, hostname, earlier);
+  writeHome(tx, before, { ...home, used: true, identity, ...(warning && { warning }) });
+  endSpread(tx, name);
+}

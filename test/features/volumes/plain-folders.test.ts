@@ -1,0 +1,321 @@
+/** A plain folder ties its task once it holds data: from the node's watch to the scheduler. */
+import { describe, expect, test } from "vitest";
+import { FirstDataLoop } from "../../../agent/features/volumes/first-data-loop.ts";
+import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
+import { startTies } from "../../../manager/features/volumes/ties-loop.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import { FIRST_DATA } from "../../../shared/domain/volumes/first-data-topic.ts";
+import { silentLogger } from "../../../shared/util/logger.ts";
+import { HandTopics } from "../../lib/hand-topics.ts";
+import { labelled, on, START_FIRST } from "../../lib/volume-cases.ts";
+import { mounting, VolumeCluster } from "../../lib/volume-cluster.ts";
+
+const NODES = ["a", "b", "c"];
+const PATH = "/srv/pg";
+const bind = (Source = PATH): Mount => ({ Type: "bind", Source, Target: "/data" });
+const boundVolume = (device = PATH): Mount => ({
+  Type: "volume",
+  Source: "pg",
+  Target: "/data",
+  VolumeOptions: { DriverConfig: { Options: { type: "none", o: "bind", device } } },
+});
+const replicas = (Replicas: number): ServiceSpec => ({ Mode: { Replicated: { Replicas } } });
+
+class FolderCluster extends VolumeCluster {
+  /** Nodes whose folders have only placeholders. */
+  readonly withoutData = new Set<string>();
+  /** Nodes that ignore the topic, as those of 0.6.0 do. */
+  readonly older = new Set<string>();
+  #topics: HandTopics;
+  readonly #watchers = new Map();
+
+  protected override startMore(ports, signal): void {
+    this.#topics = new HandTopics();
+    startTies({ ...ports, topics: this.#topics.leader }, signal);
+  }
+
+  protected override onStep(): void {
+    const topic = this.#topics.of(FIRST_DATA);
+    for (const id of NODES) {
+      const isReady = this.store.view((tx) => tx.get("node", id).status.state === "ready");
+      if (!isReady || this.older.has(id) || topic.orders === undefined) {
+        topic.reports.delete(id);
+        continue;
+      }
+      const watcher = this.#watchers.get(id) ?? this.#startWatcher(id);
+      watcher.onOrders(topic.orders.get(id) ?? new Map());
+      topic.reports.set(id, new Map(watcher.reports));
+      topic.onChange(id);
+    }
+  }
+
+  #startWatcher(id: string) {
+    const watcher = { reports: new Map(), onOrders: undefined };
+    const report = (key, row) =>
+      row
+        ? watcher.reports.set(key, FIRST_DATA.parseReport(row, key))
+        : watcher.reports.delete(key);
+    new FirstDataLoop({
+      topics: { follow: (_, onOrders) => Object.assign(watcher, { onOrders }) && { report } },
+      folderIdentity: this.machine(id).folderIdentity,
+      disk: { survey: async () => ({ hasData: !this.withoutData.has(id), size: { files: 0 } }) },
+      root: "",
+      clock: this.clock,
+      logger: silentLogger,
+    });
+    this.#watchers.set(id, watcher);
+    return watcher;
+  }
+
+  fill(id: string, path = PATH): void {
+    this.machine(id).folders.set(path, `filled:${id}`);
+  }
+
+  async powerOff(id: string): Promise<void> {
+    await this.setState(id, "down");
+    this.machine(id).endAll(255);
+    await this.run(40);
+  }
+}
+
+interface Setup {
+  readonly mount?: Mount;
+  readonly path?: string;
+  readonly spec?: ServiceSpec;
+  readonly policy?: "anywhere";
+  readonly identity?: string;
+}
+
+/** Every node has the folder, and db runs on the busiest node, which is the scheduler's last choice. */
+async function withDb({ path = PATH, mount = bind(path), spec, policy, identity }: Setup = {}) {
+  const cluster = await FolderCluster.start(policy);
+  for (const id of NODES) cluster.machine(id).folders.set(path, identity ?? `empty:${id}`);
+  await cluster.create("db", mounting([mount], spec));
+  await cluster.run(2);
+  const first = cluster.nodeOf("db");
+  await cluster.create("busy", mounting([], { ...on(first), ...replicas(3) }));
+  await cluster.run(2);
+  return { cluster, first };
+}
+
+async function withData(setup: Setup = {}) {
+  const { cluster, first } = await withDb(setup);
+  cluster.fill(first, setup.path);
+  await cluster.run(1);
+  return { cluster, first };
+}
+
+describe.for([
+  ["a bind mount", bind()],
+  ["a volume that binds a folder", boundVolume()],
+] as const)("%s that holds data", ([, mount]) => {
+  test("gets its home without a new task, and keeps its task through an outage", async () => {
+    const { cluster, first } = await withData({ mount });
+    expect(cluster.tasks("db")).toHaveLength(1);
+    expect(cluster.list()).toMatchObject([{ Name: PATH, NodeID: first, Services: ["db"] }]);
+    await cluster.powerOff(first);
+    expect(cluster.nodesOf("db")).toEqual([]);
+    expect(cluster.reasonOf("db")).toContain(`waits for folder ${PATH} on host-${first}`);
+    await cluster.setState(first, "ready");
+    await cluster.run(20);
+    expect([cluster.nodeOf("db"), cluster.events]).toEqual([first, []]);
+  });
+
+  test("brings the task back after an update, a crash and a new deploy", async () => {
+    const { cluster, first } = await withData({ mount });
+    const changes = [
+      () => cluster.restart("db"),
+      () => cluster.machine(first).endAll(1),
+      () => cluster.remove("db").then(() => cluster.create("db", mounting([mount]))),
+      () => cluster.remove("db").then(() => cluster.create("renamed", mounting([mount]))),
+    ];
+    for (const change of changes) {
+      await change();
+      cluster.failOver();
+      await cluster.run();
+      expect([...cluster.nodesOf("db"), ...cluster.nodesOf("renamed")]).toEqual([first]);
+    }
+  });
+
+  test("turns start-first into stop-first", async () => {
+    const { cluster, first } = await withData({ mount, spec: START_FIRST });
+    cluster.machine(first).stopMs = 3_000;
+    expect(await cluster.restart("db")).toEqual([expect.stringContaining(`write folder ${PATH}`)]);
+    await cluster.run();
+    expect([cluster.nodeOf("db"), cluster.machine(first).mostWriters]).toEqual([first, 1]);
+    expect(cluster.tasks("db")).toHaveLength(2);
+  });
+
+  test("takes further replicas to its node", async () => {
+    const { cluster, first } = await withData({ mount, spec: labelled("shared") });
+    await cluster.scale("db", 3);
+    await cluster.run();
+    expect(cluster.nodesOf("db")).toEqual([first, first, first]);
+  });
+});
+
+describe("a tied folder", () => {
+  test("keeps its task through a drain, new constraints and a rebalance", async () => {
+    const { cluster, first } = await withData();
+    const obstacle = cluster.store.view((tx) => obstacleOf(tx, tx.by("service", "name", "db")[0]));
+    expect(obstacle).toBe("its tasks run where their folders are");
+    const other = NODES.find((id) => id !== first);
+    expect(await cluster.update("db", on(other))).toEqual([
+      expect.stringContaining(`which has folder ${PATH}, so its task will wait`),
+    ]);
+    await cluster.run();
+    expect(cluster.nodeOf("db")).toBe(first);
+    await cluster.update("db", { TaskTemplate: { Placement: {} } });
+    await cluster.setAvailability(first, "drain");
+    await cluster.run();
+    expect(cluster.nodesOf("db")).toEqual([]);
+  });
+
+  test("still ties when it is emptied", async () => {
+    const { cluster, first } = await withData();
+    cluster.machine(first).folders.set(PATH, `empty:${first}`);
+    await cluster.restart("db");
+    await cluster.run();
+    expect(cluster.nodeOf("db")).toBe(first);
+    await cluster.powerOff(first);
+    expect(cluster.nodesOf("db")).toEqual([]);
+  });
+
+  test("lets go when it is forgotten, and ties again with the next data", async () => {
+    const { cluster, first } = await withData();
+    await cluster.powerOff(first);
+    await cluster.forget(PATH);
+    await cluster.run();
+    const second = cluster.nodeOf("db");
+    expect(cluster.tasks("db").at(-1).volumes).toMatchObject([{ mustExist: false }]);
+    await cluster.powerOff(second);
+    const third = cluster.nodeOf("db");
+    await cluster.setState(first, "ready");
+    await cluster.run();
+    expect(cluster.homes()).toEqual({ [`db:${PATH}`]: "" });
+    cluster.fill(third);
+    await cluster.run(1);
+    expect(cluster.homes()).toEqual({ [`db:${PATH}`]: third });
+    expect(cluster.events.at(-1).warning).toContain(`the earlier data are on host-${first}`);
+  });
+
+  test("is freed by the policy, and its home follows the task", async () => {
+    const { cluster, first } = await withData();
+    await cluster.act("set-volume-policy", { Policy: "anywhere" });
+    await cluster.powerOff(first);
+    const second = cluster.nodeOf("db");
+    cluster.fill(second);
+    await cluster.run(1);
+    expect(cluster.homes()).toEqual({ [`db:${PATH}`]: second });
+  });
+});
+
+describe("a first write", () => {
+  test("just before a crash counts", async () => {
+    const { cluster, first } = await withDb();
+    cluster.fill(first);
+    cluster.machine(first).endAll(1);
+    await cluster.run();
+    expect(cluster.nodeOf("db")).toBe(first);
+  });
+
+  test.for([
+    ["an update", (cluster) => cluster.restart("db"), true],
+    ["a drain", (cluster, id) => cluster.setAvailability(id, "drain"), false],
+  ] as const)("while the task stops for %s counts", async ([, stop, runs]) => {
+    const { cluster, first } = await withDb();
+    cluster.machine(first).stopMs = 5_000;
+    await stop(cluster, first);
+    await cluster.run(4.9);
+    cluster.fill(first);
+    await cluster.run();
+    expect(cluster.nodesOf("db")).toEqual(runs ? [first] : []);
+  });
+
+  test("before the node's upgrade is adopted where it is, and restarts nothing", async () => {
+    const { cluster, first } = await withDb();
+    cluster.older.add(first);
+    cluster.fill(first);
+    await cluster.run();
+    expect(cluster.homes()).toEqual({});
+    cluster.older.clear();
+    await cluster.run(1);
+    expect(cluster.homes()).toEqual({ [`db:${PATH}`]: first });
+    expect(cluster.tasks("db")).toMatchObject([{ status: { state: "running" } }]);
+  });
+});
+
+describe("the task fails over, and nothing is stored", () => {
+  const filled = "filled:1";
+  test.for<[string, Setup]>([
+    ["with a folder that has never held data", {}],
+    ["with a share, a socket or a device", { identity: "shared" }],
+    ["with a volume that binds a share", { mount: boundVolume(), identity: "shared" }],
+    ["with a system path", { path: "/var/lib/docker/volumes", identity: filled }],
+    ["with logs", { path: "/var/log/nginx", identity: filled }],
+    ["with a cache", { path: "/var/cache/app", identity: filled }],
+    ["with temporary files", { path: "/tmp/work", identity: filled }],
+    ["with a read-only folder", { mount: { ...bind(), ReadOnly: true }, identity: filled }],
+    ["with the label anywhere", { spec: labelled("anywhere"), identity: filled }],
+    ["under the policy anywhere", { policy: "anywhere", identity: filled }],
+  ])("%s", async ([, setup]) => {
+    const { cluster, first } = await withDb(setup);
+    await cluster.powerOff(first);
+    const second = cluster.nodeOf("db");
+    await cluster.setAvailability(second, "drain");
+    await cluster.run();
+    expect([first, second]).not.toContain(cluster.nodeOf("db"));
+    expect([cluster.homes(), cluster.list()]).toEqual([{}, []]);
+  });
+
+  test("with a folder that has only placeholders", async () => {
+    const { cluster, first } = await withDb();
+    cluster.withoutData.add(first);
+    cluster.fill(first);
+    await cluster.run(2);
+    await cluster.powerOff(first);
+    expect(cluster.nodeOf("db")).not.toBe(first);
+  });
+});
+
+test("a folder without data keeps start-first", async () => {
+  const { cluster, first } = await withDb({ spec: START_FIRST });
+  cluster.machine(first).stopMs = 3_000;
+  expect(await cluster.restart("db")).toEqual([]);
+  await cluster.run(2);
+  expect(cluster.nodesOf("db")).toHaveLength(2);
+});
+
+test("a node that lacks the source rejects the first task", async () => {
+  const cluster = await FolderCluster.start();
+  await cluster.create("db", mounting([bind()]));
+  await cluster.run(3);
+  expect(cluster.tasks("db")[0].status).toMatchObject({ state: "rejected" });
+  expect(cluster.homes()).toEqual({});
+});
+
+test("a folder below /tmp ties a service whose label names it", async () => {
+  const path = "/tmp/pg";
+  const spec = { Labels: { "skep.paths": JSON.stringify({ [path]: {} }) } };
+  const { cluster, first } = await withData({ path, spec });
+  expect(cluster.homes()).toEqual({ [`db:${path}`]: first });
+});
+
+test("replicas that each write their node's folder stay spread, also after a stop", async () => {
+  const cluster = await FolderCluster.start();
+  for (const id of NODES) cluster.fill(id);
+  await cluster.create("cache", mounting([bind()], replicas(3)));
+  for (const count of [3, 0, 3]) {
+    await cluster.scale("cache", count);
+    await cluster.run();
+  }
+  expect([cluster.nodesOf("cache"), cluster.homes()]).toEqual([NODES, {}]);
+  await cluster.scale("cache", 1);
+  await cluster.run();
+  expect(cluster.homes()).toEqual({ [`cache:${PATH}`]: cluster.nodeOf("cache") });
+});
+
+test.for([{}, { identity: "shared" }, { identity: `filled:${"1".repeat(200)}` }])(
+  "refuses the report %j",
+  (report) => expect(() => FIRST_DATA.parseReport(report, "key")).toThrow("expected that of"),
+);
