@@ -4,6 +4,7 @@ import type { AnswerOf, BodyOf, KnownPath, Method, RouteAt } from "../shared/con
 import type { Empty } from "../shared/contract/media.ts";
 import { type Backoff, backoffMs } from "../shared/util/backoff.ts";
 import type { Instant } from "../shared/util/clock.ts";
+import type { ErrorReason } from "../shared/util/error-reason.ts";
 import { rngFrom } from "../shared/util/rng.ts";
 
 export interface Session {
@@ -16,10 +17,13 @@ export interface Session {
 export class ApiError extends Error {
   override readonly name = "ApiError";
   readonly status: number;
+  /** What would follow from a guarded change. Empty for any other refusal. */
+  readonly doubts: readonly string[];
 
-  constructor(status: number, message: string) {
+  constructor(status: number, message: string, doubts: readonly string[] = []) {
     super(message);
     this.status = status;
+    this.doubts = doubts;
   }
 }
 
@@ -182,15 +186,16 @@ async function send(path: string, init: RequestInit, waitMs = ANSWER_MS): Promis
     throw error instanceof TypeError ? new Error("the page's server does not answer") : error;
   });
   if (response.ok) return response;
-  throw new ApiError(response.status, await refusal(response));
+  const { message, reason } = await refusal(response);
+  throw new ApiError(response.status, message, reason?.kind === "guarded" ? reason.doubts : []);
 }
 
-async function refusal(response: Response): Promise<string> {
+async function refusal(response: Response): Promise<{ message: string; reason?: ErrorReason }> {
   const text = await response.text();
   try {
-    return (JSON.parse(text) as { message: string }).message;
+    return JSON.parse(text);
   } catch {
-    return text || response.statusText;
+    return { message: text || response.statusText };
   }
 }
 

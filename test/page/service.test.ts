@@ -38,7 +38,7 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     await press("Scale to 8");
     await page.getByRole("dialog").waitFor({ state: "detached" });
     const [call] = server.calls;
-    expect(call?.path).toMatch(/^\/services\/\w+\/update\?version=\d+$/);
+    expect(call?.path).toMatch(/^\/services\/\w+\/update\?version=\d+&guard=refuse$/);
     expect(call?.body).toMatchObject({ Name: "mail_queue", Mode: { Replicated: { Replicas: 8 } } });
   });
 
@@ -50,6 +50,27 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     await page.getByLabel("Image").press("Enter");
     await page.getByRole("alert").getByText("update out of sequence").waitFor();
     expect(await page.getByLabel("Image").inputValue()).toBe("redis:9");
+  });
+
+  test("shows what a guarded change would do, and makes it only once that is confirmed", async () => {
+    const doubts = ["mail_queue: several tasks split the data"];
+    const json = { message: "nothing was changed", reason: { kind: "guarded", doubts } };
+    await page.route(/guard=refuse$/, (route) => route.fulfill({ status: 400, json }), {
+      times: 1,
+    });
+    await press("Scale");
+    await page.getByRole("spinbutton", { name: "Replicas" }).fill("8");
+    await press("Scale to 8");
+    await page.getByRole("alert").getByText("split the data").waitFor();
+    expect([server.calls, await seriousProblems(page)]).toEqual([[], []]);
+    await press("Scale to 8 anyway");
+    await page.getByRole("dialog").waitFor({ state: "detached" });
+    expect(server.calls).toMatchObject([
+      {
+        path: expect.stringMatching(/guard=accept$/),
+        body: { Mode: { Replicated: { Replicas: 8 } } },
+      },
+    ]);
   });
 
   test("has a new image pinned, and shows its progress, then the API's warnings", async () => {
@@ -78,7 +99,9 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     await page.getByRole("combobox").selectOption({ index: 1 });
     await press("Roll back to version 1");
     await expect.poll(() => server.calls.length).toBe(1);
-    expect(server.calls[0]?.path).toMatch(/^\/skep\/v1\/services\/\w+\/rollback\?warnings=1$/);
+    expect(server.calls[0]?.path).toMatch(
+      /^\/skep\/v1\/services\/\w+\/rollback\?warnings=1&guard=refuse$/,
+    );
     expect(server.calls[0]?.body).toEqual({ To: 1 });
   });
 

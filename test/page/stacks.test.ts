@@ -71,7 +71,7 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     expect(server.calls).toEqual([]);
     const warning = { Name: "shop_web", Message: "the image had no digest" };
     await page.route(
-      "**/stacks/shop/rollback",
+      /stacks\/shop\/rollback\?guard=refuse$/,
       (route) => route.fulfill({ json: { Warnings: [warning] } }),
       { times: 1 },
     );
@@ -105,7 +105,7 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     await press("Run now");
     await page.locator("[aria-label='Run now: shop_export']:focus").waitFor();
     expect(server.calls).toEqual([
-      { path: "/skep/v1/services/job-export/run?warnings=1", body: {} },
+      { path: "/skep/v1/services/job-export/run?warnings=1&guard=refuse", body: {} },
     ]);
     await page.getByRole("link", { name: "shop_export", exact: true }).click();
     await region("Runs").getByText("exit code 2").waitFor();

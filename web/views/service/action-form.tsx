@@ -2,6 +2,8 @@
 import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
+import type { Guard } from "../../../shared/domain/api/guard.ts";
+import { ApiError } from "../../api-client.ts";
 import { reasonOf } from "../answer-client.ts";
 
 interface ActionFormProps {
@@ -9,8 +11,11 @@ interface ActionFormProps {
   readonly explanation: string;
   readonly submit: string;
   readonly disabled?: boolean;
-  /** May resolve with a list of warnings, which keep the form open until they are read. */
-  readonly run: () => Promise<unknown>;
+  /**
+   * May resolve with a list of warnings, which keep the form open until they are read.
+   * It gets `accept` once the user has confirmed what the leader doubts.
+   */
+  readonly run: (guard: Guard) => Promise<unknown>;
   readonly close: () => void;
   /** Is shown while `run` is under way. */
   readonly progress?: ComponentChildren;
@@ -22,29 +27,43 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
   const { title, explanation, submit, disabled = false, run, close, progress, children } = props;
   const problem = useSignal("");
   const warnings = useSignal<readonly string[]>([]);
+  const doubts = useSignal<readonly string[]>([]);
   const isBusy = useSignal(false);
   const id = useId();
-  const send = async (): Promise<void> => {
+  const send = async (guard: Guard): Promise<void> => {
     isBusy.value = true;
     problem.value = "";
+    doubts.value = [];
     try {
-      const result = await run();
+      const result = await run(guard);
       if (Array.isArray(result) && result.length > 0) warnings.value = result;
       else close();
     } catch (error) {
-      problem.value = reasonOf(error);
+      if (error instanceof ApiError && error.doubts.length > 0) doubts.value = error.doubts;
+      else problem.value = reasonOf(error);
     }
     isBusy.value = false;
   };
   if (warnings.value.length > 0)
-    return <Warnings title={title} texts={warnings.value} close={close} />;
+    return (
+      <Remarks title={`${title}: accepted with warnings`} texts={warnings.value} close={close} />
+    );
+  // The fields are hidden meanwhile, so the user confirms the values that the leader has judged.
+  if (doubts.value.length > 0)
+    return (
+      <Remarks title={`${title}: nothing was changed`} texts={doubts.value} close={close}>
+        <button type="button" class="danger" onClick={() => void send("accept")}>
+          {submit} anyway
+        </button>
+      </Remarks>
+    );
   return (
     <form
       class="action-form"
       aria-labelledby={id}
       onSubmit={(event) => {
         event.preventDefault();
-        void send();
+        void send("refuse");
       }}
     >
       <h2 id={id}>{title}</h2>
@@ -68,16 +87,16 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
   );
 }
 
-interface WarningsProps extends Pick<ActionFormProps, "title" | "close"> {
+interface RemarksProps extends Pick<ActionFormProps, "title" | "close" | "children"> {
   readonly texts: readonly string[];
 }
 
-function Warnings({ title, texts, close }: WarningsProps): JSX.Element {
+function Remarks({ title, texts, close, children }: RemarksProps): JSX.Element {
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => button.current?.focus(), []);
   return (
     <div class="action-form">
-      <h2>{title}: accepted with warnings</h2>
+      <h2>{title}</h2>
       {texts.map((text) => (
         <p key={text} class="problem" role="alert">
           {text}
@@ -87,6 +106,7 @@ function Warnings({ title, texts, close }: WarningsProps): JSX.Element {
         <button type="button" class="primary" ref={button} onClick={close}>
           Close
         </button>
+        {children}
       </div>
     </div>
   );

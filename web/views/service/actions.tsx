@@ -75,10 +75,10 @@ function Scale({ service, close }: ActionProps): JSX.Element {
       explanation={pins ? `${change} The count ignores the load until it is unpinned.` : change}
       submit={`${pins ? "Pin at" : "Scale to"} ${wanted.value}`}
       disabled={!pins && wanted.value === replicas}
-      run={() =>
+      run={(guard) =>
         pins
-          ? actOn(id, "pin", { Replicas: wanted.value })
-          : changeSpec(id, (spec) => withReplicas(spec, wanted.value))
+          ? actOn(id, guard, "pin", { Replicas: wanted.value })
+          : changeSpec(id, guard, (spec) => withReplicas(spec, wanted.value))
       }
       close={close}
     >
@@ -104,7 +104,7 @@ function Unpin({ service: { id, name }, close }: ActionProps): JSX.Element {
       title={`Unpin ${name}`}
       explanation="The count moves into its range at once, and follows the load again."
       submit="Follow the load"
-      run={() => actOn(id, "unpin")}
+      run={(guard) => actOn(id, guard, "unpin")}
       close={close}
     />
   );
@@ -137,7 +137,7 @@ function Update({ service, tasks, close }: ActionProps): JSX.Element {
       explanation={explainReplacement(spec, tasks)}
       submit="Update"
       disabled={isSame || change.image.trim() === ""}
-      run={() => changeSpec(id, (current) => withTemplate(current, change))}
+      run={(guard) => changeSpec(id, guard, (current) => withTemplate(current, change))}
       progress={change.image !== before.image && <NewImageProgress image={change.image} />}
       close={close}
     >
@@ -186,7 +186,7 @@ function RollBack({ service, tasks, close }: ActionProps): JSX.Element {
       title={`Roll ${name} back`}
       explanation={`${explainReplacement(spec, tasks)} The number of replicas stays.`}
       submit={`Roll back to version ${to}`}
-      run={() => actOn(id, "rollback", { To: to })}
+      run={(guard) => actOn(id, guard, "rollback", { To: to })}
       close={close}
     >
       <label>
@@ -219,7 +219,7 @@ function Restart({ service, tasks, close }: ActionProps): JSX.Element {
       title={`Restart ${name}`}
       explanation={explainReplacement(spec, tasks)}
       submit="Restart"
-      run={() => actOn(id, "restart")}
+      run={(guard) => actOn(id, guard, "restart")}
       close={close}
     />
   );
@@ -231,7 +231,7 @@ export function Run({ service: { id, name }, close }: Omit<ActionProps, "tasks">
       title={`Run ${name} now`}
       explanation="Starts one run now. The schedule stays as it is."
       submit="Run now"
-      run={() => actOn(id, "run")}
+      run={(guard) => actOn(id, guard, "run")}
       close={close}
     />
   );
@@ -251,7 +251,7 @@ function PauseSchedule({ service: { id, name }, close }: ActionProps): JSX.Eleme
           : `Starts no runs until the schedule is resumed.${soon}`
       }
       submit={value.Paused ? "Resume" : "Pause"}
-      run={() => actOn(id, value.Paused ? "resume-schedule" : "pause-schedule")}
+      run={(guard) => actOn(id, guard, value.Paused ? "resume-schedule" : "pause-schedule")}
       close={close}
     />
   );

@@ -54,7 +54,7 @@ export function UpdatePanel({ service, update, rows }: UpdatePanelProps): JSX.El
                     title={`${label} the update`}
                     explanation={explanation}
                     submit={label}
-                    run={() => actOn(service.id, `${decision}-update`)}
+                    run={(guard) => actOn(service.id, guard, `${decision}-update`)}
                     close={close}
                   />
                 )}

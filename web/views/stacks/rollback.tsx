@@ -1,6 +1,7 @@
 /** The form that rolls a stack back. It first has the leader say what the rollback would change. */
 import type { JSX } from "preact";
 import { useState } from "preact/hooks";
+import type { Guard } from "../../../shared/domain/api/guard.ts";
 import type {
   StackRemark,
   StackRollback,
@@ -27,14 +28,15 @@ const LIST = new Intl.ListFormat("en-GB");
 export function RollBack({ stack, path, versions, close }: RollBackProps): JSX.Element {
   // Until the user chooses, the leader does: it skips a version whose update has failed.
   const [chosen, setChosen] = useState<number>();
+  // With `accept`, the check lists the doubts as warnings. The form asks about them when it is sent.
   const asked =
-    `${path}/rollback${chosen === undefined ? "" : (`?to=${chosen}` as const)}` as const;
+    `${path}/rollback?guard=accept${chosen === undefined ? "" : (`&to=${chosen}` as const)}` as const;
   const { value: check, problem } = useAnswer(asked, versions[0]?.Version);
   const to = chosen ?? check?.To;
   const { Refusals = [], Warnings = [], Difference: difference = [] } = check ?? {};
   const plan = check && Refusals.length === 0 ? planOf(check) : "";
-  const run = async (): Promise<readonly string[]> => {
-    const done = await api("POST", `${path}/rollback`, { body: { To: to } });
+  const run = async (guard: Guard): Promise<readonly string[]> => {
+    const done = await api("POST", `${path}/rollback?guard=${guard}`, { body: { To: to } });
     return done.Warnings.map(remarkText).filter((text) => !Warnings.map(remarkText).includes(text));
   };
   return (
