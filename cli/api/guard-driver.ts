@@ -55,7 +55,7 @@ function refusalFor(context: CliContext, { careful }: GuardOptions, refusal: Sen
 }
 
 /** What becomes of a doubt. */
-async function answerOf(context: CliContext, options: GuardOptions): Promise<Guard | "ask"> {
+export async function answerOf(context: CliContext, options: GuardOptions): Promise<Guard | "ask"> {
   if (options.yes && !options.careful) return "accept";
   return mayAsk(context) && !(await isCareful(context, options)) ? "ask" : "refuse";
 }

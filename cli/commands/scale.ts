@@ -2,7 +2,8 @@
 import type { Command } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
-import { isCareful, withGuards } from "../api/guard-driver.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { answerOf, withGuards } from "../api/guard-driver.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
@@ -67,11 +68,21 @@ async function scale(
   wanted: readonly Wanted[],
   options: WaitOptions,
 ): Promise<void> {
-  // `skep plan` sets the variable. Nothing changes there, and a plan has no plans.
-  const mayStopHalfway = wanted.length > 1 && process.env["SKEP_PLAN"] === undefined;
-  if (mayStopHalfway && (await isCareful(context, options)))
-    await rehearse(context, wanted, options);
+  if (await mayStopHalfway(context, wanted, options)) await rehearse(context, wanted, options);
   for (const before of await send(context, wanted, options)) await settle(context, before, options);
+}
+
+/** True if a guard may refuse a later service. Only data make a new count doubtful. */
+async function mayStopHalfway(
+  context: CliContext,
+  [, ...later]: readonly Wanted[],
+  options: WaitOptions,
+): Promise<boolean> {
+  // `skep plan` sets the variable. Nothing changes there, and a plan has no plans.
+  if (later.length === 0 || process.env["SKEP_PLAN"] !== undefined) return false;
+  if ((await answerOf(context, options)) !== "refuse") return false;
+  const services = await Promise.all(later.map(({ name }) => getService(context, name)));
+  return services.some(({ Spec }) => mountsOf(Spec).length > 0);
 }
 
 /** The leader judges one service at a time. In a plan, it refuses the last before the first changes. */

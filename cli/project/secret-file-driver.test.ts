@@ -14,7 +14,8 @@ function folderWith(files: Record<string, string>): string {
 
 test.for([
   ["beside a Dockerfile", { Dockerfile: "" }, "a.key", true],
-  ["below a Compose file", { "compose.yaml": "" }, "sub/a.key", true],
+  ["below a Compose file that builds", { "compose.yaml": "  build: ." }, "sub/a.key", true],
+  ["below a Compose file that builds nothing", { "compose.yaml": "  image: a" }, "a.key", false],
   ["above a Dockerfile", { "sub/Dockerfile": "" }, "a.key", false],
   ["that is ignored by name", { Dockerfile: "", ".dockerignore": "a.key\r\n" }, "a.key", false],
   [
@@ -40,16 +41,14 @@ test.for([
   "access create jane --role read --output",
   "access update jane --new-key --output",
   "backup create",
-])("`skep %s` warns of a build context before it writes or changes anything", async (line) => {
+])("`skep %s` refuses a build context before it writes or changes anything", async (line) => {
   const folder = folderWith({ Dockerfile: "" });
   const file = join(folder, "secret");
-  const notes: string[] = [];
   const api = () => {
     throw new Error("no cluster");
   };
-  const program = programFor({ api, note: (text) => notes.push(text) });
+  const program = programFor({ api });
   const run = program.parseAsync([...line.split(" "), file], { from: "user" });
-  await expect(run).rejects.toThrow("no cluster");
-  expect(notes).toEqual([expect.stringContaining(`a build in ${folder} could copy it`)]);
+  await expect(run).rejects.toThrow(`a build in ${folder} could copy it`);
   expect(existsSync(file)).toBe(false);
 });

@@ -7,10 +7,8 @@ import type { CliContext } from "../context/context.ts";
 import { parseIgnoreFile } from "./dockerfile.ts";
 import { DEFAULT_FILES } from "./read/project-driver.ts";
 
-/** A Compose file counts, because its Dockerfiles may have any name and place. */
-const BUILD_FILES = ["Dockerfile", "Containerfile", ...DEFAULT_FILES];
+const DOCKERFILES = ["Dockerfile", "Containerfile"];
 
-/** A terminal asks. A script gets a warning, because it expects the file where it has said. */
 export async function guardSecretFile(context: CliContext, file: string): Promise<void> {
   const folder = buildContextOf(resolve(file));
   if (folder === undefined) return;
@@ -23,18 +21,26 @@ export async function guardSecretFile(context: CliContext, file: string): Promis
 /** Returns the nearest folder above the file from which a build may take it. */
 export function buildContextOf(path: string): string | undefined {
   for (let folder = dirname(path); ; folder = dirname(folder)) {
-    const builds = BUILD_FILES.some((name) => existsSync(join(folder, name)));
-    if (builds && !isIgnored(folder, path)) return folder;
+    if (builds(folder) && !isIgnored(folder, path)) return folder;
     if (folder === dirname(folder)) return undefined;
   }
 }
 
-/** An unreadable list leaves nothing out, so it leads to a warning and fails no backup. */
+/** A Compose file that builds counts too, because its Dockerfiles may have any name and place. */
+function builds(folder: string): boolean {
+  const hasBuild = (name: string): boolean => /\bbuild["']?\s*:/.test(textOf(join(folder, name)));
+  return DOCKERFILES.some((name) => existsSync(join(folder, name))) || DEFAULT_FILES.some(hasBuild);
+}
+
 function isIgnored(folder: string, path: string): boolean {
+  return parseIgnoreFile(textOf(join(folder, ".dockerignore"))).ignores(relative(folder, path));
+}
+
+/** A file that can't be read tells a build nothing either. */
+function textOf(file: string): string {
   try {
-    const rules = parseIgnoreFile(readFileSync(join(folder, ".dockerignore"), "utf8"));
-    return rules.ignores(relative(folder, path));
+    return readFileSync(file, "utf8");
   } catch {
-    return false;
+    return "";
   }
 }

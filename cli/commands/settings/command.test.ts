@@ -158,13 +158,6 @@ test.for([
   expect(await values()).toEqual({ ...before, ...changes });
 });
 
-test("careful is refused while a manager would ignore it", async () => {
-  const { skep, requests } = openCluster({ SkepVersion: "0.5.0" });
-  await expect(skep("settings set careful on")).rejects.toThrow("needs Skep 0.6.0 on all managers");
-  await skep("settings set careful off");
-  expect(requests).not.toContain("/swarm/update");
-});
-
 test("metrics-port names a node that the other nodes can't scrape", async () => {
   const { skep, state } = openCluster();
   expect((await skep("settings set metrics-port on")).stderr).not.toContain("not scraped");

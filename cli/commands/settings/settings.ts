@@ -124,7 +124,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     },
   },
   careful: {
-    about: "Whether skep acts as with --careful, unless a command has --yes",
+    about: "Whether skep refuses a guarded change in a terminal too, instead of asking",
     values: ON_OFF,
     read: fromSpec(({ ClientDefaults }) => onOff(ClientDefaults?.Careful)),
     write: (context, value) => setCareful(context, value === "on"),
@@ -246,7 +246,6 @@ async function setEncryption(context: CliContext, Encrypted: boolean): Promise<v
 async function setCareful(context: CliContext, Careful: boolean): Promise<void> {
   const { Spec } = await context.api().call("/swarm");
   if (Careful === (Spec.ClientDefaults?.Careful === true)) return;
-  await requireLevel(context, 6, "the setting careful");
   await changeSpec(context, () => ({ ClientDefaults: { Careful } }));
 }
 

@@ -8,14 +8,15 @@ import {
   type LoginReport,
   SELF_PATH,
 } from "../../../shared/features/access/api.ts";
-import { type GuardOptions, guard } from "../../api/guard-driver.ts";
+import { type GuardOptions, mayAsk } from "../../api/guard-driver.ts";
 import {
   type OutputOptions,
   type OutputRow,
   renderObjects,
   renderRows,
 } from "../../base/output.ts";
-import { type CliContext, withOutput } from "../../context/context.ts";
+import { confirm } from "../../context/confirm-driver.ts";
+import { type CliContext, warn, withOutput } from "../../context/context.ts";
 import { registerCreate, registerUpdate } from "./create.ts";
 import { registerGrant } from "./grant.ts";
 import { registerHandOver } from "./hand-over.ts";
@@ -73,7 +74,7 @@ export function registerAccess(program: Command, context: CliContext): void {
     .command("confirm")
     .description("Show the logins that wait after a restore, and let them in again")
     .option("--yes", "Don't ask on a terminal")
-    .action((options: GuardOptions) => confirm(context, options));
+    .action((options: GuardOptions) => confirmLogins(context, options));
   access
     .command("whoami")
     .description("Show your own role, stacks and grants")
@@ -85,15 +86,17 @@ export function registerAccess(program: Command, context: CliContext): void {
   registerLogin(program, context);
 }
 
-async function confirm(context: CliContext, options: GuardOptions): Promise<void> {
+/** The command itself is the confirmation, so a script needs no other. */
+async function confirmLogins(context: CliContext, { yes }: GuardOptions): Promise<void> {
   const all = await context.api().call(LOGINS_PATH);
   const logins = all.filter(({ Waits }) => Waits);
   if (logins.length === 0) return context.write("Nothing waits to be confirmed.\n");
   const rows = logins.map((login) => rowOf(login, context.now()));
   context.write(renderRows(rows, COLUMNS, logins, {}));
-  const doubt =
+  const effect =
     "these logins get the rights and keys of the older state, also if they were removed or changed since";
-  await guard(context, options, [doubt], "Confirm them?");
+  warn(context, effect);
+  if (!yes && mayAsk(context)) await confirm(context, "Confirm them?");
   await context.api().call(CONFIRM_PATH, { method: "POST" });
   context.write(`Confirmed: ${logins.map(({ Name }) => Name).join(", ")}\n`);
 }
