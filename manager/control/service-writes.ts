@@ -4,6 +4,7 @@ import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
 import { isStopped, stoppedText } from "../../shared/domain/specs/stopped.ts";
+import { sharesHome, withSharedHome } from "../../shared/domain/volumes/shared-home.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
@@ -26,6 +27,7 @@ import {
 import { modeOf } from "../orchestrator/policy.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
+import { withSharing } from "../volumes/sharing.ts";
 import { decidedOn } from "./decided-on.ts";
 import { keepVersions } from "./file-versions.ts";
 import { find } from "./find.ts";
@@ -39,6 +41,8 @@ const MAX_CLIENT_CHARACTERS = 100;
 export interface WriteContext extends Guarding {
   readonly now: Instant;
   readonly features: readonly ManagerFeature[];
+  /** The service comes from a Swarm, where its replicas have a volume on each node. */
+  readonly isImport?: boolean;
 }
 
 /** @returns warnings for the client */
@@ -51,7 +55,8 @@ export function createService(
 ): readonly Sentence[] {
   const { now, features, views } = context;
   checkNameIsFree(tx, given.Name ?? "");
-  const spec = resolveNetworks(tx, completeSpec(features, given, undefined));
+  const complete = resolveNetworks(tx, completeSpec(features, given, undefined));
+  const spec = context.isImport ? complete : withSharing(tx, complete, undefined);
   const warnings = checkService(tx, spec, undefined, features, now, views);
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
   const asked = { service: write.service, stored: undefined, isRollback: false, now };
@@ -90,7 +95,7 @@ export function updateService(
   if (modeOf(asked) !== modeOf(service.spec)) {
     refuse("", "service mode change is not allowed", "UNIMPLEMENTED");
   }
-  const wanted = resolveNetworks(tx, asked);
+  const wanted = withSharing(tx, resolveNetworks(tx, asked), service);
   const warnings = [
     ...overruled.warnings,
     ...checkService(tx, wanted, service, features, now, views),
@@ -101,7 +106,11 @@ export function updateService(
   const hasEffect = request.registryAuth.length > 0 || service.updateStatus?.state === "paused";
   if (isInVain && !hasEffect) return warnings;
   const changed = rollback
-    ? rolledBackService(service, auth, now)
+    ? rolledBackService(
+        { ...service, previousSpec: withSharedHome(asked, sharesHome(wanted)) },
+        auth,
+        now,
+      )
     : changedService(service, wanted, auth, now);
   const write = withRoomInHistory(tx, withoutUndeployed(tx, changed));
   const change = { service: write.service, stored: service, isRollback: rollback, now };

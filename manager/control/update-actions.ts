@@ -17,6 +17,7 @@ import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts
 import { withStatus } from "../orchestrator/update-status.ts";
 import { shown } from "../store/shown.ts";
 import type { WriteTx } from "../store/types.ts";
+import { withSharing } from "../volumes/sharing.ts";
 import { settleMounts } from "./mount-writes.ts";
 import { checkService } from "./service-checks.ts";
 import { writeSpec } from "./service-writes.ts";
@@ -75,7 +76,11 @@ export function abortUpdate(
     const spec = withPresentRules(other.spec, service.spec);
     return returnTo(tx, service, context, { ...other, spec });
   }
-  const previousSpec = withPresentRules(service.previousSpec, service.spec);
+  const previousSpec = withSharing(
+    tx,
+    withPresentRules(service.previousSpec, service.spec),
+    service,
+  );
   const warnings = checkService(tx, previousSpec, service, features, now, views);
   const back = rolledBackService({ ...service, previousSpec }, service.previousRegistryAuth, now);
   writeSpec(tx, back, client);
@@ -109,7 +114,8 @@ function returnTo(
   to: SpecRevision,
 ): readonly Sentence[] {
   const { now, client, features, views } = context;
-  const spec = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
+  const scaled = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
+  const spec = withSharing(tx, scaled, service);
   const warnings = checkService(tx, spec, service, features, now, views);
   const message = `manually requested rollback to version ${to.specVersion}`;
   const target = { spec, specVersion: to.specVersion };

@@ -2,12 +2,11 @@
 import { dirname, join, relative } from "node:path/posix";
 import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
-import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import type { Mount } from "../../../shared/domain/spec.ts";
 import {
   FOLDER_LABEL,
   folderVolumeName,
   spelledPath,
-  whySplit,
 } from "../../../shared/domain/volumes/folder-volumes.ts";
 import { isInFolder } from "../../../shared/util/plain-path.ts";
 import { advising, bareCmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
@@ -98,11 +97,6 @@ export function innerMounts(facts: Facts, bind: Bind, paths: readonly string[]):
     const Target = join(bind.mount.Target ?? "", relative(bind.source, inner));
     return volumeMount(facts, { ...bind.mount, Target }, { path, subpath: "" });
   });
-}
-
-export function splitVolume(facts: Facts, service: ServiceSpec, mount: Mount): string | undefined {
-  const home = facts.homes.find(({ Name }) => Name === mount.Source)?.NodeID;
-  return whySplit(service, mount, facts.nodes, home);
 }
 
 /**

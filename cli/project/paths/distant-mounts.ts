@@ -1,7 +1,7 @@
 /** Decides on a path of the project that would otherwise be lost, because the nodes don't have it. */
 
 import { join, relative } from "node:path/posix";
-import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { isAtOrIn, overlap } from "../../../shared/domain/volumes/folders.ts";
 import { isInFolder } from "../../../shared/util/plain-path.ts";
 import { advising, joinSentences } from "../../../shared/util/sentence.ts";
@@ -48,11 +48,11 @@ export function asDataFolder(facts: Facts, bind: Bind, given: BindPlacing, peers
   if (!isAway || !isWritten || !isFolder(facts, bind)) return given;
   const many = peers.find(
     ({ bind: one }) =>
-      overlap(one.source, bind.source) && one.scope === "project" && !hasOneTask(one.service),
+      overlap(one.source, bind.source) && one.scope === "project" && isPerNode(one.service),
   );
   if (many !== undefined) {
-    const why = `${many.bind.service.Name} has several tasks, which would each get their node's own`;
-    const ways = "Deploy it with one replica first, or use a named volume";
+    const why = `${many.bind.service.Name} is global, so its tasks would each get their node's own`;
+    const ways = "Deploy it with replicas, or use a named volume";
     const copy = bind.mount.ReadOnly ? "" : ". With :ro, a folder is copied to every node";
     return {
       ...given,
@@ -109,7 +109,7 @@ export function asCopy(facts: Facts, bind: Bind, given: BindPlacing, peers: Peer
     const isWhole = relative(facts.folder, source) === "";
     const command = importCommand(facts, bind, peers);
     const volume = advising`, or once into a volume, which the next deploy then uses: ${command}`;
-    const remedy = advising`Copy it into the image${isWhole || !hasOneTask(bind.service) ? "" : volume}`;
+    const remedy = advising`Copy it into the image${isWhole || isPerNode(bind.service) ? "" : volume}`;
     const remark = lost(advising`${source} can't be copied to the nodes: ${folder.why}. ${remedy}`);
     return { ...given, isMade: false, remark };
   }

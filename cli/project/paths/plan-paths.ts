@@ -7,14 +7,8 @@ import { PATHS_LABEL, type PathNote } from "../../../shared/domain/volumes/folde
 import { FOLDERS_LABEL } from "../../../shared/domain/volumes/packed-folders.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
 import type { Remark } from "../remark.ts";
-import { type Bind, type BindPlacing, bindsOf, lost, mountsOf, type Placing } from "./binds.ts";
-import {
-  existingVolume,
-  innerMounts,
-  knownPaths,
-  splitVolume,
-  volumeMount,
-} from "./data-folders.ts";
+import { type Bind, type BindPlacing, bindsOf, mountsOf, type Placing } from "./binds.ts";
+import { existingVolume, innerMounts, knownPaths, volumeMount } from "./data-folders.ts";
 import { asCopy, asDataFolder, shouldCopy } from "./distant-mounts.ts";
 import type { Facts } from "./facts.ts";
 import { keptMount } from "./kept-mounts.ts";
@@ -52,11 +46,6 @@ export function planPaths(facts: Facts): PlacedPaths & { readonly unread: readon
     if (!("remark" in placing) || placing.remark === undefined) return [];
     return [{ ...placing.remark, path: [...volumesOf(bind.service), bind.index] }];
   });
-  for (const service of Services) {
-    for (const why of mountsOf(service).flatMap((one) => splitVolume(facts, service, one) ?? [])) {
-      remarks.push({ ...lost(why), path: volumesOf(service) });
-    }
-  }
   const Configs = [...facts.spec.Configs, ...configs.values()];
   const unread = all.flatMap(({ bind, placing }) => (placing.kind === "unread" ? bind.source : []));
   return { spec: { ...facts.spec, Configs, Services }, remarks, unread: [...new Set(unread)] };

@@ -15,6 +15,7 @@ import {
 } from "../../../shared/domain/specs/replica-range.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import { withReplicas } from "../../../shared/features/autoscale/count.ts";
 import { integer, object, refuse, show } from "../../../shared/util/document.ts";
 import { advising, bareCmd } from "../../../shared/util/sentence.ts";
@@ -22,6 +23,8 @@ import { type ActionContext, type ServiceAction, serviceAction } from "../../api
 import type { Overruled } from "../../api/feature.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../../volumes/labels.ts";
+import { allowsSeveralWriters } from "../../volumes/policy.ts";
+import { misfitOf } from "../../volumes/sharing.ts";
 
 const FIELD = "Mode.Replicated.Replicas";
 
@@ -53,8 +56,8 @@ export function keepCount(spec: ServiceSpec, stored: Service): Overruled | undef
 
 /** Names a volume whose data only one replica, or only one node, would have. */
 function volumeOfOneTask(spec: ServiceSpec): string | undefined {
-  const label = labelOf(spec, VOLUME_LABEL);
-  if (label === "anywhere" || label === "shared") return undefined;
+  const isCache = labelOf(spec, VOLUME_LABEL) === "anywhere";
+  if (isCache || sharesHome(spec) || allowsSeveralWriters(spec)) return undefined;
   const volume = localVolumesOf(spec, "service", 1).find(
     ({ perSlot, writes, folder }) => !perSlot && (writes || folder === undefined),
   );
@@ -116,7 +119,7 @@ function pin(
   const problem =
     replicas > 1 && hasFixedAddress(service.spec)
       ? "only one task can have an address: expected at most 1 replica"
-      : whyNotSeveral(service.spec, replicas);
+      : (whyNotSeveral(service.spec, replicas) ?? misfitOf(tx, service, replicas));
   if (problem !== undefined) refuse("Replicas", `${replicas}: ${problem}`);
   const scale = { replicas, isPinned: true, sinceMs: now, reason: "a user pinned the count" };
   tx.update("service", { ...service, scale });

@@ -50,7 +50,11 @@ export function holdService(document: unknown): ClusterAct {
     const migration: Migration = { ...earlier, swarmId, swarmDigest, stage: "held", places };
     const hold: ManagerFeature = { admit: (_tx, { service }) => held(service, migration) };
     const features = IsWhole ? context.features.map(withoutStoredSpec) : context.features;
-    const write = { ...context, features: [...features.map(withoutHoldWarning), hold] };
+    const write = {
+      ...context,
+      isImport: true,
+      features: [...features.map(withoutHoldWarning), hold],
+    };
     const asked = {
       kind: "service",
       specJson: NO_BYTES,

@@ -41,7 +41,7 @@ import type { WriteTx } from "../../store/types.ts";
 import { withinTaskLimit } from "../../task-limit/limit-writes.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { withBorrowedVolumes } from "../image-volumes/deploy.ts";
-import { wantedService } from "../stacks/deploy.ts";
+import { sharingOf, wantedService } from "../stacks/deploy.ts";
 import { ensureFile } from "../stacks/file-writes.ts";
 import { adoptVolumes } from "../stacks/found-volumes.ts";
 import { membersOf } from "../stacks/members.ts";
@@ -175,7 +175,7 @@ function runWanted(
   const { tx, stack, now } = write;
   const id = before?.id ?? (write.newId() as ServiceId);
   const lenders = membersOf(tx, "service", stack).map((member) => member.spec);
-  const spec = withBorrowedVolumes(given, lenders);
+  const spec = sharingOf(write, deploy, [given])(withBorrowedVolumes(given, lenders), before);
   noteOrigin(write, { ...deploy, isPart: true }, [{ spec }]);
   const run = createRun(tx, { id, spec, login }, request, write);
   adoptVolumes(tx, stack, deploy.found, [requireRun(tx, run.ID).service]);

@@ -1,4 +1,5 @@
 /** Decides which copy of its service's data a run gets, and whether it may write that. */
+
 import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { Task } from "../../../shared/domain/objects.ts";
@@ -13,6 +14,7 @@ import {
 } from "../../../shared/domain/volumes/folders.ts";
 import { mountsOf, targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
 import type { RunRequest } from "../../../shared/features/run/api.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
@@ -66,7 +68,7 @@ export function runDataOf(tx: ReadTx, origin: Origin, request: RunRequest): RunD
     readOnly: taken.map(targetOf),
     isSoleWriter: !mounts.some(isTaken) && mountsOf(spec).some(writesData),
     slot,
-    isReplica: !hasOneTask(spec),
+    isReplica: !hasOneTask(spec) && !sharesHome(spec),
     nodeId: hasLocalData && homes.length === 0 ? model?.nodeId : undefined,
     paths: notes || moved.length > 0 ? { ...notes, ...Object.fromEntries(moved) } : undefined,
   };

@@ -23,6 +23,8 @@ import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
 import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
+import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
+import { type Sharing, sharingIn } from "../../volumes/sharing.ts";
 import { keepVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
 import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
@@ -86,8 +88,9 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   const specs = [...given, ...membersOf(tx, "service", stack).filter(isUnlisted)].map(
     ({ spec }) => spec,
   );
+  const sharing = sharingOf(write, deploy, specs);
   const wanted = given
-    .map((one) => ({ ...one, spec: withBorrowedVolumes(one.spec, specs) }))
+    .map((one) => ({ ...one, spec: sharing(withBorrowedVolumes(one.spec, specs), one.stored) }))
     .map((one) => (deploy.untimed.has(nameOf(one)) ? withShortTimeKept(tx, one) : one));
   const followers = membersOf(tx, "service", stack)
     .filter(isUnlisted)
@@ -130,6 +133,15 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   const objects = [...files, ...[...listed].map((name) => ({ kind: "service", name }))];
   noteCommand(write, { kind: "deploy", began, version, objects, prunes, kept: [...kept] });
   return { ...result, Specs: specsOf(tx, wanted.map(nameOf)) };
+}
+
+export function sharingOf(
+  { tx, views }: StackWrite,
+  { sharesVolumes, found }: Deploy,
+  specs: readonly ServiceSpec[],
+): Sharing {
+  const lists = views.read(VOLUME_LISTS) ?? NO_LISTS;
+  return sharingIn(tx, { specs, compose: sharesVolumes ? { lists, found } : undefined });
 }
 
 function checkUnchanged({ tx, outcome, features }: StackWrite, service: Service): void {

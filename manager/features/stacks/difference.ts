@@ -3,6 +3,7 @@
 import type { ServiceDifference, Setting } from "../../../shared/domain/api/settings-report.ts";
 import { BUILD_RECORD_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
+import { SHARED_HOME_LABEL } from "../../../shared/domain/volumes/shared-home.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { compareSettings } from "../settings/compare.ts";
@@ -37,9 +38,11 @@ export function differenceOf(
     .filter(({ Action, Changes }) => Action !== "change" || Changes.length > 0);
 }
 
-/** A deploy describes the image in these labels, so they would repeat each change of the image. */
+/** Skep derives these labels, so they would repeat a change of the image or the replicas. */
+const DERIVED_LABELS = ["com.docker.stack.image", BUILD_RECORD_LABEL, SHARED_HOME_LABEL];
+
 function isTelling({ Group, Name }: Setting): boolean {
-  return Group !== "Labels" || !["com.docker.stack.image", BUILD_RECORD_LABEL].includes(Name);
+  return Group !== "Labels" || !DERIVED_LABELS.includes(Name);
 }
 
 function imageIn(settings: readonly Setting[] = []): readonly Setting[] {

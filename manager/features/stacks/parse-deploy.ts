@@ -58,6 +58,7 @@ const DEPLOY = object({
   RerunJobs: boolean,
   EndSteps: boolean,
   FoundVolumes: object({ NodeID: string, Names: list(string) }),
+  SharesVolumes: boolean,
   Checkout: CHECKOUT,
   AdoptsLater: boolean,
   AnonymousVolumes: choice("keep", "renew"),
@@ -86,6 +87,7 @@ export interface Deploy {
   readonly rerunsJobs: boolean;
   readonly endsSteps: boolean;
   readonly found: FoundVolumes;
+  readonly sharesVolumes: boolean;
   readonly checkout: Checkout | undefined;
   readonly anonymousVolumes: "keep" | "renew" | undefined;
   readonly adoptsLater: boolean;
@@ -143,6 +145,7 @@ export function parseDeploy(document: unknown): Deploy {
     rerunsJobs: RerunJobs,
     endsSteps: given.EndSteps === true,
     found,
+    sharesVolumes: given.SharesVolumes === true,
     checkout: given.Checkout && parseCheckout(given.Checkout),
     logins,
     adoptsLater: given.AdoptsLater === true,

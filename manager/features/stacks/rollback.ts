@@ -41,6 +41,7 @@ import { modeOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
+import { sharingIn } from "../../volumes/sharing.ts";
 import { sitesWithUsersIn, usersSecretOf } from "../sites/rules/in-force.ts";
 import { differenceOf } from "./difference.ts";
 import { failingIn } from "./failing.ts";
@@ -115,13 +116,15 @@ function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): 
   const files = neededFiles(write, version).flatMap(
     (file) => outcome.attempt(file.kind, file.name, () => fileAfter(write, history, file)) ?? [],
   );
+  const sharing = sharingIn(tx, { specs: version.services.map(({ spec }) => spec) });
   const wanted = version.services
     .map((one) => withPresentUsers(write, history, one))
     .filter(({ spec }) => !filesOf(spec).some(({ kind, name }) => outcome.isRefused(kind, name)))
     .flatMap(
       (one) =>
         outcome.attempt("service", nameOf(one), () => wantedService(write, target, one)) ?? [],
-    );
+    )
+    .map((one) => ({ ...one, spec: sharing(one.spec, one.stored) }));
   for (const { stored } of wanted.filter(isUnchanged)) {
     if (stored !== undefined) outcome.note("none", "service", nameOf(stored), stored.id);
   }

@@ -1,9 +1,8 @@
 /** Moves volumes to other nodes with their tasks: on request, or by `skep.volume=follow`. */
-import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ManagerFeature, ServiceCheck } from "../../api/feature.ts";
 import { VOLUME_LABEL } from "../../volumes/labels.ts";
-import { hasFollowingVolumes, homedVolumesOf } from "../../volumes/policy.ts";
+import { asksToFollow, hasFollowingVolumes, homedVolumesOf } from "../../volumes/policy.ts";
 import { MOVE_ACTIONS } from "./actions.ts";
 import { startFollowing } from "./follow-loop.ts";
 import { MovesLoop } from "./moves-loop.ts";
@@ -12,7 +11,7 @@ import { moveEvent, moveMetrics } from "./telemetry.ts";
 
 const followWarnings: ServiceCheck = (_tx, spec, stored) => {
   const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
-  if (labelOf(spec, VOLUME_LABEL) !== "follow" || hasFollowingVolumes(service)) return [];
+  if (!asksToFollow(spec) || hasFollowingVolumes(service)) return [];
   const why =
     homedVolumesOf(service).length === 0
       ? "none of its volumes has a home"

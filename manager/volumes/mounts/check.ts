@@ -6,11 +6,13 @@ import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-r
 import { UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsHome } from "../policy.ts";
+import { misfitOf } from "../sharing.ts";
 import { earlierRecords } from "./earlier.ts";
 import { checkLeaving } from "./left.ts";
 import type { VolumeLists } from "./lists.ts";
 import { type Answers, contentFrom, keyOf, type Look, looksFor } from "./looks.ts";
-import { hasOwnData, newRecord, usedHomeOf, withId } from "./records.ts";
+import { hasOwnData, isSplitByTasks, newRecord, usedHomeOf, withId } from "./records.ts";
+import { replicaWriters } from "./replica-writers.ts";
 import {
   type Findings,
   type MountChange,
@@ -78,7 +80,12 @@ function checkService(scene: Scene, change: MountChange): MountCheck {
   const storages = storagesOf(after).filter(({ isData }) => isData);
   const left = checkLeaving(scene, change, earlier);
   const split = checkSplits(scene, change, earlier);
-  const remarked = [...addedWriters(scene, change), ...left.verdicts, ...split.verdicts];
+  const remarked = [
+    ...addedWriters(scene, change),
+    ...replicaWriters(scene, change),
+    ...left.verdicts,
+    ...split.verdicts,
+  ];
   const { Name: service = "", Labels } = after.spec;
   const others = storages
     .filter(({ target }) => !remarked.some(({ place }) => place.target === target))
@@ -109,7 +116,7 @@ function checkService(scene: Scene, change: MountChange): MountCheck {
 function checkSplits(scene: Scene, change: MountChange, earlier: readonly MountRecord[]): Findings {
   const { before, after } = change;
   const service = after.spec.Name ?? "";
-  const refusal = folderRefusal(scene.tx, after.spec, before?.spec);
+  const refusal = misfitOf(scene.tx, after) ?? folderRefusal(scene.tx, after.spec, before?.spec);
   const [first] = storagesOf(after);
   if (refusal !== undefined && first !== undefined) {
     const remark = { weight: "refusal", text: `${service}: ${refusal}` } as const;
@@ -139,12 +146,13 @@ function checkSplit(
     tasks: mostReplicas(after.spec) === 0 ? "none" : hasOneTask(after.spec) ? "one" : "several",
     known: known?.state,
     wasSpread: neededNoHome && (home === undefined || isSpread(tx, place.name)),
+    wasSplit: !!before && !!old && isSplitByTasks(tx, before, old),
     beginsToSplit: maySplit(tx, after, place) && !(before && old && maySplit(tx, before, old)),
   });
   if (step === "nothing") return {};
   if (step === "keep-record") return { records: known ? [known] : [] };
-  const record = newRecord(after, place, { state: step });
-  if (step === "spread") return { records: [record] };
+  const record = newRecord(after, place, { state: step === "note-spread" ? "spread" : "split" });
+  if (step !== "split") return { records: [record] };
   const records = isAccepted ? [record] : [];
   const content = home && contentOf(after, record);
   if (content?.kind === "none") return { records };

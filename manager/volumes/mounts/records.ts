@@ -17,14 +17,18 @@ import type {
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
+import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { covers, discardsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
+import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { binds, hasRun, isAt, isOnEveryNode } from "../home.ts";
 import { VOLUME_LABEL } from "../labels.ts";
+import { needsHome } from "../policy.ts";
 import type { VolumeLists } from "./lists.ts";
 import {
   type Described,
@@ -55,6 +59,18 @@ export function imageVolumesOf({ spec, imageVolumes }: Service): MountRecord["im
   return imageVolumes?.find(({ image }) => image === imageOf(spec));
 }
 
+/** A mark among a record's `otherNames`, which 0.6.0 can store. No storage has such a name. */
+const SEVERAL_WRITERS = "(several writers)";
+
+/** True if replicas write the service's volumes side by side, or did until it was scaled to 0. */
+export function hasSeveralWriters(spec: ServiceSpec): boolean {
+  return sharesHome(spec) || !(hasOneTask(spec) || isPerNode(spec));
+}
+
+export function isOfSeveralWriters({ otherNames = [] }: MountRecord): boolean {
+  return otherNames.includes(SEVERAL_WRITERS);
+}
+
 export function newRecord(
   service: Service,
   { target, name, device, subpath, origin }: Place,
@@ -63,7 +79,10 @@ export function newRecord(
   const { spec, meta, owner } = service;
   const { Name = "", Labels } = spec;
   const imageVolumes = imageVolumesOf(service);
-  const otherNames = storagesOf(service).flatMap((one) => (one.name === name ? [] : one.name));
+  const otherNames = [
+    ...storagesOf(service).flatMap((one) => (one.name === name ? [] : one.name)),
+    ...(hasSeveralWriters(spec) ? [SEVERAL_WRITERS] : []),
+  ];
   const innerTargets = storagesOf(service).flatMap((one) =>
     one.target.startsWith(`${target}/`) ? one.target : [],
   );
@@ -271,13 +290,36 @@ export function writeRecords(
   }
 }
 
+/** True if a task of the service has run on another node than the home. */
+export function hasRunAway(tx: ReadTx, { id }: Service, home: VolumeHome): boolean {
+  return tx
+    .by("task", "service", id)
+    .some((task) => hasRun(task) && !isAt(home, task.nodeId, (one) => tx.get("node", one)));
+}
+
+/**
+ * True if the volume has a home, but the service's replicas have data on other nodes too. Only their
+ * tasks tell that, so a record must say it when those go.
+ */
+export function isSplitByTasks(tx: ReadTx, service: Service, storage: Storage): boolean {
+  const { local } = storage;
+  if (!local || local.folder || isPerNode(service.spec) || needsHome(service.spec, local))
+    return false;
+  const home = usedHomeOf(tx, storage);
+  return home !== undefined && hasRunAway(tx, service, home);
+}
+
 /** A stack's records outlive their services. */
 export function noteRemoval(tx: WriteTx, service: Service): void {
   const own = ownRecords(tx, service);
   const undone = own.filter(
     (one) => one.state === "left" && !one.nodeIds && reaches(tx, service, one),
   );
-  if (service.spec.Labels?.[STACK_LABEL]) writeRecords(tx, undone, impliedRecords(tx, service));
+  const splits = storagesOf(service)
+    .filter((storage) => hasOwnData(service) && isSplitByTasks(tx, service, storage))
+    .map((storage) => newRecord(service, storage, { state: "split" }));
+  if (service.spec.Labels?.[STACK_LABEL])
+    writeRecords(tx, undone, [...impliedRecords(tx, service), ...splits]);
   else writeRecords(tx, own, []);
 }
 

@@ -1,4 +1,8 @@
-/** Decides whether several tasks of a service would each have data of their own. */
+/**
+ * Decides whether several tasks of a service would each have data of their own. Replicas share a
+ * named volume that has a home (../sharing.ts), so that concerns global services, folders, an image's
+ * `VOLUME`, and the volumes that are on each node already.
+ */
 
 import type { MountState, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -19,6 +23,8 @@ export interface SplitFacts {
   readonly known: MountState | undefined;
   /** Under the previous spec, each node had a volume of its own, and no home had data. */
   readonly wasSpread: boolean;
+  /** `isSplitByTasks` holds for the previous spec. */
+  readonly wasSplit: boolean;
   /** `maySplit` holds for the next spec, and did not for the previous one. */
   readonly beginsToSplit: boolean;
 }
@@ -27,16 +33,18 @@ export interface SplitFacts {
  * |   | tasks   | first case that applies | step                                       |
  * |---|---------|-------------------------|--------------------------------------------|
  * | A | none    | a record is known       | `keep-record`                              |
- * | B | none    | the volume was spread   | `spread`: record that                      |
+ * | B | none    | it was spread or split  | `note-spread` or `note-split`: record that |
  * | C | several | a split is accepted     | `keep-record`                              |
  * | D | any     | a record is known       | `nothing`, so the record ends              |
  * | E | several | a split begins          | `split`: a guard, unless there are no data |
  * | F | any     | anything else           | `nothing`                                  |
  */
-export function decideSplit(facts: SplitFacts): "keep-record" | "spread" | "split" | "nothing" {
-  const { tasks, known, wasSpread, beginsToSplit } = facts;
+export function decideSplit(
+  facts: SplitFacts,
+): "keep-record" | "note-spread" | "note-split" | "split" | "nothing" {
+  const { tasks, known, wasSpread, wasSplit, beginsToSplit } = facts;
   if (tasks === "none" && known !== undefined) return "keep-record";
-  if (tasks === "none") return wasSpread ? "spread" : "nothing";
+  if (tasks === "none") return wasSpread ? "note-spread" : wasSplit ? "note-split" : "nothing";
   if (tasks === "several" && known === "split") return "keep-record";
   return known === undefined && beginsToSplit ? "split" : "nothing";
 }
@@ -72,8 +80,6 @@ export function isKeptAtHome(tx: ReadTx, name: string): boolean {
 }
 
 interface ReachFacts {
-  /** `used`: see `splitHomeOf`. `coming`: another service is about to give the volume its home. */
-  readonly home: "used" | "coming" | "none";
   readonly storage: "volume" | "lasting-mount" | "folder";
   /** How many of the nodes that the constraints allow are not the home. */
   readonly awayNodes: "none" | "some" | "all";
@@ -84,13 +90,11 @@ interface ReachFacts {
 /**
  * |   | first row that applies                                  | several tasks may split    |
  * |---|---------------------------------------------------------|----------------------------|
- * | A | the storage has no used home                            | if a home is coming        |
- * | B | a lasting mount, which only the first replica gets      | yes                        |
- * | C | a folder whose home is allowed, if they need not spread | no, they follow it         |
- * | D | anything else                                           | if another node is allowed |
+ * | A | a lasting mount, which only the first replica gets      | yes                        |
+ * | B | a folder whose home is allowed, if they need not spread | no, they follow it         |
+ * | C | anything else                                           | if another node is allowed |
  */
-export function decideMaySplit({ home, storage, awayNodes, mustSpread }: ReachFacts): boolean {
-  if (home !== "used") return home === "coming";
+export function decideMaySplit({ storage, awayNodes, mustSpread }: ReachFacts): boolean {
   if (storage === "lasting-mount") return true;
   if (storage === "folder" && awayNodes === "some" && !mustSpread) return false;
   return awayNodes !== "none";
@@ -99,16 +103,13 @@ export function decideMaySplit({ home, storage, awayNodes, mustSpread }: ReachFa
 /** True if the scheduler may give some of the service's tasks other data than those at the home. */
 export function maySplit(tx: ReadTx, service: Service, storage: Storage): boolean {
   const { spec } = service;
-  const { local, origin, name } = storage;
-  if (local === undefined || hasOneTask(spec)) return false;
-  const nodes = nodesFor(tx, spec);
+  const { local, origin } = storage;
   const home = splitHomeOf(tx, service, storage);
-  const isShared = !local.folder && !local.perSlot && !isPerNode(spec) && nodes.length > 1;
-  const lacksHome = !usedHomeOf(tx, storage) && waitsFor(spec, local, clusterWaits(tx));
-  const away = nodes.filter(({ id }) => home && !isAt(home, id, (one) => tx.get("node", one)));
+  if (home === undefined) return false;
+  const nodes = nodesFor(tx, spec);
+  const away = nodes.filter(({ id }) => !isAt(home, id, (one) => tx.get("node", one)));
   return decideMaySplit({
-    home: home ? "used" : isShared && lacksHome && isKeptAtHome(tx, name) ? "coming" : "none",
-    storage: origin !== undefined ? "lasting-mount" : local.folder ? "folder" : "volume",
+    storage: origin !== undefined ? "lasting-mount" : local?.folder ? "folder" : "volume",
     awayNodes: away.length === 0 ? "none" : away.length < nodes.length ? "some" : "all",
     mustSpread: isPerNode(spec) || !!spec.TaskTemplate?.Placement?.MaxReplicas,
   });

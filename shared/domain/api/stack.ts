@@ -58,6 +58,8 @@ export interface StackDeploy {
   /** Stops the steps that run, instead of waiting for their end. A rollback takes it too. */
   readonly EndSteps?: boolean;
   readonly FoundVolumes?: FoundVolumes;
+  /** Replicas share the volumes that this deploy creates, as under Compose. 0.6.0 ignores this field. */
+  readonly SharesVolumes?: boolean;
   /** The git checkout that has the project. A leader of 0.4.0 ignores this field. */
   readonly Checkout?: Checkout;
   /**

@@ -61,11 +61,15 @@ export function mostReplicas(spec: ServiceSpec): number {
   return rangeOf(spec)?.max ?? writtenReplicas(spec);
 }
 
+/** Like `mostReplicas`, but for a job the number of tasks that run at a time. */
+export function mostTasks(spec: ServiceSpec): number {
+  const job = spec.Mode?.ReplicatedJob;
+  return job ? (job.MaxConcurrent ?? DEFAULTS.job.MaxConcurrent) : mostReplicas(spec);
+}
+
 /** True if the service never runs two tasks at a time, except during an update. */
 export function hasOneTask(spec: ServiceSpec): boolean {
-  const job = spec.Mode?.ReplicatedJob;
-  const atOnce = job ? (job.MaxConcurrent ?? DEFAULTS.job.MaxConcurrent) : mostReplicas(spec);
-  return !isPerNode(spec) && atOnce <= 1;
+  return !isPerNode(spec) && mostTasks(spec) <= 1;
 }
 
 function parseRange(text: string): Range | undefined {

@@ -6,6 +6,7 @@
 import type { Mount, ServiceSpec } from "../spec.ts";
 import { type ConstrainedNode, nodeMeets } from "../specs/constraint.ts";
 import { hasOneTask } from "../specs/replica-range.ts";
+import { sharesHome } from "./shared-home.ts";
 
 /** A label of the volume, whose value is the folder's path inside the project, like `data/db`. */
 export const FOLDER_LABEL = "skep.folder";
@@ -42,7 +43,8 @@ export function spelledPath(name: string): string | undefined {
 }
 
 /**
- * Says why the service's tasks would not all see a folder's volume: only a single task follows its home.
+ * Says why the service's tasks would not all see a folder's volume: only a single task and
+ * replicas that share it follow its home.
  * @param home the volume's node, if it has one
  */
 export function whySplit(
@@ -51,8 +53,8 @@ export function whySplit(
   nodes: readonly ConstrainedNode[],
   home: string | undefined,
 ): string | undefined {
-  if (hasOneTask(service) || mount.VolumeOptions?.Labels?.[FOLDER_LABEL] === undefined)
-    return undefined;
+  const isAtHome = hasOneTask(service) || sharesHome(service);
+  if (isAtHome || mount.VolumeOptions?.Labels?.[FOLDER_LABEL] === undefined) return undefined;
   const { Constraints = [] } = service.TaskTemplate?.Placement ?? {};
   const allowed = nodes.filter((node) => nodeMeets(Constraints, node));
   if (Constraints.length > 0 && allowed.every(({ id }) => id === home)) return undefined;

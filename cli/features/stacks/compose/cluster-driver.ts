@@ -79,7 +79,8 @@ export async function findVolumes(
   context: CliContext,
   project: Project,
   services: readonly ServiceSpec[],
-  cluster: Pick<ClusterFacts, "isLimited"> = {},
+  cluster: Pick<ClusterFacts, "isLimited">,
+  sharesVolumes: boolean,
 ): Promise<{ readonly found?: FoundVolumes; readonly remarks: readonly Remark[] }> {
   const mounted = new Set(services.flatMap(volumeNamesOf));
   if (project.volumes === undefined && mounted.size === 0) return { remarks: [] };
@@ -99,7 +100,14 @@ export async function findVolumes(
     api.call(`/nodes/${info.Swarm.NodeID}`, { signal }).then(nodeFrom),
     engineVolumes(context),
   ]);
-  const { names, remarks } = existingVolumes({ project, services, node, onNode, known });
+  const { names, remarks } = existingVolumes({
+    project,
+    services,
+    node,
+    onNode,
+    known,
+    sharesVolumes,
+  });
   const torn: Remark[] = [];
   for (const name of [...mounted].filter((one) => onNode.has(one) && !known.has(one))) {
     if ((await api.find(`/containers/${importHelper(name)}/json`)) === undefined) continue;

@@ -60,6 +60,8 @@ export interface DeployOptions extends ImageOptions, GuardOptions {
   readonly strict?: boolean;
   /** The command's `--timeout`. A long one becomes the time in which a task must be healthy. */
   readonly timeoutMs?: number | undefined;
+  /** As under `docker stack deploy`, the replicas of a new service get a volume on each node. */
+  readonly isLikeDocker?: boolean;
   /** The requests go to a plan, so no image is built. */
   readonly isPlan: boolean;
   readonly began?: CommandStart | undefined;
@@ -81,7 +83,7 @@ interface Prepared {
   /** The services that the CLI removes itself. */
   readonly removals: readonly string[];
   /** What does not depend on the images. */
-  readonly request: Pruning & Pick<StackDeploy, "Checkout" | "FoundVolumes">;
+  readonly request: Pruning & Pick<StackDeploy, "Checkout" | "FoundVolumes" | "SharesVolumes">;
 }
 
 /** Nodes report their devices every 20 s. */
@@ -122,7 +124,9 @@ async function prepare(
     isLimited,
     followsMoves: options.yes === true,
   });
-  const volumes = await findVolumes(context, project, paths.spec.Services, cluster);
+  const SharesVolumes = options.isLikeDocker !== true;
+  const volumes = await findVolumes(context, project, paths.spec.Services, cluster, SharesVolumes);
+  const storage = { SharesVolumes, ...(volumes.found && { FoundVolumes: volumes.found }) };
   // A part of a project lacks most services. It asks for the orphans only if it could meet their data.
   const isPart = options.send !== undefined;
   const hasMounts = paths.spec.Services.some((one) => mountsOf(one).length > 0);
@@ -136,7 +140,9 @@ async function prepare(
   ];
   // The manager would only repeat what is refused already, in the words of specs.
   const isRefused = remarks.some(({ verdict }) => verdict === "refused");
-  const checked = isRefused ? undefined : await check(context, project, paths.spec, pruning);
+  const checked = isRefused
+    ? undefined
+    : await check(context, project, paths.spec, { ...pruning, ...storage });
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
   const Checkout = await reading;
   const deployer = options.isNamed ? undefined : checked?.deployer;
@@ -154,7 +160,7 @@ async function prepare(
     ...pruning,
     ...(removals.length > 0 && { Prune: false, Keep: [] }),
     ...(Checkout && { Checkout }),
-    ...(volumes.found && { FoundVolumes: volumes.found }),
+    ...storage,
   };
   return { cluster, spec, removals, request };
 }
@@ -257,11 +263,11 @@ async function check(
   context: CliContext,
   project: Project,
   Spec: StackSpec,
-  pruning: Pruning,
+  request: Prepared["request"],
 ): Promise<Conversion & { readonly deployer: StackResult["Repository"] }> {
   const { Refusals, Repository: deployer } = await sendStack(context, project.name, {
     Spec,
-    ...pruning,
+    ...request,
     Check: true,
   });
   const lost = withoutRefusedLabels(project, Spec, Refusals);
@@ -272,7 +278,7 @@ async function check(
       deployer,
     };
   }
-  const { spec, remarks } = await check(context, project, lost.spec, pruning);
+  const { spec, remarks } = await check(context, project, lost.spec, request);
   return { spec, remarks: [...lost.remarks, ...remarks], deployer };
 }
 

@@ -6,7 +6,9 @@
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { type ConstrainedNode, nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import { hasOneTask } from "../../../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import { localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { asksToSpread } from "../../../../shared/domain/volumes/shared-home.ts";
 import { advising, bareCmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { Project } from "../../../project/read/model.ts";
@@ -21,6 +23,8 @@ export interface VolumeFacts {
   readonly onNode: ReadonlyMap<string, boolean>;
   /** The volumes that have a home, or that some service mounts already. */
   readonly known: ReadonlySet<string>;
+  /** Replicas share a volume unless they are spread, or another node has it too. */
+  readonly sharesVolumes: boolean;
 }
 
 export interface ExistingVolumes {
@@ -34,7 +38,7 @@ export function volumeNamesOf(spec: ServiceSpec): readonly string[] {
 }
 
 export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
-  const { project, services, node, onNode, known } = facts;
+  const { project, services, node, onNode, known, sharesVolumes } = facts;
   const host = node.description?.hostname ?? node.id;
   const names: string[] = [];
   const remarks: Remark[] = [];
@@ -46,6 +50,8 @@ export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
       remarks.push({ verdict, path: ["volumes", key], message });
     };
     const constraints = users.flatMap((spec) => spec.TaskTemplate?.Placement?.Constraints ?? []);
+    const isSingle = users.some(hasOneTask);
+    const mayShare = sharesVolumes && users.some((spec) => !isPerNode(spec) && !asksToSpread(spec));
     if (!onNode.has(name)) {
       if (volume.external !== true || constraints.length > 0) continue;
       const create = bareCmd`docker volume create ${name}`;
@@ -54,14 +60,15 @@ export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
         "lost",
         advising`${host} has no volume ${name}, and another node would make an empty one. ${instead}`,
       );
-    } else if (!nodeMeets(constraints, node) || !users.some(hasOneTask)) {
+    } else if (!nodeMeets(constraints, node) || !(isSingle || mayShare)) {
       say("notice", `${host} has a volume ${name}, but tasks on other nodes use their node's own`);
     } else if ((node.spec.Availability ?? "active") !== "active") {
       const instead = "Make the node active, or give the services a constraint for another node";
       say("lost", `${name} is on ${host}, which takes no tasks. ${instead}`);
     } else {
       names.push(name);
-      say("notice", `${name} exists on ${host}, so its services run there`);
+      const unless = isSingle ? "" : ", unless their replicas have it on other nodes too";
+      say("notice", `${name} exists on ${host}, so its services run there${unless}`);
     }
   }
   return { names, remarks };
