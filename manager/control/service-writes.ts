@@ -56,7 +56,9 @@ export function createService(
   const { now, features, views } = context;
   checkNameIsFree(tx, given.Name ?? "");
   const complete = resolveNetworks(tx, completeSpec(features, given, undefined));
-  const spec = context.isImport ? complete : withSharing(tx, complete, undefined);
+  const spec = context.isImport
+    ? withSharedHome(complete, false)
+    : withSharing(tx, complete, undefined);
   const warnings = checkService(tx, spec, undefined, features, now, views);
   const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
   const asked = { service: write.service, stored: undefined, isRollback: false, now };

@@ -70,7 +70,15 @@ function founderOf(uses: readonly Use[], readsHistory: boolean): Task | undefine
   // Of several tasks that run, the oldest has had the data for the longest time.
   const ranked = [...ran(live).toReversed(), ...ran(last), ...live, ...last];
   const writer = ranked.find(({ task, volume }) => volume.writes && hasRun(task));
-  return (writer ?? ranked[0])?.task;
+  const founder = (writer ?? ranked[0])?.task;
+  // A scaling down to one replica leaves the lowest slot that runs.
+  const [lowest] = live
+    .map(({ task }) => task)
+    .filter(
+      ({ serviceId, status }) => serviceId === founder?.serviceId && status.state === "running",
+    )
+    .sort((a, b) => a.slot - b.slot);
+  return founder && lowest && lowest.slot < founder.slot ? lowest : founder;
 }
 
 function adopted(

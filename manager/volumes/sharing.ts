@@ -14,6 +14,7 @@ import { hasOneTask, mostReplicas, mostTasks } from "../../shared/domain/specs/r
 import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isFolderVolume } from "../../shared/domain/volumes/folder-volumes.ts";
+import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import {
   asksToSpread,
   sharesHome,
@@ -23,7 +24,7 @@ import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
-import { binds } from "./home.ts";
+import { binds, isAt } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { NO_LISTS, type VolumeLists } from "./mounts/lists.ts";
 import { hasRunAway } from "./mounts/records.ts";
@@ -77,6 +78,8 @@ export type Sharing = (spec: ServiceSpec, stored: Service | undefined) => Servic
 
 /** A new service's id is in no volume's name yet. */
 const NEW_ID = "ID" as ServiceId;
+/** If any slots have their homes apart, the first ones do. */
+const MAX_SLOTS = 32;
 
 export function sharingIn(tx: ReadTx, { specs = [], compose }: SharingRequest = {}): Sharing {
   let mounters: ReadonlyMap<string, readonly Mounter[]> | undefined;
@@ -124,7 +127,7 @@ function mountersByVolume(
 }
 
 /** The local volumes that have the same name in every replica. */
-function sharableVolumes(tx: ReadTx, service: Described): readonly Storage[] {
+export function sharableVolumes(tx: ReadTx, service: Described): readonly Storage[] {
   return storagesOf(service).filter(
     ({ local, origin, name }) =>
       local !== undefined &&
@@ -148,6 +151,7 @@ function shouldShare(scene: Scene, spec: ServiceSpec, stored: Service | undefine
   if (stored && isSameSpec(stored.spec, withSharedHome(spec, hasShared))) return hasShared;
   const hasDataFolder = volumes.some(({ name }) => isFolderVolume(name));
   if (!hasShared && !hasDataFolder && !waitsForHome(spec, clusterWaits(tx))) return false;
+  if (!hasShared && hasSlotsOnSeveralNodes(tx, service)) return false;
   // Without replicas, the mark says that several may come back.
   if (isIdle && volumes.some((volume) => hadOneWriter(tx, stored, service, volume))) return false;
   return decideSharing({
@@ -195,6 +199,16 @@ function standingOf(
   return isListed ? "on-some-nodes" : "new";
 }
 
+/** True if volumes with `{{.Task.Slot}}` have homes that keep the replicas apart. */
+function hasSlotsOnSeveralNodes(tx: ReadTx, { id, spec }: Described): boolean {
+  if (!storagesOf({ id, spec }).some(({ local }) => local?.perSlot)) return false;
+  const [first, ...others] = Array.from({ length: Math.min(mostTasks(spec), MAX_SLOTS) })
+    .flatMap((_, at) => localVolumesOf(spec, id, at + 1).filter(({ perSlot }) => perSlot))
+    .map(({ name }) => tx.get("volumeHome", name))
+    .filter(binds);
+  return others.some(({ nodeId }) => first && !isAt(first, nodeId, (one) => tx.get("node", one)));
+}
+
 /** True if each replica writes a folder of its node, which it would leave for a new volume's home. */
 function hasOwnFolders(service: Service | undefined): boolean {
   if (service === undefined) return false;
@@ -204,7 +218,10 @@ function hasOwnFolders(service: Service | undefined): boolean {
 }
 
 /** Says why one node can't run that many tasks of the service, and how it could. */
-function whyNotOnOneNode(spec: ServiceSpec, tasks: number = mostTasks(spec)): string | undefined {
+export function whyNotOnOneNode(
+  spec: ServiceSpec,
+  tasks: number = mostTasks(spec),
+): string | undefined {
   const { MaxReplicas = 0 } = spec.TaskTemplate?.Placement ?? {};
   if (MaxReplicas > 0 && MaxReplicas < tasks)
     return `max_replicas_per_node is ${MaxReplicas}. Remove that limit`;

@@ -68,6 +68,7 @@ import {
 import { TaskTally } from "./service-tasks.ts";
 import { withSilentMounts } from "./silent-mounts.ts";
 import { siteRuleFindings } from "./site-rules.ts";
+import { splitVolumeNotices } from "./split-volumes.ts";
 import { stalledMoveFindings } from "./stalled-moves.ts";
 import type { Trouble } from "./trouble.ts";
 import type { Standing, Verdicts } from "./verdicts.ts";
@@ -207,6 +208,7 @@ export class Judge {
             ...restoreNotices(scene),
             ...oomKillNotices(scene),
             ...changedStorageNotices(scene),
+            ...splitVolumeNotices(scene),
             ...lostAccessNotices(scene),
             ...ipv4OnlyNotices(scene),
           ]),

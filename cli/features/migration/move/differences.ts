@@ -20,7 +20,7 @@ import { originalSpec, replicasOf, specDigest } from "./swarm-spec.ts";
 /** A deploy writes these by itself, also for a file that has not changed. */
 const DEPLOY_LABELS: readonly string[] = [
   ...["com.docker.stack.image", "skep.image-id", "io.skep.build", "skep.paths"],
-  ...["skep.start.timeout", "skep.after", "skep.after.updates"],
+  ...["skep.start.timeout", "skep.after", "skep.after.updates", "io.skep.shared-home"],
 ];
 
 /**
