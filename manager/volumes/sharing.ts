@@ -27,6 +27,7 @@ import type { ReadTx } from "../store/types.ts";
 import { binds, isAt } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { NO_LISTS, type VolumeLists } from "./mounts/lists.ts";
+import { mountersOfNames } from "./mounts/mounters.ts";
 import { hasRunAway } from "./mounts/records.ts";
 import { hadOneWriter } from "./mounts/replica-writers.ts";
 import { type Described, type Storage, storagesOf } from "./mounts/storage.ts";
@@ -82,15 +83,18 @@ const NEW_ID = "ID" as ServiceId;
 const MAX_SLOTS = 32;
 
 export function sharingIn(tx: ReadTx, { specs = [], compose }: SharingRequest = {}): Sharing {
-  let mounters: ReadonlyMap<string, readonly Mounter[]> | undefined;
-  const scene: Scene = {
-    tx,
-    compose,
-    mountersOf: (name) => {
-      mounters ??= mountersByVolume(tx, specs);
-      return mounters.get(name) ?? [];
-    },
-  };
+  const written = new Set(specs.map(({ Name }) => Name));
+  const coming = groupBy(
+    specs.flatMap((spec) => mountersIn(tx, { id: NEW_ID, spec })),
+    ({ storage }) => storage.name,
+  );
+  const mountersOf = (name: string): readonly Mounter[] => [
+    ...(coming.get(name) ?? []),
+    ...mountersOfNames(tx, [name])
+      .flatMap((service) => (written.has(service.spec.Name) ? [] : mountersIn(tx, service)))
+      .filter(({ storage }) => storage.name === name),
+  ];
+  const scene = { tx, compose, mountersOf };
   return (spec, stored) => withSharedHome(spec, shouldShare(scene, spec, stored));
 }
 
@@ -114,16 +118,10 @@ interface Scene extends Pick<SharingRequest, "compose"> {
   readonly mountersOf: (name: string) => readonly Mounter[];
 }
 
-function mountersByVolume(
-  tx: ReadTx,
-  specs: readonly ServiceSpec[],
-): ReadonlyMap<string, readonly Mounter[]> {
-  const written = new Set(specs.map(({ Name }) => Name));
-  const others = [...tx.all("service")].filter(({ spec }) => !written.has(spec.Name));
-  const all = [...others, ...specs.map((spec) => ({ id: NEW_ID, spec }))]
-    .filter(({ spec }) => runOf(spec) === undefined && !isPerNode(spec))
-    .flatMap((one) => sharableVolumes(tx, one).map((storage) => ({ spec: one.spec, storage })));
-  return groupBy(all, ({ storage }) => storage.name);
+function mountersIn(tx: ReadTx, service: Described): readonly Mounter[] {
+  const { spec } = service;
+  if (runOf(spec) !== undefined || isPerNode(spec)) return [];
+  return sharableVolumes(tx, service).map((storage) => ({ spec, storage }));
 }
 
 /** The local volumes that have the same name in every replica. */

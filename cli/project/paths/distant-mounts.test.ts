@@ -87,22 +87,21 @@ describe("a folder's volume", () => {
     expect(container.Mounts[1]).toEqual({ ...inner, Target: `/data/${path}` });
   });
 
-  test("is not begun for several tasks, even if they only read it", () => {
-    const reader = service([bind(`${DATA}:ro`)], { Name: "shop_r", ...TWO });
+  test("is not begun for a global service, even if that only reads it", () => {
+    const reader = service([bind(`${DATA}:ro`)], { Name: "shop_r", Mode: { Global: {} } });
     const { container, said } = plan([service([bind(DATA)]), reader], LAPTOP);
     expect([container.Mounts, said]).toEqual([
       [bind(DATA)],
-      expect.stringMatching(/^lost: .*shop_r has several/),
+      expect.stringMatching(/^lost: .*shop_r is global/),
     ]);
   });
 
-  test("takes several tasks only with a constraint for its home", () => {
-    const given = { ...LAPTOP, running: first.spec.Services, homes: [home(VOLUME)] };
+  test.each([
+    ["is begun for", LAPTOP],
+    ["stays with", { ...LAPTOP, running: first.spec.Services, homes: [home(VOLUME)] }],
+  ])("%s several replicas", (_name, given) => {
     const { container, said } = plan([service([bind(DATA)], TWO)], given);
-    expect(container.Mounts[0].Source).toBe(VOLUME);
-    const [, constraint] = /^lost: .*add the constraint (\S+)$/.exec(said);
-    const TaskTemplate = { Placement: { Constraints: [constraint] } };
-    expect(plan([service([bind(DATA)], { ...TWO, TaskTemplate })], given).said).toBe("");
+    expect([container.Mounts[0].Source, said]).toEqual([VOLUME, expect.not.stringMatching(/lost/)]);
   });
 });
 

@@ -69,7 +69,8 @@ test.each([
 
 test.each([
   ["A: no task", { tasks: "none", known: "split" }, "keep-record"],
-  ["B: was spread", { tasks: "none", wasSpread: true }, "spread"],
+  ["B: was spread", { tasks: "none", wasSpread: true }, "note-spread"],
+  ["B: was split", { tasks: "none", wasSplit: true }, "note-split"],
   ["C: accepted", { tasks: "several", known: "split", beginsToSplit: true }, "keep-record"],
   ["D: one task again", { tasks: "one", known: "split" }, "nothing"],
   ["D: spread again", { tasks: "several", known: "spread", beginsToSplit: true }, "nothing"],
@@ -129,15 +130,13 @@ test.each([
 });
 
 test.each([
-  ["A: a home is coming", { home: "coming" }, true],
-  ["A: no home", { home: "none" }, false],
-  ["B: a lasting mount", { storage: "lasting-mount", awayNodes: "none" }, true],
-  ["C: replicas follow their folder", { storage: "folder" }, false],
-  ["D: replicas must spread", { storage: "folder", mustSpread: true }, true],
-  ["D: the folder's home is not allowed", { storage: "folder", awayNodes: "all" }, true],
-  ["D: another node is allowed", {}, true],
-  ["D: only the home is allowed", { awayNodes: "none" }, false],
+  ["A: a lasting mount", { storage: "lasting-mount", awayNodes: "none" }, true],
+  ["B: replicas follow their folder", { storage: "folder" }, false],
+  ["C: replicas must spread", { storage: "folder", mustSpread: true }, true],
+  ["C: the folder's home is not allowed", { storage: "folder", awayNodes: "all" }, true],
+  ["C: another node is allowed", {}, true],
+  ["C: only the home is allowed", { awayNodes: "none" }, false],
 ])("splitting %s", (_, facts, maySplit) => {
-  const usual = { home: "used", storage: "volume", awayNodes: "some" };
+  const usual = { storage: "volume", awayNodes: "some" };
   expect(decideMaySplit({ ...usual, ...facts })).toBe(maySplit);
 });

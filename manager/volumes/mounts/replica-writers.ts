@@ -7,6 +7,7 @@ import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { allowsSeveralWriters, asksToFollow } from "../policy.ts";
+import { mountersOfNames } from "./mounters.ts";
 import {
   hasOwnData,
   hasSeveralWriters,
@@ -34,7 +35,7 @@ export function hadOneWriter(
   if (usedHomeOf(tx, { name }) === undefined) return false;
   const records = tx.by("mountRecord", "storage", name);
   if (records.some(isOfSeveralWriters)) return false;
-  const others = [...tx.all("service")].filter(
+  const others = mountersOfNames(tx, [name]).filter(
     (one) => one.id !== id && hasOwnData(one) && isWriter(one),
   );
   // The tasks of a service that the same request creates have written nothing.

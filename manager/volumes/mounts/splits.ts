@@ -13,6 +13,7 @@ import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt, isOnEveryNode, type NodeOf } from "../home.ts";
 import { clusterWaits, homedVolumesOf, needsHome, waitsFor } from "../policy.ts";
+import { mountersOfNames } from "./mounters.ts";
 import { nodesFor, usedHomeOf } from "./records.ts";
 import type { Storage } from "./storage.ts";
 
@@ -74,7 +75,7 @@ export function isSpread(tx: ReadTx, name: string): boolean {
 }
 
 export function isKeptAtHome(tx: ReadTx, name: string): boolean {
-  return [...tx.all("service")].some((one) =>
+  return mountersOfNames(tx, [name]).some((one) =>
     homedVolumesOf(one).some((volume) => volume.name === name),
   );
 }

@@ -116,9 +116,10 @@ describe("a first deploy", () => {
   test("by stack deploy gives each node its own volume, which skep up leaves so", async () => {
     const shop = await open();
     await shop.stackDeploy(web(3));
-    expect(await shop.up(web(3, { Image: "pg:2", mounts: ["up:/up", "more:/more"] }))).toBe("");
+    const next = web(3, { Image: "pg:2", mounts: ["up:/up", "more:/more"] });
+    expect(await shop.up(next)).toBe("");
     await shop.down();
-    expect(await shop.up(web(3))).toBe("");
+    expect(await shop.up(next)).toBe("");
     expect([shop.nodes(), shop.cluster.homes()]).toEqual([["a", "b", "c"], {}]);
   });
 
@@ -154,7 +155,7 @@ describe("a first deploy", () => {
 });
 
 describe("a second writer", () => {
-  const RANGE = { "skep.scale": "1..3", "skep.scale.cpu": "70%" };
+  const RANGE = { "skep.scale": "1..3", "skep.scale.cpu": "0.5" };
 
   test("is refused for every client, and even with a yes", async () => {
     const shop = await open();
