@@ -51,13 +51,13 @@ export function mountsOf(service: ServiceSpec): readonly Mount[] {
   return service.TaskTemplate?.ContainerSpec?.Mounts ?? [];
 }
 
-export function bindsOf({ spec, folder }: Project): readonly Bind[] {
+export function bindsOf({ spec, folder, copiedSources }: Project): readonly Bind[] {
   return spec.Services.flatMap((service) =>
     mountsOf(service).flatMap((mount, index): Bind[] => {
       const source = mount.Source ?? "";
-      return isBind(mount)
-        ? [{ service, index, mount, source, scope: scopeOf(source, folder) }]
-        : [];
+      if (!isBind(mount)) return [];
+      const scope = copiedSources?.has(source) ? "project" : scopeOf(source, folder);
+      return [{ service, index, mount, source, scope }];
     }),
   );
 }
@@ -113,7 +113,7 @@ export function notice(message: Sentence): Omit<Remark, "path"> {
   return { verdict: "notice", message };
 }
 
-/** Only `lost`, never `refused`: Skep 0.2.0 deployed every bind mount, and scripts rely on that. */
+/** `skep stack deploy` goes on, because a node may have the path although no deploy can see it. */
 export function lost(message: Sentence): Omit<Remark, "path"> {
   return { verdict: "lost", message };
 }

@@ -20,6 +20,8 @@ export interface Project {
   readonly isLimited?: boolean;
   /** True under `--yes`: a mount whose stored source is gone takes this project's folder instead. */
   readonly followsMoves?: boolean;
+  /** The read-only paths outside the folder that count as the project's: see outside-paths.ts. */
+  readonly copiedSources?: ReadonlySet<string>;
 }
 
 export interface ProjectFile {
@@ -60,6 +62,8 @@ export interface Facts extends Project {
   readonly bareFolders: ReadonlySet<string>;
   /** The sources that a Compose file writes as absolute paths. No checkout changes them. */
   readonly absoluteSources?: ReadonlySet<string>;
+  /** The paths outside the project that only the CLI's machine has, and that can't be copied. */
+  readonly uncopiedSources?: ReadonlySet<string>;
   /** The folders inside the project that have a stored source, and a Compose file of their own. */
   readonly innerCheckouts?: readonly string[];
   /** The stored sources that skepd's node lacks, and that the project no longer names. */

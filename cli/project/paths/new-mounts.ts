@@ -23,6 +23,7 @@ import {
   obstacleAt,
 } from "./binds.ts";
 import type { Facts } from "./facts.ts";
+import { wasFile } from "./travelling-files.ts";
 
 /** The stack's mounts that stay bind mounts, each with its placing if the cluster has stored it. */
 export type Peers = readonly { readonly bind: Bind; readonly kept: BindPlacing | undefined }[];
@@ -89,6 +90,10 @@ function inProject(facts: Facts, bind: Bind, path: PathReport, peers: Peers): Ch
   const unplaced = { note: {}, ...(path.HasContent && { isMade: false }) };
   if (path.Kind === "missing" && !isMade(bind.mount)) {
     return { ...unplaced, remark: lost(`${source} does not exist: make it, or remove the mount`) };
+  }
+  if (path.Kind === "missing" && wasFile(facts, source)) {
+    const message = `${source} does not exist, so the service would get an empty folder in place of its file. Bring the file back, or remove the mount`;
+    return { ...unplaced, remark: { verdict: "refused", message } };
   }
   const what = `${source} ${whyItStays(bind, path)}`;
   const host = hostnameOf(facts, facts.ownNodeId);
@@ -177,14 +182,19 @@ function outside(facts: Facts, bind: Bind, path: PathReport): Choice {
   if (!isMade(mount) || writtenFolders(facts).some((one) => overlap(one.path, source))) return {};
   const writes = mount.ReadOnly !== true;
   if (path.IsShared && path.Kind !== "missing") return { isMade: false, note: {} };
+  const obstacle = obstacleAt(facts, facts.ownNodeId, service);
+  const host = hostnameOf(facts, facts.ownNodeId);
+  if (facts.uncopiedSources?.has(source) && obstacle === undefined) {
+    const copy = "To have it copied, mount it with :ro by a relative path";
+    const message = `${source} is on this machine but not on ${host}, so the service would get an empty folder. ${copy}. If other nodes have it, write the mount with type: bind`;
+    return { remark: { verdict: "refused", message } };
+  }
   if (!path.HasContent) return writes ? { remark: madeRemark(bind) } : {};
   if (isPerNode(service) && writes && path.Kind === "folder") return {};
   // The path has content on this node, so an empty folder on another node would be wrong.
-  const obstacle = obstacleAt(facts, facts.ownNodeId, service);
   if (obstacle === undefined && hasOneTask(service) && path.Kind !== "other") {
     return { isMade: false, note: { Node: facts.ownNodeId, Found: true } };
   }
-  const host = hostnameOf(facts, facts.ownNodeId);
   const remark = notice(
     `${source} exists on ${host}, so the service runs only on nodes that have it`,
   );

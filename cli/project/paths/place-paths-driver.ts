@@ -4,19 +4,22 @@ import { existsSync } from "node:fs";
 import { readdir, readFile, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
 import { isBind } from "../../../shared/domain/labels/api-access.ts";
+import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../shared/domain/specs/api-node.ts";
-import { PLACEHOLDERS } from "../../../shared/domain/volumes/folders.ts";
+import { PATHS_LABEL, PLACEHOLDERS } from "../../../shared/domain/volumes/folders.ts";
 import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { isInFolder, plainPath } from "../../../shared/util/plain-path.ts";
 import { requirePeers } from "../../api/node-versions.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
-import { type Bind, bindsOf, mountsOf } from "./binds.ts";
+import type { Remark } from "../remark.ts";
+import { type Bind, bindsOf, isMade, mountsOf } from "./binds.ts";
 import { tasksFrom } from "./cluster-facts.ts";
 import type { Facts, Project, ProjectFile } from "./facts.ts";
+import { sortOutsidePaths } from "./outside-paths.ts";
 import { packFolders } from "./pack-driver.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
 import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
@@ -24,36 +27,84 @@ import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
 const LOOK_TIMEOUT_MS = 5_000;
 
 /** Changes nothing: the node that runs a task makes its folders. */
-export async function placePaths(context: CliContext, project: Project): Promise<PlacedPaths> {
-  const binds = bindsOf(project);
-  if (binds.length === 0) return { spec: project.spec, remarks: [] };
+export async function placePaths(context: CliContext, given: Project): Promise<PlacedPaths> {
+  if (bindsOf(given).length === 0) return { spec: given.spec, remarks: [] };
   const [cluster, seen, own] = await Promise.all([
-    askCluster(context, project),
-    askNode(context, project, project.folder),
-    lookAtPath(project.folder, context.signal),
+    askCluster(context, given),
+    askNode(context, given, given.folder),
+    lookAtPath(given.folder, context.signal),
   ]);
+  const seesProject = own.Stamp !== "" && seen.Stamp === own.Stamp;
+  const absolute = { absoluteSources: absoluteSources(given) };
+  const { onNode, onlyHere } = await lookOutside(context, given, seesProject);
+  const project = { ...given, ...sortOutsidePaths({ ...given, ...absolute, onlyHere }) };
+  const binds = bindsOf(project);
   const paths = new Map<string, PathReport>();
   for (const { source, scope } of binds) {
     if (scope === "node" || paths.has(source)) continue;
-    const path = await (scope === "project"
-      ? lookAtPath(source, context.signal)
-      : askNode(context, project, source));
-    paths.set(source, path);
+    const path = scope === "outside" ? onNode.get(source) : undefined;
+    paths.set(source, path ?? (await lookAtPath(source, context.signal)));
   }
-  const seesProject = own.Stamp !== "" && seen.Stamp === own.Stamp;
   const files = await readFiles(binds, paths);
   const checkouts = {
-    absoluteSources: absoluteSources(project),
+    ...absolute,
     innerCheckouts: innerCheckouts(project),
     ...(seesProject && { goneSources: await goneSources(context, project, binds) }),
   };
   const here = { paths, files, bareFolders: await bareFolders(binds, paths), folders: new Map() };
   const facts = { ...project, ...cluster, ...checkouts, ...here, seesProject };
   const { unread, ...placed } = planPaths(facts);
-  if (unread.length === 0) return placed;
+  if (unread.length === 0) return refuseMissing(context, facts, placed);
   // An older leader would give the task to a node that mounts the folder's archive as a file.
   await requirePeers(context);
-  return planPaths({ ...facts, folders: await packFolders(context, facts, unread) });
+  const folders = await packFolders(context, facts, unread);
+  return refuseMissing(context, facts, planPaths({ ...facts, folders }));
+}
+
+async function lookOutside(
+  context: CliContext,
+  project: Project,
+  seesProject: boolean,
+): Promise<Record<"onNode" | "onlyHere", ReadonlyMap<string, PathReport>>> {
+  const [onNode, onlyHere] = [new Map<string, PathReport>(), new Map<string, PathReport>()];
+  for (const { source, scope } of bindsOf(project)) {
+    if (scope !== "outside" || onNode.has(source)) continue;
+    const there = await askNode(context, project, source);
+    onNode.set(source, there);
+    if (seesProject || there.HasContent) continue;
+    const here = await lookAtPath(source, context.signal);
+    if (here.HasContent) onlyHere.set(source, here);
+  }
+  return { onNode, onlyHere };
+}
+
+/**
+ * `skep stack deploy` keeps a bind mount that it can't place, since users of Swarm copy a project to
+ * the nodes themselves. Without such a copy on skepd's node, the tasks could only be rejected.
+ */
+async function refuseMissing(
+  context: CliContext,
+  facts: Facts,
+  { spec, remarks }: PlacedPaths,
+): Promise<PlacedPaths> {
+  if (facts.seesProject) return { spec, remarks };
+  const binds = bindsOf(facts);
+  const judge = async (remark: Remark): Promise<Remark> => {
+    const [, key, , at] = remark.path;
+    const name = `${facts.stack}_${key}`;
+    const bind = binds.find(({ service, index }) => service.Name === name && index === at);
+    if (remark.verdict !== "lost" || bind?.scope !== "project") return remark;
+    const { source, mount } = bind;
+    const needsPath = facts.paths.get(source)?.HasContent === true || !isMade(mount);
+    // The service waits for the node that has its data, or the file names a path of the nodes.
+    const placed = spec.Services.find(({ Name }) => Name === name) ?? {};
+    const hasNode = labelOf(placed, PATHS_LABEL)?.[source]?.Node !== undefined;
+    const isBound = mountsOf(placed).some(({ Source }) => Source === source);
+    if (!needsPath || !isBound || hasNode || facts.absoluteSources?.has(source)) return remark;
+    const { Kind } = await askNode(context, facts, source);
+    return Kind === "missing" ? { ...remark, verdict: "refused" } : remark;
+  };
+  return { spec, remarks: await Promise.all(remarks.map(judge)) };
 }
 
 async function goneSources(
