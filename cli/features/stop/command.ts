@@ -1,10 +1,11 @@
 /** `skep stop`, `start` and `restart`. manager/features/stop/README.md says what they keep. */
 import type { Command } from "commander";
-import { withGuards } from "../../api/guard-driver.ts";
+import { guard, withGuards } from "../../api/guard-driver.ts";
 import { type CliContext, parsed } from "../../context/context.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { type ProjectChoice, withProjectChoice } from "../../project/names/read-project-driver.ts";
 import { chooseServices } from "./chosen-services.ts";
+import { staleFileDoubts } from "./stale-files-driver.ts";
 import {
   awaitStarted,
   changeServices,
@@ -35,6 +36,8 @@ export function registerStop(program: Command, context: CliContext): void {
       .addOption(parsed("--timeout <duration>", "Wait at most this long. Default: 10m"))
       .action(async (names: readonly string[], options: Options) => {
         const { services, named } = await chooseServices(context, names, options);
+        if (verb !== "stop")
+          await guard(context, options, await staleFileDoubts(context, verb, services, options));
         const timeoutMs =
           options.timeout === undefined ? DEFAULT_TIMEOUT_MS : options.timeout / 1e6;
         // `skep plan` sets this variable. In a plan the end is reached at once, or never.

@@ -1,0 +1,157 @@
+/**
+ * Finds the project's files that differ from the copies that its services have. Under Compose a
+ * restarted container reads the files themselves, and here only a deploy sends them.
+ */
+
+import { statSync } from "node:fs";
+import type { ApiService } from "../../../shared/domain/api/api-types.ts";
+import type { StackSpec } from "../../../shared/domain/api/stack.ts";
+import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
+import { CliError } from "../../base/exit.ts";
+import type { CliContext } from "../../context/context.ts";
+import { convert } from "../../project/convert/convert.ts";
+import { ownFiles } from "../../project/convert/files.ts";
+import { fullName } from "../../project/convert/scope.ts";
+import { mayHaveProject, type ProjectChoice } from "../../project/names/read-project-driver.ts";
+import { placePaths } from "../../project/paths/place-paths-driver.ts";
+import type { Project } from "../../project/read/model.ts";
+import { type ResolvedProject, resolveProject } from "../../project/read/project-driver.ts";
+import { clusterFacts } from "../stacks/compose/cluster-driver.ts";
+import { sendStack } from "../stacks/send-stack.ts";
+
+interface FileUse {
+  readonly kind: "secret" | "config";
+  readonly name: string;
+  readonly id: string;
+  readonly target: string;
+}
+
+export async function staleFileDoubts(
+  context: CliContext,
+  verb: "start" | "restart",
+  services: readonly ApiService[],
+  choice: ProjectChoice,
+): Promise<readonly Sentence[]> {
+  const starting = services.filter(
+    ({ Spec, SkepStoppedAt }) =>
+      (verb === "restart" || SkepStoppedAt !== undefined) && usesOf(Spec).length > 0,
+  );
+  const resolved = starting.length > 0 ? await readFiles(context, choice) : undefined;
+  const own = starting.filter(({ Spec }) => Spec.Labels?.[STACK_LABEL] === resolved?.project.name);
+  if (resolved === undefined || own.length === 0) return [];
+  const { project } = resolved;
+  const spec = await wantedSpec(context, resolved);
+  // Only the leader can compare a secret.
+  const Spec = { ...spec, Networks: [], Services: [] };
+  const { Changes } = await sendStack(context, project.name, { Spec, Check: true });
+  const declared = declaredFiles(project);
+  const isStale = async (use: FileUse, wanted: readonly FileUse[]): Promise<boolean> => {
+    const { kind, name = "" } = wanted.find((one) => isAtSamePlace(one, use)) ?? {};
+    const change = Changes.find(({ Kind, Name }) => Kind === kind && Name === name);
+    if (change === undefined || change.ID === use.id) return false;
+    const key = `${kind}s ${name}`;
+    if (!declared.has(key)) return true;
+    const path = declared.get(key);
+    return path !== undefined && !(await wasSetLater(context, use, path, change.ID));
+  };
+  const doubts: Sentence[] = [];
+  for (const { Spec: stored } of own) {
+    const { Name = "" } = stored;
+    const wanted = usesOf(spec.Services.find((one) => one.Name === Name) ?? {});
+    const uses = usesOf(stored);
+    const verdicts = await Promise.all(uses.map((use) => isStale(use, wanted)));
+    const targets = uses.filter((_, at) => verdicts[at]).map(shownTarget);
+    if (targets.length === 0) continue;
+    const harm = `${Name} would ${verb} with the deployed content of ${[...new Set(targets)].join(", ")}, which differs from the project's`;
+    const keep = `To keep the old one, ${verb} ${Name} from outside the project's folder`;
+    doubts.push(advising`${harm}. ${cmd`skep up`} deploys the new content. ${keep}`);
+  }
+  return doubts;
+}
+
+/** Returns undefined without a project that Compose can read. The choice of services has dealt with that. */
+async function readFiles(
+  context: CliContext,
+  { file = [], envFile = [], projectName }: ProjectChoice,
+): Promise<ResolvedProject | undefined> {
+  if (file.length === 0 && !mayHaveProject()) return undefined;
+  const read = (profile: readonly string[]): Promise<ResolvedProject | undefined> =>
+    resolveProject({ ...context, note() {} }, projectName, {
+      composeFile: file,
+      envFile,
+      profile,
+    }).catch((error: unknown) => {
+      if (!(error instanceof CliError) || context.signal.aborted) throw error;
+      return undefined;
+    });
+  // A service under a profile may name an `env_file` that this machine lacks.
+  return (await read(["*"])) ?? read([]);
+}
+
+async function wantedSpec(context: CliContext, resolved: ResolvedProject): Promise<StackSpec> {
+  const { project, folder, sources } = resolved;
+  const cluster = await clusterFacts(context, project.name);
+  const { running, isLimited = false } = cluster;
+  const { spec } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
+  const stack = project.name;
+  const placed = await placePaths(context, { stack, folder, spec, running, sources, isLimited });
+  // This machine may lack a file, as CI lacks the secrets.
+  const { Secrets, Configs } = placed.spec;
+  return {
+    ...placed.spec,
+    Secrets: Secrets.filter(({ Data }) => Data !== undefined),
+    Configs: Configs.filter(({ Data }) => Data !== undefined),
+  };
+}
+
+/** Maps the secrets and configs to their files. One from a variable or `content` has none. */
+function declaredFiles(project: Project): ReadonlyMap<string, string | undefined> {
+  return new Map(
+    (["secrets", "configs"] as const).flatMap((kind) =>
+      ownFiles(project, kind).map(
+        ([key, one]) => [`${kind} ${fullName(project, key, one)}`, one.file] as const,
+      ),
+    ),
+  );
+}
+
+/** True if the file is unedited, and `skep secret set` or a colleague has replaced its version since. */
+async function wasSetLater(
+  { api, signal }: CliContext,
+  { kind, id }: FileUse,
+  path: string,
+  idOfFile: string,
+): Promise<boolean> {
+  const versions = await api().call(`/skep/v1/${kind}s/${id}/history`, { signal });
+  const used = versions.find(({ ID }) => ID === id);
+  const isKnown = versions.some(({ ID }) => ID === idOfFile);
+  return isKnown && statSync(path).mtimeMs < Date.parse(used?.CreatedAt ?? "");
+}
+
+function usesOf({ TaskTemplate }: ServiceSpec): readonly FileUse[] {
+  const { Secrets = [], Configs = [] } = TaskTemplate?.ContainerSpec ?? {};
+  const use = (kind: FileUse["kind"], name = "", id = "", target = ""): FileUse => ({
+    kind,
+    name,
+    id,
+    target,
+  });
+  return [
+    ...Secrets.map(({ SecretName, SecretID, File }) =>
+      use("secret", SecretName, SecretID, File?.Name),
+    ),
+    ...Configs.map(({ ConfigName, ConfigID, File }) =>
+      use("config", ConfigName, ConfigID, File?.Name),
+    ),
+  ];
+}
+
+function isAtSamePlace(a: FileUse, b: FileUse): boolean {
+  return a.kind === b.kind && a.target === b.target;
+}
+
+function shownTarget({ kind, target }: FileUse): string {
+  return kind === "secret" ? `the secret ${target}` : target.replace(/\/\.skep-part-\d+$/, "");
+}
