@@ -18,7 +18,6 @@ services:
     <<: *repository
     environment:
       <<: *environment
-      LACKS_ARCHIVE: ""
       # The primary keeps this much WAL for a repository that fails. Then it drops the oldest.
       ARCHIVE_QUEUE_MB: ${ARCHIVE_QUEUE_MB:-4096}
 
@@ -50,6 +49,7 @@ services:
         prometheus.network: ${COMPOSE_PROJECT_NAME}_metrics
 
 configs:
+  patroni: { file: ./patroni.yml }
   pgbackrest: { file: ./pgbackrest.conf }
 
 secrets:

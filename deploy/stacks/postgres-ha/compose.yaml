@@ -17,8 +17,6 @@ services:
     <<: *member
     command: [member, db]
     hostname: "db{{.Task.Slot}}"
-    # Only compose.archive.yaml can restore, and it empties this variable.
-    environment: { LACKS_ARCHIVE: "${RESTORE_FROM:+yes}" }
     networks: [default, members, metrics]
     secrets: [admin_password, app_password, replication_password]
     configs:
@@ -102,7 +100,10 @@ volumes:
   dump:
 
 configs:
-  patroni: { file: ./patroni.yml }
+  patroni:
+    # Only compose.archive.yaml can restore, and it replaces this path. Without that file, a deploy
+    # that asks for a restore is refused before any change, because no such path exists.
+    file: ./${RESTORE_FROM:+RESTORE_FROM needs COMPOSE_FILE=compose.yaml:compose.archive.yaml/}patroni.yml
 
 secrets:
   admin_password: { file: ./secrets/admin_password }

@@ -114,7 +114,6 @@ copy_from() {
 }
 
 fill_empty_member() {
-  [ -z "${LACKS_ARCHIVE-}" ] || { echo "RESTORE_FROM needs COMPOSE_FILE=compose.yaml:compose.archive.yaml" >&2 && exit 1; }
   # Patroni would wait for ever with a copy that broke off.
   if [ -e /data/postgres ]; then rm -rf /data/unfinished && mv /data/postgres /data/unfinished; fi
   # With an archive, db1 begins alone, because it may have to restore.

@@ -88,11 +88,6 @@ test("with an archive, only the first member restores or creates the database", 
   expect([said("db1"), said("db2")]).toEqual([["restored"], ["bootstrap: null"]]);
 });
 
-test("a restore without the archive's Compose file creates no empty database", () => {
-  const { status, stderr } = memberWith({}, { LACKS_ARCHIVE: "yes" }).run("db");
-  expect([status, stderr]).toEqual([1, expect.stringMatching(/needs COMPOSE_FILE/)]);
-});
-
 test("after etcd's loss, a member is promoted only by an election among all", () => {
   const member = memberWith({ ...DATA, "up/db3": "", "empty/db1:8009": "" });
   const tries = () => [member.run("may-promote").status, member.run("may-promote").status];
