@@ -1,4 +1,7 @@
 /** Has Compose read the project again, to find the values that unset variables would empty. */
+import { existsSync } from "node:fs";
+import { resolve } from "node:path";
+import { parseAllDocuments, visit } from "yaml";
 import type { StackSpec } from "../../../../shared/domain/api/stack.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { listMembers } from "../../../api/stack-api.ts";
@@ -7,12 +10,19 @@ import { convert } from "../../../project/convert/convert.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
 import { parsePrinted } from "../../../project/read/printed.ts";
 import type { ResolvedProject } from "../../../project/read/project-driver.ts";
-import { emptiedValues, suspects, valuesOf } from "./emptied-values.ts";
+import {
+  droppedCredentials,
+  emptiedValues,
+  suspects,
+  type Values,
+  valuesOf,
+} from "./emptied-values.ts";
 
 /** Compose takes a path in any text and as a volume's source, but a port must be a number. */
 const pathMark = (at: number): string => `/skep-unset-${at}-`;
 const NUMBER_MARK = "64997";
 
+/** @param spec has the services that the deploy writes */
 export async function emptiedValueDoubts(
   context: CliContext,
   resolved: ResolvedProject,
@@ -23,9 +33,8 @@ export async function emptiedValueDoubts(
   const inline = Object.values(project.configs ?? {}).filter((one) => !one.file && !one.external);
   const configs =
     warnings !== "" && inline.length > 0 ? await listMembers(context, "config", project.name) : [];
-  const Services = cluster.running.filter(({ Name }) =>
-    spec.Services.some((one) => one.Name === Name),
-  );
+  const written = new Set(spec.Services.map(({ Name }) => Name));
+  const Services = cluster.running.filter(({ Name }) => written.has(Name));
   const running = valuesOf({ Services, Configs: configs.map(({ Spec }) => Spec) });
   const next = valuesOf(spec);
 
@@ -42,7 +51,12 @@ export async function emptiedValueDoubts(
       cluster,
       startTimeoutMs: undefined,
     };
-    return emptiedValues(running, next, { values: valuesOf(convert(input).spec), marks });
+    const whole = convert(input).spec;
+    const values = valuesOf({
+      Services: whole.Services.filter(({ Name }) => written.has(Name)),
+      Configs: whole.Configs.filter(({ Name }) => spec.Configs.some((one) => one.Name === Name)),
+    });
+    return emptiedValues(running, next, { values, marks });
   };
   /** One variable whose field takes no mark must not hide the others. */
   const search = async (names: readonly string[]): Promise<readonly string[]> => {
@@ -54,9 +68,36 @@ export async function emptiedValueDoubts(
     const halves = [names.slice(0, names.length / 2), names.slice(names.length / 2)];
     return (await Promise.all(halves.map(search))).flat();
   };
-  return search(
-    suspects(warnings, running, next)
-      .filter((name) => !(name in process.env))
-      .sort(),
+  const passedOn = Object.entries(project.services ?? {})
+    .filter(([key]) => !Services.some(({ Name }) => Name === `${project.name}_${key}`))
+    .flatMap(([, { environment = {} }]) => Object.entries(environment))
+    .flatMap(([name, value]) => (value === null ? name : []));
+  const unset = suspects(warnings, running, next, passedOn).filter(
+    (name) => !(name in process.env),
   );
+  const doubts = await search(unset.sort());
+  return doubts.length > 0 ? doubts : missingFileDoubts(resolved, running, next);
+}
+
+/** Compose skips an `env_file` with `required: false` without a word, and prints no trace of it. */
+function missingFileDoubts(
+  { folder, sources }: ResolvedProject,
+  running: Values,
+  next: Values,
+): readonly string[] {
+  const dropped = droppedCredentials(running, next);
+  if (dropped.length === 0) return [];
+  const missing = new Set<string>();
+  for (const document of sources.flatMap(({ text }) => [...parseAllDocuments(text)])) {
+    visit(document, {
+      Map(_key, entry) {
+        const path = entry.get("path");
+        if (entry.get("required") !== false || typeof path !== "string") return;
+        if (!path.includes("$") && !existsSync(resolve(folder, path))) missing.add(path);
+      },
+    });
+  }
+  if (missing.size === 0) return [];
+  const harm = `${dropped.join(", ")} would be removed, and the env_file ${[...missing].join(", ")} is missing`;
+  return [`${harm}. Create that file, as an empty one if you mean that`];
 }

@@ -24,15 +24,22 @@ function read(web, variables: Record<string, string | undefined>, content = "") 
 }
 
 /** Deploys `before` with the variables, and then `after` with only those of `kept`. */
-async function doubts(before, variables, { after = before, kept = {}, content = "" } = {}) {
-  const running = convertProject(read(before, variables, content).project).spec;
+async function doubts(
+  before,
+  variables,
+  { after = before, kept = {}, content = "", file = {} } = {},
+) {
+  const none = { Services: [], Configs: [] };
+  const running = before ? convertProject(read(before, variables, content).project).spec : none;
   const { project, warnings } = read(after, kept, content);
   let readings = 0;
   const compose = async (_args, { env }) => {
     readings++;
     return JSON.stringify(read(after, { ...kept, ...env }, content).project);
   };
-  const resolved = { project, warnings, compose, files: new Map(), variables: new Map() };
+  const sources = [{ name: "compose.yaml", text: JSON.stringify({ services: { web: file } }) }];
+  const onDisk = { folder: import.meta.dirname, sources, files: new Map(), variables: new Map() };
+  const resolved = { project, warnings, compose, ...onDisk };
   const call = async () => running.Configs.map((Spec) => ({ Spec }));
   const context = { api: () => ({ call }), signal: new AbortController().signal };
   const cluster = { level: 5, nodes: [], running: running.Services };
@@ -85,8 +92,10 @@ test.each([
   ["is set to empty", env("$PW"), PW, { kept: { PW: "" } }],
   ["has a default", env("$PW|none"), PW, {}],
   ["has an empty default", { environment: { PW: "$PW|" } }, PW, {}],
-  ["is new", {}, {}, { after: env("$PW") }],
+  ["is new, and no credential", {}, {}, { after: { environment: { MODE: "$MODE" } } }],
   ["is new in a command", { command: "serve" }, {}, { after: { command: "serve --pw=$PW" } }],
+  ["was always empty", env("$PW"), {}, { after: { environment: { KEY: "$PW", NEW: "1" } } }],
+  ["was never passed on", env(null), {}, { after: { environment: { KEY: null, NEW: "1" } } }],
   ["was empty in an edited value", env("u:$PW@db"), {}, { after: env("u:$PW@other") }],
   [
     "was empty in an edited command",
@@ -107,4 +116,42 @@ test("says nothing of a value that the file empties beside an unset variable", a
 test("does not read an unchanged project again", async () => {
   const web = { command: "serve $FLAGS", environment: { KEY: "$PW", PASSED: null } };
   expect(await doubts(web, {})).toEqual({ found: [], readings: 0 });
+});
+
+const firstDeploy = async (after, more = {}) => (await doubts(null, {}, { after, ...more })).found;
+
+test.each([
+  [{ environment: { DB_PASSWORD: "$X" } }, "X: the variable DB_PASSWORD of shop_web"],
+  [{ environment: { AUTH: "Bearer $TOKEN" } }, "TOKEN: the variable AUTH of shop_web"],
+  [{ environment: { URL: "pg://$LOGIN:$X@db" } }, "X: the variable URL of shop_web"],
+  [{ environment: { SECRET: null } }, "SECRET: the variable SECRET of shop_web"],
+  [{ command: "redis --requirepass $X" }, "X: the command of shop_web"],
+])("a first deploy would leave the credential in %j empty", async (web, doubt) => {
+  expect(await firstDeploy(web)).toEqual([doubt]);
+});
+
+test("a first deploy would leave the credential in a config empty", async () => {
+  expect(await firstDeploy({}, { content: "token: $X" })).toEqual(["X: the content of shop_site"]);
+});
+
+test("a running service's new credential would be empty", async () => {
+  expect((await doubts({}, {}, { after: env("$PW") })).found).toEqual([IN_KEY]);
+});
+
+test.each([
+  [{ PASSWORD: "$PW|" }, {}],
+  [{ PASSWORD: "$PW" }, { PW: "" }],
+  [{ PASSWORD_FILE: "$X", KEYBOARD: "$KEYBOARD", MODE: null }, {}],
+  [{ PASSWORD: "fixed$SUFFIX" }, {}],
+])("a first deploy with %j and the variables %j goes ahead", async (environment, kept) => {
+  expect(await firstDeploy({ environment }, { kept })).toEqual([]);
+});
+
+test.each([
+  ["missing.env", {}, 1],
+  ["missing.env", { environment: { KEY_FILE: "/run/secrets/key" } }, 0],
+  ["README.md", {}, 0],
+])("a credential goes, with the optional env_file %s and %j", async (path, after, count) => {
+  const file = { env_file: [{ path, required: false }] };
+  expect((await doubts(env("s3cret"), {}, { after, file })).found).toHaveLength(count);
 });

@@ -1,0 +1,28 @@
+/** Tells by its name whether a variable or an option holds a password, a key or a token. */
+
+const CREDENTIAL =
+  /(?:password|passwd|passphrase|secret|token)$|^(?:db|root|admin|user|require)?(?:pass|pwd?)$|^(?:api|access|secret|private|master|auth|license)?keys?$|^masterauth$/;
+/** These may follow the word that tells, as in `SECRET_KEY_BASE`. */
+const SUFFIX = /^(?:base|base64|b64|hash|hex|prod|production|staging|)$/;
+/** These make a switch of the name, as in `MYSQL_ALLOW_EMPTY_PASSWORD`. */
+const SWITCH = /^(?:allow|random|use|enable|disable|skip|no)$/;
+const NO_CREDENTIAL =
+  /(?:^|_)(?:(?:public|pub|site|cache|sort|primary|partition|routing|shard)_keys?|proxy_pass)$|^pwd$/;
+
+export function namesCredential(name: string): boolean {
+  const words = name
+    .replace(/([a-z])([A-Z])/g, "$1_$2")
+    .toLowerCase()
+    .split(/[^a-z\d]+/)
+    .map((word) => (SUFFIX.test(word) ? "" : word.replace(/\d+$/, "")))
+    .filter(Boolean);
+  if (NO_CREDENTIAL.test(words.join("_")) || words.some((word) => SWITCH.test(word))) return false;
+  return CREDENTIAL.test(words.at(-1) ?? "");
+}
+
+/** True if a credential follows this text, as after `postgres://app:`, `--password=` or `token: `. */
+export function precedesCredential(text: string): boolean {
+  const end = text.slice(-200);
+  if (/:\/\/[^\s/:@]*:$/.test(end)) return true;
+  return namesCredential(/([\w.-]+)["']?(?:\s*[=:]\s*|\s+)["']?$/.exec(end)?.[1] ?? "");
+}
