@@ -108,7 +108,7 @@ describe("a folder's volume", () => {
 test("a checkout that lacks a copied file does not put a folder in its place", () => {
   const services = [service([bind("/app/.env:/.env:ro")])];
   const running = plan(services, { ...LAPTOP, files: { "/app/.env": file("A=1") } }).spec.Services;
-  expect(plan(services, { ...LAPTOP, running }).said).toMatch(/^lost: \/app\/.env is missing/);
+  expect(plan(services, { ...LAPTOP, running }).said).toMatch(/^refused: .*env does not exist/);
 });
 
 describe("a folder that a node has from an earlier deploy", () => {
