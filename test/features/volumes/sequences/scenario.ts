@@ -7,6 +7,7 @@ import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { LOOKS } from "./looks.ts";
 import { MIGRATION } from "./migration.ts";
 import { RECIPES } from "./recipes.ts";
+import { REPLICAS } from "./replicas.ts";
 import { sequenceProgram } from "./runner.ts";
 import { STOPS } from "./stops.ts";
 import { STORAGE } from "./storage.ts";
@@ -23,6 +24,7 @@ export const program = sequenceProgram({
   migration: MIGRATION,
   edits: EDITS,
   looks: LOOKS,
+  replicas: REPLICAS,
   deploys: DEPLOYS,
   recipes: RECIPES,
 });
