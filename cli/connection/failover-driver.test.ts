@@ -175,6 +175,38 @@ describe("over ssh", { timeout: 60_000 }, () => {
     expect(writes()).toEqual(["a POST /deploy"]);
   });
 
+  test.each([
+    ["a build", (api) => api.pin(), "GET", "/images/skep-build:1/json"],
+    ["a build's record", (api) => api.pin(), "GET", "/skep/v1/images/builds"],
+    ["a plan", (api) => api.call("/skep/v1/plans", POST), "GET", "/skep/v1/plans/1"],
+    ["a plan", (api) => api.call("/skep/v1/plans", POST), "DELETE", "/skep/v1/plans/1"],
+    ["an exec session", (api) => api.call("/containers/web/exec", POST), "GET", "/exec/1/json"],
+    ["an upload", (api) => api.call("/skep/v1/uploads/a", POST), "POST", "/skep/v1/uploads/a"],
+  ])("%s stays with its manager while other reads go on: %#", async (_, begin, method, path) => {
+    const [a] = [await start("a"), await start("b")];
+    const api = clientAt(ssh("a"));
+    await api.target.tunnel();
+    await begin(api);
+    a.does = "break";
+    expect(await api.call("/nodes")).toMatchObject({ name: "b" });
+    await expect(api.call(path, { method })).rejects.toMatchObject({ exitCode: 4 });
+    a.does = "answer";
+    expect(await api.call(path, { method })).toMatchObject({ name: "a" });
+  });
+
+  test("a plan waits for its silent manager", async () => {
+    const answer = managerAs("a", { does: "answer" });
+    let silenceMs = 0;
+    const slowly = (request, response) => setTimeout(answer, silenceMs, request, response);
+    await listen(createServer(slowly), join(folder, "a.sock"));
+    await start("b");
+    const api = clientAt(ssh("a"));
+    await api.target.tunnel();
+    await api.call("/skep/v1/plans", POST);
+    silenceMs = 4_000;
+    expect(await api.call("/skep/v1/plans/1")).toMatchObject({ name: "a" });
+  });
+
   test("uses no manager of another cluster, and says why", async () => {
     await start("a", "break");
     await start("b", "answer", ["x"]);

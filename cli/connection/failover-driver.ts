@@ -35,6 +35,16 @@ interface FailoverOptions extends ContextAddress {
 const PATIENCE_MS = 1_000;
 const PROBE_TIMEOUT_MS = 8_000;
 
+/** Images are built in one manager's engine, and layers are uploaded to one manager's disk. */
+const ON_PINNED = /^\/(images\/|skep\/v1\/images\/(builds|progress))/;
+const UPLOAD = /^\/skep\/v1\/uploads\//;
+
+/** Only the manager that has created these knows a plan, or that an exec's stream was cut. */
+const SESSIONS = [
+  { creation: /^\/skep\/v1\/plans$/, use: /^\/skep\/v1\/plans\// },
+  { creation: /^\/containers\/[^/]+\/exec$/, use: /^\/exec\// },
+] as const;
+
 /** A manager answers these routes without a quorum. Only the first is open to every login. */
 function probeOf(target: ApiTarget, signal: AbortSignal): ApiRequest {
   const path = isLogin(target) ? SELF_PATH : "/skep/v1/raft/status";
@@ -75,6 +85,7 @@ export class Failover {
   /** Why the last search could use no other manager, a line for each. */
   #failures: string[] = [];
   #pinned: ApiTarget | undefined;
+  readonly #creators = new Map<(typeof SESSIONS)[number], ApiTarget>();
   #hasAnswered = false;
   #version: string | undefined;
 
@@ -93,12 +104,15 @@ export class Failover {
 
   async send(request: ApiRequest, isRepeat = false): Promise<IncomingMessage> {
     const isRead = request.method === "GET";
-    if (!isRead && (this.#pinned !== undefined || request.body instanceof Readable)) {
-      return clientOf(await this.pin()).send(request);
-    }
+    if (!isRead && (UPLOAD.test(request.path) || request.body instanceof Readable))
+      await this.pin();
+    const only = this.#onlyTargetFor(request);
     // TLS sends nothing before its handshake, which therefore serves as a login's probe.
-    if (!isRead && !isLogin(this.target)) await this.#settle();
-    const from = this.target;
+    if (only === undefined && !isRead && !isLogin(this.target)) await this.#settle();
+    const from = only ?? this.target;
+    const created = SESSIONS.find(({ creation }) => creation.test(request.path));
+    if (created !== undefined) this.#creators.set(created, from);
+    if (only !== undefined) return clientOf(only).send(request);
     let mayRepeat = (isRead || isLogin(from)) && !isRepeat;
     const onStart = (outgoing: ClientRequest): void => {
       if (!mayRepeat) return;
@@ -141,6 +155,13 @@ export class Failover {
       }
     }
     return this.send(request, true);
+  }
+
+  /** Returns the manager that has what the request is about. Another one would deny that it exists. */
+  #onlyTargetFor({ method, path }: ApiRequest): ApiTarget | undefined {
+    const session = SESSIONS.find(({ use }) => use.test(path));
+    if (session !== undefined) return this.#creators.get(session);
+    return method !== "GET" || ON_PINNED.test(path) ? this.#pinned : undefined;
   }
 
   /** Makes sure that a manager answers, before it gets a request that can't be repeated. */

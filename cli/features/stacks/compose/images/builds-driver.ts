@@ -42,7 +42,10 @@ export function managersEngine(context: CliContext, cluster: ClusterFacts): Buil
       const holdsSeveral = DriverStatus?.flat().includes("io.containerd.snapshotter.v1");
       return platformsOfNodes(listed, preferred, nodes).slice(0, holdsSeveral ? undefined : 1);
     },
-    find: (name) => api.find(`/images/${name}/json`),
+    find: async (name) => {
+      await api.pin();
+      return api.find(`/images/${name}/json`);
+    },
     ...(cluster.level >= MARKS_LEVEL && { mark }),
     ranOutOfMemory: (withinMs) =>
       api.call(BUILDS_PATH).then(
