@@ -2,10 +2,10 @@
 
 import type { IncomingMessage } from "node:http";
 import type { Duplex } from "node:stream";
-import { abortWith } from "../../shared/node/abort-with.ts";
+import { abortWith, duringAll } from "../../shared/node/abort-with.ts";
 import type { ContentPath } from "../../shared/node/images/content-server.ts";
 import type { Content } from "../../shared/node/images/content-store.ts";
-import { messageOf } from "../../shared/util/errors.ts";
+import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import type { Rng } from "../../shared/util/rng.ts";
@@ -21,8 +21,8 @@ export interface ClusterContentOptions {
   readonly logger: Logger;
 }
 
-/** Managers answer at once whether they have something, but a new connection takes a moment. */
-const HAS_TIMEOUT_MS = 5_000;
+/** Only a manager without power, or under heavy load, needs long to say whether it has something. */
+const HAS_TIMEOUT_MS = 60_000;
 /** A busy manager lets transfers wait. */
 const TRANSFER_TIMEOUT_MS = 5 * 60_000;
 
@@ -41,9 +41,12 @@ export class ClusterContent {
     this.#options = options;
   }
 
+  /** @throws UNAVAILABLE if only a manager that has not answered may have the image */
   async has(digest: Digest, signal: AbortSignal): Promise<boolean> {
     const path = { kind: "manifests", digest } as const;
-    return (await this.#holderOf(path, this.#others(), signal)) !== undefined;
+    const { holder, silent } = await this.#search(path, this.#others(), signal);
+    if (holder !== undefined || silent.length === 0) return holder !== undefined;
+    throw new ClusterError("UNAVAILABLE", `the manager at ${silent.join(", ")} does not answer`);
   }
 
   /** @param from bytes to skip */
@@ -51,10 +54,10 @@ export class ClusterContent {
     const question = { method: "GET", path, from, timeoutMs: TRANSFER_TIMEOUT_MS } as const;
     let others = this.#others();
     for (;;) {
-      const holder = await this.#holderOf(path, others, signal);
+      const { holder } = await this.#search(path, others, signal);
       if (holder === undefined) return undefined;
       const answer = await this.#ask(holder, question, signal);
-      if (answer !== undefined) return contentOf(answer, from);
+      if (typeof answer !== "string") return contentOf(answer, from);
       others = others.filter((addr) => addr !== holder);
     }
   }
@@ -68,29 +71,32 @@ export class ClusterContent {
   }
 
   /** Asks all at once, because a machine without power is silent and would delay each pull. */
-  async #holderOf(
+  async #search(
     path: ContentPath,
     managers: readonly string[],
     signal: AbortSignal,
-  ): Promise<string | undefined> {
+  ): Promise<{ readonly holder: string | undefined; readonly silent: readonly string[] }> {
     const question = { method: "HEAD", path, from: 0, timeoutMs: HAS_TIMEOUT_MS } as const;
-    const asked = managers.map(async (addr) => {
-      const found = await this.#ask(addr, question, signal);
-      if (found === undefined) throw new Error(`${addr} does not have it`);
+    const silent: string[] = [];
+    const ask = async (addr: string, during: AbortSignal): Promise<string> => {
+      const found = await this.#ask(addr, question, during);
+      if (found === "silent") silent.push(addr);
+      if (typeof found === "string") throw new Error(`${addr} does not offer it`);
       found.destroy();
       return addr;
-    });
-    const holder = await Promise.any(asked).catch(() => undefined);
+    };
+    const holder = await duringAll([signal], (during) =>
+      Promise.any(managers.map((addr) => ask(addr, during))).catch(() => undefined),
+    );
     signal.throwIfAborted();
-    return holder;
+    return { holder, silent };
   }
 
-  /** @returns undefined if this manager does not have it, or does not answer */
   async #ask(
     addr: string,
     { method, path, from, timeoutMs }: Question,
     signal: AbortSignal,
-  ): Promise<IncomingMessage | undefined> {
+  ): Promise<IncomingMessage | "missing" | "silent"> {
     const end = new AbortController();
     abortWith(end, [signal]);
     const timer = setTimeout(() => end.abort(new Error("no answer")), timeoutMs);
@@ -103,6 +109,7 @@ export class ClusterContent {
       answer.once("close", () => end.abort());
       if (answer.statusCode === 200 || answer.statusCode === 206) return answer;
       socket.destroy();
+      if (answer.statusCode === 404) return "missing";
     } catch (error) {
       end.abort();
       // Another manager may have it.
@@ -112,7 +119,7 @@ export class ClusterContent {
     } finally {
       clearTimeout(timer);
     }
-    return undefined;
+    return "silent";
   }
 }
 

@@ -75,3 +75,10 @@ test("a manifest is found without reading it", async () => {
   expect(await cluster.has(digestOf(manifest), signal)).toBe(true);
   expect(await cluster.has(digestOf("other"), signal)).toBe(false);
 });
+
+test("a manager that does not answer is not taken for one that lacks the image", async () => {
+  const cluster = clusterOf({ a: await storeWith() }, "b");
+  await expect(cluster.has(digestOf("any"), signal)).rejects.toThrow(
+    "manager at b does not answer",
+  );
+});

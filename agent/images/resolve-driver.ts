@@ -57,6 +57,8 @@ interface Reports {
   /** The node of each report; undefined for this one. */
   readonly authors: readonly (ClusterNode | undefined)[];
   readonly silent: readonly string[];
+  /** True if one of the silent nodes is not down. */
+  readonly hasSlowNode: boolean;
 }
 
 /** An image for which a client waits. */
@@ -70,6 +72,8 @@ interface Sharing {
 
 const MOST_UNTRUSTED = 100;
 const ASK_TIMEOUT_MS = 5_000;
+/** For an image that neither the registry nor the nodes that have answered know. */
+const LAST_ASK_TIMEOUT_MS = 30_000;
 const PROGRESS_TIMEOUT_MS = 2_000;
 
 export class Resolver {
@@ -84,8 +88,13 @@ export class Resolver {
    * @param name as `taggedImage` writes it, without a digest
    * @param needsAnswer false if the caller has no use for the digest of a registry's image
    */
-  async resolve(name: string, askRegistry: AskRegistry, needsAnswer: boolean): Promise<Resolution> {
-    const { reports: before, authors, silent } = await this.#gather(name);
+  async resolve(
+    name: string,
+    askRegistry: AskRegistry,
+    needsAnswer: boolean,
+    timeoutMs: number = ASK_TIMEOUT_MS,
+  ): Promise<Resolution> {
+    const { reports: before, authors, silent, hasSlowNode } = await this.#gather(name, timeoutMs);
     const first = surveyOf(name, before, silent);
     const [newest] = first.candidates;
     const asks = dependsOnRegistry(first) && (needsAnswer || newest !== undefined);
@@ -96,6 +105,8 @@ export class Resolver {
     const resolution = { name, reports, answer, warnings };
     if (candidate !== undefined) return this.#share(resolution, candidate, authors);
     if (word.kind !== "refusal") return resolution;
+    if (hasSlowNode && timeoutMs < LAST_ASK_TIMEOUT_MS)
+      return this.resolve(name, askRegistry, needsAnswer, LAST_ASK_TIMEOUT_MS);
     return { ...resolution, warnings: [...warnings, ...(await this.#warnOfUntrusted(name))] };
   }
 
@@ -134,7 +145,7 @@ export class Resolver {
 
   /** @param isUrgent true to assume that a node which does not answer has no older image */
   async hidesOlder(name: string, id: string, isUrgent: boolean): Promise<boolean> {
-    const { reports, silent } = await this.#gather(name);
+    const { reports, silent } = await this.#gather(name, ASK_TIMEOUT_MS);
     // Another manager drops its copies when this one does, but for its own builds, which it may hold.
     const lasting = reports.map((report, at) => ({
       ...report,
@@ -180,7 +191,7 @@ export class Resolver {
     return { Name: name, Step: step, Node, Bytes: Number(bytes) || 0, Size: Number(size) || 0 };
   }
 
-  async #gather(name: string): Promise<Reports> {
+  async #gather(name: string, timeoutMs: number): Promise<Reports> {
     const { images, nodes, clock, signal } = this.#options;
     const [managers, builders] = await Promise.all([
       nodes.others({ role: ["manager"] }),
@@ -189,7 +200,7 @@ export class Resolver {
     const others = [...managers, ...builders];
     const [own, ...theirs] = await Promise.all([
       this.#orNone("this node", images.report(name, signal)),
-      ...others.map((node) => this.#reportOf(node, name)),
+      ...others.map((node) => this.#reportOf(node, name, timeoutMs)),
     ]);
     const empty = { host: "", nowMs: clock.now(), record: {}, builds: [] };
     const silent = others.filter((_, at) => theirs[at] === undefined);
@@ -197,13 +208,18 @@ export class Resolver {
       reports: [own ?? empty, ...theirs.filter((report) => report !== undefined)],
       authors: [undefined, ...others.filter((node) => !silent.includes(node))],
       silent: [...(own === undefined ? ["this node's engine"] : []), ...silent.map(hostOf)],
+      hasSlowNode: silent.some(isReady),
     };
   }
 
-  async #reportOf(node: ClusterNode, name: string): Promise<NameReport | undefined> {
+  async #reportOf(
+    node: ClusterNode,
+    name: string,
+    timeoutMs: number,
+  ): Promise<NameReport | undefined> {
     const { nodes, clock, signal } = this.#options;
     if (!isReady(node)) return undefined;
-    const bounded = withTimeout(signal, ASK_TIMEOUT_MS);
+    const bounded = withTimeout(signal, timeoutMs);
     const report = nodes
       .ask(node.ID, "GET", `/report?${new URLSearchParams({ name })}`, bounded)
       .then((value) => parseReport(value, hostOf(node), clock.now()));
@@ -313,7 +329,9 @@ export class Resolver {
     const workers = (await this.#options.nodes.others({ role: ["worker"] })).filter(
       (node) => isReady(node) && node.Spec.Labels?.[BUILDER_LABEL] !== "on",
     );
-    const asked = workers.slice(0, MOST_UNTRUSTED).map((node) => this.#reportOf(node, name));
+    const asked = workers
+      .slice(0, MOST_UNTRUSTED)
+      .map((node) => this.#reportOf(node, name, ASK_TIMEOUT_MS));
     const reports = (await Promise.all(asked)).filter((report) => report !== undefined);
     const built = surveyOf(name, reports, []).candidates.find(
       ({ origin, place }) => isLocal(origin) && place.kind === "engine",

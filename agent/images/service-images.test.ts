@@ -1,6 +1,6 @@
 /** From a client's request to the spec that is stored, with a registry and nodes in memory. */
 
-import { beforeEach, describe, expect, test } from "vitest";
+import { beforeEach, describe, expect, test, vi } from "vitest";
 import { SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
@@ -408,4 +408,10 @@ describe("a deploy's build", () => {
       "no space left",
     );
   });
+});
+
+test("asks a slow manager again before it leaves an unknown name to the nodes", async () => {
+  world.otherBuildMs = 500;
+  vi.spyOn(world, "ask").mockRejectedValueOnce(new Error("timed out"));
+  expect((await world.deploy(LOGIN)).image).toBe(`${NAME}@${V3}`);
 });

@@ -34,7 +34,7 @@ export function imageCopies(images: Images): Capability {
           // The registry may have moved the tag to an image that has never run.
           await transfers.requireRoom(bytes, isCrowded, signal);
           const outcome = await fetcher.fetch(image);
-          if (outcome.kind === "failed") throw new Error(outcome.why);
+          if ("why" in outcome) throw new Error(outcome.why);
           return;
         }
         // The leader can't tell a scheduled job's build from a registry's image.

@@ -20,12 +20,16 @@ import { referencesOf } from "../../images/brought.ts";
 import { copyName, isCopyName } from "../../images/image-names.ts";
 import type { Fallback } from "../../runtime/docker/pull-driver.ts";
 import type { NodeTopic } from "../../session/node-topic.ts";
+import { BrokenStream } from "../volume-moves/rsync/record-stream-driver.ts";
 import type { HeldImages } from "./held-loop.ts";
 import type { ImageTransfers } from "./transfer-driver.ts";
 
-const ANSWER_TIMEOUT_MS = 10_000;
+const ANSWER_TIMEOUT_MS = 60_000;
+/** For a node that has an image under the tag, which it runs if the leader is silent. */
+const BRIEF_ANSWER_TIMEOUT_MS = 10_000;
 const MAX_HOLDERS_TRIED = 3;
 const NO_HOLDER = "no node that has the image which ran last can send it";
+const INCOMPLETE = "the leader, or a node that may have the image, does not answer";
 
 export class ImageFetcher {
   readonly #node: CapabilityNode;
@@ -36,15 +40,12 @@ export class ImageFetcher {
   /** One for each open question. */
   readonly #listeners = new Set<(answers: Rows<ImageAnswer>) => void>();
   readonly #underway = new Map<string, Promise<Fallback>>();
-  /** Stays false under a leader of 0.5.0. */
-  #getsAnswers = false;
 
   constructor(node: CapabilityNode, held: HeldImages, transfers: ImageTransfers) {
     this.#node = node;
     this.#held = held;
     this.#transfers = transfers;
     this.#topic = node.session.topics.follow(IMAGE_QUESTIONS, (answers) => {
-      this.#getsAnswers = true;
       for (const listener of this.#listeners) listener(answers);
     });
   }
@@ -68,18 +69,28 @@ export class ImageFetcher {
   async fetch(image: string, own?: HeldImage): Promise<Fallback> {
     const { signal, logger } = this.#node;
     const tried: string[] = [];
+    const timeoutMs = own === undefined ? ANSWER_TIMEOUT_MS : BRIEF_ANSWER_TIMEOUT_MS;
     let why = NO_HOLDER;
+    let hasSlowHolder = false;
+    const failure = (isIncomplete = false): Fallback => {
+      if (hasSlowHolder) return { kind: "unanswered", why };
+      return isIncomplete ? { kind: "unanswered", why: INCOMPLETE } : { kind: "failed", why };
+    };
     const follow = async (
-      { held, source }: ImageAnswer,
+      { held, source, isIncomplete }: ImageAnswer,
       during: AbortSignal,
     ): Promise<Fallback | undefined> => {
-      if (held === undefined) return tried.length > 0 ? { kind: "failed", why } : { kind: "none" };
+      if (held === undefined) {
+        const isSettled = tried.length === 0 && (own !== undefined || !isIncomplete);
+        return isSettled ? { kind: "none" } : failure(isIncomplete);
+      }
       if (own && (isSameImage(own, held) || own.namedMs >= held.namedMs)) return { kind: "none" };
-      if (source === undefined) return { kind: "failed", why };
+      if (source === undefined) return failure(isIncomplete);
       try {
         return { kind: "found", name: await this.#take(image, { held, source }, during) };
       } catch (error) {
         signal.throwIfAborted();
+        hasSlowHolder ||= during.aborted || error instanceof BrokenStream;
         why = `its transfer from another node has failed: ${messageOf(error)}`;
         logger.warn(
           { image, holder: source.nodeId, error: messageOf(error) },
@@ -90,22 +101,25 @@ export class ImageFetcher {
       }
     };
     while (tried.length < MAX_HOLDERS_TRIED) {
-      const outcome = await this.#slots.run(signal, () => this.#ask({ image, tried }, follow));
+      const outcome = await this.#slots.run(signal, () =>
+        this.#ask({ image, tried }, timeoutMs, follow),
+      );
       if (outcome !== undefined) return outcome;
     }
-    return { kind: "failed", why };
+    return failure();
   }
 
   /** Keeps the question open while `follow` runs, whose signal aborts if the answer changes. */
   async #ask<Result>(
     question: ImageQuestion,
+    timeoutMs: number,
     follow: (answer: ImageAnswer, signal: AbortSignal) => Promise<Result>,
   ): Promise<Result> {
     const { clock, session, signal } = this.#node;
     // Without a leader, the node's own record still tells that its tag is outdated.
     const held = this.#held.get(question.image);
-    const unanswered = { ...(held && !held.isLocal && { held }) };
-    if (!this.#getsAnswers || !session.connected) return follow(unanswered, signal);
+    const unanswered = { ...(held && !held.isLocal && { held }), isIncomplete: true } as const;
+    if (!session.connected) return follow(unanswered, signal);
     const [key, changed] = [randomUUID(), new AbortController()];
     let first: ImageAnswer | undefined;
     let resolve = (_answer: ImageAnswer): void => {};
@@ -114,7 +128,7 @@ export class ImageFetcher {
       if (first !== undefined) resolve(first);
       if (first !== answers.get(key)) changed.abort(new Error("the leader has ended it"));
     };
-    const timer = clock.after(ANSWER_TIMEOUT_MS, () => resolve(unanswered));
+    const timer = clock.after(timeoutMs, () => resolve(unanswered));
     this.#listeners.add(listener);
     try {
       const answer = await new Promise<ImageAnswer>((answered) => {
@@ -134,7 +148,7 @@ export class ImageFetcher {
   /** Returns the name under which the engine has the holder's image. */
   async #take(
     image: string,
-    { held, source }: Required<ImageAnswer>,
+    { held, source }: Required<Pick<ImageAnswer, "held" | "source">>,
     signal: AbortSignal,
   ): Promise<string> {
     const { membership, logger } = this.#node;

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import { HandClock } from "../../../test/lib/hand-clock.ts";
+import { BrokenStream } from "../volume-moves/rsync/record-stream-driver.ts";
 import { ImageFetcher } from "./fetch-driver.ts";
 
 const ID = `sha256:${"1".repeat(64)}`;
@@ -23,4 +25,44 @@ test.each([
   const held = Object.assign(new Map(), { inspect: async () => ({ Id: ID, RepoTags: [name] }) });
   const fetcher = new ImageFetcher(node, held, { receive: () => Promise.reject(new Error("no")) });
   expect(await fetcher.fetch("registry.example/shop/app:1")).toMatchObject({ kind });
+});
+
+/** @param answerTo returns the leader's answer, which arrives after `delayMs` */
+async function fetchWith({ answerTo, delayMs = 0, connected = true, receive = undefined }) {
+  const clock = new HandClock(0);
+  const follow = (_topic, onAnswers) => ({
+    report: (key, question) =>
+      question && clock.after(delayMs, () => onAnswers(new Map([[key, answerTo(question)]]))),
+  });
+  const node = {
+    clock,
+    signal: new AbortController().signal,
+    logger: silentLogger,
+    membership: { nodeId: "b" },
+    session: { connected, topics: { follow } },
+  };
+  const held = Object.assign(new Map(), { inspect: async () => ({ Id: ID }) });
+  const outcome = new ImageFetcher(node, held, { receive }).fetch("app:1");
+  for (let second = 0; second < 100; second++) {
+    await new Promise(setImmediate);
+    await clock.advance(1_000);
+  }
+  return (await outcome).kind;
+}
+
+const held = { id: ID, via: [] };
+const fromA = ({ tried }) =>
+  tried.length > 0 ? { held } : { held, source: { nodeId: "a", transferId: "t" } };
+const failWith = (error) => () => Promise.reject(error);
+
+test.each([
+  ["the leader needs 20 s", "found", { delayMs: 20_000, receive: async () => {} }],
+  ["the leader is silent", "unanswered", { delayMs: 1e9 }],
+  ["the node has no session", "unanswered", { connected: false }],
+  ["a node has yet to report", "unanswered", { answerTo: () => ({ isIncomplete: true }) }],
+  ["the holder is too slow", "unanswered", { receive: failWith(new BrokenStream("late")) }],
+  ["the holder sends another image", "failed", { receive: failWith(new Error("wrong id")) }],
+  ["no node has the image", "none", { answerTo: () => ({}) }],
+])("%s: %s", async (_, kind, how) => {
+  expect(await fetchWith({ answerTo: fromA, ...how })).toBe(kind);
 });

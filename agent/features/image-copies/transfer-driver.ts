@@ -17,9 +17,11 @@ import { findContainerdRoot, unlessHidden } from "../../engine/storage-driver.ts
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import { loadArchive } from "../../images/repair/loose-layers-driver.ts";
 import { openPeerStream } from "../volume-moves/peer-streams-driver.ts";
+import { BrokenStream } from "../volume-moves/rsync/record-stream-driver.ts";
 import { checkedArchive } from "./archive-driver.ts";
 
-const PAIRING_TIMEOUT_MS = 15_000;
+/** The leader ends the wait for a holder that is gone, so this limit is for one under heavy load. */
+const PAIRING_TIMEOUT_MS = 60_000;
 /** Docker's classic store writes the whole archive to its disk before it sends a byte. */
 const SILENCE_MS = 5 * 60_000;
 const EXPORTS_AT_ONCE = 2;
@@ -70,7 +72,9 @@ export class ImageTransfers {
     let timer: Timer | undefined;
     const expectWithin = (ms: number): void => {
       timer?.cancel();
-      timer = this.#node.clock.after(ms, () => end.abort(new Error("the holder does not answer")));
+      timer = this.#node.clock.after(ms, () =>
+        end.abort(new BrokenStream("the holder does not answer")),
+      );
     };
     try {
       expectWithin(PAIRING_TIMEOUT_MS);

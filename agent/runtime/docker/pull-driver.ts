@@ -3,6 +3,7 @@
  * may have moved. After a failed pull, a task gets the image that ran last, from any node.
  */
 
+import { setTimeout as pause } from "node:timers/promises";
 import { isLoginRefused, isRateLimited } from "../../../shared/domain/images/registry-refusals.ts";
 import type { PullReason } from "../../../shared/domain/task-reasons/container.ts";
 import { taskError, wordsOf } from "../../../shared/domain/task-reasons/words.ts";
@@ -36,6 +37,11 @@ const FIRST_WORD_MS = 15_000;
 const FAILURE_MEMORY_MS = 30_000;
 /** Pause after a registry has answered that its rate limit is reached. */
 const RATE_LIMITED: Backoff = { firstMs: 15_000, mostMs: 5 * 60_000 };
+/** Longest wait for the managers before the registry is tried. One of them may be off. */
+const FIRST_ANSWER_MS = 5_000;
+/** So long an attempt goes on asking a cluster that is too slow to say whether it has an image. */
+const SLOW_CLUSTER_MS = 2 * 60_000;
+const ASK_AGAIN: Backoff = { firstMs: 500, mostMs: 15_000 };
 
 /**
  * Most images are there before the first report. Each report is a write of the cluster's state for
@@ -50,6 +56,7 @@ export interface ClusterImageSource {
    * other nodes can't give this one
    */
   nameOf(image: string): string | undefined;
+  /** Rejects if only a manager that has not answered may have the image. */
   has(image: string, signal: AbortSignal): Promise<boolean>;
   /** Undefined unless this node, a manager, is just getting its own copy of the image. */
   copyOf(image: string): CopyUnderway | undefined;
@@ -73,6 +80,8 @@ export type Fallback =
   | { readonly kind: "found"; readonly name: string }
   /** An image that the engine has under the name is older than the one that ran last. */
   | { readonly kind: "failed"; readonly why: string }
+  /** The leader or a node that may have the image has not answered in time. */
+  | { readonly kind: "unanswered"; readonly why: string }
   /** No node has a better image than this one. */
   | { readonly kind: "none" };
 
@@ -129,6 +138,13 @@ interface Underway {
 /** skepd's own step before or after a pull has failed. The registry may well have a newer image. */
 class GuardFailed extends ClusterError {}
 
+/** The registry has not given the image, and a node that may have it has not answered. */
+class Unanswered extends ClusterError {
+  constructor(image: string, why: string, cause: unknown) {
+    super("UNAVAILABLE", `cannot get ${image}: ${why}; its pull has failed: ${messageOf(cause)}`);
+  }
+}
+
 function failGuard(cause: unknown): never {
   throw new GuardFailed("UNAVAILABLE", messageOf(cause), { cause });
 }
@@ -149,8 +165,8 @@ async function awaitCopy(
 ): Promise<void> {
   const ended = copy.ended.then(() => true);
   for (let pauses = 1; ; pauses++) {
-    const pause = withTimeout(signal, backoffMs(REPORTS, pauses));
-    if (await untilAborted(ended, pause).catch(() => false)) return;
+    const report = withTimeout(signal, backoffMs(REPORTS, pauses));
+    if (await untilAborted(ended, report).catch(() => false)) return;
     signal.throwIfAborted();
     const { bytes, size } = await copy.amount();
     if (size > 0) onProgress?.({ kind: "pulling", bytes, size });
@@ -183,6 +199,22 @@ export class ImagePuller {
 
   /** @returns the name under which the engine has the image now */
   async ensure(request: ImageRequest, signal: AbortSignal): Promise<string> {
+    const deadline = this.#now() + SLOW_CLUSTER_MS;
+    for (let round = 1; ; round++) {
+      try {
+        return await this.#fromAnywhere(request, round === 1, signal);
+      } catch (error) {
+        if (!(error instanceof Unanswered) || this.#now() >= deadline) throw error;
+      }
+      await pause(backoffMs(ASK_AGAIN, round), undefined, { signal });
+    }
+  }
+
+  async #fromAnywhere(
+    request: ImageRequest,
+    isFirst: boolean,
+    signal: AbortSignal,
+  ): Promise<string> {
     const { image, registryAuth, onProgress } = request;
     await this.#cluster?.pulls?.willUse(image, signal);
     const present = await untilAborted(this.#isPresentForAll(image), signal);
@@ -190,8 +222,8 @@ export class ImagePuller {
     if (present && this.#failedLately(image))
       return this.#fallBack(image, true, "its pull has just failed", signal);
     if (isImageId(image)) throw new TaskRejected(taskError({ kind: "no-image", image }));
-    const fromCluster = present ? undefined : await this.#fromCluster(request, signal);
-    if (fromCluster !== undefined) return fromCluster;
+    const { name, silence } = present ? {} : await this.#fromCluster(request, isFirst, signal);
+    if (name !== undefined) return name;
     const credentials = registryAuth && encodeAuth(registryAuth);
     try {
       await this.#fromRegistry({ image, credentials, present, onProgress }, signal);
@@ -207,7 +239,7 @@ export class ImagePuller {
         }
         this.#failedMs.set(image, this.#now());
       }
-      return this.#fallBack(image, isPresent, error, signal);
+      return this.#fallBack(image, isPresent, error, signal, silence);
     }
   }
 
@@ -244,18 +276,22 @@ export class ImagePuller {
     }
   }
 
+  /** @param silence names the managers that have not said whether they keep the image */
   async #fallBack(
     image: string,
     isPresent: boolean,
     cause: unknown,
     signal: AbortSignal,
+    silence?: string,
   ): Promise<string> {
     const asked = this.#cluster?.holders?.fallback(image, isPresent);
     const fallback = asked && (await untilAborted(asked, signal));
     if (fallback?.kind === "found") return fallback.name;
+    if (fallback?.kind === "unanswered") throw new Unanswered(image, fallback.why, cause);
     if (isPresent && fallback?.kind !== "failed") return image;
     // The engine is away, so a retry may help.
     if (cause instanceof ClusterError && !(cause instanceof EngineError)) throw cause;
+    if (silence !== undefined) throw new Unanswered(image, silence, cause);
     const detail = messageOf(cause) + (fallback?.kind === "failed" ? `; ${fallback.why}` : "");
     throw new TaskRejected(taskError({ kind: "no-image", image, detail }), { cause });
   }
@@ -281,20 +317,27 @@ export class ImagePuller {
   /** Comes before the registry, which does not know such names, or means other images by them. */
   async #fromCluster(
     { image, onProgress }: ImageRequest,
+    isFirst: boolean,
     signal: AbortSignal,
-  ): Promise<string | undefined> {
+  ): Promise<{ readonly name?: string; readonly silence?: string }> {
     const cluster = this.#cluster;
     const name = cluster?.nameOf(image);
-    if (cluster === undefined || name === undefined) return undefined;
-    if (await this.#isPresent(name, signal)) return name;
+    if (cluster === undefined || name === undefined) return {};
+    if (await this.#isPresent(name, signal)) return { name };
     // Otherwise the same layers would cross the network twice, for the copy and for the engine.
     const copy = cluster.copyOf(image);
     if (copy !== undefined) await awaitCopy(copy, onProgress, signal);
-    if (!(await cluster.has(image, signal))) return undefined;
+    const bound = isFirst ? withTimeout(signal, FIRST_ANSWER_MS) : signal;
+    try {
+      if (!(await cluster.has(image, bound))) return {};
+    } catch (error) {
+      signal.throwIfAborted();
+      return { silence: bound.aborted ? "a manager does not answer" : messageOf(error) };
+    }
     try {
       const { credentials } = cluster;
       await this.#join({ image: name, credentials, present: false, onProgress }, signal);
-      return name;
+      return { name };
     } catch (error) {
       signal.throwIfAborted();
       // A manager may have died in the middle, so a retry may help.

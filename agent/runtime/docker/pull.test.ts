@@ -1,3 +1,4 @@
+import { setTimeout } from "node:timers/promises";
 import { expect, test } from "vitest";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import { ImagePuller } from "./pull-driver.ts";
@@ -98,4 +99,42 @@ test("never takes the node's own tag after a newer image has run elsewhere", asy
   const found = after({ kind: "found", name: "copy" });
   expect([await found(), await found()]).toEqual(["copy", "copy"]);
   await expect(after({ kind: "failed", why: "no holder" })()).rejects.toThrow("host; no holder");
+});
+
+const BUILD = `shop:7@sha256:${"1".repeat(64)}`;
+
+/** No registry has the image. The clock runs a minute on with each pull. */
+function pullBuild({ has = async () => false, fallback = async () => ({ kind: "none" }) }) {
+  let nowMs = 0;
+  const stream = async (_method, _path, { query }) => {
+    nowMs += 60_000;
+    const error = query.fromImage.endsWith("kept") ? undefined : "pull access denied";
+    return Object.assign([Buffer.from(JSON.stringify({ error }))], { socket: { setTimeout() {} } });
+  };
+  const cluster = { nameOf: () => "kept", copyOf: () => undefined, has, holders: { fallback } };
+  const client = { call: async () => undefined, stream };
+  const puller = new ImagePuller(client, () => nowMs, cluster, undefined);
+  return puller.ensure({ image: BUILD }, new AbortController().signal);
+}
+
+test("waits for a manager that needs six seconds for each answer", async () => {
+  const has = (_image, signal) => setTimeout(6_000, true, { signal });
+  expect(await pullBuild({ has })).toBe("kept");
+});
+
+test("asks again after a holder was too slow", async () => {
+  const answers = [
+    { kind: "unanswered", why: "slow" },
+    { kind: "found", name: "copy" },
+  ];
+  expect(await pullBuild({ fallback: async () => answers.shift() })).toBe("copy");
+});
+
+test("calls an image missing only if every manager has answered", async () => {
+  await expect(pullBuild({})).rejects.toThrow(/^No such image/);
+  const has = () => Promise.reject(new Error("the manager at a does not answer"));
+  await expect(pullBuild({ has })).rejects.toMatchObject({
+    code: "UNAVAILABLE",
+    message: `cannot get ${BUILD}: the manager at a does not answer; its pull has failed: pull access denied`,
+  });
 });

@@ -8,6 +8,7 @@ import {
   MAX_LIST_ITEMS,
 } from "../../../shared/features/image-copies/topics.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { isReachable } from "../../volumes/home.ts";
 import { specOfTask } from "../problems/service-tasks.ts";
 import type { CopiesView, Copy } from "./copies.ts";
 import {
@@ -47,7 +48,11 @@ export function answerQuestion(tx: ReadTx, view: CopiesView, asked: Asked): Imag
   const users = usersOf(tx, asked);
   const holders = users[0] === undefined ? [] : holdersOf(tx, view, users[0]);
   const [newest] = holders;
-  if (newest === undefined) return {};
+  const withoutSource = (answer: ImageAnswer): ImageAnswer => {
+    const isAwaited = (other: Node): boolean => isReachable(other) && !view.isConnected(other.id);
+    return [...tx.all("node")].some(isAwaited) ? { ...answer, isIncomplete: true } : answer;
+  };
+  if (newest === undefined) return withoutSource({});
   const untried = holders.filter(({ node: { id } }) => view.isConnected(id) && !tried.includes(id));
   const sourcesOf = (isLastResort: boolean): readonly Holder[] =>
     untried.flatMap((holder) => {
@@ -64,7 +69,7 @@ export function answerQuestion(tx: ReadTx, view: CopiesView, asked: Asked): Imag
   if (before && earlier && earlier.held.id === before.held?.id) return before;
   const own = sources.find((holder) => holder.node.id === node.id);
   const source = own ?? sources.find((holder) => isTrusted(holder.node)) ?? sources[0];
-  if (source === undefined) return { held: newest.held };
+  if (source === undefined) return withoutSource({ held: newest.held });
   const accepted = new Set([...users.map(({ id }) => id), ...(own?.held.services ?? [])]);
   const services = [...accepted].slice(0, MAX_LIST_ITEMS);
   return {

@@ -155,6 +155,14 @@ test("only a node that needs an image is paired with its holder", async () => {
   expect(loop.transfers.size).toBe(0);
 });
 
+test("a leader calls no image missing while a node that is not down has yet to report", async () => {
+  const { change, away, ask } = await open({ isHeld: false });
+  away.add("c");
+  expect(await ask("a")).toEqual({ isIncomplete: true });
+  await change("node", "c", ({ status }) => ({ status: { ...status, state: "down" } }));
+  expect(await ask("a")).toEqual({});
+});
+
 test("a service with access to its host gets an image only from a trusted node", async () => {
   const { change, hold, ask } = await open({ Mounts: [SOCKET] });
   expect((await ask("b")).source).toBeUndefined();
@@ -242,7 +250,11 @@ test("a tag means the newest image that has run, also while its holder is away",
   hold("c", { id: idOf("3"), namedMs: 3 });
   expect(await ask("a")).toMatchObject({ held: { id: idOf("2") }, source: { nodeId: "b" } });
   away.add("b");
-  expect(await ask("a")).toEqual({ held: expect.objectContaining({ id: idOf("2") }) });
+  expect(await ask("a")).toEqual({
+    held: expect.objectContaining({ id: idOf("2") }),
+    isIncomplete: true,
+  });
+  away.delete("b");
   hold("a", { namedMs: 4, isLocal: true });
   expect(await ask("a")).toEqual({});
 });

@@ -75,7 +75,7 @@ export class ImageCopiesLoop {
       if (this.#answers.has(nodeId)) this.#wake();
     });
     this.#work = topics.open(IMAGE_WORK, (nodeId) => this.#noteWork(nodeId));
-    // This tells the nodes that their leader answers questions.
+    // A node of 0.6.0 asks nothing until it has had orders.
     this.#questions.order(new Map());
     this.#wake = runDuty(ports, signal, {
       apply: (change) => {

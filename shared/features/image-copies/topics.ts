@@ -46,6 +46,8 @@ export interface ImageAnswer {
   readonly held?: HeldImage;
   /** Absent if no holder can send it. */
   readonly source?: { readonly nodeId: NodeId; readonly transferId: string };
+  /** Without a source: a node that is not down has no session, and may have the image. */
+  readonly isIncomplete?: true;
 }
 
 export interface CopyOrder {
