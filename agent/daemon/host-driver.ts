@@ -1,11 +1,11 @@
 /** Holds skepd's calls to its host, and opens the sockets that skepd listens on. */
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
-import { createServer as createTlsServer } from "node:https";
-import { connect } from "node:net";
 import { arch, cpus, hostname, machine, networkInterfaces, release, totalmem } from "node:os";
 import { dirname } from "node:path";
 import { noteLeftOut } from "../../shared/node/loop-health.ts";
+import { createServer as createTlsServer } from "../../shared/node/owned/https.ts";
+import { connect } from "../../shared/node/owned/net.ts";
 import { outputOf } from "../../shared/node/programs/run.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { ClusterError } from "../../shared/util/errors.ts";

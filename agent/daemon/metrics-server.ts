@@ -4,18 +4,13 @@
  */
 
 import { once } from "node:events";
-import {
-  createServer,
-  type IncomingMessage,
-  type Server,
-  type ServerOptions,
-  type ServerResponse,
-} from "node:http";
+import type { IncomingMessage, Server, ServerOptions, ServerResponse } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import { readText, statusOf } from "../../shared/node/docker-client/answers.ts";
 import { DockerClient } from "../../shared/node/docker-client/docker-client.ts";
 import { clearFailures, noteLeftOut } from "../../shared/node/loop-health.ts";
+import { createServer } from "../../shared/node/owned/http.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { mergeExpositions } from "../../shared/util/metrics.ts";

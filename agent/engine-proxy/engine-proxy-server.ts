@@ -3,7 +3,7 @@
  * engine all others.
  */
 
-import { createServer, type IncomingMessage, type Server, ServerResponse } from "node:http";
+import { type IncomingMessage, type Server, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import {
   type ApiVersion,
@@ -17,6 +17,7 @@ import { notRunning } from "../../shared/domain/api/refusals.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { liveSocketOf } from "../../shared/domain/nodes/live-socket.ts";
 import { abortWith } from "../../shared/node/abort-with.ts";
+import { createServer } from "../../shared/node/owned/http.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { writeSocketOf } from "../../shared/node/write-channel.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
@@ -158,8 +159,6 @@ function createProxyServer(parts: ProxyParts, choose: ChooseApi): Server {
     });
   });
   server.on("upgrade", (incoming: IncomingMessage, socket: Duplex, head: Buffer) => {
-    // Node stops handling errors of an upgraded socket.
-    socket.on("error", () => socket.destroy());
     handleUpgrade(whole, incoming, socket, head, choose).catch((error: unknown) => {
       refuseUpgrade(socket, refusalOf(error));
     });

@@ -4,7 +4,7 @@
  * layers that are missing.
  */
 import { createHash, randomBytes, randomUUID, timingSafeEqual } from "node:crypto";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { parseDigest, parseManifest } from "../../shared/domain/images/image-manifest.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
@@ -16,6 +16,7 @@ import {
   startOf,
 } from "../../shared/node/images/content-server.ts";
 import type { Content, ContentStore, Upload } from "../../shared/node/images/content-store.ts";
+import { createServer } from "../../shared/node/owned/http.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Digest } from "../../shared/util/ids.ts";

@@ -3,8 +3,9 @@
  * takes the first answer.
  */
 import { randomInt } from "node:crypto";
-import { createSocket } from "node:dgram";
-import { connect, isIPv6 } from "node:net";
+import { isIPv6 } from "node:net";
+import { createSocket } from "../../shared/node/owned/dgram.ts";
+import { connect } from "../../shared/node/owned/net.ts";
 import type { Clock, Timer } from "../../shared/util/clock.ts";
 import { frame, readFrames } from "../network/dns-frames.ts";
 import { answersQuestion, isFailure } from "./message.ts";

@@ -1,12 +1,12 @@
 /** Works out the addresses with which a node enters a cluster, or goes on in one. */
 
 import { once } from "node:events";
-import { createServer } from "node:net";
 import {
   type BesideSwarm,
   checkBesideSwarm,
   type DockerSwarm,
 } from "../../shared/domain/network/beside-swarm.ts";
+import { createServer } from "../../shared/node/owned/net.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { portOf } from "../../shared/util/host-port.ts";
 import type {

@@ -1,11 +1,11 @@
 /** Entry point of the web page's thread, so that no visitor delays the node's own work. */
 
-import { createServer } from "node:https";
 import { getPriority, setPriority } from "node:os";
 import { parentPort, workerData } from "node:worker_threads";
 import { AS_SKEPD } from "../../shared/domain/api/api-caller.ts";
 import type { UiTokens } from "../../shared/features/access/ui-tokens.ts";
 import { systemClock } from "../../shared/node/clock.ts";
+import { createServer } from "../../shared/node/owned/https.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
 import { PAGE_LIMITS, servePage } from "../../shared/node/page-server/page-server.ts";
 import { PageUpstream } from "../../shared/node/page-server/upstream.ts";

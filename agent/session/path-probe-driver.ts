@@ -1,5 +1,6 @@
 /** Finds the moment at which packets reach a manager again, with fresh TCP handshakes. */
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
+import { connect } from "../../shared/node/owned/net.ts";
 import { parseAddr } from "../http/listen-driver.ts";
 
 const EVERY_MS = 250;

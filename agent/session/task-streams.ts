@@ -223,8 +223,6 @@ export class TaskStreamClient {
 function inMessages(call: ChunkStream, purpose: Purpose): Duplex {
   const stream = new ByteStream(call, "client");
   call.onMessage((chunk) => stream.receive(chunk));
-  // The server's errors end the stream; "close" follows.
-  stream.on("error", () => {});
   call.send(purpose);
   return stream;
 }

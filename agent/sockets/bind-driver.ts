@@ -1,6 +1,7 @@
 /** Opens a port at one of the machine's addresses. */
-import { createSocket, type RemoteInfo } from "node:dgram";
+import type { RemoteInfo } from "node:dgram";
 import { isIPv6, type Server } from "node:net";
+import { createSocket } from "../../shared/node/owned/dgram.ts";
 
 export interface Listener {
   close(): void;

@@ -1,6 +1,7 @@
 /** Forwards a TCP port's connections to backends. */
-import { connect, createServer, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { limitConnect } from "../../shared/node/limit-connect.ts";
+import { connect, createServer } from "../../shared/node/owned/net.ts";
 import { type Listener, listenTcp } from "./bind-driver.ts";
 import type { Backend } from "./forward.ts";
 import type { Choose } from "./listener.ts";
@@ -16,7 +17,6 @@ export function forwardTcp(host: string, port: number, choose: Choose): Promise<
 
 /** Tries the next backend if one has gone. */
 function pass(client: Socket, backends: readonly Backend[]): void {
-  client.on("error", () => client.destroy());
   const [backend, ...others] = backends;
   if (backend === undefined || client.destroyed) {
     client.resetAndDestroy();

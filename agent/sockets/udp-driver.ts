@@ -1,7 +1,8 @@
 /**
  * Forwards a UDP port. A client (address and port) stays with one backend while it keeps sending.
  */
-import { createSocket, type Socket } from "node:dgram";
+import type { Socket } from "node:dgram";
+import { createSocket } from "../../shared/node/owned/dgram.ts";
 import type { Clock, Timer } from "../../shared/util/clock.ts";
 import { type Listener, listenUdp, type OnDatagram, udpFamily } from "./bind-driver.ts";
 import type { Backend } from "./forward.ts";
@@ -66,7 +67,6 @@ class Flows {
     const oldest = this.#flows.entries().next().value;
     if (this.#flows.size >= MAX_FLOWS && oldest !== undefined) this.#end(...oldest);
     const socket = createSocket(udpFamily(backend.host));
-    socket.on("error", () => {});
     socket.on("message", (answer, { port }) => {
       if (port === backend.port) reply(answer);
     });

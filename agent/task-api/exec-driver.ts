@@ -96,8 +96,6 @@ export class ExecSessions {
       session.exitCode = code ?? (signal === null ? -1 : SIGNALLED + constants.signals[signal]);
       this.#forgetLater(session);
     });
-    // The client may stop reading or sending at any time.
-    for (const stream of [child.stdin, child.stdout, child.stderr]) stream.on("error", () => {});
     await new Promise<void>((resolve, reject) => {
       child.once("spawn", resolve);
       child.once("error", reject);

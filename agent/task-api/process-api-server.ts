@@ -4,11 +4,12 @@
  */
 
 import { once } from "node:events";
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex, Writable } from "node:stream";
 import { isBefore, splitTarget, type VersionedPath } from "../../shared/domain/api/docker-api.ts";
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
 import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
+import { createServer } from "../../shared/node/owned/http.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -139,7 +140,6 @@ export class ProcessApi {
       });
     });
     server.on("upgrade", (incoming: IncomingMessage, socket: Duplex, head: Buffer) => {
-      socket.on("error", () => socket.destroy());
       this.#upgrade(task, incoming, socket, head).catch((error: unknown) => {
         refuseUpgrade(socket, refusalOf(error));
       });

@@ -1,9 +1,9 @@
 /** Runs a task's traffic check again and again. A run that can't be made leaves the last result. */
 
-import { get } from "node:http";
 import type { Socket } from "node:net";
 import type { CheckResult } from "../../shared/domain/objects.ts";
 import type { TrafficCheck } from "../../shared/domain/spec.ts";
+import { get } from "../../shared/node/owned/http.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
@@ -104,7 +104,6 @@ async function ask(
         answer.resume().on("close", end);
       }).on("error", end);
     });
-  socket.on("error", () => socket.destroy());
   return await bounded(clock, TIMEOUT_MS, signal, statusOf).finally(() => socket.destroy());
 }
 

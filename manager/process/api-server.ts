@@ -1,13 +1,14 @@
 /** Offers a manager's services: over gRPC to other nodes, and over HTTP to the skepd beside it. */
 
 import { rm } from "node:fs/promises";
-import { createServer } from "node:http";
-import { createServer as createSocketServer, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { dispatcherService } from "../../proto/gen/services.ts";
 import type { Caller } from "../../shared/domain/api/caller.ts";
 import { isTooOld, parseVersion, tooOldText } from "../../shared/domain/live-peers.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { GrpcServer } from "../../shared/node/grpc/server.ts";
+import { createServer } from "../../shared/node/owned/http.ts";
+import { createServer as createSocketServer } from "../../shared/node/owned/net.ts";
 import { issuerFacts } from "../../shared/node/pki.ts";
 import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { writeSocketOf } from "../../shared/node/write-channel.ts";

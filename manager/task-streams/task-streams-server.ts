@@ -4,7 +4,7 @@
  * leader and outlasts it. Nodes also open streams themselves, to read images that managers keep
  * and to move volumes.
  */
-import { createServer, type RequestListener } from "node:http";
+import type { RequestListener } from "node:http";
 import type { Duplex } from "node:stream";
 import { taskStreamsService } from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
@@ -13,6 +13,7 @@ import { ByteStream, type ChunkStream } from "../../shared/node/grpc/byte-stream
 import { CALLER_LIMITS } from "../../shared/node/grpc/caller-limits.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import type { Tickets } from "../../shared/node/listener/tickets.ts";
+import { createServer } from "../../shared/node/owned/http.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import { asClusterError, ClusterError } from "../../shared/util/errors.ts";
 import { type NodeId, newId, type TaskId } from "../../shared/util/ids.ts";
@@ -144,8 +145,6 @@ export class TaskStreams {
       this.#requireLeaderFor(chunk);
       widenWindow?.();
       bytes = new ByteStream(stream, "server");
-      // The node may break off before the client's connection is joined. "close" follows.
-      bytes.on("error", () => {});
       opened(this.#count(inMessages(bytes)));
     });
   }

@@ -7,9 +7,12 @@ import type { Refusal } from "../util/errors.ts";
 
 export function refuseUpgrade(socket: Duplex, { status, message, reason }: Refusal): void {
   const body = `${JSON.stringify({ message, reason })}\n`;
-  socket.end(
-    `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\nContent-Type: application/json\r\n` +
-      `${COMMANDS_HEADER}: ${listCommands(message)}\r\n` +
-      `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
-  );
+  // Unread input would hide the client's end, and the socket would stay open for ever.
+  socket
+    .resume()
+    .end(
+      `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\nContent-Type: application/json\r\n` +
+        `${COMMANDS_HEADER}: ${listCommands(message)}\r\n` +
+        `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
+    );
 }

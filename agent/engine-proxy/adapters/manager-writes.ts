@@ -1,6 +1,6 @@
 /** Passes small writes to the manager over one connection (shared/node/write-channel.ts). */
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from "node:http";
-import { connect } from "node:net";
+import { connect } from "../../../shared/node/owned/net.ts";
 import {
   openChannel,
   type WriteAnswer,

@@ -1,11 +1,12 @@
 /** Serves the connections without a valid certificate. They can only trade a CI job's token. */
 
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { callerHeaders } from "../../../shared/domain/api/api-caller.ts";
 import { OIDC_PATH } from "../../../shared/features/access/api.ts";
 import { originOf } from "../../../shared/node/listener/peer-address.ts";
 import type { TlsConnection } from "../../../shared/node/listener/tls-listener.ts";
+import { createServer } from "../../../shared/node/owned/http.ts";
 import { UnknownConnections } from "../../../shared/node/page-server/unknown-connections.ts";
 import { Allowance } from "../../../shared/util/allowance.ts";
 import { cached } from "../../../shared/util/cached.ts";

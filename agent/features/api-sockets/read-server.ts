@@ -2,7 +2,7 @@
  * Serves the socket of a task with `skep.api=read`. The node says who it is, and the managers decide
  * on all else. No request reaches the engine.
  */
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { arch } from "node:os";
 import { pipeline } from "node:stream/promises";
 import {
@@ -14,6 +14,7 @@ import {
 } from "../../../shared/domain/api/docker-api.ts";
 import { readRefusal } from "../../../shared/domain/labels/api-access.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
+import { createServer } from "../../../shared/node/owned/http.ts";
 import { refusalOf } from "../../../shared/util/errors.ts";
 import { HTTP_LIMITS, sendJson, sendRefusal, sendText } from "../../http/messages-driver.ts";
 import type { ManagerReads } from "./manager-reads-driver.ts";

@@ -1,10 +1,11 @@
 /** What the metrics port needs of the machine: an address to listen on, and the guard's table. */
-import { createSocket } from "node:dgram";
+
 import { once } from "node:events";
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { METRICS_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import type { NodeAddress } from "../../../shared/features/monitoring/port-topic.ts";
+import { createSocket } from "../../../shared/node/owned/dgram.ts";
 import { parseIpAddress } from "../../../shared/util/ip.ts";
 import type { NetCommands } from "../../network/kernel/commands/commands-driver.ts";
 import { LiveNftTables } from "../../network/kernel/nft/live-tables.ts";

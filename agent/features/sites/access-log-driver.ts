@@ -1,6 +1,7 @@
 /** Copies the access log from HAProxy's memory to skepd's log. HAProxy never waits for the copy. */
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
+import { connect } from "../../../shared/node/owned/net.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";

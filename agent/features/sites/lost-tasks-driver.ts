@@ -44,7 +44,7 @@ export class LostTasks {
         if (probe.isRunning) continue;
         probe.isRunning = true;
         void this.#options.dial(task).then((socket) => {
-          socket?.on("error", () => socket.destroy()).destroy();
+          socket?.destroy();
           probe.failures = socket === undefined ? probe.failures + 1 : 0;
           probe.isRunning = false;
         });

@@ -171,8 +171,6 @@ export class Pauser {
     guard.once("error", (error) => {
       complaint = error.message;
     });
-    // The exit code tells of a guard that has ended before its input.
-    guard.stdin.on("error", () => {});
     const exit = new Promise<number | null>((resolve) => guard.once("close", resolve));
     const errorOf = (code: number | null): ClusterError =>
       code === GUARD_EXIT.timeUp

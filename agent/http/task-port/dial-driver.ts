@@ -1,7 +1,8 @@
 /** Connects to a port of the network namespace that this process is in. */
 import { once } from "node:events";
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { networkInterfaces } from "node:os";
+import { connect } from "../../../shared/node/owned/net.ts";
 
 const CONNECT_TIMEOUT_MS = 3_000;
 

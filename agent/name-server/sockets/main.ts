@@ -2,10 +2,12 @@
  * Runs in a new network namespace: links it to the host, opens port 53 in it, passes the sockets to
  * the parent process, and ends. The namespace and its link last as long as those sockets.
  */
-import { createSocket, type Socket } from "node:dgram";
+import type { Socket } from "node:dgram";
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
-import { createServer, type Server } from "node:net";
+import type { Server } from "node:net";
+import { createSocket } from "../../../shared/node/owned/dgram.ts";
+import { createServer } from "../../../shared/node/owned/net.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { identifier } from "../../network/kernel/commands/command-text.ts";
 import { NetCommands } from "../../network/kernel/commands/commands-driver.ts";

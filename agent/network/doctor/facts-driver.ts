@@ -1,7 +1,7 @@
 /** Collects the facts for doctor/findings.ts. Changes nothing on the node. */
 
-import { connect } from "node:net";
 import type { BesideSwarm } from "../../../shared/domain/network/beside-swarm.ts";
+import { connect } from "../../../shared/node/owned/net.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { bareHost, portOf } from "../../../shared/util/host-port.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";

@@ -2,10 +2,12 @@
  * Sends the probes on its standard input from the network namespace that it runs in, and prints how
  * many milliseconds each answer took.
  */
-import { createSocket } from "node:dgram";
-import { connect, isIPv6 } from "node:net";
+
+import { isIPv6 } from "node:net";
 import { json } from "node:stream/consumers";
 import { AUTHORITATIVE_ANSWER, encode, RECURSION_DESIRED } from "dns-packet";
+import { createSocket } from "../../../shared/node/owned/dgram.ts";
+import { connect } from "../../../shared/node/owned/net.ts";
 import { frame, readFrames } from "../dns-frames.ts";
 import { askTable } from "../kernel/container/probe-driver.ts";
 import { knock } from "../kernel/lost/knock-driver.ts";

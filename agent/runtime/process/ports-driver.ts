@@ -1,6 +1,6 @@
 /** Checks or chooses a process task's host ports before its start. */
-import { createSocket } from "node:dgram";
-import { createServer } from "node:net";
+import { createSocket } from "../../../shared/node/owned/dgram.ts";
+import { createServer } from "../../../shared/node/owned/net.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { TaskRejected } from "../runtime.ts";
 import type { LaunchPort } from "./launch.ts";

@@ -1,7 +1,8 @@
 /** The agent's client for the shim. */
 import { closeSync, constants, mkdirSync, openSync } from "node:fs";
-import { createConnection, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { join } from "node:path";
+import { connect as createConnection } from "../../../shared/node/owned/net.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
@@ -105,7 +106,6 @@ export class ShimLink {
         runsAs: "task",
         isOwned: true,
       });
-      shim.on("error", () => {});
       shim.unref();
       closeSync(log);
     }

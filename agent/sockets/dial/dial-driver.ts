@@ -1,6 +1,7 @@
 /** Connects to a task from this process's network namespace. */
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import { limitConnect } from "../../../shared/node/limit-connect.ts";
+import { connect } from "../../../shared/node/owned/net.ts";
 
 export interface TaskPort {
   readonly host: string;

@@ -4,7 +4,6 @@ import { dialDirectly, type TaskPort } from "./dial-driver.ts";
 async function answer({ id, ...to }: TaskPort & { readonly id: number }): Promise<void> {
   const socket = await dialDirectly(to);
   // A socket that fails before it is sent arrives as none.
-  socket?.on("error", () => socket.destroy());
   process.send?.(id, socket);
 }
 

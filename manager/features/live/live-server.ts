@@ -1,6 +1,6 @@
 /** Serves the live state over HTTP, in a thread of its own. */
 
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import { gzipSync } from "node:zlib";
 import type { LiveRoutes } from "../../../shared/contract/live.ts";
@@ -15,6 +15,7 @@ import { noRoute } from "../../../shared/domain/api/refusals.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
 import type { ChartRange } from "../../../shared/features/live/usage-lines.ts";
 import type { QueryReader } from "../../../shared/node/docker-query.ts";
+import { createServer } from "../../../shared/node/owned/http.ts";
 import type { PageFiles } from "../../../shared/node/page-server/page-files.ts";
 import type { Slots } from "../../../shared/node/slots.ts";
 import type { Instant } from "../../../shared/util/clock.ts";

@@ -1,10 +1,11 @@
 /** A node's side of `TaskStreams.Connect`: it gets a ticket, connects, and gets the key. */
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import type { skep } from "../../../proto/messages.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
 import { bareHost, portOf } from "../../util/host-port.ts";
 import type { MessageStream } from "../grpc/stream.ts";
+import { connect } from "../owned/net.ts";
 import { otherEndClosed } from "./direct-stream.ts";
 import { shakeHands, tuneSocket } from "./handshake.ts";
 

@@ -3,8 +3,10 @@
  * data, and an empty frame is the sender's end. Node's TLS reports a cut connection as an end too,
  * so only that frame tells a whole stream from a truncated one.
  */
+
 import { Duplex } from "node:stream";
 import { ClusterError } from "../../util/errors.ts";
+import { ownErrors } from "../owned/own-errors.ts";
 import { ReadBuffers, readInto } from "./read-buffers.ts";
 
 const HEAD_BYTES = 4;
@@ -36,8 +38,7 @@ export class DirectStream extends Duplex {
     this.#beats = setInterval(() => {
       if (socket.writableLength === 0) socket.write(headOf(BEAT));
     }, BEAT_EVERY_MS).unref();
-    // The stream may break before its user listens. "close" follows.
-    this.on("error", () => {});
+    ownErrors(this);
     const onBreak = (cause?: unknown): void => this.cut(otherEndClosed(cause));
     socket.on("error", onBreak).once("close", () => onBreak());
     socket.once("end", () => {

@@ -4,8 +4,9 @@
  */
 import { randomBytes } from "node:crypto";
 import type { Socket } from "node:net";
-import { connect, createServer, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import { asClusterError, ClusterError } from "../../util/errors.ts";
+import { connect, createServer } from "../owned/tls.ts";
 import { DirectStream, otherEndClosed } from "./direct-stream.ts";
 
 export interface StreamKey {

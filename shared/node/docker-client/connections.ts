@@ -1,8 +1,8 @@
 /** Says where a server of the Docker API listens, and opens connections to it. */
 import { Agent, type RequestOptions } from "node:http";
-import { connect } from "node:net";
 import type { Duplex } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
+import { connect } from "../owned/net.ts";
 
 export type SocketAddress =
   | { readonly kind: "unix"; readonly path: string }

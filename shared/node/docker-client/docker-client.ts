@@ -2,12 +2,12 @@
 import {
   type Agent,
   type ClientRequest,
-  request as httpRequest,
   IncomingMessage,
   type OutgoingHttpHeaders,
 } from "node:http";
-import { request as httpsRequest } from "node:https";
 import { type Duplex, Readable } from "node:stream";
+import { request as httpRequest } from "../owned/http.ts";
+import { request as httpsRequest } from "../owned/https.ts";
 import { agentFor, type ConnectionUse, requestOptionsOf, singleAgentFor } from "./connections.ts";
 
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>;

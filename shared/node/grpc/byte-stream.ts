@@ -5,6 +5,7 @@
 import { Duplex } from "node:stream";
 import type { skep } from "../../../proto/messages.ts";
 import { ClusterError } from "../../util/errors.ts";
+import { ownErrors } from "../owned/own-errors.ts";
 import { DataChunks, MAX_CHUNK_BYTES } from "./data-chunks.ts";
 import { LinkSpeed } from "./link-speed.ts";
 import type { MessageStream } from "./stream.ts";
@@ -22,6 +23,7 @@ export class ByteStream extends Duplex {
   /** The caller passes the stream's messages to `receive`. */
   constructor(stream: ChunkStream, side: "client" | "server") {
     super({ allowHalfOpen: true, highWaterMark: MAX_CHUNK_BYTES });
+    ownErrors(this);
     this.#stream = stream;
     this.#side = side;
     if (side === "server") stream.onEnd(() => stream.end());

@@ -1,5 +1,6 @@
 /** Limits what a peer may send, because many HTTP/2 frames cost a server work. */
 import { Duplex } from "node:stream";
+import { ownErrors } from "../owned/own-errors.ts";
 
 export class CappedStream extends Duplex {
   readonly #inner: Duplex;
@@ -7,6 +8,7 @@ export class CappedStream extends Duplex {
 
   constructor(inner: Duplex, bytes: number) {
     super({ allowHalfOpen: false });
+    ownErrors(this);
     this.#inner = inner;
     this.#left = bytes;
     inner.on("data", (piece: Buffer) => {

@@ -5,17 +5,14 @@
  * Clients may come without a certificate. An expired or foreign one counts as none.
  */
 import { constants, X509Certificate } from "node:crypto";
-import { createServer, type Server, type Socket } from "node:net";
-import {
-  createServer as createTlsServer,
-  type SecureContextOptions,
-  type TLSSocket,
-  type Server as TlsServer,
-} from "node:tls";
+import type { Server, Socket } from "node:net";
+import type { SecureContextOptions, TLSSocket, Server as TlsServer } from "node:tls";
 import type { Caller } from "../../domain/api/caller.ts";
 import { ClusterError } from "../../util/errors.ts";
 import type { Logger } from "../../util/logger.ts";
 import { RepeatedWarning } from "../../util/repeated-warning.ts";
+import { createServer } from "../owned/net.ts";
+import { createServer as createTlsServer } from "../owned/tls.ts";
 import { splitPem } from "../split-pem.ts";
 import { callerOfPeer, type TlsKeys } from "../tls-keys.ts";
 import { Arrival } from "./arrival.ts";

@@ -6,7 +6,7 @@ import {
   spawn,
 } from "node:child_process";
 import type { Readable, Writable } from "node:stream";
-import { ownErrors } from "../own-errors.ts";
+import { ownErrors } from "../owned/own-errors.ts";
 import { atNormalPriority } from "../thread-priority.ts";
 
 /** A time limit, a signal, or both. Either one kills the child, with SIGKILL unless `killSignal` says otherwise. */
@@ -58,8 +58,8 @@ export type PipedProgram = StartedProgram<readonly ["pipe", "pipe", "pipe"]>;
 
 /**
  * The child emits "error" if it can't start, and when the signal aborts. With `runsAs`, a missing
- * program ends with the code 127 instead. No error of the child or of its pipes needs a listener:
- * "close" follows each, and the exit code says what has happened.
+ * program ends with the code 127 instead. No error of the child, of its pipes or of a socket that
+ * it sends needs a listener: "close" follows each, and the exit code says what has happened.
  */
 export function startProgram<const Stdio extends readonly Descriptor[]>(
   words: readonly string[],
@@ -68,6 +68,7 @@ export function startProgram<const Stdio extends readonly Descriptor[]>(
   const child = ownErrors(spawnAsRank(words, options));
   // A process that is out of descriptors gets a child without `stdio`.
   for (const pipe of child.stdio ?? []) if (pipe) ownErrors(pipe);
+  child.on("message", (_message, socket) => socket && ownErrors(socket));
   return child as StartedProgram<Stdio>;
 }
 

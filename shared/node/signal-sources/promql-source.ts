@@ -1,8 +1,9 @@
 /** Asks a Prometheus server for the present value of a query. */
-import { request as httpRequest, type IncomingMessage } from "node:http";
-import { request as httpsRequest } from "node:https";
+import type { IncomingMessage } from "node:http";
 import { isIP } from "node:net";
 import type { PromqlQuestion } from "../../features/autoscale/signals-topic.ts";
+import { request as httpRequest } from "../owned/http.ts";
+import { request as httpsRequest } from "../owned/https.ts";
 import { type Endpoint, MAX_ANSWER_BYTES, type Source } from "./source.ts";
 
 export function openPromql(question: PromqlQuestion, endpoint: Endpoint): Source {

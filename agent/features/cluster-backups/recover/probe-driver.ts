@@ -1,9 +1,9 @@
 /** Looks whether a node of the backup may still exist. It sends nothing but a TLS handshake. */
 import { networkInterfaces } from "node:os";
-import { connect } from "node:tls";
 import { callerFromSubject } from "../../../../shared/domain/api/caller.ts";
 import type { InventoryNode } from "../../../../shared/features/cluster-backups/inventory.ts";
 import type { OldNodeState } from "../../../../shared/features/cluster-backups/recovery.ts";
+import { connect } from "../../../../shared/node/owned/tls.ts";
 
 const PROBE_MS = 4_000;
 

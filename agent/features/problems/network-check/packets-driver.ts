@@ -1,5 +1,5 @@
 /** Sends the doctor's datagrams to a peer's name server, and counts the answers. */
-import { createSocket } from "node:dgram";
+import { createSocket } from "../../../../shared/node/owned/dgram.ts";
 import { DNS_PORT, statusMessage } from "../../../network/doctor/probe.ts";
 import { isIpv6 } from "../../../network/kernel/topology.ts";
 import type { Path } from "./plan-paths.ts";

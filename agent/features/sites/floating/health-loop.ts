@@ -1,7 +1,8 @@
 /** Asks this edge's health path, as a load balancer would. */
-import { get } from "node:http";
+
 import { text } from "node:stream/consumers";
 import { HEALTH_PATH, HEALTHY_TEXT } from "../../../../shared/features/sites/route.ts";
+import { get } from "../../../../shared/node/owned/http.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import type { Dial, TaskPort } from "../../../sockets/dial/dial-driver.ts";

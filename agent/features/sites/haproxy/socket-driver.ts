@@ -1,5 +1,6 @@
 /** One lasting connection to the socket of one HAProxy process. It ends when the process does. */
-import { connect, type Socket } from "node:net";
+import type { Socket } from "node:net";
+import { connect } from "../../../../shared/node/owned/net.ts";
 import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import type { Command } from "./commands.ts";

@@ -4,10 +4,11 @@
  * bytes to a task, so uploads, WebSockets and gRPC wait alike and cost no memory.
  */
 import { chmodSync, chownSync, rmSync } from "node:fs";
-import { createServer, type Server, type Socket } from "node:net";
+import type { Server, Socket } from "node:net";
 import { join } from "node:path";
 import type { Loop } from "../../../../shared/domain/nodes/failing-loop.ts";
 import { clearFailures, noteLeftOut } from "../../../../shared/node/loop-health.ts";
+import { createServer } from "../../../../shared/node/owned/net.ts";
 import type { Clock, Instant, Timer } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
@@ -156,7 +157,6 @@ export class Waker {
   }
 
   #admit(gate: Gate, client: Socket): void {
-    client.on("error", () => client.destroy());
     const isFull = this.heldOf(gate.pool.serviceId) >= MAX_HELD_OF_SITE || this.#held >= MAX_HELD;
     if (isFull) {
       this.#refuse(gate, client);
@@ -207,7 +207,6 @@ export class Waker {
       this.#holdAgain(gate, held);
       return;
     }
-    task.on("error", () => task.destroy());
     // This finds a dead node while no manager says so.
     task.setKeepAlive(true, KEEP_ALIVE_MS);
     task.once("close", () => {

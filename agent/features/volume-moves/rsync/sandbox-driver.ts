@@ -92,8 +92,6 @@ export class Sandbox {
       isOwned: true,
     });
     const socket = child.stdio[3] as Duplex;
-    // A program that ends early breaks its pipes. Its outcome says why.
-    for (const pipe of [child.stdin, socket]) pipe.on("error", () => {});
     let wasEnded = false;
     const kill = (): void => {
       if (child.pid === undefined || child.exitCode !== null || child.signalCode !== null) return;

@@ -3,7 +3,7 @@
  * nft takes. The table answers an empty datagram to the discard port with "protocol unreachable"
  * (plan-virtual.ts). Without the table, the kernel says "port unreachable", or nothing.
  */
-import { createSocket } from "node:dgram";
+import { createSocket } from "../../../../shared/node/owned/dgram.ts";
 import { PROBE_PORT } from "./plan-virtual.ts";
 
 /** The kernel answers at once, unless it has to ask for a hardware address first. */

@@ -93,7 +93,6 @@ export class Ownership {
       stdio: ["pipe", "pipe", "ignore"],
       isOwned: true,
     });
-    holder.stdin.on("error", () => {});
     holder.stdout.once("data", () => events.ready());
     holder.on("exit", (code) => events.exited(code));
     holder.on("error", () => events.exited(null));

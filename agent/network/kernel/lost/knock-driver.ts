@@ -1,5 +1,5 @@
 /** Asks a node's kernel for a sign of life, at one of its bridges' addresses (plan-lost.ts). */
-import { connect } from "node:net";
+import { connect } from "../../../../shared/node/owned/net.ts";
 import { ANSWERING_PORT } from "./plan-lost.ts";
 
 /** "unsent": this host has failed to send, as with a blackhole route or too many open files. */

@@ -11,11 +11,12 @@ import {
   rmSync,
   writeFileSync,
 } from "node:fs";
-import { createServer, Socket as NetSocket, type Socket } from "node:net";
+import { Socket as NetSocket, type Socket } from "node:net";
 import { constants as os } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { closeInheritedFiles } from "../../../../shared/node/inherited-files.ts";
+import { createServer } from "../../../../shared/node/owned/net.ts";
 import { BRIEF, runProgramSync } from "../../../../shared/node/programs/run.ts";
 import { type StartedProgram, startProgram } from "../../../../shared/node/programs/start.ts";
 import {

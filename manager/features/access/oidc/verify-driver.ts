@@ -1,12 +1,13 @@
 /** Verifies tokens with the keys that a trusted issuer publishes. */
 import { once } from "node:events";
-import { get as httpGet, type IncomingMessage } from "node:http";
-import { get as httpsGet } from "node:https";
+import type { IncomingMessage } from "node:http";
 import type { JSONWebKeySet } from "jose";
 import type { AccessTrust } from "../../../../shared/domain/objects.ts";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { systemClock } from "../../../../shared/node/clock.ts";
 import { readText } from "../../../../shared/node/docker-client/answers.ts";
+import { get as httpGet } from "../../../../shared/node/owned/http.ts";
+import { get as httpsGet } from "../../../../shared/node/owned/https.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
@@ -120,8 +121,6 @@ async function getJson(url: URL, ca: string | undefined): Promise<unknown> {
     ...(ca !== undefined && { ca }),
   });
   try {
-    // An error after the answer's head also ends its body, where it is caught.
-    request.on("error", () => {});
     const [response] = (await once(request, "response")) as [IncomingMessage];
     if (response.statusCode !== 200) throw new Error(`HTTP ${response.statusCode}`);
     const tooLong = (): Error => new Error(`its answer has more than ${MAX_BYTES} bytes`);

@@ -1,9 +1,10 @@
 /** Makes one attempt to deliver a message. It follows no redirect, and never rejects. */
 import { once } from "node:events";
-import { request as httpRequest, type IncomingMessage, STATUS_CODES } from "node:http";
-import { request as httpsRequest } from "node:https";
+import { type IncomingMessage, STATUS_CODES } from "node:http";
 import type { Receiver } from "../../../../shared/domain/objects.ts";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
+import { request as httpRequest } from "../../../../shared/node/owned/http.ts";
+import { request as httpsRequest } from "../../../../shared/node/owned/https.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
@@ -74,8 +75,7 @@ function send(
       ...(receiver.caPem !== undefined && { ca: receiver.caPem }),
     });
     try {
-      // An error after the answer's head also ends its body, where it is caught.
-      request.on("error", () => {}).end(body);
+      request.end(body);
       const [response] = (await once(request, "response", { signal: bound })) as [IncomingMessage];
       const text = withoutUrl(await startOfBody(response, clock), url);
       return outcomeOf(response, plainLine(text.trim(), SHOWN_CHARACTERS), clock);

@@ -1,7 +1,8 @@
 /** Opens connections to the Raft ports of other managers. */
-import { connect, type TLSSocket } from "node:tls";
+import type { TLSSocket } from "node:tls";
 import { SERVER_NAMES } from "../../../../shared/domain/api/caller.ts";
 import { limitConnect } from "../../../../shared/node/limit-connect.ts";
+import { connect } from "../../../../shared/node/owned/tls.ts";
 import { callerOfPeer, type TlsKeys } from "../../../../shared/node/tls-keys.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import { type Frame, PeerStream } from "./peer-stream.ts";
@@ -56,8 +57,6 @@ export async function provePeer(target: Target): Promise<void> {
       socket.setTimeout(HANDSHAKE_MS, () => reject(new Error("no answer in time")));
     });
   } finally {
-    // Closing may break off data on its way.
-    socket.on("error", () => {});
     socket.destroy();
   }
 }

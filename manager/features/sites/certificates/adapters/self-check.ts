@@ -2,11 +2,12 @@
 import { randomBytes } from "node:crypto";
 import { lookup } from "node:dns/promises";
 import { once } from "node:events";
-import { get, type IncomingMessage } from "node:http";
-import { get as getSecurely } from "node:https";
+import type { IncomingMessage } from "node:http";
 import { SKEP_VERSION } from "../../../../../shared/domain/version.ts";
 import type { HostName } from "../../../../../shared/features/sites/host-name.ts";
 import { HTTP_PORT, HTTPS_PORT } from "../../../../../shared/features/sites/route.ts";
+import { get } from "../../../../../shared/node/owned/http.ts";
+import { get as getSecurely } from "../../../../../shared/node/owned/https.ts";
 import { untilAborted } from "../../../../../shared/node/until-aborted.ts";
 import { bounded } from "../../../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../../../shared/util/clock.ts";
