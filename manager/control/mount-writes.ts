@@ -42,10 +42,11 @@ export function judgeMounts(
   });
   const remarkOf = ({ service, remark }: MountVerdict): MountRemark | never[] => {
     if (remark === undefined) return [];
-    const { weight, ahead } = remark;
-    if (weight !== "guard") return { service, text: remark.text, kind: weight };
-    const text = ahead ? doubtFor(guard, remark.text, ahead) : remark.text;
-    return { service, text, kind: guard === "accept" ? "warning" : "doubt" };
+    const { weight, text: harm, ahead } = remark;
+    if (weight === "warning" || (weight === "guard" && guard === "accept"))
+      return { service, text: harm, kind: "warning" };
+    const text = ahead ? doubtFor(guard && "refuse", harm, ahead) : harm;
+    return { service, text, kind: weight === "guard" ? "doubt" : "refusal" };
   };
   return { ...check, remarks: check.verdicts.flatMap(remarkOf) };
 }
@@ -62,7 +63,8 @@ export function settleMounts(
 ): readonly Sentence[] {
   const after = tx.get("service", id);
   if (after === undefined || after.spec === before?.spec) return [];
-  const { remarks, ...check } = judgeMounts(tx, { changes: [{ before, after }] }, context);
+  const request = { changes: [{ before, after }], isOneByOne: context.guard === undefined };
+  const { remarks, ...check } = judgeMounts(tx, request, context);
   const texts = (kind: MountRemark["kind"]): readonly Sentence[] =>
     remarks.flatMap((one) => (one.kind === kind ? one.text : []));
   const [refusal] = texts("refusal");

@@ -20,6 +20,8 @@ import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
 import { binds, engineOf, hasRun, isAt } from "../volumes/home.ts";
 import { VOLUME_LABEL } from "../volumes/labels.ts";
+import { predecessorOf } from "../volumes/mounts/awaiting.ts";
+import { awaitingText } from "../volumes/mounts/words.ts";
 import { awaitsNodesUntil, excusesOf, holdReason } from "../volumes/moving.ts";
 import { needsHome, waitsForHome } from "../volumes/policy.ts";
 import { isLost } from "../volumes/records.ts";
@@ -317,6 +319,9 @@ export function refusalOf(
 }
 
 export function writerReason({ view, task, needs }: VolumeTask): TaskError | undefined {
+  const service = view.volumes.service(task.serviceId);
+  const predecessor = service && predecessorOf(view.volumes, service);
+  if (predecessor) return otherError(awaitingText(predecessor));
   const own = needs.map((need) => ({ ...need, writer: earlierWriter(view.volumes, task, need) }));
   for (const { writer, name } of [...own, renamedWriter(view.volumes, task) ?? []].flat()) {
     if (writer === undefined) continue;

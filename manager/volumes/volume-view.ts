@@ -3,8 +3,6 @@
  * services cost it one lookup for each change. No I/O, no clock.
  */
 
-import { failsCheck, isUnfit } from "../../shared/domain/labels/check-labels.ts";
-import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import type {
@@ -21,7 +19,7 @@ import type {
 } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
-import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
+import { isTerminal } from "../../shared/domain/task-state.ts";
 import {
   type LocalVolume,
   mountsLocalVolume,
@@ -37,8 +35,8 @@ import type { Viewer } from "../store/shown.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { Change, NamedTable, ReadTx } from "../store/types.ts";
 import { Followers } from "./followers.ts";
-import { isOnEveryNode, isReachable, type Rules } from "./home.ts";
-import { REPLICATED_LABEL } from "./labels.ts";
+import { isOnEveryNode, type Rules } from "./home.ts";
+import { AwaitingServices } from "./mounts/awaiting.ts";
 import { keeperSlotOf } from "./mounts/splits.ts";
 import { writtenBy } from "./mounts/storage.ts";
 import {
@@ -50,6 +48,7 @@ import {
   waitsForHome,
 } from "./policy.ts";
 import type { VolumeRecords } from "./records.ts";
+import { isReplicated } from "./replicated.ts";
 import { isTracked, trackedVolumesOf } from "./ties.ts";
 
 /** A task's mount of a volume. */
@@ -72,6 +71,7 @@ export class VolumeView implements VolumeRecords {
   /** The volumes of which something has changed. The view's owner clears it. */
   readonly touched: Set<string> = new Set();
   readonly followers: Followers = new Followers();
+  readonly awaiting: AwaitingServices = new AwaitingServices();
   /** Rises with each change of a home, a move, a copy, a service or the cluster's policy. */
   revision = 0;
   restored: Cluster["restored"];
@@ -119,6 +119,7 @@ export class VolumeView implements VolumeRecords {
     tx.each("volumeHome", (home) => this.#putHome(home.id, home));
     tx.each("volumeMove", (move) => this.#putMove(move));
     tx.each("volumeCopy", (copy) => this.#putCopy(copy, copy));
+    tx.each("mountRecord", (record) => this.awaiting.put(record, record));
     tx.each("volumeBackup", (record) => this.backups.set(record.id, record));
     for (const id of this.#specs.keys()) {
       for (const task of tx.by("task", "service", id)) this.putTask(task);
@@ -163,6 +164,9 @@ export class VolumeView implements VolumeRecords {
         this.#touchIfFaulty((after ?? before).id);
         if (before?.listed !== after?.listed) this.revision++;
         break;
+      case "mountRecord":
+        this.awaiting.put(after ?? before, after);
+        break;
       case "cluster":
         this.#putPolicy(after?.waitsForVolumes === true);
         this.#putAwaited(after);
@@ -200,6 +204,10 @@ export class VolumeView implements VolumeRecords {
   #forgetKeeper(name: string, { serviceId, slot }: Task): void {
     const keepers = this.#keepers.get(name);
     if (slot <= (keepers?.get(serviceId) || slot)) keepers?.delete(serviceId);
+  }
+
+  tasksOf(id: ServiceId): readonly Task[] {
+    return [...(this.#tasks.get(id)?.values() ?? NONE)];
   }
 
   /** The tasks of the services that are removed. */
@@ -305,19 +313,7 @@ export class VolumeView implements VolumeRecords {
   }
 
   isReplicated(name: string): boolean {
-    const hasData = (task: Task): boolean =>
-      isWanted(task) &&
-      task.status.state === "running" &&
-      !isUnfit(task) &&
-      isReachable(this.nodeOf(task.nodeId));
-    const isFilled = ({ service: { id, spec }, slot }: User): boolean => {
-      if (labelOf(spec, REPLICATED_LABEL) !== "on") return false;
-      const sound = [...(this.#tasks.get(id)?.values() ?? NONE)].filter(hasData);
-      // While none serves, the newest data may be only in the lost volume.
-      return sound.some((one) => one.slot !== slot) && !sound.every(failsCheck);
-    };
-    const users = this.usersOf(name);
-    return users.length > 0 && users.every((user) => user.volume.perSlot && isFilled(user));
+    return isReplicated(this, name);
   }
 
   /** Such a job needs no node, and any update would run it again. */

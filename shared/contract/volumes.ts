@@ -103,6 +103,10 @@ export interface VolumeRoutes {
     body: { Names: readonly string[] };
     answer: Warned;
   };
+  "POST /skep/v1/volumes/leave": {
+    body: { Names: readonly string[] };
+    answer: Warned;
+  };
   "GET /skep/v1/volumes/policy": { answer: VolumePolicy };
   "POST /skep/v1/volumes/policy": { body: VolumePolicy; answer: Warned };
 

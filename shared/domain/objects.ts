@@ -139,8 +139,20 @@ export type CopyFate = "delete" | "set-aside";
  * - `split`: the operator has accepted that only some of the service's tasks have them.
  * - `spread`: each node has always had its own, and the service has no replica at present.
  * - `forgotten`: the operator has given the volume up, although a node may still have it.
+ * - `released`: the operator has accepted that the service's next change leaves these data.
+ * - `awaiting`: the service starts no task while an older twin in its stack may write them.
+ *
+ * A manager of 0.6.0 stores the last two, and gives them no meaning.
  */
-export type MountState = "kept" | "left" | "unseen" | "split" | "spread" | "forgotten";
+export type MountState =
+  | "kept"
+  | "left"
+  | "unseen"
+  | "split"
+  | "spread"
+  | "forgotten"
+  | "released"
+  | "awaiting";
 
 export const MIGRATION_STAGES = ["held", "prepared", "standby", "serving"] as const;
 export type MigrationStage = (typeof MIGRATION_STAGES)[number];

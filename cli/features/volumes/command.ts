@@ -57,15 +57,29 @@ export function registerVolume(program: Command, context: CliContext): void {
         "has ended. Nothing is deleted. A folder's name is its path.",
     )
     .argument("<volume...>")
-    .action(async (typed: string[]) => {
-      const Names = await fullVolumeNames(context, typed);
-      const { Warnings } = await context.api().call(`${PATH}/forget`, {
-        method: "POST",
-        body: { Names },
-      });
-      for (const warning of Warnings) warn(context, warning);
-      for (const name of Names) context.write(`${name}\n`);
-    });
+    .action((typed: string[]) => actOn(context, "forget", typed));
+  volume
+    .command("leave")
+    .summary("Let the next deploy go on without a volume's data")
+    .description(
+      "Accept that the next change of each service that has the volume leaves its data behind. " +
+        "Nothing is deleted, and no task stops. A folder's name is its path.",
+    )
+    .argument("<volume...>")
+    .action((typed: string[]) => actOn(context, "leave", typed));
+}
+
+async function actOn(
+  context: CliContext,
+  verb: "forget" | "leave",
+  typed: readonly string[],
+): Promise<void> {
+  const Names = await fullVolumeNames(context, typed);
+  const { Warnings } = await context
+    .api()
+    .call(`${PATH}/${verb}`, { method: "POST", body: { Names } });
+  for (const warning of Warnings) warn(context, warning);
+  for (const name of Names) context.write(`${name}\n`);
 }
 
 /** Only the leader hears the nodes, so the list comes without their news if it does not answer. */

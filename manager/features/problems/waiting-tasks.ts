@@ -37,10 +37,14 @@ import {
 import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
 import { binds } from "../../volumes/home.ts";
+import { type Predecessor, predecessorOf } from "../../volumes/mounts/awaiting.ts";
+import { predecessorText, REPLACING } from "../../volumes/mounts/words.ts";
+import { isAwaiting } from "../../volumes/mounts/writers.ts";
 import { holdsTasks, isHeldByMove } from "../../volumes/moving.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
 import { emptyStartOf } from "../../volumes/recovery.ts";
 import { tieFactsOf, trackedVolumesOf } from "../../volumes/ties.ts";
+import { VolumeView } from "../../volumes/volume-view.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { waitText } from "../volume-moves/wait-text.ts";
 import type { FoundStep } from "./advised.ts";
@@ -121,6 +125,8 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   if (reason.kind === "not-healthy-yet") return notHealthy(scene, task);
   if (isOnNode(task)) return heldOnNode(scene, task, error);
   if (isHeldByMove(scene.tx, task)) return heldByMove(scene, task, error);
+  const predecessor = awaitedService(scene);
+  if (predecessor !== undefined) return renamed(scene, task, predecessor);
   const homes = awaitedHomes(scene, task);
   const kind = homes.length > 0 ? "waiting-volume" : "waiting-tasks";
   const { returning } = scene.tally;
@@ -141,6 +147,21 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   if (!scene.hasLasted(kind, scene.service.id, NO_PLACE_MS, task.id)) return undefined;
   if (homes.length > 0) return volumeTrouble(scene, task, homes);
   return { ...noPlace(scene, error), kind, sinceMs: task.meta.createdMs };
+}
+
+/** Few services have the record, and a view of all volumes is costly. */
+function awaitedService({ tx, service }: ServiceScene): Predecessor | undefined {
+  return isAwaiting(tx, service) ? predecessorOf(VolumeView.of(tx), service) : undefined;
+}
+
+function renamed(scene: ServiceScene, task: Task, predecessor: Predecessor): Trouble | undefined {
+  // The deploy that has created the service may still remove the other one's mount or replicas.
+  if (!scene.hasLasted("waiting-volume", scene.service.id, NO_PLACE_MS, task.id)) return undefined;
+  return {
+    ...waitsForVolume(scene, task, `its task ${predecessorText(predecessor)}`),
+    next: { text: `${REPLACING}.`, command: sh`skep service rm ${predecessor.name}` },
+    needsAction: true,
+  };
 }
 
 /** The task's node says why it does not go on. */

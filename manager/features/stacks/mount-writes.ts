@@ -10,7 +10,7 @@ import { KINDS, nameKey } from "../../store/schema.ts";
 import { writeRecords } from "../../volumes/mounts/records.ts";
 import type { Files, MountChange, MountRequest } from "../../volumes/mounts/scene.ts";
 import { writtenBy } from "../../volumes/mounts/storage.ts";
-import { baseName } from "../../volumes/mounts/writers.ts";
+import { baseName } from "../../volumes/mounts/twins.ts";
 import { asUnread } from "../image-volumes/unread.ts";
 import { membersOf, nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";

@@ -1,4 +1,4 @@
-/** The writes of `skep volume forget` and `policy`, of `accept-data`, and of `skep volume use` for folders. */
+/** The writes of `skep volume forget`, `leave` and `policy`, of `accept-data`, and of `skep volume use` for folders. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Task, VolumeHome } from "../../../shared/domain/objects.ts";
@@ -25,7 +25,9 @@ import { isHeld, stopAwaiting } from "../../volumes/awaited.ts";
 import { copiesOf, isDisputed, settleDisputes } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, forgotten, homeAt, isAt, isReachable, writeHome } from "../../volumes/home.ts";
+import { VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { endRecords, endSpread, noteForgotten } from "../../volumes/mounts/records.ts";
+import { release } from "../../volumes/mounts/released.ts";
 import { acceptData } from "../../volumes/mounts/separated.ts";
 import { whereText } from "../../volumes/mounts/words.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
@@ -34,11 +36,11 @@ import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { type Use, VolumeView } from "../../volumes/volume-view.ts";
 import { orderWarnings } from "../../volumes/warnings.ts";
 
-const FORGET = object({ Names: list(string) });
+const NAMES = object({ Names: list(string) });
 const POLICY = object({ Policy: choice("home", "anywhere") });
 
 export const forgetVolumes: ClusterAction = (document) => {
-  const { Names = [] } = conform(document, FORGET, "");
+  const { Names = [] } = conform(document, NAMES, "");
   if (Names.length === 0) refuse("Names", "expected the name of a volume");
   return (tx, now) => {
     const view = VolumeView.of(tx);
@@ -61,6 +63,26 @@ export const forgetVolumes: ClusterAction = (document) => {
       if (!meansFolder(name) && view.mountersOf(name).length === 0) noteForgotten(tx, name);
     }
     return distinctSentences(warnings);
+  };
+};
+
+/** `skep volume leave`. */
+export const leaveVolumes: ClusterAction = (document) => {
+  const { Names = [] } = conform(document, NAMES, "");
+  if (Names.length === 0) refuse("Names", "expected the name of a volume");
+  return (tx, _now, { views }) => {
+    for (const typed of Names) {
+      const name = typed.startsWith("/") ? plainPath(typed) : typed;
+      if (release(tx, name).length > 0) continue;
+      // No service has used the volume yet, but a node may have it from the time before Skep.
+      const lists = views.read(VOLUME_LISTS);
+      if (meansFolder(name) || ![...tx.all("node")].some(({ id }) => lists?.has(id, name))) {
+        const remedy = advising`${cmd`skep volume ls`} lists the volumes and folders`;
+        refuse("", advising`no service has data in ${show(name)}; ${remedy}`, "NOT_FOUND");
+      }
+      noteForgotten(tx, name);
+    }
+    return [];
   };
 };
 

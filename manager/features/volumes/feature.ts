@@ -6,7 +6,7 @@ import type { ManagerFeature } from "../../api/feature.ts";
 import { REPLICATED_LABEL, VOLUME_LABEL } from "../../volumes/labels.ts";
 import { noteRemoval } from "../../volumes/mounts/records.ts";
 import { volumeWarnings } from "../../volumes/warnings.ts";
-import { acceptNewData, forgetVolumes, setVolumePolicy } from "./actions.ts";
+import { acceptNewData, forgetVolumes, leaveVolumes, setVolumePolicy } from "./actions.ts";
 import { homeEvent } from "./event.ts";
 import { startHomes } from "./homes-loop.ts";
 import { LooksLoop } from "./looks-loop.ts";
@@ -27,6 +27,7 @@ export const VOLUMES: ManagerFeature = {
   routes: VOLUME_ROUTES,
   clusterActions: {
     "forget-volumes": forgetVolumes,
+    "leave-volumes": leaveVolumes,
     "set-volume-policy": setVolumePolicy,
     "look-at-storage": lookAtStorage,
   },

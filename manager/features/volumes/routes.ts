@@ -35,6 +35,13 @@ export const VOLUME_ROUTES: readonly Route[] = [
     about: "Forgets where volumes have their homes (`skep volume forget`).",
   },
   {
+    method: "POST",
+    path: "/skep/v1/volumes/leave",
+    access: "deploy",
+    handler: acting("leave-volumes"),
+    about: "Lets the next change of their services leave volumes behind (`skep volume leave`).",
+  },
+  {
     method: "GET",
     path: "/skep/v1/volumes/policy",
     access: "admin",

@@ -7,6 +7,7 @@ import { UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsHome } from "../policy.ts";
 import { misfitOf } from "../sharing.ts";
+import { addedWriters } from "./added-writers.ts";
 import { earlierRecords } from "./earlier.ts";
 import { checkLeaving } from "./left.ts";
 import type { VolumeLists } from "./lists.ts";
@@ -22,9 +23,8 @@ import {
   type Scene,
 } from "./scene.ts";
 import { decideSplit, folderRefusal, isKeptAtHome, isSpread, maySplit } from "./splits.ts";
-import { type Place, type Storage, sharesData, storagesOf, writtenBy } from "./storage.ts";
-import { splitText, writerText } from "./words.ts";
-import { otherWriterOf } from "./writers.ts";
+import { type Storage, sharesData, storagesOf } from "./storage.ts";
+import { splitText } from "./words.ts";
 
 export interface MountCheck {
   readonly verdicts: readonly MountVerdict[];
@@ -80,8 +80,9 @@ function checkService(scene: Scene, change: MountChange): MountCheck {
   const storages = storagesOf(after).filter(({ isData }) => isData);
   const left = checkLeaving(scene, change, earlier);
   const split = checkSplits(scene, change, earlier);
+  const added = addedWriters(scene, change);
   const remarked = [
-    ...addedWriters(scene, change),
+    ...added.verdicts,
     ...replicaWriters(scene, change),
     ...left.verdicts,
     ...split.verdicts,
@@ -101,7 +102,7 @@ function checkService(scene: Scene, change: MountChange): MountCheck {
     (one) => !files?.orphans.some(({ spec }) => spec.Name === one.service),
   );
   const stack = Labels?.[STACK_LABEL] ?? "";
-  const records = [...left.records, ...split.records].map((one) =>
+  const records = [...added.records, ...left.records, ...split.records].map((one) =>
     one.service === service && one.stack === stack && withId(one).id === one.id
       ? one
       : withId({ ...one, service, stack }),
@@ -159,24 +160,4 @@ function checkSplit(
   const service = after.spec.Name ?? "";
   const remark = { weight: "guard", text: splitText(service, place, home, content) } as const;
   return { verdicts: [{ service, place, outcome: "splits", remark }], records };
-}
-
-function addedWriters(scene: Scene, change: MountChange): MountVerdict[] {
-  const { tx, files } = scene;
-  const { before, after } = change;
-  if (mostReplicas(after.spec) === 0) return [];
-  const had = before && mostReplicas(before.spec) > 0 ? writtenBy(before) : [];
-  const isAdded = (place: Place): boolean => !had.some((one) => sharesData(one, place));
-  // `docker stack deploy` prints the warnings of an update, but not those of a create.
-  const isByDocker = files === undefined && after.files === undefined;
-  const service = after.spec.Name ?? "";
-  return writtenBy(after)
-    .filter((place) => isAdded(place) || isByDocker)
-    .flatMap((place): MountVerdict | never[] => {
-      const writer = otherWriterOf(scene, change, place);
-      if (writer === undefined) return [];
-      const weight = writer.sign === "renamed" ? "refusal" : isAdded(place) ? "guard" : "warning";
-      const remark = { weight, text: writerText(tx, service, place, writer) } as const;
-      return { service, place, outcome: "adds-writer", remark };
-    });
 }

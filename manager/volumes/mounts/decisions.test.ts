@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { decideAdded } from "./added-writers.ts";
 import { mayInherit } from "./earlier.ts";
 import { decideLeaving, staysLeft } from "./fates.ts";
 import { decideParts, decideStranding } from "./leaving.ts";
@@ -9,13 +10,12 @@ import { decideMaySplit, decideSplit } from "./splits.ts";
 import { decideWriter } from "./writers.ts";
 
 test.each([
-  ["A: another writer keeps them", { isKeptByOther: true }, {}],
-  ["B: none, and given up", { isEmpty: true, isGivenUp: true }, {}],
-  ["B: none, and accepted", { isEmpty: true, isAccepted: true }, {}],
-  ["C: none so far", { isEmpty: true }, { stores: "kept" }],
-  ["D: given up", { isGivenUp: true, isAccepted: true }, { weight: "warning" }],
-  ["E: accepted", { isAccepted: true }, { weight: "guard" }],
-  ["F: anything else", {}, { weight: "guard", stores: "left" }],
+  ["A: another writer keeps them", { isKeptByOther: true }, "nothing"],
+  ["B: none, and given up", { isEmpty: true, isGivenUp: true }, "nothing"],
+  ["B: none, and accepted", { isEmpty: true, isAccepted: true }, "nothing"],
+  ["C: none so far", { isEmpty: true }, "second-look"],
+  ["D: given up", { isGivenUp: true, isAccepted: true }, "warning"],
+  ["E: anything else", {}, "guard"],
 ])("data that a change leaves, %s", (_name, facts, verdict) => {
   expect(decideLeaving(facts)).toEqual(verdict);
 });
@@ -90,6 +90,17 @@ test.each([
   ["no row: other files", { origin: "other", isNew: true, isSimilar: true }, undefined],
 ])("a second writer, %s", (_name, facts, sign) => {
   expect(decideWriter(facts)).toBe(sign);
+});
+
+test.each([
+  ["A: it awaits its twin", { sign: "twin", isAwaiting: true, isAdded: false }, "waits"],
+  ["B: it wrote before", { sign: "renamed", isAdded: false }, "allowed"],
+  ["B: one file has both", { sign: "twin", cameTogether: true, mayBeRenamed: true }, "allowed"],
+  ["C: the docker CLI adds it", { sign: "twin", mayBeRenamed: true }, "waits"],
+  ["D: a sure rename", { sign: "renamed", cameTogether: true }, "refusal"],
+  ["E: anything else", { sign: "twin" }, "guard"],
+])("a service beside another writer, %s", (_name, facts, fate) => {
+  expect(decideAdded({ isAdded: true, ...facts })).toBe(fate);
 });
 
 test.each([

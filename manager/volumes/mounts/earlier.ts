@@ -2,9 +2,9 @@
 
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { mountersNear } from "./mounters.ts";
 import {
   finds,
   hasOwnData,
@@ -14,7 +14,7 @@ import {
   ownRecords,
 } from "./records.ts";
 import { sharesData, storagesOf, writtenBy } from "./storage.ts";
-import { programOf } from "./writers.ts";
+import { programIn, programOf } from "./writers.ts";
 
 /**
  * @param before undefined for a new service
@@ -125,14 +125,10 @@ function inheritedAt(succession: Succession, path: string): readonly MountRecord
 
 function isTaken({ tx, heir, replaced }: Succession, record: MountRecord): boolean {
   if (finds(heir, record)) return false;
-  return [...tx.all("service")]
+  return mountersNear(tx, record)
     .filter((other) => hasOwnData(other) && ![heir, ...replaced].some(({ id }) => id === other.id))
     .flatMap(writtenBy)
     .some((storage) => storage.target === record.target && sharesData(record, storage));
-}
-
-function programIn({ spec }: Service): string {
-  return programOf(imageOf(spec), spec.Name);
 }
 
 /** Several replicas get no lasting volume, but still write at the image's `VOLUME`. */

@@ -5,34 +5,28 @@ export interface LeavingFacts {
   readonly isKeptByOther: boolean;
   /** The nodes have looked, and found no data. */
   readonly isEmpty: boolean;
-  /** A label or `skep up -V` gives the data up, or the service returns to earlier ones. */
+  /** A label, `skep up -V` or `skep volume leave` gives the data up, or the service returns to earlier ones. */
   readonly isGivenUp: boolean;
   /** `--yes`. */
   readonly isAccepted: boolean;
 }
 
-export interface LeavingVerdict {
-  readonly weight?: "warning" | "guard";
-  /** The state of the record to store. A `kept` one waits for the second look. */
-  readonly stores?: "kept" | "left";
-}
-
 /**
- * |   | the data that a change leaves         | weight  | record |
- * |---|---------------------------------------|---------|--------|
- * | A | stay with another writer              |         |        |
- * | B | are none, and given up or accepted    |         |        |
- * | C | are none so far                       |         | `kept` |
- * | D | are given up                          | warning |        |
- * | E | are accepted                          | guard   |        |
- * | F | are anything else                     | guard   | `left` |
+ * |   | the data that a change leaves      | what follows                                       |
+ * |---|------------------------------------|----------------------------------------------------|
+ * | A | stay with another writer           | `nothing`                                          |
+ * | B | are none, and given up or accepted | `nothing`                                          |
+ * | C | are none so far                    | a `second-look`, since the old task may yet write  |
+ * | D | are given up                       | a `warning` that says where they stay              |
+ * | E | are anything else                  | a `guard`                                          |
  */
-export function decideLeaving(facts: LeavingFacts): LeavingVerdict {
+export function decideLeaving(
+  facts: LeavingFacts,
+): "nothing" | "second-look" | "warning" | "guard" {
   const { isKeptByOther, isEmpty, isGivenUp, isAccepted } = facts;
-  if (isKeptByOther) return {};
-  if (isEmpty) return isGivenUp || isAccepted ? {} : { stores: "kept" };
-  if (isGivenUp) return { weight: "warning" };
-  return isAccepted ? { weight: "guard" } : { weight: "guard", stores: "left" };
+  if (isKeptByOther) return "nothing";
+  if (isEmpty) return isGivenUp || isAccepted ? "nothing" : "second-look";
+  return isGivenUp ? "warning" : "guard";
 }
 
 export interface LeftFacts {

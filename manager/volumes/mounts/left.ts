@@ -18,9 +18,10 @@ import {
   unpinned,
   usedHomeOf,
 } from "./records.ts";
+import { isReleased } from "./released.ts";
 import { type Findings, type MountChange, replacedIn, type Scene } from "./scene.ts";
 import { contains, isSamePlace, partAt, storagesOf, writtenBy } from "./storage.ts";
-import { leftText } from "./words.ts";
+import { leftAhead, leftText } from "./words.ts";
 
 /** A service's earlier records, by how they relate to the change. */
 interface History {
@@ -99,19 +100,23 @@ function judge(scene: Scene, after: Service, history: History, record: MountReco
   const content = isKeptByOther ? UNKNOWN : scene.contentOf(after, record);
   const isGivenUp =
     givesUp(after, record) ||
+    isReleased(tx, record) ||
     (renews && record.origin !== undefined) ||
     (record.nodeIds === undefined && isSuperseded(history, record));
   const isEmpty = content.kind === "none";
-  const { weight, stores } = decideLeaving({ isKeptByOther, isEmpty, isGivenUp, isAccepted });
-  // If the image had left these data already, undoing this change does not bring them back.
-  const leftByImage = history.missed.find((one) => one.needsImage && isSameData(one, record));
-  // No task of the service writes a volume on another node, so that needs no second look.
-  const isStored = stores === "left" || (stores === "kept" && record.nodeIds === undefined);
-  const records = isStored ? [leftByImage ?? { ...record, state: stores }] : [];
-  if (weight === undefined) return { verdicts: [], records };
+  const fate = decideLeaving({ isKeptByOther, isEmpty, isGivenUp, isAccepted });
+  if (fate === "nothing") return { verdicts: [], records: [] };
+  if (fate === "second-look") {
+    // If the image had left these data already, undoing this change does not bring them back.
+    const leftByImage = history.missed.find((one) => one.needsImage && isSameData(one, record));
+    const kept: MountRecord = leftByImage ?? { ...record, state: "kept" };
+    // No task of the service writes a volume on another node.
+    return { verdicts: [], records: record.nodeIds === undefined ? [kept] : [] };
+  }
   const service = after.spec.Name ?? "";
-  const remark = { weight, text: leftText(tx, service, record, content, weight === "guard") };
-  return { verdicts: [{ service, place: record, outcome: "leaves", remark }], records };
+  const text = leftText(tx, service, record, content);
+  const remark = { weight: fate, text, ahead: leftAhead(tx, after, record, content) };
+  return { verdicts: [{ service, place: record, outcome: "leaves", remark }], records: [] };
 }
 
 /** True if the other service wrote the data before this request, and is meant to stay. */

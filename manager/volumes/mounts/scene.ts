@@ -30,6 +30,8 @@ export interface MountRequest {
   readonly files?: Files | undefined;
   /** The operator has said yes to what is guarded. */
   readonly isAccepted: boolean;
+  /** The client has no way to say yes, and sends a stack's services one by one: the docker CLI. */
+  readonly isOneByOne?: boolean;
   /** `--renew-anon-volumes`. */
   readonly renews?: boolean;
 }
@@ -50,8 +52,8 @@ export interface MountVerdict {
   readonly remark?: {
     readonly weight: "warning" | "guard" | "refusal";
     readonly text: Sentence;
-    /** For a guard whose way ahead depends on the client. Otherwise `text` names it. */
-    readonly ahead?: WayAhead;
+    /** Follows `text` while the request is refused. */
+    readonly ahead?: WayAhead | Sentence;
   };
 }
 

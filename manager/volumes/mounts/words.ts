@@ -1,13 +1,14 @@
 /** Says what the check of mounts has found, to a client and in the list of problems. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import type { MountRecord, VolumeHome } from "../../../shared/domain/objects.ts";
-import { titleOf } from "../../../shared/domain/volumes/folders.ts";
+import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import {
   advising,
+  cmd,
   joinSentences,
   quotedCommand,
   type Sentence,
@@ -18,8 +19,10 @@ import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { recordsOf } from "../records.ts";
 import { nodeWord } from "../recovery.ts";
+import type { Predecessor } from "./awaiting.ts";
 import { usedHomeOf } from "./records.ts";
-import type { Place } from "./storage.ts";
+import { type Place, storagesOf } from "./storage.ts";
+import { stackOf } from "./twins.ts";
 import type { OtherWriter } from "./writers.ts";
 
 const MAX_HOSTS = 3;
@@ -78,13 +81,11 @@ export function leftText(
   service: string,
   record: MountRecord,
   content: Content,
-  isGuarded: boolean,
-): Sentence {
+): string {
   const { target, name, writer, nodeIds, needsImage } = record;
-  const back = wayBack(tx, record);
   if (nodeIds !== undefined) {
     const what = `${hostsOf(tx, record)} has a ${titleOf(name)}${contentText(content)}`;
-    return advising`${service}: ${what}, but the task may run on another node, without those data. ${back}`;
+    return `${service}: ${what}, but the task may run on another node, without those data`;
   }
   const whose =
     writer === service ? "its earlier data" : `the earlier data of ${shown(tx, "service", writer)}`;
@@ -92,10 +93,32 @@ export function leftText(
     ? `the image has its VOLUME at another path, so it may not read ${whose} at ${target}`
     : `${target} no longer has ${whose}`;
   const verb = content.kind === "missing" ? "were" : "stay";
-  const where = `${service}: ${what}. They ${verb} in ${whereText(tx, record)}${contentText(content)}`;
-  if (!isGuarded) return where;
+  return `${service}: ${what}. They ${verb} in ${whereText(tx, record)}${contentText(content)}`;
+}
+
+/** Says how to keep the data, and how to leave them on purpose. Every client can do both. */
+export function leftAhead(
+  tx: ReadTx,
+  service: Service,
+  record: MountRecord,
+  content: Content,
+): Sentence {
   const example = content.example ? [`A container may have written ${content.example}`] : [];
-  return joinSentences([where, ...example, back], ". ");
+  const line = isRenamedVolume(service, record)
+    ? `, or give the new volume the line "name: ${record.name}" in the file`
+    : "";
+  const leave = cmd`skep volume leave ${shownName(record.name)}`;
+  const without = advising`To go on without them, first run ${leave}, which deletes nothing`;
+  return joinSentences([...example, advising`${wayBack(tx, record)}${line}`, without], ". ");
+}
+
+/** True if a stack's file has another plain volume in the place of the record's. */
+function isRenamedVolume(service: Service, record: MountRecord): boolean {
+  const isPlain = (place: Place): boolean =>
+    place.origin === undefined && place.device === undefined && place.subpath === "";
+  const next = storagesOf(service).find(({ target }) => target === record.target);
+  if (record.stack === "" || !next?.local || next.local.perSlot) return false;
+  return next.name !== record.name && isPlain(next) && isPlain(record);
 }
 
 /** Says which tasks lack the data. `held` comes from `contentText`. */
@@ -124,6 +147,9 @@ export function splitText(
   return `${service}: several tasks split the data: ${splitCause(place, home, contentText(content))}. ${splitRemedy(place, home)}`;
 }
 
+const TWO_WRITERS = "Two writers destroy the data of most databases";
+const SHARING = `If both may write, add the label ${VOLUME_LABEL.name}=shared`;
+
 export function writerText(
   tx: ReadTx,
   service: string,
@@ -132,15 +158,30 @@ export function writerText(
 ): string {
   const Name = shown(tx, "service", other.spec.Name);
   const what =
-    sign !== "twin"
-      ? `${Name}, which the file no longer has, still writes the ${titleOf(name)}`
-      : `the service ${Name} writes the ${titleOf(name)} too, with the same image and command`;
-  const rename =
-    sign !== "twin"
-      ? `To rename it, deploy with --prune: ${service} then starts when ${Name} has ended`
-      : `If ${service} replaces it, remove it now`;
-  return (
-    `${service}: ${what}. Two writers destroy the data of most databases. ${rename}. ` +
-    `If both may write, add the label ${VOLUME_LABEL.name}=shared`
-  );
+    sign === "twin"
+      ? `the service ${Name} writes the ${titleOf(name)} too, and seems to be the same program`
+      : `${Name}, which the file no longer has, still writes the ${titleOf(name)}`;
+  return `${service}: ${what}. ${TWO_WRITERS}`;
+}
+
+export function writerAhead(tx: ReadTx, { spec }: Service, { other, sign }: OtherWriter): Sentence {
+  const [name, stack] = [shown(tx, "service", other.spec.Name), stackOf(other.spec)];
+  if (sign !== "twin")
+    return `To rename it, deploy with --prune: ${spec.Name} then starts when ${name} has ended. ${SHARING}`;
+  if (name !== other.spec.Name) return SHARING;
+  const isOtherStack = stack && stackOf(spec) && stack !== stackOf(spec);
+  const sameStack = isOtherStack ? `To update ${name}, deploy under the stack name ${stack}. ` : "";
+  return advising`${sameStack}To replace it, first run ${cmd`skep service rm ${name}`}, which keeps the data. ${SHARING}`;
+}
+
+export function predecessorText({ name, storage }: Predecessor): string {
+  const what = `${name}, which writes the ${titleOf(storage)} too and seems to be the same program`;
+  return `waits for the end of the service ${what}. ${TWO_WRITERS}`;
+}
+
+export const REPLACING: string = `If it replaces that service, deploy with --prune, or remove that one. ${SHARING}`;
+
+/** Follows the name of the service or the task that waits. */
+export function awaitingText(predecessor: Predecessor): string {
+  return `${predecessorText(predecessor)}. ${REPLACING}`;
 }

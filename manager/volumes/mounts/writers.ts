@@ -1,7 +1,5 @@
 /** Finds the other service that writes the same storage, and tells a rename from sharing. */
 
-import { labelOf } from "../../../shared/domain/labels/label-values.ts";
-import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
@@ -14,11 +12,20 @@ import { groupBy } from "../../../shared/util/group-by.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { VOLUME_LABEL } from "../labels.ts";
-import { hasOneUser } from "../policy.ts";
-import { hasOwnData, nodesFor } from "./records.ts";
+import { allowsSeveralWriters } from "../policy.ts";
+import { mountersNear } from "./mounters.ts";
+import { hasOwnData, nodesFor, ownRecords } from "./records.ts";
 import type { MountChange, Scene } from "./scene.ts";
 import { contains, type Storage, sharesData, writtenBy } from "./storage.ts";
+import {
+  baseName,
+  commandOf,
+  imageAndCommandOf,
+  imageNameOf,
+  isTwinOf,
+  repositoryOf,
+  stackOf,
+} from "./twins.ts";
 
 export interface OtherWriter {
   readonly other: Service;
@@ -35,9 +42,9 @@ export interface WriterFacts {
   readonly isSimilar: boolean;
   /** They have the same program and command. */
   readonly isAlike: boolean;
-  /** They have the same image and command, and the other's own tasks don't share the storage. */
+  /** See `isTwinOf`. */
   readonly isTwin: boolean;
-  /** A third service has been writing the storage beside the other. */
+  /** A third service with the other's program has been writing the storage beside it. A sidecar is none. */
   readonly hasCompany: boolean;
 }
 
@@ -60,14 +67,17 @@ export function decideWriter(facts: WriterFacts): OtherWriter["sign"] | undefine
   return isTwin ? "twin" : undefined;
 }
 
+/** Returns a surely renamed service, or else the oldest one that may be. */
 export function otherWriterOf(
   { tx, files, changes }: Scene,
   { before, after: service }: MountChange,
   storage: Storage,
 ): OtherWriter | undefined {
   const { spec } = service;
-  if (isShared(spec)) return undefined;
-  const services = [...tx.all("service")];
+  if (allowsSeveralWriters(spec)) return undefined;
+  const services = mountersNear(tx, storage).toSorted(
+    (a, b) => a.meta.createdMs - b.meta.createdMs,
+  );
   const hasWritten = (third: Service): boolean => {
     const change = changes.find(({ after }) => after.id === third.id);
     const earlier = change ? change.before : third;
@@ -80,8 +90,7 @@ export function otherWriterOf(
     const isOrphan = files?.orphans.some(({ id }) => id === other.id) === true;
     // The files define both.
     if (files !== undefined && !isOrphan && stackOf(other.spec) === stackOf(spec)) return [];
-    const isSameProgram =
-      programOf(imageOf(spec), spec.Name) === programOf(imageOf(other.spec), other.spec.Name);
+    const isSameProgram = programIn(service) === programIn(other);
     const sign = decideWriter({
       origin: isOrphan ? originOf(other, files?.names ?? []) : "other",
       isNew: before === undefined,
@@ -90,10 +99,11 @@ export function otherWriterOf(
         theirs.target === storage.target ||
         imageNameOf(spec) === imageNameOf(other.spec),
       isAlike: isSameProgram && isSame(commandOf(spec), commandOf(other.spec)),
-      isTwin:
-        imageAndCommandOf(spec) === imageAndCommandOf(other.spec) &&
-        writesAlone(other.spec, theirs),
-      hasCompany: services.some((third) => third.id !== other.id && hasWritten(third)),
+      isTwin: isTwinOf({ spec, storage }, { spec: other.spec, storage: theirs }),
+      hasCompany: services.some(
+        (third) =>
+          third.id !== other.id && programIn(third) === programIn(other) && hasWritten(third),
+      ),
     });
     return sign === undefined ? [] : { other, sign };
   });
@@ -114,7 +124,12 @@ export function twinWritersOf(tx: ReadTx): readonly TwinWriters[] {
     const twins = group.filter(({ service, storage }) =>
       group.some(({ service: other }) => {
         const theirs = !isInOneFile(service, other) && alsoWritten(tx, service, storage, other);
-        return theirs && (writesAlone(other.spec, theirs) || writesAlone(service.spec, storage));
+        if (!theirs || isAwaiting(tx, service) || isAwaiting(tx, other)) return false;
+        const [own, its] = [
+          { spec: service.spec, storage },
+          { spec: other.spec, storage: theirs },
+        ];
+        return isTwinOf(own, its) || isTwinOf(its, own);
       }),
     );
     const [first] = twins;
@@ -139,31 +154,18 @@ function alsoWritten(
 }
 
 function isWriter(tx: ReadTx, service: Service): boolean {
-  return !isShared(service.spec) && hasOwnData(service) && mayWrite(tx, service);
+  return !allowsSeveralWriters(service.spec) && hasOwnData(service) && mayWrite(tx, service);
+}
+
+/** True if the service may be waiting for an older twin, and so writes nothing. */
+export function isAwaiting(tx: ReadTx, service: Service): boolean {
+  const hasRecord = ownRecords(tx, service).some(({ state }) => state === "awaiting");
+  return hasRecord && !tx.by("task", "service", service.id).some(isOnNode);
 }
 
 /** A deploy of the same files refuses a rename, so these files define both services. */
 function isInOneFile(a: Service, b: Service): boolean {
   return stackOf(a.spec) === stackOf(b.spec) && originOf(a, b.files ?? []) === "same";
-}
-
-function stackOf({ Labels }: ServiceSpec): string | undefined {
-  return Labels?.[STACK_LABEL];
-}
-
-/** Leaves out the image's tag, which often changes along with a name. */
-function imageAndCommandOf(spec: ServiceSpec): string {
-  return JSON.stringify([repositoryOf(imageOf(spec)), ...commandOf(spec)]);
-}
-
-/** Tasks that share their storage with each other can take one more writer. */
-function writesAlone(spec: ServiceSpec, { name, local }: Storage): boolean {
-  const volume = local ?? { name, perSlot: false, writes: true };
-  return hasOneUser(spec, volume);
-}
-
-function isShared(spec: ServiceSpec): boolean {
-  return labelOf(spec, VOLUME_LABEL) === "shared";
 }
 
 /** A stopped service counts, because `skep start` starts it with the others. */
@@ -188,27 +190,13 @@ function originOf({ files = [] }: Service, names: readonly string[]): "same" | "
   return files.some((file) => given.includes(baseName(file))) ? "unknown" : "other";
 }
 
-export function baseName(file: string): string {
-  return file.slice(file.lastIndexOf("/") + 1);
-}
-
-function commandOf({ TaskTemplate }: ServiceSpec): readonly string[] {
-  const { Command = [], Args = [] } = TaskTemplate?.ContainerSpec ?? {};
-  return [...Command, ...Args];
-}
-
-function repositoryOf(image: string): string {
-  return image.replace(/(:[^/@]*)?(@.*)?$/, "");
-}
-
-/** Leaves out the publisher too, so `bitnami/redis` is `redis`. */
-function imageNameOf(spec: ServiceSpec): string {
-  return baseName(repositoryOf(imageOf(spec)));
-}
-
 /** Compose names a built image after its service, so a rename changes that too. */
 export function programOf(image: string, service = ""): string {
   const plain = (text: string): string => text.toLowerCase().replaceAll("_", "-");
   const repository = repositoryOf(image);
   return plain(baseName(repository)) === plain(service) ? "" : repository;
+}
+
+export function programIn({ spec }: Service): string {
+  return programOf(imageOf(spec), spec.Name);
 }

@@ -5,7 +5,7 @@
  */
 
 import { ClusterError, type ErrorCode } from "../../util/errors.ts";
-import { joinSentences, type Sentence, sentenceText } from "../../util/sentence.ts";
+import { isSentence, joinSentences, type Sentence, sentenceText } from "../../util/sentence.ts";
 
 export const GUARD_PARAMETER = "guard";
 export const GUARDS = ["refuse", "accept"] as const;
@@ -20,9 +20,14 @@ export interface WayAhead {
 }
 
 /** Adds the way ahead that this client can use, unless it has accepted the harm already. */
-export function doubtFor(guard: Guard | undefined, harm: Sentence, ahead: WayAhead): Sentence {
+export function doubtFor(
+  guard: Guard | undefined,
+  harm: Sentence,
+  ahead: WayAhead | Sentence,
+): Sentence {
   if (guard === "accept") return harm;
-  return joinSentences([harm, guard === undefined ? ahead.docker : ahead.skep], ". ");
+  const { skep, docker } = isSentence(ahead) ? { skep: ahead, docker: ahead } : ahead;
+  return joinSentences([harm, guard === undefined ? docker : skep], ". ");
 }
 
 export function guardRefusal(

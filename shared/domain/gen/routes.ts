@@ -187,6 +187,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/volumes/backup/folders", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/volumes/extract", answeredBy: "manager", access: "deploy" },
   { method: "POST", path: "/skep/v1/volumes/forget", answeredBy: "manager", access: "deploy" },
+  { method: "POST", path: "/skep/v1/volumes/leave", answeredBy: "manager", access: "deploy" },
   { method: "GET", path: "/skep/v1/volumes/policy", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/volumes/policy", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/volumes/restore", answeredBy: "manager", access: "deploy" },

@@ -4,8 +4,6 @@ import { newMeta } from "../../../manager/store/new-meta.ts";
 import { NONE, UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
 import { app, mount, nfs, openShop } from "./shop.ts";
 
-const CAREFUL = { guard: "refuse" };
-
 async function shopWith(services, options = {}) {
   const shop = await openShop();
   await shop.up(services, options);
@@ -22,7 +20,7 @@ describe.each([
     const shop = await shopWith([app("db", ["data:/db"])]);
     shop.contents.set("data", NONE);
     shop.cluster.machine(shop.cluster.nodeOf("shop_db")).stopMs = 20_000;
-    const { refused, warned } = await shop.up([app("db", mounts)], CAREFUL);
+    const { refused, warned } = await shop.up([app("db", mounts)]);
     await shop.lookAgain();
     expect([refused, warned, shop.problems(), shop.records()]).toEqual(["", "", [], 1]);
     await shop.cluster.run(25);
@@ -68,13 +66,13 @@ test.each([
   const rest = { Replicas: storage === "d1" ? 2 : 1 };
   const shop = await shopWith([app("db", [one], rest)]);
   shop.contents.set(storage, content);
-  expect((await shop.up([app("db", [], rest)], CAREFUL)).refused).toMatch(text);
+  expect((await shop.up([app("db", [], rest)])).refused).toMatch(text);
 });
 
 test("empty volumes of all slots may be dropped", async () => {
   const shop = await shopWith([app("db", ["d{{.Task.Slot}}:/db"], { Replicas: 2 })]);
   shop.contents.set("d1", NONE).set("d2", NONE);
-  expect((await shop.up([app("db", [], { Replicas: 2 })], CAREFUL)).refused).toBe("");
+  expect((await shop.up([app("db", [], { Replicas: 2 })])).refused).toBe("");
 });
 
 test("another team's volume with a similar name is not taken for a slot's", async () => {
@@ -84,14 +82,14 @@ test("another team's volume with a similar name is not taken for a slot's", asyn
     tx.create("ownedVolume", { id: "d2", meta: newMeta(), owner: "other" }),
   );
   shop.contents.set("d1", NONE);
-  expect((await shop.up([app("db", [])], CAREFUL)).refused).toBe("");
+  expect((await shop.up([app("db", [])])).refused).toBe("");
 });
 
 test("a second replica is a problem only once the image's VOLUME holds data", async () => {
   const paths = ["/tmp"];
   const shop = await shopWith([app("web", [])], { paths });
   shop.contents.set(Object.keys(shop.cluster.homes())[0], NONE);
-  const { refused } = await shop.up([app("web", [], { Replicas: 2 })], { paths, ...CAREFUL });
+  const { refused } = await shop.up([app("web", [], { Replicas: 2 })], { paths });
   expect([refused, shop.problems()]).toEqual(["", []]);
   shop.contents.clear();
   expect(shop.problems()).toMatchObject([{ severity: "warning" }]);
@@ -100,16 +98,17 @@ test("a second replica is a problem only once the image's VOLUME holds data", as
 describe("a mount at an unrelated path", () => {
   test("is not guarded if the command changes too", async () => {
     const shop = await shopWith([app("db", ["data:/db"])]);
-    const { refused } = await shop.up([app("db", ["data:/srv"], { Args: ["/srv"] })], CAREFUL);
+    const { refused } = await shop.up([app("db", ["data:/srv"], { Args: ["/srv"] })]);
     expect([refused, shop.records()]).toEqual(["", 0]);
   });
 
   test("stays a problem through another typo and image, until it is corrected", async () => {
     const shop = await shopWith([app("db", ["data:/db"])]);
-    for (const target of ["/bd", "/bb"]) await shop.up([app("db", [`data:${target}`])]);
+    for (const target of ["/bd", "/bb"])
+      await shop.upBeforeLastWrite([app("db", [`data:${target}`])]);
     await shop.up([app("db", ["data:/bb"], { Image: "pg:2" })]);
     expect(shop.problems()).toHaveLength(1);
-    const { refused } = await shop.up([app("db", ["data:/db"], { Image: "pg:2" })], CAREFUL);
+    const { refused } = await shop.up([app("db", ["data:/db"], { Image: "pg:2" })]);
     expect([refused, shop.problems()]).toEqual(["", []]);
   });
 });
@@ -121,7 +120,7 @@ describe.each(["up:/up", "/srv/up:/up"])("one of two writers of %s", (shared) =>
   test.each([false, true])("may drop its mount, after a removal: %s", async (isRemoved) => {
     const shop = await shopWith([web(shared), worker(shared)]);
     if (isRemoved) await shop.down();
-    const { refused, warned } = await shop.up([web(shared), worker()], CAREFUL);
+    const { refused, warned } = await shop.up([web(shared), worker()]);
     expect([refused, warned, shop.records()]).toEqual(["", "", 0]);
   });
 
@@ -132,19 +131,19 @@ describe.each(["up:/up", "/srv/up:/up"])("one of two writers of %s", (shared) =>
     ["it gets other storage", [shared], [web(shared), worker("new:/up")]],
   ])("leaves the data if %s", async (_name, first, next) => {
     const shop = await shopWith([web(...first), worker(shared)]);
-    expect((await shop.up(next)).warned).toContain("shop_worker: /up no longer");
-    await shop.lookAgain();
+    expect((await shop.up(next)).refused).toContain("shop_worker: /up no longer");
+    await shop.upBeforeLastWrite(next);
     expect(shop.problems()).not.toEqual([]);
   });
 
   test("is renamed with a guard instead of a refusal", async () => {
     const shop = await shopWith([web(shared), worker(shared)]);
     const renamed = [web(shared), { ...worker(shared), Name: "shop_jobs" }];
-    expect((await shop.up(renamed, CAREFUL)).refused).toContain("--prune");
-    const { refused, warned } = await shop.up(renamed);
+    expect((await shop.up(renamed)).refused).toContain("--prune");
+    const { refused, warned } = await shop.up(renamed, { guard: "accept" });
     expect([refused, warned, shop.problems()]).toEqual([
       "",
-      expect.stringContaining("--prune"),
+      expect.stringContaining("Two writers"),
       [],
     ]);
   });

@@ -29,8 +29,8 @@ describe("a rename", () => {
     await shop.up([app("upload", ["files:/in"])]);
     const next = [app("scan", ["files:/scan"], { Image: "other:2" })];
     expect((await shop.up(next, { guard: "refuse" })).refused).toMatch(/shop_upload.*--prune/);
-    const { refused, warned } = await shop.up(next);
-    expect([refused, warned]).toEqual(["", expect.stringMatching(/shop_upload.*--prune/)]);
+    const { refused, warned } = await shop.up(next, { guard: "accept" });
+    expect([refused, warned]).toEqual(["", expect.stringMatching(/shop_upload.*Two writers/)]);
   });
 
   test("is refused with another publisher's image and path", async () => {
@@ -58,19 +58,22 @@ describe("a rename", () => {
     expect(refused).toContain("old_db writes the volume data too");
   });
 
-  const TWIN = /writes the volume data too, with the same image and command/;
+  const TWIN = /writes the volume data too, and seems to be the same program/;
   const [db, other] = [app("db", ["data:/db"]), { Args: ["backup"] }];
   test.each([
     ["the label shared", { Labels: { "skep.volume": "shared" } }, {}, /^$/],
     ["another file", other, { Files: ["shop/backup.yaml"] }, /^$/],
-    ["another project's file", other, { Files: ["tools/compose.yaml"] }, /--prune/],
+    ["another project's file", other, { Files: ["tools/compose.yaml"] }, /no longer has/],
     ["a service under a profile", {}, { Orphans: [] }, /^$/],
     ["another file with the same program", {}, { Files: ["shop/pg.yaml"] }, TWIN],
     ["a client that names no files", {}, { Files: undefined }, TWIN],
   ])("is not taken for %s", async (_name, rest, options, warning) => {
     const shop = await openShop();
     await shop.up([db]);
-    const { refused, warned } = await shop.up([app("pg", ["data:/db"], rest)], options);
+    const { refused, warned } = await shop.up([app("pg", ["data:/db"], rest)], {
+      ...options,
+      guard: "accept",
+    });
     expect([refused, warned]).toEqual(["", expect.stringMatching(warning)]);
   });
 
@@ -87,8 +90,8 @@ describe("a rename", () => {
   test("of a folder's service to another node is guarded", async () => {
     const shop = await openShop();
     await shop.up([app("db", ["/srv/pg:/db"], { on: "a" })]);
-    await shop.up([app("pg", ["/srv/pg:/db"], { on: "b" })], { Prune: true });
-    expect(shop.problems()).toMatchObject([{ cause: expect.stringContaining("on host-a") }]);
+    const { refused } = await shop.up([app("pg", ["/srv/pg:/db"], { on: "b" })], { Prune: true });
+    expect(refused).toContain("on host-a");
   });
 
   test("is not seen in a stack that comes back with one more service at the same path", async () => {
@@ -102,7 +105,7 @@ describe("a rename", () => {
 });
 
 describe("the notice of two writers", () => {
-  const BY_DOCKER = { Files: undefined };
+  const ACCEPTED = { Files: undefined, guard: "accept" };
 
   test.each([
     ["a volume", "data:/db", "volume data"],
@@ -112,20 +115,20 @@ describe("the notice of two writers", () => {
     const shop = await openShop();
     await shop.up([app("db", [one])]);
     const renamed = [app("pg", [one], { Image: "pg:2" })];
-    await shop.up(renamed, BY_DOCKER);
+    await shop.up(renamed, ACCEPTED);
     const services = ["shop_db", "shop_pg"];
     expect(shop.cluster.store.view(twinWritersOf)).toEqual([{ storage, services }]);
-    await shop.up(renamed, { ...BY_DOCKER, Prune: true });
+    await shop.up(renamed, { ...ACCEPTED, Prune: true });
     expect(shop.cluster.store.view(twinWritersOf)).toEqual([]);
   });
 
   test.each([
-    ["the label shared", "data:/db", { Labels: { "skep.volume": "shared" } }, BY_DOCKER],
-    ["another image", "data:/db", { Image: "backup" }, BY_DOCKER],
-    ["another command", "data:/db", { Args: ["backup"] }, BY_DOCKER],
-    ["no replica", "data:/db", { Replicas: 0 }, BY_DOCKER],
-    ["a reader", "data:/db:ro", {}, BY_DOCKER],
-    ["another volume", "other:/db", {}, BY_DOCKER],
+    ["the label shared", "data:/db", { Labels: { "skep.volume": "shared" } }, ACCEPTED],
+    ["another image", "data:/db", { Image: "backup" }, ACCEPTED],
+    ["another command", "data:/db", { Args: ["backup"] }, ACCEPTED],
+    ["no replica", "data:/db", { Replicas: 0 }, ACCEPTED],
+    ["a reader", "data:/db:ro", {}, ACCEPTED],
+    ["another volume", "other:/db", {}, ACCEPTED],
     ["files that define both", "data:/db", {}, {}],
   ])("is absent with %s", async (_name, one, rest, options) => {
     const shop = await openShop();
@@ -252,10 +255,8 @@ describe("a volume that a worker has before the first deploy", () => {
 
   test("is named with its command, and gets no home by the worker's report", async () => {
     const shop = await composedShop();
-    await shop.cluster.setAvailability("b", "pause");
-    expect((await shop.up([app("db", ["data:/db"])])).warned).toContain("volume use data host-b");
-    expect(shop.cluster.homes()["data"]).not.toBe("b");
-    expect(shop.problems()).toMatchObject([{ next: { command: "skep volume use data host-b" } }]);
+    expect((await shop.up([app("db", ["data:/db"])])).refused).toContain("volume use data host-b");
+    expect(shop.cluster.homes()).toEqual({});
   });
 
   test("is found when it returns, also if the task runs on another node that was down", async () => {
@@ -280,7 +281,10 @@ describe("a volume that a worker has before the first deploy", () => {
   ])("is down, and a new node named %s has a volume of that name", async (hostname, holder) => {
     const shop = await composedShop();
     const { cluster } = shop;
+    await shop.setState("b", "down");
     await shop.up([app("db", ["data:/db"], { on: "a" })]);
+    await shop.setState("b", "ready");
+    await shop.followLists();
     await shop.setState("b", "down");
     const node = cluster.store.view((tx) => tx.get("node", "c"));
     await cluster.store.update((tx) => tx.remove("node", "c"));

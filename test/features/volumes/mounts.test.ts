@@ -1,4 +1,4 @@
-/** A change that leaves a mount's data behind is guarded, and is a problem. */
+/** A change that leaves a mount's data behind is refused, and data that come too late for that are a problem. */
 import { describe, expect, test } from "vitest";
 import { app, mount, nfs, openShop } from "./shop.ts";
 
@@ -21,22 +21,28 @@ const LEAVING = {
   ],
 };
 
-describe.each(Object.entries(LEAVING))("a change to %s", (_name, [first, second]) => {
-  test.each(["an update", "a new deploy"])("in %s is a problem until it is undone", async (how) => {
+describe.each(Object.entries(LEAVING))("a change to %s", (name, [first, second]) => {
+  test.each(["an update", "a new deploy"])("in %s is refused", async (how) => {
     const shop = await openShop();
     await shop.up([app("db", first)]);
     expect(shop.records()).toBe(0);
     if (how === "a new deploy") await shop.down();
     const before = shop.index();
-    const careful = await shop.up([app("db", second)], { guard: "refuse", seconds: 0 });
-    expect([careful.refused, shop.index()]).toEqual([
-      expect.stringMatching(/earlier data/),
-      before,
-    ]);
-    const { warned, outcomes } = await shop.up([app("db", second)]);
-    expect(warned).toMatch(/no longer has its earlier data.*accept-data shop_db/);
-    expect([outcomes[0], shop.problems().length]).toEqual(["leaves", 1]);
-    expect((await shop.up([app("db", first)], { guard: "refuse" })).refused).toBe("");
+    for (const guard of ["refuse", undefined]) {
+      const { refused, outcomes } = await shop.up([app("db", second)], { guard, seconds: 0 });
+      expect(refused).toMatch(/no longer has its earlier data.*skep volume leave/);
+      expect([outcomes[0], shop.index()]).toEqual(["leaves", before]);
+    }
+  });
+
+  // No node can look into a share, so it never counts as empty.
+  if (name === "another share") return;
+  test("before a last write is a problem until it is undone", async () => {
+    const shop = await openShop();
+    await shop.up([app("db", first)]);
+    await shop.upBeforeLastWrite([app("db", second)]);
+    expect(shop.problems()).toHaveLength(1);
+    expect((await shop.up([app("db", first)])).refused).toBe("");
     expect(shop.problems()).toEqual([]);
   });
 });
@@ -60,11 +66,12 @@ test.each(Object.entries(GOING_ON))("%s is not guarded", async (_name, [first, s
 });
 
 describe("the problem", () => {
-  async function leftShop(options = {}, rest = {}) {
+  async function leftShop(options?, rest = {}) {
     const shop = await openShop();
     await shop.up([app("db", ["data:/db"])]);
     const home = shop.cluster.nodeOf("shop_db");
-    return { shop, home, ...(await shop.up([app("db", ["other:/db"], rest)], options)) };
+    const up = options ? shop.up : shop.upBeforeLastWrite;
+    return { shop, home, ...(await up([app("db", ["other:/db"], rest)], options)) };
   }
 
   test("names the earlier data, and outlasts other changes, a removal and a rename", async () => {
@@ -107,7 +114,7 @@ describe("the problem", () => {
 
   test("stays accepted if a rename with a late prune is undone", async () => {
     const { shop } = await leftShop();
-    await shop.up([app("pg", ["third:/db"])]);
+    await shop.upBeforeLastWrite([app("pg", ["third:/db"])]);
     await shop.up([app("pg", ["third:/db"])], { Prune: true });
     expect(shop.problems()).toHaveLength(1);
     await shop.accept("shop_pg");
@@ -117,15 +124,14 @@ describe("the problem", () => {
 
   test("lasts for a service that runs on beside a successor whose data are accepted", async () => {
     const { shop } = await leftShop();
-    await shop.up([app("pg", ["third:/db"])]);
+    await shop.upBeforeLastWrite([app("pg", ["third:/db"])]);
     await shop.accept("shop_pg");
     expect(shop.problems()).toMatchObject([{ title: expect.stringMatching(/^shop_db /) }]);
   });
 
-  test("begins again if accepted data are left for the earlier ones", async () => {
+  test("does not excuse leaving accepted data for the earlier ones", async () => {
     const { shop } = await leftShop({ guard: "accept" });
-    expect((await shop.rollBack()).warned).toContain("They stay in the volume other");
-    expect(shop.problems()).toHaveLength(1);
+    expect((await shop.rollBack()).refused).toContain("They stay in the volume other");
   });
 
   test("returns if the way back fails, and then ends with a yes", async () => {
@@ -151,7 +157,7 @@ describe("the problem", () => {
 
   test("begins with another edit on the way back", async () => {
     const { shop } = await leftShop();
-    await shop.up([app("db", ["data:/db", "wal:/db/wal"])]);
+    await shop.upBeforeLastWrite([app("db", ["data:/db", "wal:/db/wal"])]);
     expect(shop.problems()).toMatchObject([{ cause: expect.stringContaining("of /db/wal") }]);
   });
 
@@ -183,7 +189,8 @@ describe("the problem", () => {
 
   test("follows a mount that was read-only meanwhile", async () => {
     const shop = await openShop();
-    for (const one of ["data:/db", "data:/db:ro", "other:/db"]) await shop.up([app("db", [one])]);
+    for (const one of ["data:/db", "data:/db:ro"]) await shop.up([app("db", [one])]);
+    await shop.upBeforeLastWrite([app("db", ["other:/db"])]);
     expect(shop.problems()).toHaveLength(1);
   });
 });
@@ -198,8 +205,11 @@ describe("an image's VOLUME", () => {
   ])("that %s is guarded", async (_name, mounts, first, second) => {
     const shop = await openShop();
     await shop.up([app("db", mounts)], { paths: first });
-    const { warned } = await shop.up([app("db", mounts, { Image: "pg:2" })], { paths: second });
+    const next = [[app("db", mounts, { Image: "pg:2" })], { paths: second }];
+    const { refused, warned } = await shop.up(...next);
+    expect(refused).toContain("earlier data");
     expect(warned).not.toContain("keeps its data");
+    await shop.upBeforeLastWrite(...next);
     expect(shop.problems()).toHaveLength(1);
     await shop.rollBack("refuse");
     expect(shop.problems()).toEqual([]);
@@ -230,7 +240,8 @@ describe("an image's VOLUME", () => {
       ["/pg", 1],
       ["/srv", 0],
     ]) {
-      await shop.up([app("db", [`data:${target}`], { Image: "pg:2" })], { paths: ["/srv"] });
+      const next = [app("db", [`data:${target}`], { Image: "pg:2" })];
+      await (problems ? shop.upBeforeLastWrite : shop.up)(next, { paths: ["/srv"] });
       expect(shop.problems()).toHaveLength(problems);
     }
   });
@@ -239,7 +250,8 @@ describe("an image's VOLUME", () => {
     const shop = await openShop();
     const up = (name, rest = {}) => shop.up([app(name, [])], { paths: ["/data"], ...rest });
     await up("db");
-    expect((await up("pg", { Prune: true })).warned).toContain("the earlier data of shop_db");
+    expect((await up("pg", { Prune: true })).refused).toContain("the earlier data of shop_db");
+    await shop.upBeforeLastWrite([app("pg", [])], { paths: ["/data"], Prune: true });
     expect(shop.problems()).toHaveLength(1);
     await up("db", { Prune: true, guard: "refuse" });
     expect([shop.cluster.nodesOf("shop_db").length, shop.problems()]).toEqual([1, []]);
@@ -261,7 +273,8 @@ describe("an image's VOLUME", () => {
   test("is split by a second replica", async () => {
     const shop = await openShop();
     await shop.up([app("db", [])], { paths: ["/data"] });
-    const { outcomes } = await shop.up([app("db", [], { Replicas: 2 })], { paths: ["/data"] });
-    expect([outcomes, shop.problems().length]).toEqual([["splits"], 1]);
+    const two = [app("db", [], { Replicas: 2 })];
+    const { outcomes, refused } = await shop.up(two, { paths: ["/data"] });
+    expect([outcomes, refused]).toEqual([["splits"], expect.stringContaining("split the data")]);
   });
 });

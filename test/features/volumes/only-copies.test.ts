@@ -49,7 +49,7 @@ const DELETES_NO_ONLY_COPY = {
     secret create, config create, migrate import, init, join, setup, node add, recover, local up`,
   "sets aside what it replaces": `volume move, volume use, migrate move, migrate back, raft repair,
     secret set, config set`,
-  "leaves the data on their node": `service rm, stack rm, node rm, volume forget, service accept-data`,
+  "leaves the data on their node": `service rm, stack rm, node rm, volume forget, volume leave, service accept-data`,
   "replaces tasks, which keep their volumes": `up, scale, service update, service scale,
     service rollback, stack deploy, stack rollback, update promote, update resume, update abort,
     update pause, autoscale pin, autoscale unpin, rebalance, node update, node reboot, upgrade`,

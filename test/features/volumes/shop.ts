@@ -17,6 +17,7 @@ import {
   secondLookChange,
 } from "../../../manager/volumes/mounts/second-look.ts";
 import { listedChange, settledRecords } from "../../../manager/volumes/mounts/separated.ts";
+import { NONE } from "../../../shared/domain/volumes/looks-topic.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { VolumeCluster } from "../../lib/volume-cluster.ts";
@@ -56,7 +57,8 @@ export async function openShop(policy?) {
   views.publish(VOLUME_LISTS, live, new AbortController().signal);
   /** By the volume's name or the folder's path. Any other storage holds data. */
   const contents = new Map();
-  const contentOf = (storage) => contents.get(storage) ?? DATA;
+  let usual = DATA;
+  const contentOf = (storage) => contents.get(storage) ?? usual;
   const looks = {
     ask: async ({ order }) => contentOf(order.storage),
     lastContentOf: ({ device, name }) => contentOf(device ?? name),
@@ -97,21 +99,34 @@ export async function openShop(policy?) {
     };
     return act(deployStack, { ...document, ...rest }, guard, seconds);
   };
+  /** As the leader's loop does from time to time. */
+  const lookAgain = () =>
+    cluster.store.update((tx) => {
+      for (const service of services()) {
+        for (const record of openRecords(tx, service)) {
+          const look = planSecondLook(tx, service, record);
+          const answers = looksFor(tx, look).map(({ order }) => contentOf(order.storage));
+          secondLookChange(look, contentFrom(tx, record, answers).kind)?.(tx);
+        }
+      }
+    });
   return {
     cluster,
     up,
     contents,
-    /** As the leader's loop does from time to time. */
-    lookAgain: () =>
-      cluster.store.update((tx) => {
-        for (const service of services()) {
-          for (const record of openRecords(tx, service)) {
-            const look = planSecondLook(tx, service, record);
-            const answers = looksFor(tx, look).map(({ order }) => contentOf(order.storage));
-            secondLookChange(look, contentFrom(tx, record, answers).kind)?.(tx);
-          }
-        }
-      }),
+    lookAgain,
+    /** Like `up`, but the storages are empty until the old tasks write them as they stop. */
+    upBeforeLastWrite: async (...request) => {
+      usual = NONE;
+      const result = await up(...request);
+      usual = DATA;
+      await lookAgain();
+      return result;
+    },
+    leave: (...Names) =>
+      cluster.store.update((tx) =>
+        VOLUMES.clusterActions["leave-volumes"]({ Names })(tx, 0, { views }),
+      ),
     rollBack: (guard?) => act(rollBackStack, {}, guard),
     down: async () => {
       for (const { id } of services())

@@ -158,6 +158,7 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   },
   "use-copies": ofHomes,
   "forget-volumes": ofHomes,
+  "leave-volumes": ofHomes,
   "move-volume": ofNamedVolume,
   "cancel-volume-move": (guard, { subject }) => {
     const { volumes = [{ name: subject }] } = guard.tx.get("volumeMove", subject) ?? {};

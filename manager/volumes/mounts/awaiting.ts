@@ -1,0 +1,71 @@
+/** Finds the service whose end a renamed service waits for. `added-writers.ts` decides who waits. */
+
+import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
+import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import { deleteFrom } from "../../../shared/util/delete-from.ts";
+import { allowsSeveralWriters } from "../policy.ts";
+import type { VolumeView } from "../volume-view.ts";
+import { hasOwnData } from "./records.ts";
+import { type Storage, sharesData, writtenBy } from "./storage.ts";
+import { isTwinOf, stackOf } from "./twins.ts";
+
+/** The names of the services that have an `awaiting` record. */
+export class AwaitingServices {
+  readonly #recordIds = new Map<string, Set<string>>();
+
+  put({ id, state, service }: MountRecord, after: MountRecord | undefined): void {
+    if (state !== "awaiting") return;
+    if (after === undefined) deleteFrom(this.#recordIds, service, id);
+    else cached(this.#recordIds, service, () => new Set()).add(id);
+  }
+
+  has(name: string): boolean {
+    return this.#recordIds.has(name);
+  }
+}
+
+export interface Predecessor {
+  readonly name: string;
+  /** The volume or the folder that both would write. */
+  readonly storage: string;
+}
+
+export function predecessorOf(view: VolumeView, service: Service): Predecessor | undefined {
+  const { spec, meta } = service;
+  if (!view.awaiting.has(spec.Name ?? "") || allowsSeveralWriters(spec)) return undefined;
+  for (const other of view.services()) {
+    if (stackOf(other.spec) !== stackOf(spec) || other.meta.createdMs >= meta.createdMs) continue;
+    if (!hasOwnData(other) || allowsSeveralWriters(other.spec)) continue;
+    const theirs = stillWritten(view, other);
+    const shared = writtenBy(service).find(
+      (storage) =>
+        theirs.some(
+          (one) =>
+            sharesData(one, storage) && isTwinOf({ spec, storage }, { ...other, storage: one }),
+        ) &&
+        (!storage.local || haveCommonNode(view, service, other)),
+    );
+    if (shared !== undefined) return { name: other.spec.Name ?? "", storage: shared.name };
+  }
+  return undefined;
+}
+
+/** A task writes what its own spec mounts until it has stopped. */
+function stillWritten(view: VolumeView, service: Service): readonly Storage[] {
+  const { id, spec } = service;
+  const running = view
+    .tasksOf(id)
+    .filter(isOnNode)
+    .flatMap(({ specVersion }) => view.specOf(id, specVersion) ?? []);
+  const specs = mostReplicas(spec) > 0 ? [spec, ...running] : running;
+  return specs.flatMap((one) => writtenBy({ id, spec: one }));
+}
+
+function haveCommonNode(view: VolumeView, ...both: readonly Service[]): boolean {
+  return [...view.nodes()].some((node) =>
+    both.every(({ spec }) => nodeMeets(spec.TaskTemplate?.Placement?.Constraints, node)),
+  );
+}

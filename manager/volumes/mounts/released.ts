@@ -1,0 +1,27 @@
+/** `skep volume leave` accepts beforehand that a service's next change leaves a storage behind. */
+
+import type { MountRecord } from "../../../shared/domain/objects.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { impliedRecords, withId, writeRecords } from "./records.ts";
+
+/**
+ * Stores a record for each service that has the storage, also for a removed one. The check of
+ * mounts ends those of a service with its next change, whether or not that leaves the storage.
+ * @param name a volume's name, a folder's path, or the name of a folder's home
+ */
+export function release(tx: WriteTx, name: string): readonly MountRecord[] {
+  const implied = [...tx.all("service")].flatMap((service) => impliedRecords(tx, service));
+  const stored = [...tx.all("mountRecord")].filter(({ state }) => ["kept", "left"].includes(state));
+  const records = [...implied, ...stored]
+    .filter((record) => record.name === name || shownName(record.name) === name)
+    .map((record) => withId({ ...record, state: "released" }));
+  writeRecords(tx, [], records);
+  return records;
+}
+
+export function isReleased(tx: ReadTx, { name, service }: MountRecord): boolean {
+  return tx
+    .by("mountRecord", "storage", name)
+    .some((one) => one.state === "released" && one.service === service);
+}
