@@ -342,6 +342,7 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
   });
 
   test("removals", async () => {
+    await post("/volumes/leave", { Names: ["shop_data"] });
     await post("/stacks/shop/removal");
     await cluster.first.skepOk("stack", "rm", "shop");
     const { Copies } = await eventually("the volume is free", 15_000, () =>

@@ -93,6 +93,7 @@ async function measure(
   note("the volume is filled");
   await source.runLong(MOVE_BOUND_MS, "sync", "-f", from);
   await manager.dockerOk("node", "update", "--availability=pause", target.name);
+  await manager.skepOk("volume", "use", name, source.name);
   await manager.dockerOk(
     ...["service", "create", "--quiet", `--name=${name}`, "--no-resolve-image"],
     "--update-monitor=100ms",

@@ -5,7 +5,7 @@ import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.t
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { advising, bareCmd, cmd } from "../../../../shared/util/sentence.ts";
-import { guard, withGuards, withoutQuestions } from "../../../api/guard-driver.ts";
+import { guard, withGuards } from "../../../api/guard-driver.ts";
 import { listMembers } from "../../../api/stack-api.ts";
 import { runsOfStack } from "../../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -141,8 +141,7 @@ async function down(
   let listed = await read();
   const foreign = exists ? listed.Repository : undefined;
   const guards = { careful, yes };
-  // This command has a question of its own.
-  if (foreign) await guard(withoutQuestions(context), guards, [foreignStackDoubt(stack, foreign)]);
+  if (foreign) await guard(context, guards, [foreignStackDoubt(stack, foreign)]);
   const discards = (deletes && !foreign) || discardAnonVolumes === true;
   const order = stopOrder(services).map((group) => group.map(({ ID }) => ID));
   const stop = { Services: order.flat(), Before: "down", Discard: discards } as const;

@@ -176,7 +176,12 @@ export const BACKUPS: Sequences = {
       const folder = await deploy(stage, "lost", {}, ...pinned);
       await ok(backUp(stage, "lost"));
       const mount = (name: string) => `--mount-add=source=${name},target=/data`;
-      const replace = (name: string) => update(stage, "--detach=false", "-q", mount(name), "lost");
+      let mounted = "lost";
+      const replace = async (name: string): Promise<void> => {
+        await ok(stage.skep("volume", "leave", mounted));
+        await update(stage, "--detach=false", "-q", mount(name), "lost");
+        mounted = name;
+      };
       await replace("beside");
       await ok(backUp(stage, "beside"));
       await eventually("the volume is removed", SOON_MS, () =>
