@@ -70,7 +70,9 @@ export interface CapabilityNode {
     | "connected"
     | "leaderAddr"
     | "advertisedLeaderAddr"
+    | "keepsAnonymousVolumes"
     | "onConnected"
+    | "reportWritten"
     | "sendUsage"
     | "topics"
   >;

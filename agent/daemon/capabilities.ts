@@ -29,6 +29,7 @@ import { edge } from "../features/sites/capability.ts";
 import { floatingAddresses } from "../features/sites/floating/capability.ts";
 import { volumeBackups } from "../features/volume-backups/capability.ts";
 import { snapshotFiller } from "../features/volume-backups/restore-driver.ts";
+import { anonymousVolumes } from "../features/volumes/anonymous/capability.ts";
 import { volumeTransfers } from "../features/volumes/capability.ts";
 import { storageCheck } from "../features/volumes/storage-check/capability.ts";
 import { imageExchange } from "../images/capability.ts";
@@ -67,6 +68,7 @@ export function listCapabilities(
     loadSignals,
     containerAttachments,
     volumeTransfers({ snapshot: snapshotFiller }),
+    anonymousVolumes,
     volumeBackups,
     lossProbes,
     clusterBackups(images, managerSocket),

@@ -10,6 +10,9 @@ import { imagePath, parseImageReference } from "../engine/image-reference.ts";
 import type { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "../runtime/docker/pull-driver.ts";
 import { TaskRejected } from "../runtime/runtime.ts";
+import { digestFilesAt } from "./volume-files-driver.ts";
+
+const PULL_TIMEOUT_MS = 15 * 60_000;
 
 /** Asks the engine to pull an image that it lacks. */
 export interface Pull {
@@ -43,11 +46,28 @@ export class DeclaredVolumes {
     const digest = parseDigest(parseImageReference(image).digest ?? "");
     const found =
       (digest && (await this.#inStore(digest))) ?? (await this.#inEngine(image, signal));
-    if (found !== undefined || pull === undefined || this.#engine === undefined) return found;
+    if (found !== undefined || pull === undefined) return found;
+    const name = await this.#pull(image, pull, signal);
+    return name === undefined ? undefined : this.#inEngine(name, signal);
+  }
+
+  /**
+   * Returns a digest of the image's files at the path, or undefined if there is no such image. The
+   * pull outlasts the caller, so that a later question finds the image.
+   */
+  async filesAt(image: string, path: string, pull: Pull): Promise<string | undefined> {
+    const signal = AbortSignal.timeout(PULL_TIMEOUT_MS);
+    const isHere = (await this.#inEngine(image, signal)) !== undefined;
+    const name = isHere ? image : await this.#pull(image, pull, signal);
+    if (name === undefined || this.#engine === undefined) return undefined;
+    return digestFilesAt(this.#engine.client, name, path, signal);
+  }
+
+  /** Returns the name by which the engine knows the image. */
+  async #pull(image: string, pull: Pull, signal: AbortSignal): Promise<string | undefined> {
     const registryAuth = pull.credentials ? Buffer.from(pull.credentials, "base64") : undefined;
     try {
-      const name = await this.#engine.puller.ensure({ image, registryAuth }, signal);
-      return await this.#inEngine(name, signal);
+      return await this.#engine?.puller.ensure({ image, registryAuth }, signal);
     } catch (error) {
       // The service's task reports why there is no such image.
       if (error instanceof TaskRejected) return undefined;

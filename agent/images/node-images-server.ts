@@ -1,8 +1,9 @@
 /** Answers the calls of managers and nodes about the images of this node. */
-import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
 import { sendError, serveContent } from "../../shared/node/images/content-server.ts";
+import { createServer } from "../../shared/node/owned/http.ts";
 import { conform, object, refuse, string } from "../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -18,6 +19,7 @@ type Answer = (
 ) => Promise<unknown>;
 
 const VOLUMES_QUESTION = object({ pull: object({ credentials: string }) });
+const FILES_QUESTION = object({ path: string, credentials: string });
 
 /** Managers ask them through `nodes-driver.ts`. */
 const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
@@ -32,6 +34,14 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
     async (images, query, request, signal) => {
       const { pull } = conform((await readDocument(request)).document, VOLUMES_QUESTION, "");
       return images.declared.read(nameOf(query), pull && { credentials: "", ...pull }, signal);
+    },
+  ],
+  [
+    "POST /volume-files",
+    async (images, query, request) => {
+      const { document } = await readDocument(request);
+      const { path = "/", credentials = "" } = conform(document, FILES_QUESTION, "");
+      return images.declared.filesAt(nameOf(query), path, { credentials });
     },
   ],
   ["GET /kept", async (images) => images.kept.map(({ digest }) => digest)],

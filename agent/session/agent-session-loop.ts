@@ -7,9 +7,11 @@ import type { skep } from "../../proto/messages.ts";
 import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import type { NodeDescription } from "../../shared/domain/objects.ts";
 import { checkProtocol, PROTOCOL_VERSION, SKEP_VERSION } from "../../shared/domain/version.ts";
+import type { VolumesByPath } from "../../shared/domain/volumes/image-volumes.ts";
 import { duringAll } from "../../shared/node/abort-with.ts";
 import { sleep } from "../../shared/node/sleep.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { JoinedNode } from "../membership/lifecycle.ts";
 import type { NetworkLoop } from "../network/network-loop.ts";
@@ -66,6 +68,7 @@ export class AgentSession {
   #welcomeTimeoutMs = WELCOME_TIMEOUT_MS;
   #stop: { readonly tasksRunOn: boolean; readonly heard: AbortController } | undefined;
   #isOver = false;
+  #keepsAnonymousVolumes = true;
 
   constructor(options: AgentSessionOptions) {
     this.#options = options;
@@ -77,6 +80,16 @@ export class AgentSession {
 
   get topics(): NodeTopics {
     return this.#topics;
+  }
+
+  /** False once the leader has said that the cluster's `volume-policy` is `anywhere`. */
+  get keepsAnonymousVolumes(): boolean {
+    return this.#keepsAnonymousVolumes;
+  }
+
+  /** Tells the leader which of a task's anonymous volumes hold data. */
+  reportWritten(id: TaskId, volumes: VolumesByPath): void {
+    this.#tasks.reportWritten(id, volumes);
   }
 
   /** Resolves when the signal aborts, or when the managers know that this agent stops. */
@@ -295,6 +308,7 @@ export class AgentSession {
     this.#learnManagers(view.managers ?? []);
     this.#advertisedAddr = view.managers?.find(({ leader }) => leader)?.addr || undefined;
     this.#options.worker.setLogDefaults(decodeLogDefaults(view));
+    this.#keepsAnonymousVolumes = view.discardsAnonymousVolumes !== true;
     this.#options.membership.learn(decodeClusterUpdate(view));
   }
 

@@ -11,6 +11,7 @@ import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { compareTaskStates, taskStateNumber } from "../../shared/domain/task-state.ts";
 import type { StateTime } from "../../shared/domain/tasks/milestones.ts";
 import { isSameStatus } from "../../shared/domain/tasks/same-status.ts";
+import type { VolumesByPath } from "../../shared/domain/volumes/image-volumes.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 
 type Update = readonly [id: TaskId, status: TaskStatus, skipped: readonly StateTime[]];
@@ -91,12 +92,17 @@ export class StatusReporter {
   }
 }
 
-export function encodeReport({ seq, updates }: StatusReport): skep.v1.TaskStatusBatch.$Properties {
+/** @param written the tasks' anonymous volumes that hold data */
+export function encodeReport(
+  { seq, updates }: StatusReport,
+  written: ReadonlyMap<TaskId, VolumesByPath>,
+): skep.v1.TaskStatusBatch.$Properties {
   return {
     seq,
     updates: updates.map(([taskId, status, skipped]) => ({
       taskId,
       status: encodeTaskStatus(status),
+      ...(written.has(taskId) && { writtenVolumes: { ...written.get(taskId) } }),
       skipped: skipped.map(({ state, timestampMs }) => ({
         state: taskStateNumber(state),
         timestampMs,

@@ -1,6 +1,7 @@
 /** Hands the manager's assignments to the worker, and reports the tasks' statuses and health. */
 import type { skep } from "../../proto/messages.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
+import type { VolumesByPath } from "../../shared/domain/volumes/image-volumes.ts";
 import type { Clock, Timer } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -23,6 +24,7 @@ export class TaskExchange {
   readonly #options: TaskExchangeOptions;
   readonly #currentStream: () => SessionStream | undefined;
   readonly #reporter = new StatusReporter();
+  readonly #written = new Map<TaskId, VolumesByPath>();
   #flush: { readonly timer: Timer; readonly delayMs: number } | undefined;
   /** Names the assignments that the current session applied last. */
   #resultsIn = "";
@@ -60,6 +62,18 @@ export class TaskExchange {
         this.#flush = undefined;
       },
     };
+  }
+
+  /** The volumes go with each status of the task, so the leader has them when it learns of its end. */
+  reportWritten(id: TaskId, volumes: VolumesByPath): void {
+    if (Object.keys(volumes).length === 0) {
+      this.#written.delete(id);
+      return;
+    }
+    this.#written.set(id, volumes);
+    for (const [taskId, status] of this.#options.worker.statuses())
+      if (taskId === id) this.#reporter.note(id, status, true);
+    this.flushSoon();
   }
 
   /** Makes a session that has had its welcome send again what no manager has acknowledged. */
@@ -114,6 +128,6 @@ export class TaskExchange {
     const stream = this.#currentStream();
     if (stream?.isReady !== true) return;
     const report = this.#reporter.next();
-    if (report !== undefined) stream.send({ statuses: encodeReport(report) });
+    if (report !== undefined) stream.send({ statuses: encodeReport(report, this.#written) });
   }
 }

@@ -33,7 +33,7 @@ export interface TaskHost extends VolumeHost, DeviceHost {
   /** Absent in simulations. */
   readonly network?: NodeNetwork;
   /** Absent in simulations. */
-  readonly hooks?: Pick<TaskHooks, "obstacle" | "prepare" | "start" | "beforeRemove">;
+  readonly hooks?: Omit<TaskHooks, "remove" | "keepOnly">;
   readonly rng: Rng;
   readonly logger: Logger;
   /** Aborts when the agent stops. */
@@ -68,6 +68,7 @@ type AttachableTask = Pick<RunnableTask, "task" | "spec" | "checksEarly">;
 export interface StepsLoop {
   readonly status: () => TaskStatus;
   readonly observed: () => Observed | undefined;
+  readonly lastSeen: () => Observed | undefined;
   readonly ends: () => boolean;
   /** The image of the task's first container, if this agent has seen it. */
   readonly imageId: () => string | undefined;
@@ -181,7 +182,13 @@ export class TaskSteps {
       default:
         break;
     }
-    return slots[step.kind].run(() => this.#execute(step, signal), signal);
+    const observed = await slots[step.kind].run(() => this.#execute(step, signal), signal);
+    // Somebody may have removed the container, and left its volumes.
+    const last = observed ?? this.#loop.lastSeen();
+    const hasEnded = step.kind !== "remove" && (observed?.state ?? "exited") === "exited";
+    if (hasEnded && last?.volumeNames && !isTerminal(this.#loop.status().state))
+      await this.#host.hooks?.afterEnd?.(this.#id, last);
+    return observed;
   }
 
   /** For a step that is tried again. `skep status` reports failures that last. */
@@ -351,7 +358,8 @@ export class TaskSteps {
         return await runtime.inspect(this.#id, signal);
       },
       remove: async () => {
-        await runtime.remove(this.#id, signal, this.#host.stopOf(this.#id).keepsVolumes);
+        const keeps = hooks?.keepsVolumes?.(this.#id) || this.#host.stopOf(this.#id).keepsVolumes;
+        await runtime.remove(this.#id, signal, keeps);
         return undefined;
       },
     };

@@ -10,8 +10,12 @@ export interface TaskHooks {
   prepare(task: RunnableTask, signal: AbortSignal): Promise<RunnableTask>;
   /** Must call `start`, which starts the task's container, and return its result. */
   start(id: TaskId, start: () => Promise<Observed>): Promise<Observed>;
+  /** Called when a container has ended, before the task's status says so. The hook must bound its wait. */
+  afterEnd?(id: TaskId, observed: Observed): Promise<void>;
   /** Called before the task's container is removed. The hook must bound its own wait. */
   beforeRemove?(id: TaskId): Promise<void>;
+  /** Asked after `beforeRemove`. True if the container's anonymous volumes must outlive it. */
+  keepsVolumes?(id: TaskId): boolean;
   /** Called when the task's container is gone. */
   remove(id: TaskId): void;
   /**
@@ -41,6 +45,10 @@ export function combineTaskHooks(all: () => readonly Partial<TaskHooks>[]): Task
       }
       return wrapped();
     },
+    async afterEnd(id, observed) {
+      for (const hooks of all()) await hooks.afterEnd?.(id, observed);
+    },
+    keepsVolumes: (id) => all().some((hooks) => hooks.keepsVolumes?.(id)),
     async beforeRemove(id) {
       for (const hooks of all()) await hooks.beforeRemove?.(id);
     },

@@ -98,6 +98,7 @@ export class TaskLoop {
     this.#steps = new TaskSteps(host, id, {
       status: () => this.#status,
       observed: () => this.observed,
+      lastSeen: () => this.#lastSeen,
       ends: () => this.#ends || this.#shutdown !== undefined,
       imageId: () => this.#imageId,
       hasLostPart: () => this.#removals > 0,
@@ -192,7 +193,10 @@ export class TaskLoop {
 
   /** Ignored during an operation, whose result is newer. */
   found(observed: Observed | undefined | "unasked"): void {
-    if (this.#operation === undefined && observed !== "unasked") this.#see(observed);
+    if (this.#operation !== undefined || observed === "unasked") return;
+    // An inspection lets the hooks see the volumes before the end is reported, as after a reboot.
+    const isNews = observed?.state === "exited" && !isTerminal(this.#status.state);
+    if (!(isNews && observed.volumeNames)) this.#see(observed);
   }
 
   /** A prune may take an exited container before its inspection. The task's result is still known. */

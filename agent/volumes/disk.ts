@@ -3,7 +3,8 @@ import type { CopySize } from "../../shared/domain/objects.ts";
 
 /** The time in which an engine has filled an empty volume from an image. */
 export interface Seeding {
-  readonly fromMs: number;
+  /** Absent for an anonymous volume, which the engine fills when it makes it. */
+  readonly fromMs?: number;
   readonly untilMs: number;
 }
 

@@ -27,8 +27,11 @@ export interface MountRemark {
   readonly kind: "warning" | "doubt" | "refusal";
 }
 
-/** While the nodes look, the store may learn of another node that has the storage. */
-const MAX_LOOK_ROUNDS = 2;
+/**
+ * A deploy asks about anonymous volumes, lasting ones and left data in turn. While the nodes look,
+ * the store may learn of another node that has the storage.
+ */
+const MAX_LOOK_ROUNDS = 4;
 
 export function judgeMounts(
   tx: ReadTx,

@@ -17,6 +17,9 @@ import {
   type ServiceWrite,
 } from "../api/feature.ts";
 import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
+import { guardHiddenFiles, withLatestVolumes } from "../features/image-volumes/questions-driver.ts";
+import { withInheritedVolumes } from "../features/image-volumes/removal.ts";
+import { renewVolumes } from "../features/image-volumes/renewal.ts";
 import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import {
   changedService,
@@ -50,21 +53,27 @@ export function createService(
   tx: WriteTx,
   id: ServiceId,
   given: ServiceSpec,
-  { registryAuth: auth, client = "" }: CreateRequest,
+  request: CreateRequest,
   context: WriteContext,
 ): readonly Sentence[] {
   const { now, features, views } = context;
+  const { registryAuth, client = "" } = request;
+  const auth = registryAuth.length > 0 ? registryAuth : undefined;
   checkNameIsFree(tx, given.Name ?? "");
-  const complete = resolveNetworks(tx, completeSpec(features, given, undefined));
+  const own = resolveNetworks(tx, completeSpec(features, given, undefined));
+  const heir = context.isImport ? own : withInheritedVolumes(tx, own);
+  const renewal = renewVolumes(tx, [{ spec: heir, stored: undefined, login: auth }], context);
+  const complete = renewal.changes[0]?.spec ?? heir;
   const spec = context.isImport
     ? withSharedHome(complete, false)
     : withSharing(tx, complete, undefined);
   const warnings = checkService(tx, spec, undefined, features, now, views);
-  const write = newService(id, spec, auth.length > 0 ? auth : undefined, now);
+  const write = newService(id, spec, auth, now);
   const asked = { service: write.service, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, askedBy(write.revision, client));
-  return [...warnings, ...settleMounts(tx, id, undefined, context)];
+  const hidden = guardHiddenFiles(tx, renewal.comparisons, { ...context, request });
+  return [...warnings, ...hidden, ...settleMounts(tx, id, undefined, context)];
 }
 
 /** @returns warnings for the client */
@@ -75,15 +84,17 @@ export function updateService(
   context: WriteContext,
 ): readonly Sentence[] {
   const { now, features, views } = context;
-  const service = find(tx, "service", request.id as ServiceId);
-  const auth = authOf(service, request);
+  const asking = { ...context, request };
   const rollback = request.rollback === "previous";
+  const found = find(tx, "service", request.id as ServiceId);
+  const service = rollback ? found : withLatestVolumes(tx, found, spec, asking);
+  const auth = authOf(service, request);
   if (rollback && service.previousSpec === undefined) {
     refuse("", `service ${service.id} does not have a previous spec`, "FAILED_PRECONDITION", {
       kind: "no-previous-spec",
     });
   }
-  const revision = tx.get("specRevision", specRevisionId(service.id, service.specVersion));
+  const revision = tx.get("specRevision", specRevisionId(found.id, found.specVersion));
   // Only a rollout of secrets or configs lets a client that read an earlier spec continue.
   const isOlder = request.versionIndex < (revision?.meta.versionIndex ?? 0);
   const given = isOlder ? keepVersions(tx, service.spec, spec) : spec;
@@ -97,7 +108,10 @@ export function updateService(
   if (modeOf(asked) !== modeOf(service.spec)) {
     refuse("", "service mode change is not allowed", "UNIMPLEMENTED");
   }
-  const wanted = withSharing(tx, resolveNetworks(tx, asked), service);
+  const resolved = resolveNetworks(tx, asked);
+  const changes = rollback ? [] : [{ spec: resolved, stored: service, login: auth }];
+  const renewal = renewVolumes(tx, changes, context);
+  const wanted = withSharing(tx, renewal.changes[0]?.spec ?? resolved, service);
   const warnings = [
     ...overruled.warnings,
     ...checkService(tx, wanted, service, features, now, views),
@@ -119,7 +133,8 @@ export function updateService(
   const next = admitted(tx, change, features);
   tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
-  return [...warnings, ...settleMounts(tx, service.id, service, context)];
+  const hidden = guardHiddenFiles(tx, renewal.comparisons, asking);
+  return [...warnings, ...hidden, ...settleMounts(tx, service.id, service, context)];
 }
 
 /** Each feature gets the service as the features before it have left it. */

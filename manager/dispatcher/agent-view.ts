@@ -26,6 +26,7 @@ interface CommonView {
   readonly clusterId: string;
   readonly logDriverJson: Uint8Array;
   readonly logLimitJson: Uint8Array;
+  readonly discardsAnonymousVolumes: boolean;
 }
 
 export interface AgentView extends CommonView {
@@ -82,6 +83,7 @@ export class ClusterViews {
       clusterId: cluster?.id ?? "",
       logDriverJson: Buffer.from(logDriver?.Name ? JSON.stringify(logDriver) : ""),
       logLimitJson: Buffer.from(logLimit ? JSON.stringify(logLimit) : ""),
+      discardsAnonymousVolumes: cluster !== undefined && cluster.waitsForVolumes !== true,
     };
   }
 }
@@ -101,6 +103,7 @@ function sameCommonView(a: CommonView, b: CommonView): boolean {
   return (
     a.heartbeatPeriodMs === b.heartbeatPeriodMs &&
     a.clusterId === b.clusterId &&
+    a.discardsAnonymousVolumes === b.discardsAnonymousVolumes &&
     Buffer.compare(a.rootCaPem, b.rootCaPem) === 0 &&
     Buffer.compare(a.logDriverJson, b.logDriverJson) === 0 &&
     Buffer.compare(a.logLimitJson, b.logLimitJson) === 0 &&

@@ -18,6 +18,7 @@ import {
   MAX_REPORT_BYTES,
   type WireRow,
 } from "../../shared/domain/topic.ts";
+import { parseAnonymousVolumes } from "../../shared/domain/volumes/image-volumes.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import { plainLine, plainText } from "../../shared/util/plain-text.ts";
@@ -167,7 +168,13 @@ function parseUpdate(wire: skep.v1.TaskStatusUpdate.$Properties): ReportedStatus
     isNew: one.isNew === true,
     ...(one.isBound === true && { isBound: true }),
   }));
-  const update = { taskId: (taskId ?? "") as TaskId, status: parsed, skipped };
+  const written = parseAnonymousVolumes(Object.entries(wire.writtenVolumes ?? {}));
+  const update = {
+    taskId: (taskId ?? "") as TaskId,
+    status: parsed,
+    skipped,
+    ...(Object.keys(written).length > 0 && { written }),
+  };
   return volumes.length === 0 ? update : { ...update, volumes };
 }
 

@@ -6,8 +6,10 @@ import type { FoundVolume, Port, Task, TaskStatus } from "../../shared/domain/ob
 import { compareTaskStates, isTerminal } from "../../shared/domain/task-state.ts";
 import { milestonesAfter, type StateTime } from "../../shared/domain/tasks/milestones.ts";
 import { isSameStatus } from "../../shared/domain/tasks/same-status.ts";
+import type { VolumesByPath } from "../../shared/domain/volumes/image-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId, type TaskId } from "../../shared/util/ids.ts";
+import { keepWritten } from "../features/image-volumes/written.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
 import { noteUnmarked } from "../volumes/owner.ts";
 import { noteVolumes } from "../volumes/reports.ts";
@@ -18,6 +20,8 @@ export interface ReportedStatus {
   /** Earlier states that the agent did not report by themselves. */
   readonly skipped?: readonly StateTime[];
   readonly volumes?: readonly FoundVolume[];
+  /** The anonymous volumes that hold data. */
+  readonly written?: VolumesByPath;
 }
 
 export interface StatusBatch {
@@ -69,25 +73,32 @@ export function applyStatuses(
   { nodeId, updates }: Pick<StatusBatch, "nodeId" | "updates">,
   now: Instant,
 ): void {
-  for (const { taskId, status: reported, skipped = [], volumes } of updates) {
-    const task = tx.get("task", taskId);
+  for (const update of updates) {
+    const task = tx.get("task", update.taskId);
     if (task === undefined || task.nodeId !== nodeId) continue;
-    // Managers that were restored from a backup may not know that they have given the task up.
-    const hasEnded = reported.state === "orphaned" && !isTerminal(task.status.state);
-    const status: TaskStatus = hasEnded ? { ...reported, state: "shutdown" } : reported;
-    if (!counts(task.status, status)) continue;
-    // A result that nobody has asked for would raise the feature level in use.
-    const revision = status.check && specRevisionId(task.serviceId, task.specVersion);
-    if (revision && !checkOf(tx.get("specRevision", revision)?.spec)) continue;
-    const after = copyTask(task);
-    after.status = ownStatus(task, status, now);
-    const milestones = milestonesAfter(task, [...skipped, status], now);
-    if (milestones.length > 0) after.milestonesMs = milestones;
-    if (status.check?.passes) after.hasPassed = true;
-    tx.update("task", after);
-    if (task.volumes !== undefined) noteVolumes(tx, task, after, volumes);
-    noteUnmarked(tx, after);
+    applyStatus(tx, task, update, now);
+    // The entry that ends a task also gives its volumes to the next one.
+    if (update.written && !isTerminal(task.status.state)) keepWritten(tx, task.id, update.written);
   }
+}
+
+function applyStatus(tx: WriteTx, task: Task, update: ReportedStatus, now: Instant): void {
+  const { status: reported, skipped = [], volumes } = update;
+  // Managers that were restored from a backup may not know that they have given the task up.
+  const hasEnded = reported.state === "orphaned" && !isTerminal(task.status.state);
+  const status: TaskStatus = hasEnded ? { ...reported, state: "shutdown" } : reported;
+  if (!counts(task.status, status)) return;
+  // A result that nobody has asked for would raise the feature level in use.
+  const revision = status.check && specRevisionId(task.serviceId, task.specVersion);
+  if (revision && !checkOf(tx.get("specRevision", revision)?.spec)) return;
+  const after = copyTask(task);
+  after.status = ownStatus(task, status, now);
+  const milestones = milestonesAfter(task, [...skipped, status], now);
+  if (milestones.length > 0) after.milestonesMs = milestones;
+  if (status.check?.passes) after.hasPassed = true;
+  tx.update("task", after);
+  if (task.volumes !== undefined) noteVolumes(tx, task, after, volumes);
+  noteUnmarked(tx, after);
 }
 
 /** Caps the time at `now`, and drops ports that the service did not ask for. */

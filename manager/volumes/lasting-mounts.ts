@@ -55,13 +55,22 @@ export function asLasting(spec: ServiceSpec, mount: Mount, Source: string, origi
   return { ...mount, Source, VolumeOptions: { ...mount.VolumeOptions, Labels } };
 }
 
-/** Gives the path a lasting mount, in place of the spec's unnamed one if it has that. */
-export function withLastingMount(spec: ServiceSpec, path: string, Source: string): ServiceSpec {
+/**
+ * Gives the path a lasting mount, in place of the spec's unnamed one if it has that.
+ * @param isOfSkep false for the docker CLI's mounts, which `insistsOnLastingMounts` knows by that
+ */
+export function withLastingMount(
+  spec: ServiceSpec,
+  path: string,
+  Source: string,
+  isOfSkep = true,
+): ServiceSpec {
+  const stacked = isOfSkep ? spec : {};
   const mounts = mountsOf(spec);
   const unnamed = mountAt(mounts, path);
   const mount = unnamed
-    ? asLasting(spec, unnamed, Source, "file")
-    : asLasting(spec, { Type: "volume", Target: path }, Source, "image");
+    ? asLasting(stacked, unnamed, Source, "file")
+    : asLasting(stacked, { Type: "volume", Target: path }, Source, "image");
   return withMounts(
     spec,
     unnamed ? mounts.with(mounts.indexOf(unnamed), mount) : [...mounts, mount],
@@ -109,7 +118,8 @@ function unshared(spec: ServiceSpec, mount: Mount): Mount {
  * Returns the spec that a rollback brings back. One from before the lasting mounts gets those whose
  * paths its image is known to have: a mount at any other path would hide that image's files.
  */
-export function withPresentVolumes(earlier: ServiceSpec, present: ServiceSpec): ServiceSpec {
+export function withPresentVolumes(version: ServiceSpec, present: ServiceSpec): ServiceSpec {
+  const earlier = withoutRenewed(version, present);
   const isSameImage = imageOf(earlier) === imageOf(present);
   const needed = mountsOf(present).filter((mount) => {
     if (mount.Type !== "volume" || !isLasting(mount) || covers(earlier, targetOf(mount)))
@@ -118,4 +128,17 @@ export function withPresentVolumes(earlier: ServiceSpec, present: ServiceSpec): 
     return isSameImage || wasUnnamed || isEngineName(firstNameOf(mount));
   });
   return withLastingMounts(earlier, withMounts(present, needed));
+}
+
+/** An update has dropped such a volume for its lack of data, and a later task has written another. */
+function withoutRenewed(earlier: ServiceSpec, present: ServiceSpec): ServiceSpec {
+  const adopted = mountsOf(present).filter(
+    (mount) => originOf(mount) === "image" && isEngineName(firstNameOf(mount)),
+  );
+  const isRenewed = (mount: Mount): boolean => {
+    const next = originOf(mount) === "image" ? mountAt(adopted, targetOf(mount)) : undefined;
+    return next !== undefined && firstNameOf(next) !== firstNameOf(mount);
+  };
+  const mounts = mountsOf(earlier).filter((mount) => !isRenewed(mount));
+  return mounts.length < mountsOf(earlier).length ? withMounts(earlier, mounts) : earlier;
 }

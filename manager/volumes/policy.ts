@@ -13,8 +13,8 @@
  * A folder that a deploy has placed, or that the node makes, waits for its home whatever the cluster
  * says. A plain folder (ties.ts) and one that other nodes may have too wait as the cluster says.
  *
- * A service with lasting mounts (../features/image-volumes) or with `skep.backup.restore` has the
- * policy `home` whatever the cluster says.
+ * A service with `skep.backup.restore`, or with lasting mounts (../features/image-volumes) that are
+ * not the docker CLI's, has the policy `home` whatever the cluster says.
  */
 
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
@@ -27,6 +27,7 @@ import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import {
   firstNameOf,
   hasLastingMounts,
+  insistsOnLastingMounts,
   isLasting,
   isSingleReplica,
 } from "../../shared/domain/volumes/image-volumes.ts";
@@ -87,7 +88,7 @@ export function asksToFollow(spec: ServiceSpec): boolean {
 }
 
 function impliesHome(spec: ServiceSpec): boolean {
-  return hasLastingMounts(spec) || restoresOnLoss(spec);
+  return insistsOnLastingMounts(spec) || restoresOnLoss(spec);
 }
 
 /** @param byDefault `Cluster.waitsForVolumes` */

@@ -7575,6 +7575,8 @@ export namespace skep {
 
             skipped: skep.v1.StateTime.$Properties[];
 
+            writtenVolumes: { [k: string]: string };
+
             static encode(message: skep.v1.TaskStatusUpdate.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.TaskStatusUpdate & skep.v1.TaskStatusUpdate.$Shape;
@@ -7589,6 +7591,8 @@ export namespace skep {
                 status?: (skep.v1.TaskStatus.$Properties|null);
 
                 skipped?: (skep.v1.StateTime.$Properties[]|null);
+
+                writtenVolumes?: ({ [k: string]: string }|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -8173,6 +8177,8 @@ export namespace skep {
 
             logLimitJson: Uint8Array;
 
+            discardsAnonymousVolumes: boolean;
+
             static encode(message: skep.v1.ClusterView.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterView & skep.v1.ClusterView.$Shape;
@@ -8199,6 +8205,8 @@ export namespace skep {
                 logDriverJson?: (Uint8Array|null);
 
                 logLimitJson?: (Uint8Array|null);
+
+                discardsAnonymousVolumes?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

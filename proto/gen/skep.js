@@ -22659,6 +22659,7 @@ export const skep = $root.skep = (() => {
 
             const TaskStatusUpdate = function (properties) {
                 this.skipped = [];
+                this.writtenVolumes = {};
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -22670,6 +22671,8 @@ export const skep = $root.skep = (() => {
             TaskStatusUpdate.prototype.status = null;
 
             TaskStatusUpdate.prototype.skipped = $util.emptyArray;
+
+            TaskStatusUpdate.prototype.writtenVolumes = $util.emptyObject;
 
             TaskStatusUpdate.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -22685,6 +22688,9 @@ export const skep = $root.skep = (() => {
                 if (message.skipped != null && message.skipped.length)
                     for (let i = 0; i < message.skipped.length; ++i)
                         $root.skep.v1.StateTime.encode(message.skipped[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), _depth + 1).ldelim();
+                if (message.writtenVolumes != null && $Object.hasOwnProperty.call(message, "writtenVolumes"))
+                    for (let keys = $Object.keys(message.writtenVolumes), i = 0; i < keys.length; ++i)
+                        writer.uint32(/* id 4, wireType 2 =*/34).fork().uint32(/* id 1, wireType 2 =*/10).string(keys[i]).uint32(/* id 2, wireType 2 =*/18).string(message.writtenVolumes[keys[i]]).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22698,7 +22704,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let end, message, key, value;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -22739,6 +22745,42 @@ export const skep = $root.skep = (() => {
                             if (!(message.skipped && message.skipped.length))
                                 message.skipped = [];
                             message.skipped.push($root.skep.v1.StateTime.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if (message.writtenVolumes === $util.emptyObject)
+                                message.writtenVolumes = {};
+                            let end2 = reader.size() + reader.pos;
+                            if (end2 > reader.len)
+                                throw $RangeError("index out of range");
+                            reader.len = end2;
+                            key = "";
+                            value = "";
+                            while (reader.pos < end2) {
+                                let tag2 = reader.tag();
+                                wireType = tag2 & 7;
+                                switch (tag2 >>>= 3) {
+                                case 1:
+                                    if (wireType !== 2)
+                                        break;
+                                    key = reader.stringVerify();
+                                    continue;
+                                case 2:
+                                    if (wireType !== 2)
+                                        break;
+                                    value = reader.stringVerify();
+                                    continue;
+                                }
+                                reader.skipType(wireType, _depth, tag2);
+                            }
+                            if (reader.pos !== end2)
+                                throw $RangeError("index out of range");
+                            reader.len = end;
+                            if (key === "__proto__")
+                                $util.makeProp(message.writtenVolumes, key);
+                            message.writtenVolumes[key] = value;
                             continue;
                         }
                     }
@@ -24388,6 +24430,8 @@ export const skep = $root.skep = (() => {
 
             ClusterView.prototype.logLimitJson = $util.newBuffer([]);
 
+            ClusterView.prototype.discardsAnonymousVolumes = false;
+
             ClusterView.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -24414,6 +24458,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.logDriverJson);
                 if (message.logLimitJson != null && $Object.hasOwnProperty.call(message, "logLimitJson") && message.logLimitJson.length)
                     writer.uint32(/* id 9, wireType 2 =*/74).bytes(message.logLimitJson);
+                if (message.discardsAnonymousVolumes != null && $Object.hasOwnProperty.call(message, "discardsAnonymousVolumes") && message.discardsAnonymousVolumes !== false)
+                    writer.uint32(/* id 20, wireType 0 =*/160).bool(message.discardsAnonymousVolumes);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -24525,6 +24571,15 @@ export const skep = $root.skep = (() => {
                                 message.logLimitJson = value;
                             else
                                 delete message.logLimitJson;
+                            continue;
+                        }
+                    case 20: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.discardsAnonymousVolumes = value;
+                            else
+                                delete message.discardsAnonymousVolumes;
                             continue;
                         }
                     }

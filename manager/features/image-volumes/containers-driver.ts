@@ -1,4 +1,4 @@
-/** Asks nodes for the anonymous volumes of a container, and for the `VOLUME` paths of an image. */
+/** Asks nodes for the anonymous volumes of a container, and for the `VOLUME` paths and files of an image. */
 
 import type { Duplex } from "node:stream";
 import type { Task } from "../../../shared/domain/objects.ts";
@@ -19,7 +19,18 @@ export interface Containers {
   volumesOf(task: Task, signal: AbortSignal): Promise<VolumesByPath>;
   /** Also rejects if the node lacks the image. */
   pathsOf(image: string, nodeId: NodeId, signal: AbortSignal): Promise<readonly string[]>;
+  /** Has the node pull the image if it lacks it. Never rejects. */
+  filesOf(place: PlaceInImage, nodeId: NodeId, signal: AbortSignal): Promise<ImageFiles>;
 }
+
+export interface PlaceInImage {
+  readonly image: string;
+  readonly path: string;
+  readonly login: Uint8Array | undefined;
+}
+
+/** `late`: the node has not answered in time. `unknown`: it can't get the image, or can't tell. */
+export type ImageFiles = "none" | "late" | "unknown" | { readonly digest: string };
 
 /** Every manager has this view, but no plan. */
 export const CONTAINERS: DutyView<Containers> = { name: "containers" };
@@ -31,13 +42,17 @@ interface Target {
 
 /** Three questions in a row must fit into a client's request. */
 const ANSWER_TIMEOUT_MS = 5_000;
+const PULL_TIMEOUT_MS = 8_000;
 const LIMIT = { maxBytes: 4 << 20, tooLong: (): Error => new Error("its answer is too long") };
 
 export function containersOver(streams: {
   open(target: Target, signal: AbortSignal): Promise<Duplex>;
 }): Containers {
-  const ask = async (target: Target, request: ApiRequest, outer: AbortSignal): Promise<unknown> => {
-    const signal = withTimeout(outer, ANSWER_TIMEOUT_MS);
+  const ask = async (
+    target: Target,
+    request: ApiRequest,
+    signal: AbortSignal,
+  ): Promise<unknown> => {
     let stream: Duplex | undefined;
     try {
       signal.throwIfAborted();
@@ -58,13 +73,22 @@ export function containersOver(streams: {
   return {
     async volumesOf({ id: taskId, nodeId }, signal) {
       const request = { method: "GET", path: `/containers/${taskId}/json` };
-      return anonymousVolumesIn(Object(await ask({ nodeId, taskId }, request, signal)).Mounts);
+      const inTime = withTimeout(signal, ANSWER_TIMEOUT_MS);
+      return anonymousVolumesIn(Object(await ask({ nodeId, taskId }, request, inTime)).Mounts);
     },
     async pathsOf(name, nodeId, signal) {
       const request = { method: "POST", path: "/volumes", query: { name }, document: {} };
-      const paths = await ask({ nodeId }, request, signal);
+      const paths = await ask({ nodeId }, request, withTimeout(signal, ANSWER_TIMEOUT_MS));
       if (!Array.isArray(paths)) throw new Error(`it lacks the image ${name}`);
       return parseVolumePaths(paths);
+    },
+    async filesOf({ image: name, path, login }, nodeId, signal) {
+      const document = { path, credentials: Buffer.from(login ?? []).toString("base64") };
+      const request = { method: "POST", path: "/volume-files", query: { name }, document };
+      const inTime = withTimeout(signal, PULL_TIMEOUT_MS);
+      const digest = await ask({ nodeId }, request, inTime).catch(() => undefined);
+      if (typeof digest !== "string") return inTime.aborted ? "late" : "unknown";
+      return digest === "" ? "none" : { digest };
     },
   };
 }

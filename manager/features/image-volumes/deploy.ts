@@ -15,6 +15,7 @@ import {
   isLasting,
   keepsImageVolumes,
   originOf,
+  unnamedAmong,
 } from "../../../shared/domain/volumes/image-volumes.ts";
 import {
   isUnnamed,
@@ -24,9 +25,11 @@ import {
 } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { lastingName } from "../../../shared/node/lasting-name.ts";
 import { refuse } from "../../../shared/util/document.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
 import { hasRun } from "../../volumes/home.ts";
 import {
   asLasting,
@@ -37,6 +40,7 @@ import {
   withLastingMount,
   withLastingMounts,
 } from "../../volumes/lasting-mounts.ts";
+import { ANSWERS, keyOf, type Look } from "../../volumes/mounts/looks.ts";
 import { hasFollowingVolumes, hasOneWriter, waitsForHome } from "../../volumes/policy.ts";
 import { adoptVolumes, specOfTask } from "./adopt.ts";
 import { decideOpenPaths } from "./open-paths.ts";
@@ -46,6 +50,8 @@ export interface Keeping {
   readonly spec: ServiceSpec;
   readonly stored: Service | undefined;
   readonly seen: SeenVolumes;
+  /** The anonymous volumes that hold no data. A new task gets new ones. */
+  readonly unused: ReadonlySet<string>;
   /** Makes the names of the volumes new. Set for `--renew-anon-volumes`. */
   readonly renewal: string | undefined;
 }
@@ -55,6 +61,23 @@ export interface Kept {
   /** An adoption has written another version of it. */
   readonly stored: Service | undefined;
   readonly notices: readonly string[];
+}
+
+/** Has the nodes look at the anonymous volumes of all these containers at once. */
+export function unusedVolumes(
+  tx: ReadTx,
+  views: ViewReader,
+  seen: Iterable<SeenVolumes>,
+): ReadonlySet<string> {
+  const looks = [...seen].flatMap(({ Container }): readonly Look[] => {
+    const task = Container && tx.get("task", Container.TaskID as TaskId);
+    if (!Container || !task) return [];
+    const names = Object.values(unnamedAmong(specOfTask(tx, task) ?? {}, Container.Volumes));
+    return names.map((storage) => ({ nodeId: task.nodeId, order: { storage, subpath: "" } }));
+  });
+  const answers = looks.length > 0 ? views.read(ANSWERS)?.(looks) : undefined;
+  const unused = looks.filter((look) => answers?.get(keyOf(look))?.kind === "none");
+  return new Set(unused.map(({ order }) => order.storage));
 }
 
 /** Adopts what the container has, then names the file's anonymous volumes, then the open paths. */
@@ -108,7 +131,9 @@ function withOpenPaths(
   spec: ServiceSpec,
   stored: Service | undefined,
 ): ServiceSpec {
-  const open = openPaths(spec, declaredPaths(tx, keeping));
+  const open = openPaths(spec, declaredPaths(tx, keeping)).filter(
+    (path) => !staysAnonymous(keeping, path),
+  );
   if (open.length === 0) return spec;
   const verdict = decideOpenPaths({
     keeps: keepsImageVolumes(spec),
@@ -122,6 +147,12 @@ function withOpenPaths(
     const name = volumeNameAt(tx, keeping, path);
     return withLastingMount(named, path, isInOtherSlot(tx, stored) ? name : inFirstSlot(name));
   }, spec);
+}
+
+/** The node reports an image's volume when it first holds data, even if that is at the task's end. */
+function staysAnonymous({ spec, seen, unused, renewal }: Keeping, path: string): boolean {
+  const isUnused = unused.has(seen.Container?.Volumes[path] ?? "");
+  return isUnused && renewal === undefined && mountAt(mountsOf(spec), path) === undefined;
 }
 
 /** An image that no node could read is taken to have the `VOLUME` paths that the service last had. */
@@ -151,14 +182,18 @@ function openPaths(spec: ServiceSpec, declared: readonly string[]): readonly str
 }
 
 /** A path that the file lists as an anonymous volume keeps the data that the container has there. */
-function adopted(tx: WriteTx, stored: Service, { spec, seen }: Keeping): Service {
+function adopted(tx: WriteTx, stored: Service, keeping: Keeping): Service {
+  const { spec, seen } = keeping;
   const named = mountsOf(spec).filter((mount) => !isPlaceholder(spec, mount));
   const wanted = withMounts(spec, named);
   // The task of an unchanged service keeps its volumes, so the next deploy may adopt them.
   const keepsTask = isSameSpec(stored.spec, spec) && !stored.hasUncheckedVolumes;
   const open = keepsTask ? [] : openPaths(wanted, seen.Paths ?? []);
   checkSeen(tx, stored, open, seen);
-  return seen.Container ? adoptVolumes(tx, stored, wanted, seen.Container) : stored;
+  if (seen.Container === undefined) return stored;
+  const { TaskID, Volumes } = seen.Container;
+  const kept = Object.entries(Volumes).filter(([path]) => !staysAnonymous(keeping, path));
+  return adoptVolumes(tx, stored, wanted, { TaskID, Volumes: Object.fromEntries(kept) });
 }
 
 function getsNewTask(tx: ReadTx, stored: Service | undefined, spec: ServiceSpec): boolean {

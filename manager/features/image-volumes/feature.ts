@@ -4,11 +4,9 @@ import { IMAGE_VOLUMES_LABEL } from "../../../shared/domain/volumes/image-volume
 import type { ManagerFeature } from "../../api/feature.ts";
 import { withLastingMounts } from "../../volumes/lasting-mounts.ts";
 import { noteLastingVolumes } from "./removal.ts";
-import { startAdoptions } from "./unread-loop.ts";
 
 export const IMAGE_VOLUMES: ManagerFeature = {
   labels: [IMAGE_VOLUMES_LABEL],
-  actingDuty: startAdoptions,
   complete: withLastingMounts,
-  beforeRemove: (tx, { spec }) => noteLastingVolumes(tx, spec),
+  beforeRemove: noteLastingVolumes,
 };

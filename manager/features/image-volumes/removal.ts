@@ -1,16 +1,35 @@
-/** Notes the volumes of a removed service, so that a new service of its name finds them. */
+/** Notes the volumes of a removed service, and gives them to the next service of its name. */
 
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
+import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
+import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { firstNameOf, isLasting } from "../../../shared/domain/volumes/image-volumes.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import {
+  covers,
+  firstNameOf,
+  isLasting,
+  keepsImageVolumes,
+} from "../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { WriteTx } from "../../store/types.ts";
-import { usualNameOf } from "../../volumes/lasting-mounts.ts";
+import {
+  inFirstSlot,
+  mountAt,
+  usualNameOf,
+  withLastingMount,
+} from "../../volumes/lasting-mounts.ts";
+import { impliedRecords, writeRecords } from "../../volumes/mounts/records.ts";
+import { programOf } from "../../volumes/mounts/writers.ts";
+import { ownerByLabel } from "../access/writes/stamps.ts";
 
-/** A volume with its usual name needs no record. */
-export function noteLastingVolumes(tx: WriteTx, spec: ServiceSpec): void {
+/** A deploy that has read the image finds a volume by its usual name, and other clients by its record. */
+export function noteLastingVolumes(tx: WriteTx, service: Service): void {
+  const { spec } = service;
   if (runOf(spec) !== undefined) return;
+  const records = impliedRecords(tx, service).filter(({ origin }) => origin !== undefined);
+  writeRecords(tx, [], records);
   for (const mount of mountsOf(spec).filter(isLasting)) {
     const [id, name] = [usualNameOf(spec, targetOf(mount)), firstNameOf(mount)];
     const before = tx.get("lastingVolume", id);
@@ -19,4 +38,31 @@ export function noteLastingVolumes(tx: WriteTx, spec: ServiceSpec): void {
     } else if (before !== undefined) tx.update("lastingVolume", { ...before, name });
     else tx.create("lastingVolume", { id, meta: newMeta(), name });
   }
+}
+
+/** Outside a stack, people use a name again for something else. */
+export function isHeir(spec: ServiceSpec, earlierImage: string): boolean {
+  return isInStack(spec) || programOf(imageOf(spec)) === programOf(earlierImage);
+}
+
+/** Gives a new service the lasting mounts of the removed one of its name, without reading its image. */
+export function withInheritedVolumes(tx: WriteTx, spec: ServiceSpec): ServiceSpec {
+  const records = tx
+    .by("mountRecord", "service", spec.Name ?? "")
+    .filter(({ state, origin }) => state === "kept" && origin !== undefined)
+    .sort((a, b) => b.sinceMs - a.sinceMs);
+  const isInherited = (heir: ServiceSpec, record: MountRecord): boolean => {
+    const { target, origin, image, owner } = record;
+    const hasPath = origin === "image" || mountAt(mountsOf(heir), target) !== undefined;
+    const isEntitled = isHeir(heir, image) && owner === ownerByLabel(tx, heir);
+    return keepsImageVolumes(heir) && hasPath && isEntitled && !covers(heir, target);
+  };
+  let heir = spec;
+  for (const record of records) {
+    if (isInherited(heir, record))
+      heir = withLastingMount(heir, record.target, inFirstSlot(record.name), false);
+    // The check of mounts must not expect an unrelated service to go on with these data.
+    else if (record.stack === "") writeRecords(tx, [record], []);
+  }
+  return heir;
 }

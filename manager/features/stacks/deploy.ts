@@ -25,7 +25,9 @@ import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { type Sharing, sharingIn } from "../../volumes/sharing.ts";
-import { keepVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
+import { keepVolumes, unusedVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
+import { hiddenFiles } from "../image-volumes/questions-driver.ts";
+import { type Comparison, renewVolumes } from "../image-volumes/renewal.ts";
 import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
 import { adoptVolumes } from "./found-volumes.ts";
@@ -82,9 +84,11 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   const files = FILE_KINDS.flatMap((kind) =>
     forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
   );
-  const given = forEachObject(write, deploy, "service", (document, name) =>
-    wantedService(write, deploy, document, name),
+  const unused = unusedVolumes(tx, write.views, deploy.seen.values());
+  const asked = forEachObject(write, deploy, "service", (document, name) =>
+    wantedService(write, deploy, document, name, unused),
   ).flat();
+  const { changes: given, comparisons } = renewVolumes(tx, asked, write);
   const specs = [...given, ...membersOf(tx, "service", stack).filter(isUnlisted)].map(
     ({ spec }) => spec,
   );
@@ -101,6 +105,7 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   refuseOvertaken(write, later, (name) => listed.has(nameKey(name)));
   guardMovedTags(write, wanted, deploy);
+  guardHiddenFiles(write, deploy, comparisons);
   warnOfHiddenNames(write, hiddenBefore);
   adoptVolumes(tx, stack, deploy.found);
   const leaving = settleStackMounts(write, {
@@ -144,6 +149,16 @@ export function sharingOf(
   return sharingIn(tx, { specs, compose: sharesVolumes ? { lists, found } : undefined });
 }
 
+/** A check comes before the build, when the new images may not exist. */
+function guardHiddenFiles(write: StackWrite, deploy: Deploy, all: readonly Comparison[]): void {
+  const { tx, outcome, guard } = write;
+  if (deploy.isCheck || outcome.refusals.some(({ IsGuarded }) => !IsGuarded)) return;
+  for (const { service: Name, text } of hiddenFiles(tx, all, { ...write, request: deploy })) {
+    if (guard === "accept") outcome.warn("service", Name, [text]);
+    else outcome.refusals.push({ Kind: "service", Name, Message: text, IsGuarded: true });
+  }
+}
+
 function checkUnchanged({ tx, outcome, features }: StackWrite, service: Service): void {
   const warnings = features.flatMap((feature) => feature.checkUnchanged?.(tx, service) ?? []);
   outcome.warn("service", nameOf(service), warnings);
@@ -166,6 +181,7 @@ export function wantedService(
   deploy: Deploy,
   document: object,
   name: string,
+  unused: ReadonlySet<string> = new Set(),
 ): readonly WantedService[] {
   const { tx, stack, outcome, features } = write;
   const stored = ownObject(tx, "service", stack, name);
@@ -191,7 +207,8 @@ export function wantedService(
   const login = deploy.logins.get(name) ?? stored?.registryAuth;
   if (deploy.anonymousVolumes === undefined) return [{ spec, stored, login }];
   const renewal = renews ? write.newId().slice(0, RENEWAL_LENGTH) : undefined;
-  const kept = keepVolumes(tx, { spec, stored, seen: deploy.seen.get(name) ?? {}, renewal });
+  const seen = deploy.seen.get(name) ?? {};
+  const kept = keepVolumes(tx, { spec, stored, seen, unused, renewal });
   return [{ ...kept, login, isAdopted: kept.stored !== stored }];
 }
 

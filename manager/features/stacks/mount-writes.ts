@@ -11,7 +11,6 @@ import { writeRecords } from "../../volumes/mounts/records.ts";
 import type { Files, MountChange, MountRequest } from "../../volumes/mounts/scene.ts";
 import { writtenBy } from "../../volumes/mounts/storage.ts";
 import { baseName } from "../../volumes/mounts/twins.ts";
-import { asUnread } from "../image-volumes/unread.ts";
 import { membersOf, nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 import type { Deploy } from "./parse-deploy.ts";
@@ -96,10 +95,10 @@ export function noteDeploy(
     const hasMoved =
       files.length > 0 && !isSame((service.files ?? files).map(baseName), files.map(baseName));
     const mayNote = hasMoved || (isWritten && (stored === undefined || isInUse));
-    const isUnread =
-      deploy.adoptsLater && keepsImageVolumes(spec) && !deploy.seen.get(spec.Name ?? "")?.Paths;
-    if (!mayNote || (writtenBy(service).length === 0 && !isUnread)) continue;
-    const noted = isUnread ? asUnread(service) : withImageVolumes(service, deploy);
+    const seen = deploy.seen.get(spec.Name ?? "");
+    const mayAdopt = keepsImageVolumes(spec) && seen !== undefined && seen.Paths?.length !== 0;
+    if (!mayNote || (writtenBy(service).length === 0 && !mayAdopt)) continue;
+    const noted = withImageVolumes(service, deploy);
     put(tx, { ...noted, ...(files.length > 0 && { files }) });
   }
 }

@@ -4,11 +4,12 @@ import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import type { ServiceId } from "../../../shared/util/ids.ts";
+import { newId, type ServiceId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
+import { shortCopyId } from "../../volumes/copies.ts";
 import {
   contentFrom,
   type Look,
@@ -96,7 +97,7 @@ export class LooksLoop implements StorageLooks {
   }
 
   async #look(tx: ReadTx, service: Service, record: MountRecord, watch: Watch): Promise<void> {
-    const { store, clock } = this.#ports;
+    const { store, clock, rng } = this.#ports;
     const askedMs = clock.now();
     watch.dueMs = Infinity;
     const second = record.state === "split" ? undefined : planSecondLook(tx, service, record);
@@ -107,7 +108,8 @@ export class LooksLoop implements StorageLooks {
     watch.doubtSinceMs = content.kind === "unknown" ? (watch.doubtSinceMs ?? askedMs) : undefined;
     const counts = watch.doubtSinceMs === undefined || now - watch.doubtSinceMs >= DOUBT_MS;
     if (counts) watch.content = content;
-    const write = second && secondLookChange(second, counts ? content.kind : undefined);
+    const found = counts ? content.kind : undefined;
+    const write = second && secondLookChange(second, found, shortCopyId(newId<string>(rng)));
     if (write !== undefined) this.#writes.push(write);
     const ageMs = now - (watch.doubtSinceMs ?? watch.sinceMs);
     watch.dueMs = now + Math.min(Math.max(MIN_PAUSE_MS, ageMs / 4), MAX_PAUSE_MS);

@@ -4,9 +4,19 @@ import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { newCopy } from "../copies.ts";
+import { VolumeView } from "../volume-view.ts";
 import { keepersOf } from "./leaving.ts";
 import { type Inquiry, tasksWith } from "./looks.ts";
-import { describedBy, hasOwnData, ownRecords, reaches, withId, writeRecords } from "./records.ts";
+import {
+  describedBy,
+  hasOwnData,
+  ownRecords,
+  reaches,
+  usedHomeOf,
+  withId,
+  writeRecords,
+} from "./records.ts";
 import { contains, sharesData, writtenBy } from "./storage.ts";
 
 /** Returns the records of the data that the service has left, or that had none at the first look. */
@@ -69,10 +79,14 @@ export function decideSecondLook(facts: SecondLookFacts): "ends" | "stays" | "is
   return found === "none" ? "ends" : "is-left";
 }
 
-/** Returns the write that the nodes' answer calls for, if there is one. */
+/**
+ * Returns the write that the nodes' answer calls for, if there is one.
+ * @param copyId for the record of a volume that is to be deleted
+ */
 export function secondLookChange(
   look: SecondLook,
   found: SecondLookFacts["found"],
+  copyId: string,
 ): ((tx: WriteTx) => void) | undefined {
   const { service, record } = look;
   const fate = decideSecondLook({ ...look, found });
@@ -81,5 +95,21 @@ export function secondLookChange(
     const isSameSpec = tx.get("service", service.id)?.specVersion === service.specVersion;
     if (!isSameSpec || tx.get("mountRecord", record.id) !== record) return;
     writeRecords(tx, [record], fate === "ends" ? [] : [withId({ ...record, state: "left" })]);
+    const isWhole = record.subpath === "" && look.beforeMs === undefined && !look.hasOldTask;
+    if (found === "none" && isWhole && record.origin === "image") deleteUnused(tx, record, copyId);
   };
+}
+
+/** The volumes of an image's `VOLUME` that updates have renewed would pile up. They hold no data. */
+function deleteUnused(tx: WriteTx, { name }: MountRecord, id: string): void {
+  const [view, home] = [VolumeView.of(tx), usedHomeOf(tx, { name })];
+  const isNeeded =
+    view.mountersOf(name).length > 0 ||
+    view.usesOf(name).some(({ task }) => isOnNode(task)) ||
+    tx.get("volumeBackup", name) !== undefined ||
+    tx.by("volumeCopy", "volume", name).length > 0;
+  if (home === undefined || isNeeded) return;
+  const { nodeId, hostname, identity } = home;
+  const copy = { id, volume: name, name, role: "other", nodeId, hostname, identity } as const;
+  tx.create("volumeCopy", newCopy({ ...copy, fate: "delete" }, view.nodeOf));
 }

@@ -15,8 +15,9 @@ test("the paths of a VOLUME get one spelling, and those that no mount can have a
 });
 
 test.each([
-  ["no mount", spec(1), /^the data in the image's VOLUME \/data end .* skep up/],
-  ["an unnamed mount", spec(1, [{ ...NAMED, Source: "" }]), /^the data/],
+  ["no mount", spec(2), /^the data in the image's VOLUME \/data end/],
+  ["a single replica", spec(1), /^$/],
+  ["an unnamed mount", spec(2, [{ ...NAMED, Source: "" }]), /^the data/],
   [
     "a mount inside the path",
     spec(2, [{ ...NAMED, Target: "/data/in" }]),

@@ -3,13 +3,15 @@
  * mount puts a named volume there instead. manager/features/image-volumes decides who gets one.
  */
 
-import { advising, bareCmd, type Sentence } from "../../util/sentence.ts";
+import { advising, type Sentence } from "../../util/sentence.ts";
 import { parseEngineOptions } from "../devices/engine-options.ts";
 import { LABELS } from "../gen/labels.ts";
 import { labelOf } from "../labels/label-values.ts";
-import { type Label, oneOf } from "../labels/service-labels.ts";
+import { runOf } from "../labels/run-label.ts";
+import { type Label, oneOf, STACK_LABEL } from "../labels/service-labels.ts";
 import type { Mount, ServiceSpec } from "../spec.ts";
 import { hasOneTask } from "../specs/replica-range.ts";
+import { isPerNode } from "../specs/service-mode.ts";
 import { isUnnamed, mountsOf, targetOf } from "./kept-mounts.ts";
 
 export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
@@ -19,7 +21,7 @@ export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
   otherWords: ["anonymousvolumes", "anonvolumes"],
   about:
     "With `discard`, the data in [an image's `VOLUME`](../guides/volumes.md#an-images-volume) end with " +
-    "their task, as in Swarm.",
+    "their task, as in Swarm. With `keep`, they stay even if a new image brings other files there.",
 };
 
 export const DISCARD_ADVICE: string = `For a cache, add the label ${IMAGE_VOLUMES_LABEL.name}=discard`;
@@ -60,13 +62,35 @@ export function isSingleReplica(spec: ServiceSpec): boolean {
   return hasOneTask(spec) && spec.Mode?.ReplicatedJob === undefined;
 }
 
-/** True if `skep up` gives the service lasting mounts. */
+export function asksToKeepImageVolumes(spec: ServiceSpec): boolean {
+  return labelOf(spec, IMAGE_VOLUMES_LABEL) === "keep";
+}
+
+/** True if the service gets lasting mounts. */
 export function keepsImageVolumes(spec: ServiceSpec): boolean {
-  return isSingleReplica(spec) && !discardsImageVolumes(spec);
+  return isSingleReplica(spec) && mayKeepImageVolumes(spec);
+}
+
+/** True if the service gets lasting mounts whenever it has a single replica. */
+export function mayKeepImageVolumes(spec: ServiceSpec): boolean {
+  const isJob = spec.Mode?.ReplicatedJob !== undefined || runOf(spec) !== undefined;
+  return !isJob && !isPerNode(spec) && !discardsImageVolumes(spec);
+}
+
+/**
+ * True if the lasting mounts tie the service even under `volume-policy anywhere`: Skep's own deploy
+ * has made them, which gives them its stack's label, or the service asks for them.
+ */
+export function insistsOnLastingMounts(spec: ServiceSpec): boolean {
+  const isAsked = (mount: Mount): boolean =>
+    asksToKeepImageVolumes(spec) ||
+    !isEngineName(firstNameOf(mount)) ||
+    mount.VolumeOptions?.Labels?.[STACK_LABEL] !== undefined;
+  return mountsOf(spec).filter(isLasting).some(isAsked);
 }
 
 /** No image has a use for more, and the list may come from a node. */
-const MAX_PATHS = 32;
+export const MAX_PATHS = 32;
 const PATH = /^\/[^\p{C}]{1,255}$/u;
 
 /** Returns the absolute paths among `values`, in one spelling. */
@@ -83,11 +107,25 @@ export type VolumesByPath = Readonly<Record<string, string>>;
 
 /** @param mounts `Mounts` of a container, as its node has sent them */
 export function anonymousVolumesIn(mounts: unknown): VolumesByPath {
-  const anonymous = (Array.isArray(mounts) ? mounts : [])
+  const volumes = (Array.isArray(mounts) ? mounts : [])
     .map(Object)
-    .filter(({ Type, Name }) => Type === "volume" && typeof Name === "string" && isEngineName(Name))
-    .flatMap(({ Name, Destination }) => parseVolumePaths([Destination]).map((at) => [at, Name]));
+    .filter(({ Type }) => Type === "volume");
+  return parseAnonymousVolumes(volumes.map(({ Destination, Name }) => [Destination, Name]));
+}
+
+/** Leaves out what is no absolute path with an engine's name. */
+export function parseAnonymousVolumes(
+  entries: readonly (readonly [path: unknown, name: unknown])[],
+): VolumesByPath {
+  const anonymous = entries
+    .filter(([, name]) => typeof name === "string" && isEngineName(name))
+    .flatMap(([path, name]) => parseVolumePaths([path]).map((at) => [at, name]));
   return Object.fromEntries(anonymous.slice(0, MAX_PATHS));
+}
+
+/** Returns the anonymous ones among a container's volumes that its spec does not name. */
+export function unnamedAmong(spec: ServiceSpec, volumes: VolumesByPath): VolumesByPath {
+  return parseAnonymousVolumes(Object.entries(volumes).filter(([path]) => !covers(spec, path)));
 }
 
 /**
@@ -110,18 +148,14 @@ export function covers(spec: ServiceSpec, path: string): boolean {
  * @param paths those of the image's `VOLUME`
  */
 export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): readonly Sentence[] {
-  if (discardsImageVolumes(spec)) return [];
-  const isSingle = isSingleReplica(spec);
-  const ofFirst = mountsOf(spec).filter((mount) => !isSingle && originOf(mount) === "image");
-  const keeps = isSingle
-    ? advising`To keep them, mount a volume there, or deploy with ${bareCmd`skep up`} to managers of 0.4.0 or later`
-    : "To keep them, mount a volume there";
+  if (discardsImageVolumes(spec) || isSingleReplica(spec)) return [];
+  const ofFirst = mountsOf(spec).filter((mount) => originOf(mount) === "image");
   return paths.flatMap((path) => {
     const isKeptOnce = ofFirst.some((mount) => targetOf(mount) === path);
     if (covers(spec, path) && !isKeptOnce) return [];
     const whose = isKeptOnce ? "in all replicas but the first, the data" : "the data";
     return [
-      advising`${whose} in the image's VOLUME ${path} end with their task. ${keeps}. ${DISCARD_ADVICE}`,
+      advising`${whose} in the image's VOLUME ${path} end with their task. To keep them, mount a volume there. ${DISCARD_ADVICE}`,
     ];
   });
 }

@@ -51,9 +51,12 @@ export interface Content {
   readonly isPartial?: boolean | undefined;
   /** With `data` in a project: a file that counts as data, relative to the project. */
   readonly example?: string | undefined;
+  /** With `none`: the volume has an image's files. */
+  readonly isSeeded?: true;
 }
 
 export const NONE: Content = { kind: "none" };
+export const SEEDED: Content = { kind: "none", isSeeded: true };
 export const UNKNOWN: Content = { kind: "unknown" };
 
 /** A node that answers has a row with this key. Nodes of 0.5.0 have none. */
@@ -69,10 +72,12 @@ const CONTENT = object({
   size: object({ bytes: COUNT, files: COUNT, lastWriteMs: integer(0, 8.64e15) }),
   isPartial: boolean,
   example: string,
+  isSeeded: boolean,
 });
 
 function parseContent(document: unknown): Content {
-  const { kind = "unknown", size, isPartial, example } = conform(document, CONTENT, "");
+  const { kind = "unknown", size, isPartial, example, isSeeded } = conform(document, CONTENT, "");
+  if (kind === "none" && isSeeded) return SEEDED;
   if (kind !== "data") return { kind };
   const { bytes = 0, files = 0, lastWriteMs = 0 } = size ?? {};
   // Messages put backticks around commands, which a file's name must not imitate.

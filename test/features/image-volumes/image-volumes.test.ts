@@ -1,13 +1,12 @@
 /** The volumes of an image's `VOLUME`, with the managers' own duties and a model of the disks. */
 import { describe, expect, test } from "vitest";
 import { removeService } from "../../../manager/control/service-writes.ts";
-import { adoptUnread, taskToAdopt } from "../../../manager/features/image-volumes/unread.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { rollBackStack } from "../../../manager/features/stacks/rollback.ts";
 import { rolledBackService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
-import { withLastingMounts, withPresentVolumes } from "../../../manager/volumes/lasting-mounts.ts";
+import { withPresentVolumes } from "../../../manager/volumes/lasting-mounts.ts";
 import { firstNameOf } from "../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { lastingName } from "../../../shared/node/lasting-name.ts";
@@ -44,6 +43,7 @@ async function shopIn(policy?: "anywhere") {
       now,
       subject: "shop",
       client: "",
+      guard: "accept",
       features: FEATURES,
       newId: () => newId(rng),
     };
@@ -66,7 +66,6 @@ async function shopIn(policy?: "anywhere") {
     return act(deployStack, {
       Spec: { Services: [spec, ...others] },
       AnonymousVolumes: mode,
-      AdoptsLater: true,
       SeenVolumes: { shop_db: { Paths: Paths ?? undefined, Container } },
     });
   };
@@ -294,7 +293,7 @@ describe("a service that runs with an anonymous volume", () => {
     expect([running()[0].slot > 1, inUse()]).toEqual([true, [name]]);
     await up(db({ Image: "db:3" }));
     const scaled = { ...service().spec, Mode: { Replicated: { Replicas: 3 } } };
-    await cluster.update("shop_db", withLastingMounts(scaled, scaled));
+    await deploy(scaled);
     await cluster.run(20);
     expect(inUse().toSorted()).toEqual(["", "", name]);
     const back = withPresentVolumes(scaled, service().spec);
@@ -363,16 +362,6 @@ describe("a service that runs with an anonymous volume", () => {
 });
 
 describe("an image that no node could read", () => {
-  test("gives the service its first container's volume, once and without a restart", async () => {
-    const { cluster, up, ids, service, volumes } = await shopIn();
-    await up(db(), { Paths: null });
-    const due = () => cluster.store.view((tx) => taskToAdopt(tx, service()));
-    const task = due();
-    await cluster.store.update((tx) => adoptUnread(tx, task, { "/data": ANONYMOUS }));
-    await cluster.run(8);
-    expect([volumes(), ids(), due()]).toEqual([[ANONYMOUS], [task.id], undefined]);
-  });
-
   test("finds the volume of the removed service", async () => {
     const { up, remove, volumes } = await shopIn();
     await up();

@@ -106,7 +106,7 @@ export async function openShop(policy?) {
         for (const record of openRecords(tx, service)) {
           const look = planSecondLook(tx, service, record);
           const answers = looksFor(tx, look).map(({ order }) => contentOf(order.storage));
-          secondLookChange(look, contentFrom(tx, record, answers).kind)?.(tx);
+          secondLookChange(look, contentFrom(tx, record, answers).kind, "unused")?.(tx);
         }
       }
     });

@@ -1,10 +1,12 @@
 /** Says what a volume or a folder of this node holds, and keeps the notes that this takes. */
 import { createHash } from "node:crypto";
+import { isEngineName } from "../../../../shared/domain/volumes/image-volumes.ts";
 import {
   type Content,
   type FolderFacts,
   type LookOrder,
   NONE,
+  SEEDED,
   UNKNOWN,
 } from "../../../../shared/domain/volumes/looks-topic.ts";
 import {
@@ -12,6 +14,7 @@ import {
   EXTERNAL,
   isForeign,
   isMadeByTask,
+  isMarked,
 } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
@@ -44,11 +47,13 @@ async function lookAtVolume(
   if (volume === undefined) return { kind: "absent" };
   if (volume.identity === EXTERNAL || isForeign(team, volume.identity)) return UNKNOWN;
   const noted = await store.records.read("seeded", storage);
-  const seeding = noted ?? (isMadeByTask(volume.identity) ? "at-creation" : undefined);
-  const path = volume.hostPath;
-  return contentOf(
-    await disk.survey({ root, path, subpath, beforeMs, seeding, measures: true }, signal),
-  );
+  const isAnonymous = isEngineName(storage) && !isMarked(volume.identity);
+  const isOfTask = isAnonymous || isMadeByTask(volume.identity);
+  const seeding = noted ?? (isOfTask ? "at-creation" : undefined);
+  const request = { root, path: volume.hostPath, subpath, beforeMs, seeding } as const;
+  const found = await disk.survey({ ...request, measures: true }, signal);
+  const content = contentOf(found);
+  return content.kind === "none" && found.size.files > 0 ? SEEDED : content;
 }
 
 async function lookAtFolder(

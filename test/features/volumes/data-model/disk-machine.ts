@@ -141,7 +141,25 @@ export class DiskMachine extends VolumeMachine {
     if (container === undefined) throw new Error("No such container");
     const volumes = container.mounts.flatMap(({ Type, Source }) => (Type === "bind" ? [] : Source));
     this.#begin(volumes, `${container.service} on ${this.hostname}`);
-    return super.start(taskId);
+    return this.#withVolumes(await super.start(taskId));
+  }
+
+  override async inspect(taskId: TaskId): Promise<Observed | undefined> {
+    const observed = await super.inspect(taskId);
+    return observed && this.#withVolumes(observed);
+  }
+
+  override async list(): Promise<readonly Observed[]> {
+    return (await super.list()).map((observed) => this.#withVolumes(observed));
+  }
+
+  #withVolumes(observed: Observed): Observed {
+    const mounts = this.containers.get(observed.taskId)?.mounts ?? [];
+    const volumes = mounts.flatMap(({ Type, Source, Target }) =>
+      Type === "volume" ? [[Target, Source]] : [],
+    );
+    if (volumes.length === 0 || observed.state === "created") return observed;
+    return { ...observed, startedMs: 0, volumeNames: Object.fromEntries(volumes) };
   }
 
   /** The data in an anonymous volume end with their task, as in Swarm. */

@@ -1,6 +1,8 @@
 /** A machine with the real agent: its session, its tasks and its volume side. */
+
 import { setMaxListeners } from "node:events";
 import { followProbes } from "../../../../agent/features/restore-on-loss/probes-loop.ts";
+import { AnonymousWatch } from "../../../../agent/features/volumes/anonymous/watch-loop.ts";
 import {
   startVolumeSide,
   type VolumeSide,
@@ -97,7 +99,7 @@ export class Host {
       flush: async () => {},
     };
     const names = { hostname: this.name, os: "linux", architecture: "x86_64" };
-    const hooks = combineTaskHooks(() => [side.tasks]);
+    const hooks = combineTaskHooks(() => [side.tasks, anonymous.hooks]);
     const worker = new TaskWorker({ ...common, nodeId, node: names, runtime, db, hooks });
     const description = {
       ...node(this.letter, { runtime: "docker" }).description,
@@ -128,12 +130,15 @@ export class Host {
       ...programs.portsOf(machine, clock),
     });
     const store = new VolumeStore(volumes, DATA_ROOT, disk);
+    const { records } = store;
+    const anonymous = new AnonymousWatch({ ...ports, worker, session, records, signal });
     carryOutOrders(topics, BACKUPS, programs.backups(machine, store, clock), signal);
     followProbes({ topics, clock, finds: async (probe) => this.#ports.finds(this, probe) }, signal);
     followNeeds({ topics, runtime, clock }, signal);
     this.#skepd = { life, worker, side };
     await worker.start(signal);
     void session.run(signal);
+    void anonymous.run();
   }
 
   /** The containers run on. */

@@ -12,11 +12,13 @@ import { sequenceProgram } from "./runner.ts";
 import { STOPS } from "./stops.ts";
 import { STORAGE } from "./storage.ts";
 import { UPDATES } from "./updates.ts";
+import { WRITTEN_VOLUMES } from "./written-volumes.ts";
 
 export const program = sequenceProgram({
   copies: COPIES,
   "copy-commands": COPY_COMMANDS,
   "image-volumes": IMAGE_VOLUMES,
+  "written-volumes": WRITTEN_VOLUMES,
   stops: STOPS,
   storage: STORAGE,
   updates: UPDATES,

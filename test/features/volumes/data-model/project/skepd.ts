@@ -100,6 +100,7 @@ export function containersOf(hosts: readonly Host[]) {
       const { machine } = reached(hosts.find((one) => one.nodeId === nodeId));
       return anonymousVolumesIn(machine.containers.get(id)?.mounts.map(toMountPoint));
     },
+    filesOf: async () => "none",
     pathsOf: async (image: string) => volumesOfImage(image),
   };
 }

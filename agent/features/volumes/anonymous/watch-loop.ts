@@ -1,0 +1,208 @@
+/**
+ * Tells the leader which anonymous volumes of this node's tasks hold data, and keeps those of a
+ * single replica when its container goes. manager/features/image-volumes gives them a home.
+ */
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import {
+  asksToKeepImageVolumes,
+  keepsImageVolumes,
+  mayKeepImageVolumes,
+  unnamedAmong,
+} from "../../../../shared/domain/volumes/image-volumes.ts";
+import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
+import { sleep } from "../../../../shared/node/sleep.ts";
+import { untilAborted } from "../../../../shared/node/until-aborted.ts";
+import { bounded } from "../../../../shared/node/with-timeout.ts";
+import { cached } from "../../../../shared/util/cached.ts";
+import type { Clock, Instant } from "../../../../shared/util/clock.ts";
+import { messageOf } from "../../../../shared/util/errors.ts";
+import type { TaskId } from "../../../../shared/util/ids.ts";
+import type { Logger } from "../../../../shared/util/logger.ts";
+import type { Observed } from "../../../runtime/runtime.ts";
+import type { RuntimeVolumes } from "../../../runtime/runtime-volumes.ts";
+import type { AgentSession } from "../../../session/agent-session-loop.ts";
+import type { TaskHooks } from "../../../task/task-hooks.ts";
+import type { TaskWorker } from "../../../task/worker-loop.ts";
+import type { Disk } from "../../../volumes/disk.ts";
+import type { Records } from "../../../volumes/records-driver.ts";
+
+export interface AnonymousPorts {
+  readonly worker: Pick<TaskWorker, "running" | "known" | "lastSeenOf">;
+  readonly session: Pick<AgentSession, "reportWritten" | "keepsAnonymousVolumes">;
+  readonly volumes: Pick<RuntimeVolumes, "root" | "find" | "remove">;
+  readonly disk: Pick<Disk, "survey">;
+  readonly records: Pick<Records, "write" | "remove">;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  /** Aborts when the agent stops. */
+  readonly signal: AbortSignal;
+}
+
+interface Watched {
+  readonly name: string;
+  hostPath?: string | undefined;
+  /** The doubt is over only if a later search reaches its end. */
+  content: "none" | "doubt" | "data";
+}
+
+interface Watch {
+  /** By their paths in the container. */
+  readonly volumes: Map<string, Watched>;
+  dueMs: Instant;
+  /** Set when the container is about to be removed. */
+  spared?: ReadonlySet<string>;
+}
+
+const PAUSE_MS = 500;
+/** A task's pause is this many times as long as its search, because an image may bring many files. */
+const PAUSE_PER_SEARCH = 50;
+const MAX_PAUSE_MS = 60_000;
+/** The leader may take a report only later, as when a service is down to one replica. */
+const REPEAT_MS = 5_000;
+const SEARCH_TIMEOUT_MS = 7_000;
+
+export class AnonymousWatch {
+  readonly #ports: AnonymousPorts;
+  readonly #watches = new Map<TaskId, Watch>();
+
+  constructor(ports: AnonymousPorts) {
+    this.#ports = ports;
+  }
+
+  readonly hooks: Partial<TaskHooks> = {
+    afterEnd: (id, observed) => this.#lookAtEnded(id, observed),
+    beforeRemove: (id) => this.#spare(id),
+    keepsVolumes: (id) => (this.#watches.get(id)?.spared?.size ?? 0) > 0,
+    remove: (id) => void this.#cleanUp(id),
+  };
+
+  async run(): Promise<void> {
+    const { worker, clock, signal } = this.#ports;
+    while (!signal.aborted) {
+      for (const id of worker.running()) {
+        const observed = worker.lastSeenOf(id);
+        const watch = observed && this.#watchOf(id, observed);
+        const startMs = clock.now();
+        // A due time that is far ahead means that the clock was set back.
+        if (!watch || (startMs < watch.dueMs && watch.dueMs - startMs < MAX_PAUSE_MS)) continue;
+        await this.#search(watch, observed);
+        const written = this.#report(id, watch, ({ content }) => content === "data");
+        const pauseMs = (clock.now() - startMs) * PAUSE_PER_SEARCH;
+        watch.dueMs = startMs + Math.min(written ? REPEAT_MS : pauseMs, MAX_PAUSE_MS);
+      }
+      await sleep(clock, PAUSE_MS, signal);
+    }
+  }
+
+  /** Returns undefined if the container has no anonymous volume that its spec leaves unnamed. */
+  #watchOf(id: TaskId, { volumeNames = {}, startedMs }: Observed): Watch | undefined {
+    const spec = this.#ports.worker.known(id)?.spec;
+    const isWatched = spec !== undefined && mayKeepImageVolumes(spec) && startedMs !== null;
+    const unnamed = isWatched ? unnamedAmong(spec, volumeNames) : {};
+    if (Object.keys(unnamed).length === 0) {
+      if (this.#watches.delete(id)) this.#ports.session.reportWritten(id, {});
+      return undefined;
+    }
+    const watch = cached(this.#watches, id, (): Watch => ({ volumes: new Map(), dueMs: 0 }));
+    for (const path of watch.volumes.keys()) if (!(path in unnamed)) watch.volumes.delete(path);
+    for (const [path, name] of Object.entries(unnamed))
+      cached(watch.volumes, path, (): Watched => ({ name, content: "doubt" }));
+    return watch;
+  }
+
+  async #search({ volumes }: Watch, { startedMs }: Observed): Promise<void> {
+    const { clock, logger, signal } = this.#ports;
+    for (const volume of volumes.values()) {
+      if (volume.content === "data") continue;
+      const content = await bounded(clock, SEARCH_TIMEOUT_MS, signal, (inTime) =>
+        untilAborted(this.#contentOf(volume, startedMs ?? 0, inTime), inTime),
+      ).catch((error: unknown): Watched["content"] => {
+        const fields = { volume: volume.name, err: messageOf(error) };
+        logger.info(fields, "cannot tell whether an anonymous volume holds data");
+        return "doubt";
+      });
+      // An older search may end after a newer one.
+      if ((volume as Watched).content !== "data") volume.content = content;
+    }
+  }
+
+  /** The engine has copied the image's files before it started the container. */
+  async #contentOf(
+    volume: Watched,
+    untilMs: Instant,
+    signal: AbortSignal,
+  ): Promise<Watched["content"]> {
+    const { volumes, disk, records } = this.#ports;
+    const seeding = { untilMs };
+    if (volume.hostPath === undefined) {
+      const found = await volumes.find(volume.name, signal);
+      // Only a plain local volume can have a home.
+      if (found === undefined || found.identity === EXTERNAL) return "none";
+      await records.write("seeded", volume.name, seeding);
+      volume.hostPath = found.hostPath;
+    }
+    const request = { root: volumes.root, path: volume.hostPath, subpath: "", seeding };
+    const { hasData, isPartial, birth } = await disk.survey(request, signal);
+    if (hasData) return "data";
+    return isPartial || birth === undefined ? "doubt" : "none";
+  }
+
+  /** Returns whether any volume counts. */
+  #report(id: TaskId, { volumes }: Watch, counts: (volume: Watched) => boolean): boolean {
+    const written = [...volumes].filter(([, volume]) => counts(volume));
+    if (written.length === 0) return false;
+    const names = written.map(([path, { name }]) => [path, name]);
+    this.#ports.session.reportWritten(id, Object.fromEntries(names));
+    return true;
+  }
+
+  /** A program may write its data only when it stops, as Redis does. */
+  async #lookAtEnded(id: TaskId, observed: Observed): Promise<void> {
+    const watch = this.#watchOf(id, observed);
+    if (watch === undefined) return;
+    await this.#search(watch, observed);
+    this.#report(id, watch, mayHoldData);
+  }
+
+  async #spare(id: TaskId): Promise<void> {
+    const { worker, records, logger } = this.#ports;
+    const observed = worker.lastSeenOf(id);
+    const watch = observed && this.#watchOf(id, observed);
+    if (!watch || !this.#keeps(worker.known(id)?.spec ?? {})) return;
+    await this.#search(watch, observed);
+    const names = [...watch.volumes.values()].filter(mayHoldData).map(({ name }) => name);
+    watch.spared = new Set(names);
+    for (const volume of names) {
+      await records.write("kept", volume, {}).catch((error: unknown) => {
+        logger.warn({ volume, err: messageOf(error) }, "cannot protect a volume from a prune");
+      });
+    }
+  }
+
+  #keeps(spec: ServiceSpec): boolean {
+    const isAsked = this.#ports.session.keepsAnonymousVolumes || asksToKeepImageVolumes(spec);
+    return isAsked && keepsImageVolumes(spec);
+  }
+
+  /** An engine removes all anonymous volumes of a container or none, so those without data may be left. */
+  async #cleanUp(id: TaskId): Promise<void> {
+    const { session, volumes, records, logger, signal } = this.#ports;
+    const watch = this.#watches.get(id);
+    if (watch === undefined) return;
+    this.#watches.delete(id);
+    session.reportWritten(id, {});
+    for (const { name, content } of watch.volumes.values()) {
+      if (watch.spared?.has(name)) continue;
+      try {
+        if (watch.spared !== undefined && content === "none") await volumes.remove(name, signal);
+        await records.remove("seeded", name);
+      } catch (error) {
+        logger.warn({ volume: name, err: messageOf(error) }, "cannot remove an anonymous volume");
+      }
+    }
+  }
+}
+
+function mayHoldData({ content }: Watched): boolean {
+  return content !== "none";
+}
