@@ -3,7 +3,7 @@
 import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { EDGE_LABEL } from "../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
-import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
+import { DOWN_BECAUSE, isAnswering } from "../../shared/domain/nodes/node-absence.ts";
 import { REBOOT_LABEL, rebootOf, withReboot } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
@@ -17,6 +17,7 @@ import type { RaftMember } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
+import { answeringText, SILENCE_IT } from "../volumes/sole-writers.ts";
 import { decidedOn } from "./decided-on.ts";
 import { find } from "./find.ts";
 import { orphanSomeTasks } from "./removed-nodes.ts";
@@ -121,6 +122,10 @@ export function removeNode(
   if (!force && node.status.state === "ready") {
     const message = `node ${id} is not down and can't be removed`;
     refuse("", message, "FAILED_PRECONDITION", { kind: "node-not-down", node: id });
+  }
+  if (!force && isAnswering(node)) {
+    const ahead = `${SILENCE_IT} and wait 10 s. If you have stopped its containers, add --force`;
+    refuse("", `${answeringText(node)}. ${ahead}`, "FAILED_PRECONDITION");
   }
   orphanSomeTasks(tx, id, now);
   rememberRemoval(tx, id, now);

@@ -1,6 +1,11 @@
 /** Collects changes of nodes until they are written, so that a flapping node is written once. */
 
-import { DOWN_BECAUSE } from "../../shared/domain/nodes/node-absence.ts";
+import {
+  DOWN_BECAUSE,
+  isAnswering,
+  withWitness,
+  witnessOf,
+} from "../../shared/domain/nodes/node-absence.ts";
 import { atStep, rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import { sicknessOf, withSickness } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Node, NodeDescription, NodeState, Task } from "../../shared/domain/objects.ts";
@@ -149,8 +154,8 @@ function messageOf(
 ): string {
   const ready = (moves ? state?.state : status.state) === "ready";
   if (ready && contested !== undefined) return withSickness(contested, sicknessOf({ status }));
-  const told = moves || state?.refused === true;
-  return told ? (state?.message ?? "") : status.message;
+  if (moves) return state?.message ?? "";
+  return state?.refused ? withWitness(state.message, witnessOf({ status })) : status.message;
 }
 
 /** By value; key order does not count. */
@@ -174,7 +179,7 @@ export function planOrphans(tx: ReadTx, now: Instant): readonly NodeId[] {
   const nodes: NodeId[] = [];
   for (const node of tx.all("node")) {
     const { downSinceMs } = node;
-    if (node.status.state !== "down" || downSinceMs === undefined) continue;
+    if (node.status.state !== "down" || downSinceMs === undefined || isAnswering(node)) continue;
     if (downSinceMs + ORPHAN_AFTER_MS <= now) nodes.push(node.id);
   }
   return nodes;

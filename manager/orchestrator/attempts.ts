@@ -15,7 +15,6 @@ import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { isOnNode, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { Plan } from "./context.ts";
-import { failsOverAt } from "./failover.ts";
 import { changeTask, desire } from "./orchestrator-actions.ts";
 import type { Touched } from "./service-view.ts";
 import { isAtWork } from "./slot-successor.ts";
@@ -61,16 +60,16 @@ export function isFinishing(service: Service): boolean {
 }
 
 /** Starts nothing, and stops no task that has begun before its node is given up. */
-export function planFinishing(plan: Plan, service: Service, { slots }: Touched): void {
+export function planFinishing(plan: Plan, { slots }: Touched): void {
   for (const { key, tasks } of slots) {
     for (const task of tasks.filter(isWanted)) {
       const { state } = task.status;
       if (state === "complete") continue;
       if (isTerminal(state)) plan.act(desire(task, "shutdown"));
-      else if (!hasBegun(task) || plan.isGivenUp(service, task)) {
+      else if (!hasBegun(task) || plan.isGivenUp(task)) {
         plan.act(changeTask(task, CUT_SHORT));
       } else if (plan.isOutOfTouch(task)) {
-        plan.wake(failsOverAt(service.spec, task, plan.context), key);
+        plan.wake(plan.givesUpAt(task), key);
       }
     }
   }

@@ -1,7 +1,7 @@
 /** The input and output of plans. */
 
 import { serveOf } from "../../shared/domain/labels/check-labels.ts";
-import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
+import { absenceOf, isAnswering, isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { pinnedNodeOf } from "../../shared/domain/specs/migration-stage.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
@@ -11,6 +11,7 @@ import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
 import type { Change } from "../store/types.ts";
 import { hasRun, wasReady } from "../volumes/home.ts";
+import { mayWriteTwice } from "../volumes/sole-writers.ts";
 import {
   AT_ONCE,
   type FailoverContext,
@@ -65,6 +66,8 @@ export interface Wake {
 
 /** The clock may go back by this much unnoticed. */
 const CLOCK_SLACK_MS = 1_000;
+/** From down. By then the other nodes have said so if they reach the machine. */
+const FIRST_PROBE_MS = 2_000;
 
 /** What to write for one service, and when to look at it again. */
 export class Plan {
@@ -139,8 +142,30 @@ export class Plan {
   }
 
   /** Whether the task's node is down, and the service has waited long enough for it. */
-  isGivenUp({ spec }: Service, task: Task): boolean {
-    return this.isOutOfTouch(task) && this.context.now >= failsOverAt(spec, task, this.context);
+  isGivenUp(task: Task): boolean {
+    return this.isOutOfTouch(task) && this.context.now >= this.givesUpAt(task);
+  }
+
+  /** When the service stops waiting for a task whose node is down. */
+  givesUpAt(task: Task): Instant {
+    const failsAt = failsOverAt(this.view.service?.spec ?? {}, task, this.context);
+    return Math.max(failsAt, this.#mayWriteUntil(task));
+  }
+
+  get #mayWriteTwice(): boolean {
+    const { service } = this.view;
+    return service !== undefined && mayWriteTwice(service, this.context);
+  }
+
+  /** Until then a task on a silent node may still write what its replacement would write. */
+  #mayWriteUntil(task: Task): Instant {
+    const node = this.context.nodes.get(task.nodeId);
+    if (absenceOf(node) !== "silent" || !this.#mayWriteTwice) return AT_ONCE;
+    // A machine that answers again after the failover must not keep the service from restarting.
+    const isReplaced = (other: Task): boolean =>
+      hasRun(other) && other.nodeId !== task.nodeId && other.meta.createdMs > task.meta.createdMs;
+    if (this.view.slots.get(this.view.slotKey(task))?.tasks.some(isReplaced)) return AT_ONCE;
+    return isAnswering(node) ? NEVER : this.waitingSince(node?.downSinceMs ?? 0) + FIRST_PROBE_MS;
   }
 
   /**
@@ -153,8 +178,8 @@ export class Plan {
     for (const task of this.view.slots.get(slotKey)?.tasks ?? []) {
       if (!isOnNode(task) || task.desiredState === "ready") continue;
       if (isUnreachable(this.context.nodes.get(task.nodeId))) {
-        until = Math.max(until, failsOverAt(spec, task, this.context));
-      } else if (!isWanted(task) && neverFailsOver(spec)) return NEVER;
+        until = Math.max(until, this.givesUpAt(task));
+      } else if (!isWanted(task) && (neverFailsOver(spec) || this.#mayWriteTwice)) return NEVER;
     }
     return until;
   }

@@ -7,10 +7,12 @@
  * | 3 s | the node is down; services with several replicas and no data get replacements |
  * | 15 s | the other services get replacements, unless `skep.failover` names another time |
  * | beyond 15 s | a task ends once its replacement runs |
+ *
+ * While the machine still answers, the only writer of a shared storage gets none (`Plan.givesUpAt`).
  */
 
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
-import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
+import { absenceOf, isAnswering } from "../../shared/domain/nodes/node-absence.ts";
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -24,6 +26,7 @@ import { shellWord } from "../../shared/util/plain-text.ts";
 import { sentenceText } from "../../shared/util/sentence.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import type { FrozenTx } from "../store/types.ts";
+import { mayWriteTwice, SILENCE_IT } from "../volumes/sole-writers.ts";
 import { type TieFacts, tieFactsOf, waitsForData } from "../volumes/ties.ts";
 import { FAILOVER_LABEL } from "./labels.ts";
 import { isJob, isPerNode, modeOf, replicasOf } from "./policy.ts";
@@ -157,6 +160,8 @@ function describeAbsence(
   if (waitsForData(service, tieFactsOf(tx))) {
     return `${down}; the task's data are there, so it waits (\`skep volume ls\`)`;
   }
+  if (isAnswering(node) && mayWriteTwice(service, tieFactsOf(tx)))
+    return `${down}, but its machine still answers, so no second writer starts. ${SILENCE_IT}`;
   const when = failoverMs <= DETECTION_MS ? "" : ` after ${Math.round(failoverMs / 1000)} s`;
   return `${down}; unless it returns, another task takes over${when}`;
 }

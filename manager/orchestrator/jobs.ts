@@ -93,7 +93,7 @@ function isAlive(task: Task): boolean {
 function isLeftBehind(plan: Plan, service: Service, task: Task): boolean {
   const runsOnce =
     service.schedule !== undefined || restartRulesOf(service.spec).condition === "none";
-  return runsOnce && plan.isGivenUp(service, task);
+  return runsOnce && plan.isGivenUp(task);
 }
 
 /** A task that failed its last attempt keeps its slot, so that the job ends. */

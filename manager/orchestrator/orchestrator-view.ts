@@ -1,6 +1,7 @@
 /** The orchestrators' view of the store. No I/O, no clock. */
 
 import { awaitsCompletion, dependenciesOf } from "../../shared/domain/labels/after-labels.ts";
+import { isAnswering } from "../../shared/domain/nodes/node-absence.ts";
 import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Cluster, Node, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
@@ -188,6 +189,7 @@ function mattersAlike(before: Node, after: Node): boolean {
     before.status.state === after.status.state &&
     before.status.addr === after.status.addr &&
     sicknessOf(before) === sicknessOf(after) &&
+    isAnswering(before) === isAnswering(after) &&
     before.role === after.role &&
     before.membership === after.membership &&
     deepEqual(before.spec, after.spec) &&

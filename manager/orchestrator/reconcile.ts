@@ -47,7 +47,7 @@ function planMode(plan: Plan, service: Service, touched: Touched): void {
     return;
   }
   if (isFinishing(service)) {
-    planFinishing(plan, service, touched);
+    planFinishing(plan, touched);
     return;
   }
   if (isSkipped(service)) {

@@ -48,8 +48,7 @@ export function planHandover(plan: Plan, service: Service, slot: Slot, task: Tas
 
 /** Whether another task of the slot will run instead. */
 export function hasSuccessor(plan: Plan, service: Service, slot: Slot, task: Task): boolean {
-  const isAwaited = (other: Task): boolean =>
-    plan.isOutOfTouch(other) && !plan.isGivenUp(service, other);
+  const isAwaited = (other: Task): boolean => plan.isOutOfTouch(other) && !plan.isGivenUp(other);
   const counts = (other: Task): boolean =>
     (stays(plan, other) || isAwaited(other)) && !isUnsureSuccessor(plan, service, other, task);
   return slot.tasks.some((other) => other !== task && counts(other));

@@ -6,7 +6,7 @@ import type { Service, Task } from "../../shared/domain/objects.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
-import { failsOverAt, keptUntil } from "./failover.ts";
+import { keptUntil } from "./failover.ts";
 import { isUnsureSuccessor } from "./fallback.ts";
 import { desire } from "./orchestrator-actions.ts";
 import { endedByItself, isPerNode, shouldRestart } from "./policy.ts";
@@ -17,7 +17,7 @@ import { hasArrived } from "./turns.ts";
 export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, goal: Goal): void {
   const { context, view } = plan;
   const others = slot.tasks.filter((other) => other !== task && isWanted(other));
-  const failsAt = failsOverAt(service.spec, task, context);
+  const failsAt = plan.givesUpAt(task);
   const endsAt = keptUntil(task, context);
   const hasTakenOver = (other: Task): boolean =>
     hasArrived(service, other) || (goal === "complete" && other.status.state === goal);
@@ -34,7 +34,7 @@ export function planGap(plan: Plan, service: Service, slot: Slot, task: Task, go
   const counts = (other: Task): boolean =>
     isWanted(other) && (plan.isOutOfTouch(other) || !isUnsureSuccessor(plan, service, other, task));
   const isNewest = slot.tasks.findLast(counts) === task;
-  const isAlone = isNewest && others.filter(counts).every((one) => plan.isGivenUp(service, one));
+  const isAlone = isNewest && others.filter(counts).every((one) => plan.isGivenUp(one));
   // A task of one node has no other place, and a scheduled run must not start twice.
   if (!isAlone || isPerNode(view.mode) || service.schedule !== undefined) return;
   if (!mayReplace(plan, service, slot, task)) return;

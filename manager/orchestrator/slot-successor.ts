@@ -61,7 +61,7 @@ export function planTakeover(plan: Plan, service: Service, next: Task, old: Task
   if (plan.view.isDirty(next, nodes)) return;
   if (!plan.view.isDirty(old, nodes)) {
     // No update asks for its end. `planGap` gives it a replacement, and keeps it until that runs.
-    if (plan.isGivenUp(service, old)) plan.act(desire(next, "remove"));
+    if (plan.isGivenUp(old)) plan.act(desire(next, "remove"));
     return;
   }
   // The old task's turn may come long after the pause. A resumed update makes another successor.

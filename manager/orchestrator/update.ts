@@ -18,7 +18,6 @@ import type { Change } from "../store/types.ts";
 import { isHeldBack } from "./canary.ts";
 import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
-import { failsOverAt } from "./failover.ts";
 import { lastWorking } from "./fallback.ts";
 import { isFinished } from "./history.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
@@ -303,8 +302,8 @@ function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): v
     return;
   }
   // The old task runs on meanwhile. Taking the slot up again would only find this task again.
-  if (slot.stale && plan.isOutOfTouch(task) && !plan.isGivenUp(service, task)) {
-    plan.wake(failsOverAt(service.spec, task, plan.context), slot.key);
+  if (slot.stale && plan.isOutOfTouch(task) && !plan.isGivenUp(task)) {
+    plan.wake(plan.givesUpAt(task), slot.key);
     return;
   }
   const gone = (!isWanted(task) || isAway(plan, task)) && !isTerminal(task.status.state);
@@ -407,9 +406,7 @@ function awaitsMove({ plan: { view, context }, service }: Input, key: string): b
 function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   const { nodes, now } = plan.context;
   const live = slot.tasks.filter((task) => isWanted(task) && !isTerminal(task.status.state));
-  const clean = live.filter(
-    (task) => !plan.view.isDirty(task, nodes) && !plan.isGivenUp(service, task),
-  );
+  const clean = live.filter((task) => !plan.view.isDirty(task, nodes) && !plan.isGivenUp(task));
   const present = (tasks: readonly Task[]): Task | undefined =>
     furthest(tasks.filter((task) => !isAway(plan, task)));
   const kept = present(clean) ?? clean[0];

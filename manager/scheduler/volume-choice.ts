@@ -3,6 +3,7 @@
 import type { Alternative } from "../../shared/domain/advice.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
+import { isAnswering } from "../../shared/domain/nodes/node-absence.ts";
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
@@ -27,6 +28,7 @@ import { needsHome, waitsForHome } from "../volumes/policy.ts";
 import { isLost } from "../volumes/records.ts";
 import { nodeWord } from "../volumes/recovery.ts";
 import { foldersBeside, followedHomes } from "../volumes/shared-folders.ts";
+import { type RemovedWriter, removedWriter, SILENCE_IT } from "../volumes/sole-writers.ts";
 import { trackedVolumesOf } from "../volumes/ties.ts";
 import { rejectionOf } from "./filters.ts";
 import { chooseBeforeFirstData } from "./first-data.ts";
@@ -78,6 +80,10 @@ export function chooseByVolumes(input: VolumeTask, now: Instant): VolumeChoice {
   if (heardBy !== undefined)
     return { kind: "wait", reason: taskError({ kind: "nodes-unheard" }), until: heardBy };
   const { homes, waits } = bondsOf(input);
+  const removed = removedWriter(view.volumes, task, now);
+  const hasWriter = (home: VolumeHome): boolean => home.nodeId === removed?.writer.nodeId;
+  if (removed !== undefined && !(waits && homes.some(hasWriter)))
+    return { kind: "wait", reason: reasonToAwait(input, removed), until: removed.until };
   if (homes.length > 0 && waits) return chooseHome(input, homes, now);
   const writer = writerReason(input);
   if (writer !== undefined) return { kind: "wait", reason: writer };
@@ -318,28 +324,37 @@ export function refusalOf(
   return check?.detail(node) ?? `it has ${ours} of at most ${maxReplicas} tasks of the service`;
 }
 
-export function writerReason({ view, task, needs }: VolumeTask): TaskError | undefined {
+export function writerReason(input: VolumeTask): TaskError | undefined {
+  const { view, task, needs } = input;
   const service = view.volumes.service(task.serviceId);
   const predecessor = service && predecessorOf(view.volumes, service);
   if (predecessor) return otherError(awaitingText(predecessor));
   const own = needs.map((need) => ({ ...need, writer: earlierWriter(view.volumes, task, need) }));
   for (const { writer, name } of [...own, renamedWriter(view.volumes, task) ?? []].flat()) {
-    if (writer === undefined) continue;
-    const node = view.volumes.nodeOf(writer.nodeId);
-    const hostname = node === undefined ? writer.nodeId : hostnameOf(node);
-    const isRun = runOf(view.volumes.service(writer.serviceId)?.spec) !== undefined;
-    const advice =
-      node?.status.state === "down"
-        ? `Two writers damage data, so only if that machine is off: ${sentenceText(removalOf(node))}`
-        : "";
-    const who = { task: writer.id, ...(isRun && { run: writer.serviceName }) };
-    const volumes = [shownName(name)];
-    return taskError(
-      { kind: "earlier-writer", volumes, ...who, node: writer.nodeId, hostname },
-      advice,
-    );
+    if (writer !== undefined) return reasonToAwait(input, { writer, name });
   }
   return undefined;
+}
+
+function reasonToAwait(
+  { view }: VolumeTask,
+  { writer, name }: Omit<RemovedWriter, "until">,
+): TaskError {
+  const node = view.volumes.nodeOf(writer.nodeId);
+  const hostname = node === undefined ? writer.nodeId : hostnameOf(node);
+  const isRun = runOf(view.volumes.service(writer.serviceId)?.spec) !== undefined;
+  const advice =
+    node?.status.state !== "down"
+      ? ""
+      : isAnswering(node)
+        ? `That machine still answers. ${SILENCE_IT}`
+        : `Two writers damage data, so only if that machine is off: ${sentenceText(removalOf(node))}`;
+  const who = { task: writer.id, ...(isRun && { run: writer.serviceName }) };
+  const volumes = [shownName(name)];
+  return taskError(
+    { kind: "earlier-writer", volumes, ...who, node: writer.nodeId, hostname },
+    advice,
+  );
 }
 
 /** For a task that fails over. It waits only for a home that is about to take it. */

@@ -100,10 +100,12 @@ export interface VolumeRoutes {
     answer: readonly VolumeReport[];
   };
   "POST /skep/v1/volumes/forget": {
+    query: GuardQuery;
     body: { Names: readonly string[] };
     answer: Warned;
   };
   "POST /skep/v1/volumes/leave": {
+    query: GuardQuery;
     body: { Names: readonly string[] };
     answer: Warned;
   };
@@ -120,7 +122,7 @@ export interface VolumeRoutes {
     answer: CopySurvey;
   };
   "GET /skep/v1/volume-copies/:id/deletion": { answer: DeletionProgress };
-  "POST /skep/v1/volumes/use": { body: UseRequest; answer: UseReport };
+  "POST /skep/v1/volumes/use": { query: GuardQuery; body: UseRequest; answer: UseReport };
   "POST /skep/v1/volumes/:id/discard": { query: GuardQuery; answer: DeletionReport };
   "POST /skep/v1/volumes/:id/copies/discard": {
     query: GuardQuery;
@@ -161,5 +163,5 @@ export interface VolumeRoutes {
   };
   "POST /skep/v1/volumes/snapshots": { body: SnapshotsRequest; answer: SnapshotList };
   "GET /skep/v1/volumes/extract": { query: ExtractQuery; answer: Bytes };
-  "POST /skep/v1/volumes/restore": { body: RestoreRequest; answer: MoveReport };
+  "POST /skep/v1/volumes/restore": { query: GuardQuery; body: RestoreRequest; answer: MoveReport };
 }

@@ -24,7 +24,7 @@ import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { managersLevel } from "../../api/api-verdict.ts";
-import { type GuardOptions, guard, mayAsk, withGuards } from "../../api/guard-driver.ts";
+import { type GuardOptions, guard, guarded, mayAsk, withGuards } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
@@ -95,7 +95,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
       if (Warning !== undefined) warn(context, Warning);
     },
   );
-  const yesHelp = "Do not ask about a snapshot that paused no task, or a new volume";
+  const yesHelp = "Accept a snapshot that paused no task, a new volume, or a home that answers";
   const restore = withGuards(volume.command("restore"), yesHelp)
     .summary("Bring a volume back from a backup")
     .description(
@@ -293,7 +293,9 @@ async function restoreTogether(
   const { node: Node, homeIsOff: HomeIsOff, dryRun: DryRun, detach } = options;
   const Volumes = chosen.map(({ doubt: _, ...volume }) => volume);
   const body = { Volumes, Node, Secrets: secretsIn(options), HomeIsOff, DryRun };
-  const begun = await context.api().call(`${PATH}/restore`, { method: "POST", body });
+  const begun = await guarded(context, options, (query) =>
+    context.api().call(`${PATH}/restore`, { method: "POST", query, body }),
+  );
   for (const { Name, From, ID, Time } of Volumes) {
     context.note(
       `${Name}: snapshot ${shortSnapshotId(ID)}${From ? ` of ${From}` : ""}, taken ${formatAgo(Time, context.now())}\n`,

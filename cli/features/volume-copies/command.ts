@@ -12,7 +12,7 @@ import { formatAge } from "../../../shared/util/duration.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { guard, mayAsk } from "../../api/guard-driver.ts";
+import { type GuardOptions, guard, guarded, mayAsk, withGuards } from "../../api/guard-driver.ts";
 import { COPIES, surveyCopies } from "../../api/survey.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { formatAgo } from "../../base/units.ts";
@@ -28,7 +28,7 @@ const VOLUMES = "/skep/v1/volumes";
 const THOROUGH_MS = 60_000;
 const STILL_MEASURES = "a node still measures, and may find writes that exist nowhere else";
 
-interface UseOptions {
+interface UseOptions extends GuardOptions {
   readonly copy?: readonly string[];
   readonly detach?: boolean;
 }
@@ -40,8 +40,7 @@ interface DeleteOptions {
 }
 
 export function registerCopies(volume: Command, context: CliContext): void {
-  volume
-    .command("use")
+  withGuards(volume.command("use"))
     .summary("Make a node's copy of a volume the current one")
     .description(
       "Stop the volume's tasks, and start them with a copy that the node has. The present data " +
@@ -82,8 +81,9 @@ export function registerCopies(volume: Command, context: CliContext): void {
 async function use(
   context: CliContext,
   words: readonly string[],
-  { copy: Copies = [], detach = false }: UseOptions,
+  options: UseOptions,
 ): Promise<void> {
+  const { copy: Copies = [], detach = false } = options;
   const [Names, Node] = [
     await fullVolumeNames(context, words.slice(0, -1), true),
     words.at(-1) ?? "",
@@ -93,7 +93,9 @@ async function use(
     throw new CliError(EXIT.usage, advising`missing required argument 'node', as in ${example}`);
   }
   const body = { Names, Node, Copies };
-  const used = await context.api().call(`${VOLUMES}/use`, { method: "POST", body });
+  const used = await guarded(context, options, (query) =>
+    context.api().call(`${VOLUMES}/use`, { method: "POST", query, body }),
+  );
   const { Move, Folders = [] } = used;
   const byPath = new Map(Folders.map((one) => [one.Path, one]));
   for (const { Path, From, IsHomeDown } of byPath.values()) {

@@ -2,6 +2,7 @@
 
 import type { Command } from "commander";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
+import { type GuardOptions, guarded, withGuards } from "../../api/guard-driver.ts";
 import { surveyCopies } from "../../api/survey.ts";
 import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { CliError } from "../../base/exit.ts";
@@ -49,15 +50,14 @@ export function registerVolume(program: Command, context: CliContext): void {
   registerImport(volume, context);
   registerBackup(volume, context);
   registerRestore(volume, context);
-  volume
-    .command("forget")
+  withGuards(volume.command("forget"))
     .summary("Let a volume's tasks start without its data")
     .description(
       "Let a volume's tasks start on any node, without its data. You confirm that its last task " +
         "has ended. Nothing is deleted. A folder's name is its path.",
     )
     .argument("<volume...>")
-    .action((typed: string[]) => actOn(context, "forget", typed));
+    .action((typed: string[], options: GuardOptions) => actOn(context, "forget", typed, options));
   volume
     .command("leave")
     .summary("Let the next deploy go on without a volume's data")
@@ -73,11 +73,12 @@ async function actOn(
   context: CliContext,
   verb: "forget" | "leave",
   typed: readonly string[],
+  options: GuardOptions = {},
 ): Promise<void> {
   const Names = await fullVolumeNames(context, typed);
-  const { Warnings } = await context
-    .api()
-    .call(`${PATH}/${verb}`, { method: "POST", body: { Names } });
+  const { Warnings } = await guarded(context, options, (query) =>
+    context.api().call(`${PATH}/${verb}`, { method: "POST", query, body: { Names } }),
+  );
   for (const warning of Warnings) warn(context, warning);
   for (const name of Names) context.write(`${name}\n`);
 }

@@ -80,7 +80,7 @@ function endOfRun(plan: Plan, service: Service): End | undefined {
     const tasks = slot.tasks.filter((task) => task.jobIteration === service.jobIteration);
     const isComplete = ({ status }: Task): boolean => status.state === "complete";
     const goesOn = (task: Task): boolean =>
-      isWanted(task) && !isComplete(task) && !plan.isGivenUp(service, task);
+      isWanted(task) && !isComplete(task) && !plan.isGivenUp(task);
     if (tasks.some(goesOn)) return undefined;
     const last = tasks.at(-1);
     if (last === undefined) continue;

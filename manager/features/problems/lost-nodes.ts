@@ -3,9 +3,9 @@
 import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import { absenceOf } from "../../../shared/domain/nodes/node-absence.ts";
+import { absenceOf, isAnswering } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeHome } from "../../../shared/domain/objects.ts";
-import { nodeReasonIn } from "../../../shared/domain/old-texts/node.ts";
+import { nodeReasonIn, withoutWitness } from "../../../shared/domain/old-texts/node.ts";
 import type { Consequence, NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { lifeOf } from "../../../shared/node/pki.ts";
@@ -30,6 +30,7 @@ import { copiesOf } from "../../volumes/copies.ts";
 import { REPLICATED_LABEL } from "../../volumes/labels.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
+import { answeringText } from "../../volumes/sole-writers.ts";
 import type { FoundStep } from "./advised.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { isOldManager, willStop } from "./second-cluster.ts";
@@ -236,9 +237,12 @@ function expiryOf(
 }
 
 function causeOf(node: Node, them: string): Sentence {
-  const { message } = node.status;
+  const message = withoutWitness(node.status.message);
   if (message !== "" && nodeReasonIn(message)?.kind !== "no-heartbeat") return sentence(message);
-  return `The managers hear nothing from ${them}. The machine, its network or its skepd has failed.`;
+  const why = isAnswering(node)
+    ? `But ${answeringText(node)}, and Skep starts no second writer. Its skepd or its way to the managers has failed`
+    : "The machine, its network or its skepd has failed";
+  return `The managers hear nothing from ${them}. ${why}.`;
 }
 
 function volumesOf({ homes }: CheckedService, ids: ReadonlySet<NodeId>): readonly string[] {
@@ -257,6 +261,8 @@ function consequenceOf(verdict: CheckedService, ids: ReadonlySet<NodeId>): reado
 
 function startAdvice(tx: ReadTx, node: Node): string {
   const name = hostnameOf(node);
+  if (isAnswering(node) && !isOldManager(tx, node))
+    return `Start skepd on ${name}, and check that it reaches the managers. If you can't, switch the machine off.`;
   if (!isOldManager(tx, node))
     return `Check that ${name} is on and reachable, and that skepd runs there.`;
   const how = willStop(tx, node)

@@ -1,6 +1,7 @@
 /** Collects what decide.ts needs to know about a group, from the store and the nodes' probes. */
 
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import { witnessOf } from "../../../shared/domain/nodes/node-absence.ts";
 import { isHoldingTasksOff, rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
 import type { MoveLoss, Node, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
@@ -71,6 +72,8 @@ export function assess(
   const failedMs = failures.map(({ releasedMs = 0 }) => releasedMs);
   const namesWhere = (is: (volume: GuardedVolume) => boolean): readonly string[] =>
     volumes.filter(is).map(({ home }) => home.id);
+  // The stored witness goes in the entry that moves `downSinceMs` to the machine's last answer.
+  const witness = node && witnessOf(node);
   const facts: LossFacts = {
     isMoving: isLost && group.moves.some(isUnderWay),
     neverFailsOver: services.some(({ spec }) => neverFailsOver(spec)),
@@ -93,7 +96,7 @@ export function assess(
     noTarget: typeof target === "string" ? target : undefined,
     isLost,
     isNeeded: group.sharers.some(({ isActive }) => isActive),
-    reachedBy: reach.reachedBy,
+    reachedBy: [...new Set([...reach.reachedBy, ...(witness === undefined ? [] : [witness])])],
     dueMs: endOfWait({ ...reach, waitMs, downMs: silentMs, failedMs }, now),
   };
   const { reachedMs } = reach;

@@ -3,10 +3,16 @@
 import type { ManagerFeature } from "../../api/feature.ts";
 import { RESTORE_LABEL } from "../../volumes/labels.ts";
 import { checkRestoreLabel } from "./check.ts";
+import { startMachineWatch } from "./machines-loop.ts";
+import { sharedProbeTopic } from "./probes.ts";
 import { RestoresLoop } from "./restores-loop.ts";
 
 export const RESTORE_ON_LOSS: ManagerFeature = {
   labels: [RESTORE_LABEL],
   check: checkRestoreLabel,
-  actingDuty: (ports, signal) => new RestoresLoop(ports).start(signal),
+  actingDuty(ports, signal) {
+    const topic = sharedProbeTopic(ports.topics);
+    startMachineWatch(ports, topic, signal);
+    new RestoresLoop(ports, topic).start(signal);
+  },
 };

@@ -3,7 +3,9 @@
 import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
+import type { Rows } from "../../../shared/domain/topic.ts";
 import {
+  LOSS_PROBES,
   PROBES_LEVEL,
   type Probe,
   type ProbeReport,
@@ -12,7 +14,7 @@ import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
-import type { LeaderTopic } from "../../topics/leader-topic.ts";
+import type { LeaderTopic, LeaderTopics } from "../../topics/leader-topic.ts";
 import { isReachable } from "../../volumes/home.ts";
 import type { Reach } from "./facts.ts";
 
@@ -26,6 +28,27 @@ interface Watch {
   isReached?: boolean;
 }
 
+/** Opens the topic for one duty, whose orders replace only its own earlier ones. */
+export type ProbeTopic = (onChange: () => void) => LeaderTopic<Probe, ProbeReport>;
+
+/** A topic opens only once in a term, but two duties probe. The same probe has the same key in both. */
+export function sharedProbeTopic(topics: LeaderTopics): ProbeTopic {
+  const ordersOf = new Map<() => void, ReadonlyMap<NodeId, Rows<Probe>>>();
+  const topic = topics.open(LOSS_PROBES, () => {
+    for (const onChange of ordersOf.keys()) onChange();
+  });
+  return (onChange) => ({
+    reportsOf: (nodeId) => topic.reportsOf(nodeId),
+    order(own) {
+      ordersOf.set(onChange, own);
+      const all = new Map<NodeId, Rows<Probe>>();
+      for (const [nodeId, rows] of [...ordersOf.values()].flatMap((byNode) => [...byNode]))
+        all.set(nodeId, new Map([...(all.get(nodeId) ?? []), ...rows]));
+      topic.order(all);
+    },
+  });
+}
+
 export class Probes {
   readonly #topic: LeaderTopic<Probe, ProbeReport>;
   #orders = new Map<NodeId, Map<string, Probe>>();
@@ -34,8 +57,8 @@ export class Probes {
   #asked = new Set<string>();
   #leadingSince: Instant;
 
-  constructor(topic: LeaderTopic<Probe, ProbeReport>, now: Instant) {
-    this.#topic = topic;
+  constructor(topic: ProbeTopic, onChange: () => void, now: Instant) {
+    this.#topic = topic(onChange);
     this.#leadingSince = now;
   }
 
@@ -83,7 +106,8 @@ export class Probes {
     if (watch.isReached || reachedBy.length > 0) watch.reachedMs = now;
     watch.isReached = reachedBy.length > 0;
     const isOpen = answers.some(({ isFound }) => isFound === undefined);
-    const answersDueMs = isOpen ? watch.askedMs + ANSWER_MS : 0;
+    // The only witness may be opening a new session.
+    const answersDueMs = isOpen ? (watch.reachedMs ?? watch.askedMs) + ANSWER_MS : 0;
     return { leadingSince, reachedBy, reachedMs: watch.reachedMs, answersDueMs };
   }
 

@@ -1,8 +1,8 @@
 /** The leader's duty: it assesses the volumes with the label, and begins the restores that are due. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
+import { isAnswering } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeMove } from "../../../shared/domain/objects.ts";
-import { LOSS_PROBES } from "../../../shared/features/restore-on-loss/probes-topic.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { newId, type ServiceId } from "../../../shared/util/ids.ts";
@@ -23,7 +23,7 @@ import { namesOf } from "../volume-moves/transfers.ts";
 import { writeFailure } from "../volume-moves/writes.ts";
 import { type Assessment, assess, planRestore, targetOf } from "./facts.ts";
 import { type GuardedGroup, type GuardedVolume, guardedGroupOf, guardedGroups } from "./groups.ts";
-import { Probes } from "./probes.ts";
+import { Probes, type ProbeTopic } from "./probes.ts";
 import { snapshotFileOf } from "./storage.ts";
 
 export const ASSESSMENTS: DutyView<() => readonly Assessment[]> = { name: "restore-on-loss" };
@@ -53,12 +53,12 @@ export class RestoresLoop {
   #assessments: readonly Assessment[] = [];
   #wake: () => void = () => {};
 
-  constructor(ports: ActingPorts) {
+  constructor(ports: ActingPorts, topic: ProbeTopic) {
     this.#ports = ports;
-    const topic = ports.topics.open(LOSS_PROBES, () => {
+    const onChange = (): void => {
       if (this.#assessments.some(({ facts }) => facts.isLost)) this.#wake();
-    });
-    this.#probes = new Probes(topic, ports.clock.now());
+    };
+    this.#probes = new Probes(topic, onChange, ports.clock.now());
   }
 
   start(signal: AbortSignal): void {
@@ -121,7 +121,7 @@ export class RestoresLoop {
     if (table !== "node") return false;
     this.#targets.clear();
     const isHome = this.#assessments.some(({ group }) => group.node?.id === before?.id);
-    return isHome && before?.status.state !== after?.status.state;
+    return isHome && before?.status !== after?.status;
   }
 
   #plan(tx: ReadTx): readonly Sighting[] {
@@ -165,7 +165,9 @@ export class RestoresLoop {
       if (record === undefined) return [];
       const missingOn =
         typeof target === "string" ? record.missingOn : this.#missingOn(tx, volume, target);
-      const homeDownMs = node === undefined ? record.homeDownMs : node.downSinceMs;
+      // A machine that still answers when its node is removed may have written until then.
+      const downMs = isAnswering(node) ? undefined : node?.downSinceMs;
+      const homeDownMs = node === undefined ? record.homeDownMs : downMs;
       const isKnown = missingOn === record.missingOn && homeDownMs === record.homeDownMs;
       return isKnown ? [] : { name: home.id, missingOn, homeDownMs };
     });

@@ -32,10 +32,10 @@ export const useCopies: AnsweringAction<UseReport> = (document) => {
     refuse("Names", `expected 1 to ${MAX_VOLUMES} volumes, each one once`);
   for (const name of Names) requireVolumeName(name, "Names");
   if (Node === "") refuse("Node", "expected the name or the id of a node");
-  return (tx, now, context) => {
+  return (tx, _now, context) => {
     const target = lookUpLiveNode(tx, Node);
     requireAnswering(target);
-    const left = useFolders(tx, all.filter(meansFolder), target, now);
+    const left = useFolders(tx, all.filter(meansFolder), target, context);
     const Folders = left.map(({ id, nodeId, hostname }) => ({
       Path: shownName(id),
       From: hostname,

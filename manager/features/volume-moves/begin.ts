@@ -1,5 +1,6 @@
 /** Checks a request for a move or a restore, and makes its record. */
 
+import type { Guard } from "../../../shared/domain/api/guard.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type {
   MoveCause,
@@ -10,6 +11,7 @@ import type {
   VolumeMove,
 } from "../../../shared/domain/objects.ts";
 import { faultText } from "../../../shared/domain/task-reasons/volumes.ts";
+import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
@@ -38,6 +40,7 @@ import { hasNamesake, hasOtherData, isDisputed } from "../../volumes/copies.ts";
 import { currentHome, isLive } from "../../volumes/current-home.ts";
 import { binds, isAt, isReachable } from "../../volumes/home.ts";
 import { mayTouch } from "../../volumes/owner.ts";
+import { guardAnswering } from "../../volumes/sole-writers.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import {
@@ -72,6 +75,7 @@ export interface MoveRequest {
 export interface MoveContext {
   readonly now: Instant;
   readonly newId: () => string;
+  readonly guard?: Guard | undefined;
 }
 
 /** Stores the move. It throws a ClusterError to refuse the request. */
@@ -84,6 +88,9 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
     const verb = request.given === undefined ? "move" : request.cause;
     refuse("", advising`cannot ${verb} volume ${request.name}: ${move}`, "FAILED_PRECONDITION");
   }
+  const hasTask = ({ name }: MovedVolume): boolean =>
+    view.volumes.usesOf(name).some(({ task }) => task.nodeId === move.sourceId && isOnNode(task));
+  if (move.volumes.some(hasTask)) guardAnswering(tx.get("node", move.sourceId), context.guard);
   tx.create("volumeMove", move);
   return move;
 }

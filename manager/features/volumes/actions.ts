@@ -6,7 +6,6 @@ import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/ta
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { meansFolder, shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { expectedElsewhere } from "../../../shared/domain/volumes/volume-identity.ts";
-import type { Instant } from "../../../shared/util/clock.ts";
 import {
   choice,
   conform,
@@ -18,7 +17,12 @@ import {
 } from "../../../shared/util/document.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
 import { advising, cmd, distinctSentences, type Sentence } from "../../../shared/util/sentence.ts";
-import { type ClusterAction, type ServiceAction, serviceAction } from "../../api/action.ts";
+import {
+  type ActionContext,
+  type ClusterAction,
+  type ServiceAction,
+  serviceAction,
+} from "../../api/action.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isHeld, stopAwaiting } from "../../volumes/awaited.ts";
@@ -32,6 +36,7 @@ import { acceptData } from "../../volumes/mounts/separated.ts";
 import { whereText } from "../../volumes/mounts/words.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
 import { foldersBeside } from "../../volumes/shared-folders.ts";
+import { guardAnswering } from "../../volumes/sole-writers.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { type Use, VolumeView } from "../../volumes/volume-view.ts";
 import { orderWarnings } from "../../volumes/warnings.ts";
@@ -39,10 +44,13 @@ import { orderWarnings } from "../../volumes/warnings.ts";
 const NAMES = object({ Names: list(string) });
 const POLICY = object({ Policy: choice("home", "anywhere") });
 
+/** The request in which the operator says that a node runs no task any more. */
+type Word = Pick<ActionContext, "now" | "guard">;
+
 export const forgetVolumes: ClusterAction = (document) => {
   const { Names = [] } = conform(document, NAMES, "");
   if (Names.length === 0) refuse("Names", "expected the name of a volume");
-  return (tx, now) => {
+  return (tx, _now, context) => {
     const view = VolumeView.of(tx);
     const names = new Set(Names.flatMap((typed) => namesOf(view, typed)));
     // A recovered cluster also awaits volumes and folders that have no home.
@@ -57,7 +65,7 @@ export const forgetVolumes: ClusterAction = (document) => {
     const homed = [...names].filter(
       (name) => !(released.includes(name) || isRecorded(name)) || currentHome(view, name),
     );
-    const warnings = homed.flatMap((name) => forget(tx, view, name, now));
+    const warnings = homed.flatMap((name) => forget(tx, view, name, context));
     for (const name of names) {
       for (const one of recordsOf(name)) endRecords(tx, one);
       if (!meansFolder(name) && view.mountersOf(name).length === 0) noteForgotten(tx, name);
@@ -130,7 +138,7 @@ function refuseHomeless(kind: "volume" | "folder", name: string): never {
   return refuse("", advising`${kind} ${show(name)} has no home; ${remedy}`, "NOT_FOUND");
 }
 
-function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): readonly Sentence[] {
+function forget(tx: WriteTx, view: VolumeView, name: string, word: Word): readonly Sentence[] {
   const home = currentHome(view, name);
   if (home === undefined && !isDisputed(view, name)) refuseHomeless("volume", name);
   const move = view.movesOf(name).find(isUnderWay);
@@ -147,7 +155,7 @@ function forget(tx: WriteTx, view: VolumeView, name: string, now: Instant): read
   const uses = view.usesOf(name).filter((use) => !isWanted(use.task) || view.isHomed(use));
   for (const task of tasksAt(tx, view, home, uses)) {
     if (isWanted(task) && isReachable(view.nodeOf(task.nodeId))) refuseIfStarted(tx, task, home);
-    else endTask(tx, task, `the home of ${titleOf(name)} was forgotten`, now);
+    else endTask(tx, task, `the home of ${titleOf(name)} was forgotten`, word);
   }
   writeHome(tx, view.homes.get(name), forgotten(home));
   settleDisputes(tx, name);
@@ -167,7 +175,7 @@ export function useFolders(
   tx: WriteTx,
   typed: readonly string[],
   target: Node,
-  now: Instant,
+  word: Word,
 ): readonly VolumeHome[] {
   const view = VolumeView.of(tx);
   const names = new Set(typed.flatMap((one) => namesOf(view, one)));
@@ -187,7 +195,7 @@ export function useFolders(
     for (const task of tasksAt(tx, view, home, uses)) {
       if (isReachable(view.nodeOf(task.nodeId)))
         refuseIfStarted(tx, task, home, (service) => cmd`skep stop ${service}`);
-      endTask(tx, task, `${titleOf(name)} is on ${hostnameOf(target)} now`, now);
+      endTask(tx, task, `${titleOf(name)} is on ${hostnameOf(target)} now`, word);
     }
     const behind = beside
       .flatMap((one) => (names.has(one) ? [] : (currentHome(view, one) ?? [])))
@@ -232,8 +240,9 @@ function refuseIfStarted(
 }
 
 /** On the operator's word. If the node comes back, its agent stops the container. */
-function endTask(tx: WriteTx, task: Task, message: string, timestampMs: Instant): void {
-  const status = { ...task.status, state: "orphaned", timestampMs, message } as const;
+function endTask(tx: WriteTx, task: Task, message: string, { now, guard }: Word): void {
+  guardAnswering(tx.get("node", task.nodeId), guard);
+  const status = { ...task.status, state: "orphaned", timestampMs: now, message } as const;
   tx.update("task", { ...task, status });
 }
 

@@ -1,6 +1,6 @@
 /** Tells from a node's status what the managers know about the tasks of a node that is down. */
 import type { Node, Task } from "../objects.ts";
-import { nodeReasonIn } from "../old-texts/node.ts";
+import { nodeReasonIn, STILL_ANSWERS, withoutWitness, witnessIn } from "../old-texts/node.ts";
 import { isOnNode } from "../task-state.ts";
 
 /** The status messages of nodes that said, or of which the managers know, why they are down. */
@@ -31,6 +31,21 @@ export function absenceIn(message: string): Absence {
   const kind = nodeReasonIn(message)?.kind;
   if (kind === "left" || kind === "restored" || kind === "lost") return "gone";
   return kind === "shutdown" ? "stopping" : "silent";
+}
+
+/** Returns the hostname of a node that reaches the machine of this one, which is down. */
+export function witnessOf({ status }: Pick<Node, "status">): string | undefined {
+  return status.state === "down" ? witnessIn(status.message) : undefined;
+}
+
+/** True if the node is down, but its machine still answers. Its containers probably run on. */
+export function isAnswering(node: Pick<Node, "status"> | undefined): boolean {
+  return node !== undefined && witnessOf(node) !== undefined;
+}
+
+/** The status message holds the witness, because every release can read and store that field. */
+export function withWitness(message: string, witness: string | undefined): string {
+  return withoutWitness(message) + (witness === undefined ? "" : STILL_ANSWERS + witness);
 }
 
 /** True if no agent will stop a task on this node. */

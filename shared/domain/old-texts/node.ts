@@ -19,6 +19,8 @@ const DOWN: ReadonlyMap<string, NodeReason> = new Map([
   ],
   ["was declared off for good with `skep recover`", { kind: "lost" }],
 ]);
+/** Ends the message of a node that is down, before the hostname of a node that reaches its machine. */
+export const STILL_ANSWERS = "; its machine still answers ";
 const ADDRESS_GONE = /advertise_addr: (\S+) is gone from the node's devices/;
 
 export function sicknessIn(message: string): Sickness | undefined {
@@ -30,6 +32,14 @@ export function withoutSickness(message: string): string {
     .split("; ")
     .filter((part) => !SICK.has(part))
     .join("; ");
+}
+
+export function witnessIn(message: string): string | undefined {
+  return message.split(STILL_ANSWERS)[1];
+}
+
+export function withoutWitness(message: string): string {
+  return message.split(STILL_ANSWERS, 1)[0] ?? "";
 }
 
 /** Undefined for a message that only people read. */

@@ -1,6 +1,6 @@
 /**
  * Decides what becomes of a service's anonymous volumes when a command ends or replaces its
- * containers. Several replicas have such volumes, and so may a service that an earlier release has created.
+ * containers. Several replicas have such volumes, and so may a service of an earlier release.
  *
  * |   | the node      | and                                                        | verdict  |
  * |---|---------------|------------------------------------------------------------|----------|

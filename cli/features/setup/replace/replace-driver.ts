@@ -1,6 +1,7 @@
 /** Replaces a node: one plan, one question, and then the steps of `skep node add` and `retire`. */
 
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
+import { witnessIn } from "../../../../shared/domain/old-texts/node.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
@@ -60,6 +61,7 @@ export interface ReplaceOptions extends Options {
 /** A task without a health check may crash just after its start. */
 const STEADY_MS = 5_000;
 const ROLE_TIMEOUT_MS = 120_000;
+const STILL_ANSWERS = "still answers, so its tasks may still write";
 
 export async function replace(
   context: CliContext,
@@ -88,6 +90,10 @@ export async function replace(
         throw unchanged(old, ` ${login} is that node itself`);
       const wanted = { ...options, role: place.Role, replaces: old.ID };
       const planned = await planMachines(context, survey, wanted);
+      const ip = planned.plan.machines[0]?.ip;
+      // The new machine itself answers if it has the old one's address.
+      if (stillAnswers(old) && ip !== undefined && ip !== old.Status.Addr)
+        throw unchanged(old, ` its machine ${STILL_ANSWERS}. Start skepd there, or switch it off`);
       const plan = showPlan(context, facts, planned, data);
       for (const warning of [...survey.warnings, ...planned.plan.warnings]) warn(context, warning);
       if (options.dryRun === true) return undefined;
@@ -112,6 +118,10 @@ export async function replace(
 function unchanged(old: ApiNode, why: Sentence): CliError {
   const head = `cannot replace ${escapedLine(nameOf(old))}, and nothing was changed:`;
   return new CliError(EXIT.failed, advising`${head}${why}`);
+}
+
+function stillAnswers({ Status }: ApiNode): boolean {
+  return witnessIn(Status.Message ?? "") !== undefined;
 }
 
 /** Returns undefined if an earlier run has replaced the node. */
@@ -265,6 +275,7 @@ async function takeOver(
   { successorId, readings, timeoutMs }: TakeOver,
 ): Promise<void> {
   const old = facts.node;
+  await awaitNode(context, old.ID, STILL_ANSWERS, (now) => !stillAnswers(now));
   const { problems } = await askPatiently(context, AGAIN, () => readProblems(context));
   const left = await bringVolumesBack(context, { nodeId: old.ID, successorId, agreed, readings });
   const detour = await detourAround(context, old, successorId);

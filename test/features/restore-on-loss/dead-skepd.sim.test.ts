@@ -1,0 +1,142 @@
+/** Kills the skepd of host-b, whose machine answers on and whose containers write on. */
+import { beforeEach, describe, expect, test } from "vitest";
+import type { DataCluster } from "../volumes/data-model/data-cluster.ts";
+import type { Host } from "../volumes/data-model/host.ts";
+import { Operator, SERVICE } from "../volumes/data-model/operator.ts";
+
+const NFS = "volume-opt=type=nfs,volume-opt=o=addr=192.0.2.9,volume-opt=device=:/export";
+const MOUNTS = {
+  NFS: `type=volume,src=files,dst=/d,${NFS}`,
+  "a share for each slot": `type=volume,src=files-{{.Task.Slot}},dst=/d,${NFS}`,
+  "a folder without a home": "type=bind,src=/mnt/shared,dst=/d",
+};
+
+let operator: Operator;
+let cluster: DataCluster;
+let [a, b, c]: Host[] = [];
+
+beforeEach(async () => {
+  operator = await Operator.start("plain");
+  ({ cluster } = operator);
+  [a, b, c] = cluster.hosts;
+  cluster.judgeProblems();
+  for (const { machine } of [b, c])
+    for (const path of ["/mnt/shared", "/var/log"]) machine.supply(path);
+  await cluster.setAvailability(a.nodeId, "pause");
+});
+
+async function skep(line: string): Promise<string> {
+  const { exitCode, text } = await operator.type(`skep ${line}`);
+  expect(exitCode, text).toBe(0);
+  return text;
+}
+
+const create = (name: string, flags: string) =>
+  skep(`service create -d --name ${name} ${flags} app`);
+const runners = (...names: string[]) =>
+  cluster.hosts.flatMap(({ machine, letter }) =>
+    machine.running.some((name) => names.includes(name)) ? letter : [],
+  );
+
+async function startOnB(flags: string): Promise<void> {
+  await cluster.setAvailability(c.nodeId, "pause");
+  await create("app", flags);
+  await cluster.run(8);
+  await cluster.setAvailability(c.nodeId, "active");
+  expect(runners("app")).toEqual(["b"]);
+}
+
+async function killSkepd(): Promise<void> {
+  await b.killSkepd();
+  b.staysReachable = true;
+}
+
+test.each(Object.entries(MOUNTS))(
+  "the writer of %s is replaced only once its machine is off",
+  async (_, mount) => {
+    await startOnB(`--mount ${mount} --label skep.volume=anywhere`);
+    await killSkepd();
+    await cluster.run(60);
+    cluster.failOver();
+    await cluster.run(30);
+    expect(runners("app")).toEqual(["b"]);
+    expect(JSON.stringify(cluster.problems.list())).toContain("host-b still answers");
+    expect(await skep("service ps --no-trunc app")).toContain("no second writer starts");
+    await b.powerOff();
+    await cluster.run(25);
+    expect(runners("app")).toEqual(["c"]);
+  },
+);
+
+describe("no second writer starts", () => {
+  test.each([
+    ["an update", ["service update -d --force app"]],
+    ["a restart", ["service restart -d --yes app"]],
+    ["a stop and a start", ["stop -d app", "start -d --yes app"]],
+    ["no replicas for a while", ["service scale -d app=0", "service scale -d app=1"]],
+    ["a drain", ["node update --availability drain host-b"]],
+    ["a shorter wait", ["service update -d --label-add skep.failover=3s app"]],
+    ["a removal", ["service rm app", `service create -d --name app --mount ${MOUNTS.NFS} app`]],
+    ["a rename", ["service rm app", `service create -d --name new --mount ${MOUNTS.NFS} app`]],
+  ])("after %s, even a day later", async (_, lines) => {
+    await startOnB(`--mount ${MOUNTS.NFS}`);
+    await killSkepd();
+    for (const line of lines) {
+      await skep(line);
+      await cluster.run(line.includes("rm") ? 0 : 1);
+    }
+    await cluster.run(40);
+    expect(runners("app", "new")).toEqual(["b"]);
+    cluster.clock.freeze(25 * 3_600_000);
+    await cluster.run(80);
+    expect(runners("app", "new")).toEqual(["b"]);
+    await b.powerOff();
+    await cluster.run(35);
+    expect(runners("app", "new")).toEqual(["c"]);
+  });
+
+  test.each([
+    "node rm host-b",
+    "volume forget data",
+    "volume restore --home-is-off --node host-c data",
+  ])("through skep %s, unless the operator insists", async (line) => {
+    await skep("volume backup data");
+    await killSkepd();
+    await cluster.run(20);
+    const { exitCode, text } = await operator.type(`skep ${line}`);
+    expect([exitCode, text]).toEqual([1, expect.stringContaining("host-b still answers")]);
+    await cluster.run(20);
+    expect(runners(SERVICE)).toEqual(["b"]);
+    await skep(`${line} ${/add (--\w+)/.exec(text)[1]}`);
+  });
+});
+
+test("a skepd that returns keeps its writer", async () => {
+  await startOnB(`--mount ${MOUNTS.NFS}`);
+  const tasks = await skep("service ps -q app");
+  await killSkepd();
+  await cluster.run(60);
+  await b.startSkepd();
+  await cluster.run(30);
+  expect([runners("app"), await skep("service ps -q app")]).toEqual([["b"], tasks]);
+});
+
+test("a machine that is off fails over within the usual time", async () => {
+  await startOnB(`--mount ${MOUNTS.NFS}`);
+  await b.powerOff();
+  await cluster.run(19);
+  expect(runners("app")).toEqual(["c"]);
+});
+
+test.each([
+  ["without data", ""],
+  ["that only reads", `--mount ${MOUNTS.NFS},readonly`],
+  ["that writes logs", "--mount type=bind,src=/var/log,dst=/log"],
+  ["with several replicas", `--mount ${MOUNTS.NFS} --replicas 2`],
+  ["that allows several writers", `--mount ${MOUNTS.NFS} --label skep.volume=shared`],
+])("a service %s fails over although the machine answers", async (_, flags) => {
+  await startOnB(`${flags} --label tier=any`.trim());
+  await killSkepd();
+  await cluster.run(19);
+  expect(runners("app")).toEqual(["b", "c"]);
+});
