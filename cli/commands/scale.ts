@@ -68,19 +68,21 @@ async function scale(
   wanted: readonly Wanted[],
   options: WaitOptions,
 ): Promise<void> {
-  if (await mayStopHalfway(context, wanted, options)) await rehearse(context, wanted, options);
+  if (await mayStopHalfway(context, wanted)) {
+    // A terminal asks its questions when the services really change.
+    const asks = (await answerOf(context, options)) === "ask";
+    await rehearse(context, wanted, asks ? { ...options, yes: true } : options);
+  }
   for (const before of await send(context, wanted, options)) await settle(context, before, options);
 }
 
-/** True if a guard may refuse a later service. Only data make a new count doubtful. */
+/** True if the leader may refuse a later service. Only data make a new count doubtful. */
 async function mayStopHalfway(
   context: CliContext,
   [, ...later]: readonly Wanted[],
-  options: WaitOptions,
 ): Promise<boolean> {
   // `skep plan` sets the variable. Nothing changes there, and a plan has no plans.
   if (later.length === 0 || process.env["SKEP_PLAN"] !== undefined) return false;
-  if ((await answerOf(context, options)) !== "refuse") return false;
   const services = await Promise.all(later.map(({ name }) => getService(context, name)));
   return services.some(({ Spec }) => mountsOf(Spec).length > 0);
 }

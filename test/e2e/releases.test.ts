@@ -66,6 +66,8 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     for (const name of ["once", "each-once"]) await tasksIn("complete", name);
   }
 
+  const allowWriters = (): Promise<string> =>
+    manager.dockerOk("service", "update", ...QUIET, "--label-add=skep.volume=shared", "db");
   const containerIds = async (): Promise<string> =>
     (await manager.engine("ps", "--no-trunc", "--quiet")).split("\n").sort().join("\n");
   const allTaskIds = async (): Promise<readonly string[]> =>
@@ -153,6 +155,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
       await manager.dockerOk("service", "rollback", ...QUIET, name);
       await tasksIn("running", name, count, (task) => !isNew(task));
     };
+    await allowWriters();
     await Promise.all([...replicated, "everywhere"].map(change));
     expect(await manager.dockerOk("exec", "templated.2", "sh", "-c", "echo $SLOTS")).toMatch(
       /^2{1000,}$/,
@@ -243,6 +246,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     expect(withoutNodes(await readObjects(release, manager))).toEqual(withoutNodes(objects));
     await manager.dockerOk("node", "rm", "--force", lost);
     await ready();
+    await allowWriters();
     await manager.dockerOk("service", "scale", "--detach", "web=3", "templated=3", "db=3");
     for (const name of ["web", "templated", "db"]) await tasksIn("running", name, 3);
   });

@@ -176,7 +176,7 @@ describe("skep", () => {
     );
   });
 
-  test("scale takes a project's names, and with --careful changes all services or none", async () => {
+  test("scale takes a project's names, and changes all services or none", async () => {
     const create = (name: string, ...flags: readonly string[]): Promise<string> =>
       ok(
         ...[
@@ -189,15 +189,13 @@ describe("skep", () => {
         ...["--update-monitor=100ms", ...flags],
       );
     const write = ["sh", "-c", "touch /rows/row; exec sleep 100000"];
-    await Promise.all([
-      create("app", "host", ...TALK),
-      create("db", "--mount=type=volume,source=rows,target=/rows", "host", ...write),
-    ]);
+    const rows = "--mount=type=volume,source=rows,target=/rows";
+    await Promise.all([create("app", "host", ...TALK), create("db", rows, "host", ...write)]);
     const counts = (): Promise<string> =>
       ok("service", "ls", "--filter=name=shop", "--format={{.Replicas}}");
-    const careful = await skep("scale", "-p", "shop", "--careful", "app=2", "db=2");
-    expect(careful).toMatchObject({ code: 1, stdout: "" });
-    expect(careful.stderr).toMatch(/nothing was changed.*shop_db/s);
+    const refused = await skep("scale", "-p", "shop", "--yes", "app=2", "db=2");
+    expect(refused).toMatchObject({ code: 1, stdout: "" });
+    expect(refused.stderr).toMatch(/shop_db: 2 replicas would write the volume rows/);
     expect((await skep("scale", "-p", "shop", "app=2", "cache=1")).code).toBe(3);
     const planned = ["scale", "-p", "shop", "--careful", "app=5", "db=1"];
     expect(await ok("plan", process.execPath, SKEP, ...planned)).toContain("shop_app");
@@ -207,10 +205,12 @@ describe("skep", () => {
     );
     expect(await counts()).toBe("2/2\n1/1");
     if (!skipBecause(findCommand("script") ? undefined : "a terminal needs script")) {
-      const typed = `CI= ${process.execPath} ${SKEP} -H ${cluster.node(0).host} scale -p shop app=1 db=2`;
+      await create("twin", "-d", "--replicas=0", rows, "host", ...write);
+      const typed = `CI= ${process.execPath} ${SKEP} -H ${cluster.node(0).host} scale -p shop app=1 twin=1`;
       const declined = await runCommand("script", ["-qec", typed, "/dev/null"], { input: "n\n" });
-      expect(declined.stdout).toMatch(/shop_app scaled to 1.*not scaled: shop_db/s);
+      expect(declined.stdout).toMatch(/shop_app scaled to 1.*not scaled: shop_twin/s);
       expect(declined.code).toBe(1);
+      await ok("service", "rm", "shop_twin");
     }
     await ok("service", "rm", "shop_app", "shop_db");
   });

@@ -13,6 +13,7 @@ import type {
 } from "../../../shared/domain/api/plan-report.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
+import { SHARED_HOME_LABEL } from "../../../shared/domain/volumes/shared-home.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
 import {
@@ -38,8 +39,8 @@ const SHORTER: readonly (readonly [RegExp, string])[] = [
   [/^Mode\.Replicated\./, ""],
 ];
 
-/** A copy of the image's name. */
-const STACK_IMAGE = "Labels.com.docker.stack.image";
+/** These follow from the image's name, and from the number of replicas. */
+const DERIVED = ["Labels.com.docker.stack.image", `Labels.${SHARED_HOME_LABEL}`];
 
 export function isService(object: PlannedObject | PlannedService): object is PlannedService {
   return object.Kind === "service";
@@ -68,7 +69,7 @@ function objectText({ Kind, Name, Action, Changes }: PlannedObject): string {
 }
 
 function fieldsText(all: readonly FieldChange[]): string {
-  const isCopy = ({ Field }: FieldChange): boolean => Field === STACK_IMAGE && all.length > 1;
+  const isCopy = ({ Field }: FieldChange): boolean => DERIVED.includes(Field) && all.length > 1;
   const changes = all.filter((change) => !isCopy(change));
   const names = changes.map(({ Field }) =>
     SHORTER.reduce((name, [pattern, short]) => name.replace(pattern, short), Field),

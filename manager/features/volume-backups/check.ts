@@ -35,7 +35,7 @@ import { whyNoPlace } from "./place.ts";
 
 const FIELD = `Labels[${show(BACKUP_LABEL_NAME)}]`;
 const WITH_HOME =
-  "a volume with a home that it may write: a local named volume of one replica, or one with {{.Task.Slot}} in its name";
+  "a volume with a home that it may write: a local named volume of one replica or of replicas that share it, or one with {{.Task.Slot}} in its name";
 const BACK_UP = cmd`skep volume backup`;
 const NOW_MANUAL = advising`its backups now run only when you ask for one with ${BACK_UP}`;
 const UNCHECKED_PIPE =

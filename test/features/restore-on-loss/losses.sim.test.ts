@@ -86,6 +86,18 @@ describe("a home that is lost", () => {
     expect(status()).toMatch(/up to 1 minute of writes were lost.*There is no fencing/);
   });
 
+  test("gets its volumes restored for all replicas that share them", async () => {
+    await update("--label-add skep.volume=shared --replicas 2");
+    await cluster.run(15);
+    expect(b.machine.running).toEqual([SERVICE, SERVICE]);
+    await b.loseDisk();
+    await cluster.run(30);
+    expect([c.machine.running, restores().length]).toEqual([[SERVICE, SERVICE], 1]);
+    // The ledger knows no label that allows two writers. Those of one host have the same files.
+    for (const { detail } of cluster.ledger.violations.splice(0))
+      expect(detail).toMatch(/is written on (host-.) and on \1$/);
+  });
+
   test("is waited for five minutes by default", async () => {
     await update("--label-rm skep.failover");
     await b.powerOff();

@@ -3,6 +3,7 @@ import { afterEach, expect, test } from "vitest";
 import { withFromLabels } from "../../../manager/features/devices/from-labels.ts";
 import { newRebalance, planRebalance } from "../../../manager/features/rebalance/rebalance-plan.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { withSharedHome } from "../../../shared/domain/volumes/shared-home.ts";
 import { MoveCluster } from "../../lib/move-cluster.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 
@@ -37,6 +38,17 @@ test("a drain stops the task and its sharer only after the first copy", async ()
   await cluster.runTo("keeping");
   expect([cluster.nodeOf("db"), cluster.nodeOf("reader")]).toEqual(["c", "c"]);
   expect(cluster.moves().map(({ cause }) => cause)).toEqual(["drain"]);
+});
+
+test("a drain takes all replicas along that share a volume", async () => {
+  const Labels = { "skep.volume": "shared,follow" };
+  const spec = mounting(["data"], { Labels, Mode: { Replicated: { Replicas: 3 } } });
+  await start({ web: withSharedHome(spec, true) });
+  await cluster.setAvailability("a", "drain");
+  await cluster.runTo("keeping");
+  await cluster.run();
+  const home = cluster.homes()["data"];
+  expect([home === "a", cluster.nodesOf("web")]).toEqual([false, [home, home, home]]);
 });
 
 test("a drain spreads the volumes of a service's slots", async () => {

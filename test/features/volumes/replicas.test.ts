@@ -57,9 +57,9 @@ async function open(policy?) {
     pin: (Replicas) =>
       write((tx, service) => SCALE_ACTIONS["pin"]({ Replicas })(tx, service, context())),
     /** As 0.6.0 did, which let the second replica go to another node. */
-    scaleUnchecked: (replicas) =>
+    scaleUnchecked: (replicas, change = {}) =>
       write((tx, service) => {
-        const spec = withReplicas(service, replicas);
+        const spec = { ...withReplicas(service, replicas), ...change };
         writeSpec(tx, changedService(service, spec, undefined, cluster.clock.now()), "");
       }),
     nodes: () => cluster.nodesOf("shop_web"),
@@ -218,6 +218,15 @@ describe("a second writer", () => {
     expect([shop.nodes(), shop.cluster.tasks("shop_web")[0]]).toEqual([shop.atHome(3), first]);
   });
 
+  test.each([
+    ["that follows a folder", "/srv/up:/up"],
+    ["with a volume of its own", "up-{{.Task.Slot}}:/up"],
+  ])("%s needs no label", async (_name, one) => {
+    const shop = await open();
+    await shop.up(web(1, { mounts: [one] }));
+    expect([await shop.up(web(2, { mounts: [one] })), shop.problems()]).toEqual(["", []]);
+  });
+
   test("of the autoscaler runs on the home", async () => {
     const shop = await open();
     expect(await shop.up(web(1, { Labels: RANGE, Placement: { MaxReplicas: 3 } }))).toBe("");
@@ -282,6 +291,44 @@ describe("replicas that share", () => {
     shop.contents.set("conf", { kind: "none" });
     for (const replicas of [3, 1, 3]) expect(await shop.up(web(replicas, { mounts }))).toBe("");
     expect(shop.nodes()).toEqual(["a", "b", "c"]);
+  });
+});
+
+describe("replicas with a volume on each node", () => {
+  test("get no home from a time without any, also beside another such service", async () => {
+    const shop = await open();
+    const both = (first, second) => [web(first), app("api", ["up:/up"], { Replicas: second })];
+    await shop.stackDeploy(both(2, 2));
+    for (const counts of [
+      [0, 2],
+      [0, 0],
+      [2, 0],
+      [2, 2],
+    ])
+      expect([await shop.up(both(...counts)), shop.problems()]).toEqual(["", []]);
+    expect(shop.cluster.homes()).toEqual({});
+  });
+
+  test("are refused once another service has written the volume alone", async () => {
+    const shop = await open();
+    await shop.stackDeploy(web(2));
+    await shop.scale(0);
+    await shop.cluster.create("load", app("load", ["up:/in"], { Image: "load" }));
+    await shop.cluster.run(4);
+    await shop.cluster.remove("load");
+    await expect(shop.scale(2)).rejects.toThrow(ONE_WRITER);
+  });
+
+  test("are guarded if the last one is away from the home's data", async () => {
+    const shop = await open();
+    await shop.up(web(1));
+    const [home] = shop.nodes();
+    await shop.up(web(2, { Labels: { "skep.volume": "anywhere" } }));
+    await shop.cluster.setAvailability(home, "drain");
+    await shop.cluster.run();
+    expect(await shop.up(web(2))).toContain("split the data");
+    await shop.scaleUnchecked(2, { Labels: { "com.docker.stack.namespace": "shop" } });
+    expect(await shop.up(web(1))).toContain(`skep volume use up host-${home}`);
   });
 });
 

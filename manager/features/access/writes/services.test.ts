@@ -48,6 +48,15 @@ test.for([
   await ok(write("late"));
 });
 
+test("a sealed service may be scaled to replicas that share its volume", async () => {
+  const { admin, jane, named } = await teamsForTest();
+  const Mounts = [SOCKET, volume("shop_bin")];
+  const web = (Replicas) => app("web", { Mounts }, { Mode: { Replicated: { Replicas } } });
+  await ok(admin.create(web(1)));
+  await ok(jane.update(web(2)));
+  expect(named("service", "shop_web").spec.Labels).toHaveProperty(["io.skep.shared-home"]);
+});
+
 test("a volume stays sealed while a task stops that an ended update has not waited for", async () => {
   const { admin, jane, named, store } = await teamsForTest();
   const web = (Mounts, Replicas) => app("web", { Mounts }, { Mode: { Replicated: { Replicas } } });

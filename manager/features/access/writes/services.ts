@@ -10,6 +10,7 @@ import { isSameSpec } from "../../../../shared/domain/specs/same-spec.ts";
 import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { originOf as volumeOriginOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { sharesHome, withSharedHome } from "../../../../shared/domain/volumes/shared-home.ts";
 import { show } from "../../../../shared/util/document.ts";
 import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -55,7 +56,8 @@ export function judgeService(
 
 /** A scaling, a restart and a deploy of the same file are all that a sealed service allows. */
 function keepsSeal(before: ServiceSpec, after: ServiceSpec): boolean {
-  return isSameSpec(before, withReplicasOf(before, asUpdateOf(before, after)));
+  const unscaled = withReplicasOf(before, asUpdateOf(before, after));
+  return isSameSpec(before, withSharedHome(unscaled, sharesHome(before)));
 }
 
 /** A check assumes that a name still means the same image. The deploy is judged with the real one. */

@@ -215,20 +215,21 @@ export const EDITS: Sequences = {
   },
 
   E2: {
-    title: "of two replicas, the one with the data waits for them, and is the last to go",
-    hosts: {},
+    title:
+      "of two replicas that 0.6.0 has split, the one with the data waits, and is the last to go",
+    hosts: { release: "0.6.0" },
     async play(stage) {
       const placement = { constraints: ["node.role==worker"] };
       const file = (replicas: number) => {
         const web = { ...IDLE, volumes: ["uploads:/uploads"], deploy: { replicas, placement } };
         return stage.project("two", { services: { web }, volumes: { uploads: {} } });
       };
-      await ok(stage.skepIn(file(1), "up"));
+      await ok(stage.releasedSkep("0.6.0", file(1), "up"));
       await stage.exec("two_web", "touch /uploads/photo");
       const { host: home } = await stage.container("two_web");
       const split = new RegExp(`volume two_uploads is on ${home.name}`);
-      assert.match(await refused(stage.skep("service", "scale", "--careful", "two_web=2")), split);
-      assert.match(await ok(stage.skepIn(file(2), "up")), split);
+      assert.match(await ok(stage.releasedSkep("0.6.0", file(2), "up")), split);
+      await stage.upgradeAll();
       await isRed(stage, split);
       home.powerOff();
       await eventually("the first replica waits", 2 * SOON_MS, async () =>

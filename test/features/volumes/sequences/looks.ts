@@ -158,7 +158,7 @@ export const LOOKS: Sequences = {
   },
 
   "unused-volumes": {
-    title: "a volume that no task has written may be rolled back, and split by a second replica",
+    title: "a volume that no task has written may be rolled back, and shared with a second replica",
     async play(stage) {
       await makeImage(stage.hosts.nodes, "unused");
       const file = (...volumes: string[]): string =>

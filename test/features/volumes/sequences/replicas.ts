@@ -66,7 +66,8 @@ export const REPLICAS: Sequences = {
       const since = String(Date.now() / 1000);
       await ok(stage.skep("volume", "backup", "both_uploads"));
       const events = ["--since", since, "--until", String(Date.now() / 1000)];
-      console.log(await home.engine("events", ...events, "--filter", "event=pause"));
+      const paused = await home.engine("events", ...events, "--filter", "event=pause");
+      assert.equal(new Set(paused.match(/name=both_web\.\d/g)).size, 3);
 
       const target = stage.hosts.nodes.find((host) => host !== home);
       await ok(stage.skep("volume", "move", "both_uploads", target.name));
@@ -78,7 +79,7 @@ export const REPLICAS: Sequences = {
       await ok(stage.skepIn(folder, "scale", "web=0"));
       await replicas(stage, "both_web", 0);
       await ok(stage.skepIn(folder, "up"));
-      await ok(stage.skepIn(folder, "down"));
+      await ok(stage.skepIn(folder, "down", "--yes"));
       await ok(stage.skepIn(folder, "up"));
       assert.equal(await allSee(stage, "both_web", 2, ["0", "1"]), target);
       await isGreen(stage);
