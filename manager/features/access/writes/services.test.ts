@@ -51,7 +51,8 @@ test.for([
 test("a sealed service may be scaled to replicas that share its volume", async () => {
   const { admin, jane, named } = await teamsForTest();
   const Mounts = [SOCKET, volume("shop_bin")];
-  const web = (Replicas) => app("web", { Mounts }, { Mode: { Replicated: { Replicas } } });
+  const Labels = { "com.docker.stack.namespace": "shop", "skep.volume": "home" };
+  const web = (Replicas) => app("web", { Mounts }, { Labels, Mode: { Replicated: { Replicas } } });
   await ok(admin.create(web(1)));
   await ok(jane.update(web(2)));
   expect(named("service", "shop_web").spec.Labels).toHaveProperty(["io.skep.shared-home"]);
