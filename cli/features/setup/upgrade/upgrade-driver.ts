@@ -1,4 +1,5 @@
 /** Checks the cluster and its machines, shows the plan, asks, backs up, and begins the rollout. */
+
 import { existsSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { dirname, resolve } from "node:path";
@@ -32,6 +33,8 @@ import {
   withCluster,
   withNodeMachines,
 } from "./machines-driver.ts";
+import { newTiesText } from "./new-ties.ts";
+import { findNewTies } from "./new-ties-driver.ts";
 import { installationObstacle } from "./outcome.ts";
 import {
   type Cluster,
@@ -138,6 +141,10 @@ async function carryOut(
   const chosen = new Map([...targets].filter(([id]) => taken.some(({ ID }) => ID === id)));
   const addresses = new Map([...chosen].map(([id, { machine }]) => [id, machine.address.text]));
   say(context, planText({ cluster, version, addresses, backupFile, isAutolocked }));
+  const apiOf = (id: string) => targets.get(id)?.machine.api;
+  const { signal } = context;
+  const ties = await managers.ask((manager) => findNewTies({ manager, apiOf, signal }, cluster));
+  say(context, newTiesText(ties));
   if (options.dryRun) return;
   const count = taken.length === 1 ? "1 node" : `${taken.length} nodes`;
   if (!options.yes) await confirm(context, `Upgrade ${count} to Skep ${version}?`);
