@@ -66,7 +66,7 @@ export interface Facts extends Project {
   readonly uncopiedSources?: ReadonlySet<string>;
   /** The folders inside the project that have a stored source, and a Compose file of their own. */
   readonly innerCheckouts?: readonly string[];
-  /** The stored sources that skepd's node lacks, and that the project no longer names. */
+  /** The earlier sources that skepd's node lacks, and that the project no longer names. */
   readonly goneSources?: ReadonlySet<string>;
   readonly homes: readonly VolumeReport[];
   /** Newest first. */

@@ -35,15 +35,15 @@ export function keptMount(
 ): BindPlacing | undefined {
   const stored = facts.running.find(({ Name }) => Name === bind.service.Name);
   const mount = stored && storedMount(facts, bind, stored);
-  if (stored === undefined || mount === undefined) return undefined;
+  if (stored === undefined || mount === undefined) return movedFromOtherStack(facts, bind);
   const source = mount.Source ?? "";
   const tasks = facts.tasks.filter(
     ({ service, sources }) => service === stored.Name && sources.includes(source),
   );
   const note = labelOf(stored, PATHS_LABEL)?.[source] ?? noteOfConstraint(bind, stored);
   const kept = { kind: "bind", source, isMade: isMade(mount) } as const;
-  const isMoved = hasMovedHere(facts, bind, source, note);
-  if (isMoved && facts.followsMoves) return undefined;
+  // The leader refuses the new path unless it is the same folder, or the old one had no data.
+  if (hasMovedHere(facts, bind, source, note)) return undefined;
   if (file !== undefined) return keptFile(bind, { ...kept, note }, tasks, digestOf(file.data));
   const nodes = nodesOf(tasks);
   // A project's path that has served no task gets another chance, as from the right machine.
@@ -52,7 +52,6 @@ export function keptMount(
   const isAtRest = bind.scope === "project" && tasks.length === 0 && !facts.seesProject;
   if (nodes.length === 0 && !isPlaced && !isAtRest) return undefined;
   const next = note ?? (kept.isMade ? undefined : adopted(facts, bind, nodes));
-  if (isMoved) return { ...kept, note: next, remark: movedRemark(facts, bind, source) };
   const isNews = note === undefined || plainPath(source) !== plainPath(bind.source);
   return { ...kept, note: next, remark: isNews ? remarkOf(facts, bind, source, next) : undefined };
 }
@@ -75,10 +74,23 @@ function hasMovedHere(
   return isSameFolder || !(path.HasContent && facts.bareFolders.has(bind.source));
 }
 
-function movedRemark(facts: Facts, bind: Bind, source: string): BindPlacing["remark"] {
-  const gone = `which is gone from ${hostnameOf(facts, facts.ownNodeId)}, so its next task can't start`;
-  const next = advising`If you have moved it to ${bind.source}, run ${cmd`skep up --yes`}`;
-  return notice(advising`the service keeps ${source}, ${gone}. ${next}`);
+/**
+ * A project's folder that is renamed gives the stack another name. The services of the old name
+ * still write its folders, so the new ones would be second writers.
+ */
+function movedFromOtherStack(facts: Facts, bind: Bind): BindPlacing | undefined {
+  const birth = facts.paths.get(bind.source)?.birth;
+  const home = facts.homes.find(
+    ({ Name, Identity }) => facts.goneSources?.has(Name) && Identity?.endsWith(`:${birth}`),
+  );
+  const [writer] = home?.Services.filter((name) => !name.startsWith(`${facts.stack}_`)) ?? [];
+  if (home === undefined || writer === undefined || bind.mount.ReadOnly) return undefined;
+  const own = bind.service.Name?.slice(facts.stack.length) ?? "";
+  const stack = writer.endsWith(own) ? writer.slice(0, -own.length) : "STACK";
+  const fact = `${bind.source} is the folder that ${writer} uses as ${home.Name}, and ${bind.service.Name} would write it too`;
+  const message = advising`${fact}. If the project has moved, put "name: ${stack}" into the file, or run ${cmd`skep up -p ${stack}`}. Otherwise remove ${writer} first`;
+  const remark = { verdict: "refused", message } as const;
+  return { kind: "bind", source: bind.source, isMade: isMade(bind.mount), remark };
 }
 
 /** Finds the stored mount of the same path, or of the same line of the file in another checkout. */

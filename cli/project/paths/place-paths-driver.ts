@@ -10,6 +10,7 @@ import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../shared/domain/specs/api-node.ts";
 import { PATHS_LABEL, PLACEHOLDERS } from "../../../shared/domain/volumes/folders.ts";
 import type { PathReport } from "../../../shared/domain/volumes/path-report.ts";
+import { birthIn } from "../../../shared/domain/volumes/volume-identity.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { isInFolder, plainPath } from "../../../shared/util/plain-path.ts";
@@ -46,10 +47,11 @@ export async function placePaths(context: CliContext, given: Project): Promise<P
     paths.set(source, path ?? (await lookAtPath(source, context.signal)));
   }
   const files = await readFiles(binds, paths);
+  const earlier = earlierSources(project, cluster, paths);
   const checkouts = {
     ...absolute,
     innerCheckouts: innerCheckouts(project),
-    ...(seesProject && { goneSources: await goneSources(context, project, binds) }),
+    ...(seesProject && { goneSources: await goneSources(context, project, earlier) }),
   };
   const here = { paths, files, bareFolders: await bareFolders(binds, paths), folders: new Map() };
   const facts = { ...project, ...cluster, ...checkouts, ...here, seesProject };
@@ -107,15 +109,29 @@ async function refuseMissing(
   return { spec, remarks: await Promise.all(remarks.map(judge)) };
 }
 
+/** Returns the paths that the stack no longer names, and those that its folders had in other stacks. */
+function earlierSources(
+  project: Project,
+  { homes, ownNodeId }: Pick<Facts, "homes" | "ownNodeId">,
+  paths: Facts["paths"],
+): readonly string[] {
+  const stored = project.running.flatMap(mountsOf).filter(isBind);
+  const births = [...paths.values()].flatMap(({ birth }) => birth || []);
+  const renamed = homes.filter(
+    ({ NodeID, Identity = "" }) => NodeID === ownNodeId && births.includes(birthIn(Identity) ?? ""),
+  );
+  const all = [...stored.map(({ Source = "" }) => Source), ...renamed.map(({ Name }) => Name)];
+  const named = bindsOf(project).map(({ source }) => source);
+  return [...new Set(all)].filter((path) => !named.includes(path));
+}
+
 async function goneSources(
   context: CliContext,
   project: Project,
-  binds: readonly Bind[],
+  earlier: readonly string[],
 ): Promise<ReadonlySet<string>> {
-  const stored = project.running.flatMap(mountsOf).filter(isBind);
   const gone = new Set<string>();
-  for (const path of new Set(stored.map(({ Source = "" }) => Source))) {
-    if (binds.some(({ source }) => source === path)) continue;
+  for (const path of earlier) {
     // A share that hangs or fails is not gone, and must not stop the deploy that drops it.
     const signal = withTimeout(context.signal, LOOK_TIMEOUT_MS);
     const seen = await askNode({ ...context, signal }, project, path).catch((error: unknown) => {

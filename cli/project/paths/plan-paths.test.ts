@@ -289,8 +289,7 @@ describe("a stack of 0.2.0", () => {
 });
 
 test.each([
-  ["follows under --yes", {}, "/app/data"],
-  ["stays without --yes", { followsMoves: false }, "/old/data"],
+  ["follows", {}, "/app/data"],
   ["stays while the old folder exists", { goneSources: new Set() }, "/old/data"],
   ["stays if another node had the folder", { ownNodeId: "m2" }, "/old/data"],
   ["stays if the new folder is missing", { paths: {} }, "/old/data"],
@@ -300,8 +299,19 @@ test.each([
     running: plan([service([bind("/old/data:/d")])], { folder: "/old" }).spec.Services,
     paths: { "/app/data": FILLED },
     goneSources: new Set(["/old/data"]),
-    followsMoves: true,
     ...given,
   });
   expect(container.Mounts[0].Source).toBe(source);
+});
+
+test.each([
+  ["is refused while the old name's service writes it", ["old_web"], "refused"],
+  ["is deployed once that service is removed", [], "notice"],
+])("a folder that has moved to a stack of another name %s", (_, Services, verdict) => {
+  const { remarks } = plan([service([bind("/app/data:/d")])], {
+    paths: { "/app/data": { ...FILLED, birth: "7-1" } },
+    goneSources: new Set(["/old/data"]),
+    homes: [{ Name: "/old/data", NodeID: "m1", Identity: "empty:7-1", Services }],
+  });
+  expect(remarks).toMatchObject([{ verdict }]);
 });

@@ -201,9 +201,9 @@ function deployOfMovedProject({
   const tail = before.slice(before.lastIndexOf(name) + 1);
   const folder = after.slice(0, after.length - tail.length).join("/");
   if (!before.includes(name) || [folder, ...tail].join("/") !== movedTo) return undefined;
-  // Root's shell would lack the user's variables, and `--yes` would agree to their loss.
+  // Root's shell would lack the user's variables.
   return {
     text: `Move it back. Or, if the whole project has moved, deploy it from its new folder on ${node.name}, in the shell that you use for its deploys.`,
-    ...inUserShell(node, inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack} --yes`])),
+    ...inUserShell(node, inOrder([sh`cd ${folder}`, sh`skep up --project-name ${stack}`])),
   };
 }

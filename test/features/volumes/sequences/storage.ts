@@ -112,14 +112,13 @@ const ON_DOCKER: Sequences = {
       await stage.exec("moving_db", "echo kept > /d/row");
       const folder = `${old}-new`;
       await shell(stage, `mv ${old} ${folder}`);
-      assert.match(await ok(stage.skepIn(folder, "up")), /is gone .* `skep up --yes`/s);
       const { next } = (await problemsOf(stage, "moving_db")).moving_db;
-      assert.equal(next.command, `cd ${folder} && skep up --project-name moving --yes`);
+      assert.equal(next.command, `cd ${folder} && skep up --project-name moving`);
       await crash(stage, "moving_db");
       await eventually("the waiting task has the same advice", SOON_MS, async () =>
         /moved its project/.test((await stage.skep("status", "--json")).stdout),
       );
-      await ok(stage.skepIn(folder, "up", "--project-name", "moving", "--yes"));
+      await ok(stage.skepIn(folder, "up", "--project-name", "moving"));
       assert.equal(await stage.exec("moving_db", "cat /d/row"), "kept");
       await eventually("all is well", SOON_MS, async () => (await stage.skep("status")).code === 0);
     },
