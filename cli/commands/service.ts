@@ -3,6 +3,7 @@
 import { type Command, Option } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { withNotedScratch } from "../../shared/domain/volumes/plain-folders.ts";
 import { withGuards } from "../api/guard-driver.ts";
 import { addTasks, imageText, portsText } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -138,7 +139,10 @@ function registerCreate(service: Command, context: CliContext): void {
   addFlags(create, "create").action(
     async (image: string, args: string[], options: WriteOptions & Record<string, unknown>) => {
       const flags = withEnvironment(flagValues(options));
-      const spec = await withFileIds(context, newServiceSpec({ image, args, flags }));
+      const spec = await withFileIds(
+        context,
+        withNotedScratch(newServiceSpec({ image, args, flags })),
+      );
       warnOfDecimalModes(context, flags);
       const { ID } = await writeService(context, "/services/create", spec, { ...options, image });
       context.write(`${ID}\n`);
@@ -169,7 +173,7 @@ function registerUpdate(service: Command, context: CliContext): void {
       warnOfDecimalModes(context, flags);
       return update(context, name, options, async (spec) => {
         const present = await withNetworkNames(context, spec, flags);
-        return withFileIds(context, changedServiceSpec(present, flags));
+        return withFileIds(context, withNotedScratch(changedServiceSpec(present, flags), present));
       });
     },
   );

@@ -13,7 +13,16 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import type { WriteTx } from "../store/types.ts";
 import { canAnswer } from "./copies.ts";
 import { currentHome, isLive } from "./current-home.ts";
-import { binds, checkOf, homeAt, isAt, isReachable, type Rules, writeHome } from "./home.ts";
+import {
+  binds,
+  checkOf,
+  homeAt,
+  isAt,
+  isReachable,
+  isTiedVolume,
+  type Rules,
+  writeHome,
+} from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { type Storage, sharesData, writtenBy } from "./mounts/storage.ts";
 import { allowsSeveralWriters } from "./policy.ts";
@@ -158,7 +167,9 @@ export function claimsOf(
 ): readonly Claim[] {
   return needs.map(({ name, home, isReleased, ...rules }) => {
     const stays = binds(home) && (isAt(home, nodeId, view.nodeOf) || isHeld(view, task, home));
-    const after = home && (stays || isReleased) ? home : homeAt(name, nodeId, view.nodeOf, home);
+    const isTiedHere = home && isTiedVolume(home) && isAt(home, nodeId, view.nodeOf);
+    const after =
+      home && (stays || isTiedHere || isReleased) ? home : homeAt(name, nodeId, view.nodeOf, home);
     return { before: view.homes.get(name), after, ...rules };
   });
 }

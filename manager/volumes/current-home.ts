@@ -9,7 +9,7 @@ import { slotName } from "../../shared/domain/tasks/task-name.ts";
 import { parseFolderName, titleOf } from "../../shared/domain/volumes/folders.ts";
 import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { binds, formerHome, hasRun, homeAt, isAt, isReachable } from "./home.ts";
+import { binds, formerHome, hasRun, homeAt, isAt, isReachable, isTiedVolume } from "./home.ts";
 import type { Use, VolumeView } from "./volume-view.ts";
 
 /** Returns the stored record itself if that is right. */
@@ -21,7 +21,7 @@ export function currentHome(view: VolumeView, name: string): VolumeHome | undefi
   const home = confirmed(view, view.homes.get(name), uses);
   const isNeeded = (): boolean => uses.length > 0 || view.usersOf(name).length > 0;
   // Once nothing uses such a volume, a plain one may take its name.
-  if (home?.identity === EXTERNAL) return isNeeded() ? home : undefined;
+  if (home?.identity === EXTERNAL) return isNeeded() || isTiedVolume(home) ? home : undefined;
   if (binds(home)) return followed(view, home, homed);
   const task = founderOf(homed, home === undefined);
   if (task !== undefined) return adopted(view, name, task, home);

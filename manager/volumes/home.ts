@@ -1,4 +1,5 @@
 /** The record of a volume's home, and the ways in which it changes. */
+
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type {
   Node,
@@ -14,6 +15,7 @@ import {
   isSameVolume,
   SHARED,
 } from "../../shared/domain/volumes/volume-identity.ts";
+import { isBoundSeries } from "../../shared/features/volume-backups/repository.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { WriteTx } from "../store/types.ts";
@@ -53,6 +55,14 @@ export function isReachable(node: Node | undefined): node is Node {
 /** False for a forgotten home, and for a volume that turned out not to be local. */
 export function binds(home: VolumeHome | undefined): home is BindingHome {
   return home !== undefined && home.nodeId !== NO_NODE && home.identity !== EXTERNAL;
+}
+
+/**
+ * True for a volume that somebody has made with `o=bind`, once its node has found data in the folder.
+ * No spec names that folder, so the volume's own record ties its task. The series is the mark.
+ */
+export function isTiedVolume(home: VolumeHome | undefined): boolean {
+  return home?.identity === EXTERNAL && home.isBound === true && isBoundSeries(home.series ?? "");
 }
 
 /** True for a folder on a network's file system. Its tasks prefer the home, but need not wait. */
@@ -134,8 +144,8 @@ export function checkOf(name: string, home: VolumeHome | undefined, rules: Rules
   if (seeks && binds(home) && !home.used && home.former?.nodeId) {
     return { name, mustExist: true, identity: AS_AT_HOME, oneWriter };
   }
-  const mustExist = (waits || seeks) && binds(home) && home.used;
-  return { name, mustExist, identity: mustExist ? home.identity : "", oneWriter };
+  const expected = (waits || seeks) && (binds(home) || isTiedVolume(home)) && home?.used && home;
+  return { name, mustExist: !!expected, identity: expected ? expected.identity : "", oneWriter };
 }
 
 export function writeHome(

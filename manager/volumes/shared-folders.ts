@@ -8,7 +8,7 @@ import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
 import type { ReadTx } from "../store/types.ts";
 import { currentHome } from "./current-home.ts";
-import { binds, isOnEveryNode } from "./home.ts";
+import { binds, isOnEveryNode, isTiedVolume } from "./home.ts";
 import { needsHome, waitsForHome } from "./policy.ts";
 import { tiedFoldersOf, tieFactsOf } from "./ties.ts";
 import type { VolumeView } from "./volume-view.ts";
@@ -61,12 +61,20 @@ export function followedHomes(
     .filter(mayUse);
   const stack = spec.Labels?.[STACK_LABEL];
   const ofStack = homes.filter(({ id }) => stack !== undefined && id.startsWith(`${stack}_`));
-  return ofStack.length > 0 ? ofStack : homes;
+  return [...tiedVolumesOf(view, task), ...(ofStack.length > 0 ? ofStack : homes)];
+}
+
+function tiedVolumesOf(view: VolumeView, task: Task): readonly VolumeHome[] {
+  return view
+    .volumesOf(task)
+    .filter((volume) => view.isHomed({ task, volume }) && view.rulesOf({ task, volume }).waits)
+    .flatMap(({ name }) => view.homes.get(name) ?? [])
+    .filter(isTiedVolume);
 }
 
 /**
- * A plain folder without a home follows only those of the very same path, as after a rename, because
- * a path inside another folder may be a share or a socket.
+ * A plain folder without a home follows only those of the very same path, as after a rename.
+ * A path inside another folder may be a share or a socket.
  */
 function alike(view: VolumeView, { serviceId, specVersion, slot }: Task): readonly string[] {
   const present = view.service(serviceId)?.spec ?? {};

@@ -1,15 +1,18 @@
 /** Watches the folders that the leader names, and reports when one first holds data. */
+
 import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   FIRST_DATA,
   type FirstData,
   type FolderWatch,
 } from "../../../shared/domain/volumes/first-data-topic.ts";
+import { isScratchPath } from "../../../shared/domain/volumes/plain-folders.ts";
 import { isFilled, SHARED, UNMARKED } from "../../../shared/domain/volumes/volume-identity.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
+import type { RuntimeVolumes } from "../../runtime/runtime-volumes.ts";
 import type { NodeTopic, NodeTopics } from "../../session/node-topic.ts";
 import type { Disk } from "../../volumes/disk.ts";
 
@@ -17,8 +20,8 @@ export interface FirstDataPorts {
   readonly topics: NodeTopics;
   readonly folderIdentity: (path: string, signal: AbortSignal) => Promise<string>;
   readonly disk: Pick<Disk, "survey">;
-  /** Precedes each path of the host. */
-  readonly root: string;
+  /** Undefined if skepd can't reach its engine's volumes. */
+  readonly volumes: Pick<RuntimeVolumes, "root" | "find"> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -64,27 +67,40 @@ export class FirstDataLoop {
     while (!signal.aborted) {
       let pauseMs = PAUSE_AFTER_ERROR_MS;
       try {
-        const identity = await folderIdentity(order.path, signal);
+        const path = await this.#pathOf(order, signal);
+        if (path === undefined) return;
+        const identity = await folderIdentity(path, signal);
         if (identity === SHARED) return;
-        const { hasData, files } = await this.#search(order, identity, signal);
+        const { hasData, files } = await this.#search(path, order, identity, signal);
         if (hasData && !signal.aborted) this.#topic.report(key, { identity });
         if (hasData || order.hasEnded) return;
         pauseMs = PAUSE_MS + files * PAUSE_PER_FILE_MS;
       } catch (error) {
         // A mount that does not answer has a problem of its own.
-        logger.debug({ path: order.path, err: messageOf(error) }, "cannot look at a folder");
+        logger.debug({ storage: order.storage, err: messageOf(error) }, "cannot look at a folder");
       }
       await sleep(clock, pauseMs, signal);
     }
   }
 
+  async #pathOf(
+    { storage, countsScratch }: FolderWatch,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    if (storage.startsWith("/")) return storage;
+    const path = (await this.#ports.volumes?.find(storage, signal))?.boundPath;
+    return path && (countsScratch || !isScratchPath(path)) ? path : undefined;
+  }
+
   /** A folder that skepd can't search to its end counts as data. */
   async #search(
-    { path, sinceMs }: FolderWatch,
+    path: string,
+    { sinceMs }: FolderWatch,
     identity: string,
     signal: AbortSignal,
   ): Promise<{ readonly hasData: boolean; readonly files: number }> {
-    const { disk, root, logger } = this.#ports;
+    const { disk, volumes, logger } = this.#ports;
+    const root = volumes?.root ?? "";
     if (!isFilled(identity)) return { hasData: identity === UNMARKED, files: 0 };
     try {
       const found = await disk.survey({ root, path, subpath: "", sinceMs }, signal);

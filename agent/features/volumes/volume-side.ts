@@ -63,8 +63,7 @@ export function startVolumeSide(ports: VolumeSidePorts): VolumeSide {
   };
   const transfers: Transfers = new Transfers({ executor, store, report, clock, logger });
   const looks = store && new LooksLoop({ ...ports, store, root: volumes.root });
-  const firstData =
-    folderIdentity && new FirstDataLoop({ ...ports, folderIdentity, root: volumes?.root ?? "" });
+  const firstData = folderIdentity && new FirstDataLoop({ ...ports, folderIdentity });
   return {
     tasks: looks?.hooks ?? {},
     async stop() {

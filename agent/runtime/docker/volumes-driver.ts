@@ -7,6 +7,7 @@ import { parseCopyName } from "../../../shared/domain/volumes/copy-names.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { boundFolderOf, isLocalDriver } from "../../../shared/domain/volumes/local-volumes.ts";
+import { isMountFailure } from "../../../shared/domain/volumes/mount-failure.ts";
 import { namesOtherStorage, originalName } from "../../../shared/domain/volumes/substitutes.ts";
 import {
   CREATOR_LABEL,
@@ -75,8 +76,6 @@ const RETRY = { firstMs: 20, mostMs: 2_000 };
 /** The attempts to remove a volume whose containers are on their way out take about half a minute. */
 const MAX_REMOVALS = 20;
 
-const MOUNT_FAILED = /mounting volume|failed to mount local volume|cannot access path/;
-
 const pathOf = (name: string): string => `/volumes/${encodeURIComponent(name)}`;
 
 /**
@@ -139,7 +138,7 @@ export class EngineVolumes implements RuntimeVolumes {
     } catch (error) {
       if (!(error instanceof EngineError)) throw error;
       // The route has limits that a start does not have, such as with read-only mounts.
-      if (MOUNT_FAILED.test(error.message)) throw new TaskRejected(error.message, { cause: error });
+      if (isMountFailure(error.message)) throw new TaskRejected(error.message, { cause: error });
     }
   }
 

@@ -112,7 +112,8 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     },
   },
   "volume-policy": {
-    about: "Whether tasks wait for their volume's home, or start anywhere",
+    about:
+      "Whether tasks wait for the node with their volumes, folders and image volumes, or start anywhere",
     values: ["home", "anywhere"],
     read: async (get) => ({ value: (await get(POLICY_PATH)).Policy }),
     async write(context, value) {

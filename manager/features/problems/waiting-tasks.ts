@@ -36,7 +36,7 @@ import {
 } from "../../../shared/util/sentence.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
-import { binds } from "../../volumes/home.ts";
+import { binds, isTiedVolume } from "../../volumes/home.ts";
 import { type Predecessor, predecessorOf } from "../../volumes/mounts/awaiting.ts";
 import { predecessorText, REPLACING } from "../../volumes/mounts/words.ts";
 import { isAwaiting } from "../../volumes/mounts/writers.ts";
@@ -80,8 +80,8 @@ export function awaitedHomes(scene: ServiceScene, task: Task): readonly VolumeHo
   const spec = servedSpec(service);
   return trackedVolumesOf({ id: service.id, spec }, task.slot, tieFactsOf(tx))
     .filter((volume) => isTold || waitsFor(spec, volume, clusterWaits(tx)))
-    .map(({ name }) => tx.get("volumeHome", name))
-    .filter(binds);
+    .flatMap(({ name }) => tx.get("volumeHome", name) ?? [])
+    .filter((home) => binds(home) || isTiedVolume(home));
 }
 
 /** Returns the node whose loss keeps a waiting task from running. */

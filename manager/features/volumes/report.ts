@@ -19,7 +19,7 @@ import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
 import { choiceOf, emptyStart, type WordedAdvice } from "../../volumes/alternatives.ts";
 import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
-import { binds, isOnEveryNode } from "../../volumes/home.ts";
+import { binds, isOnEveryNode, isTiedVolume } from "../../volumes/home.ts";
 import { summaryOf } from "../../volumes/last-backup.ts";
 import { isLost } from "../../volumes/records.ts";
 import { bringsData, rejoinedAs } from "../../volumes/recovery.ts";
@@ -80,13 +80,14 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRow[]
     const users = (isBound ? [owner] : mounting).map(({ id, spec }) => spec.Name ?? id);
     const isKnown = view.movesOf(name).some(isUnderWay) || copiesOf(view, name).length > 0;
     if (home === undefined && users.length === 0 && !isKnown) return [];
+    const place = binds(home) || isTiedVolume(home) ? home : undefined;
     const node = home && view.nodeOf(home.nodeId);
     return [
       {
         Name: shownName(name),
         ...(shownName(name) !== name && { Homes: [name] }),
-        NodeID: binds(home) ? home.nodeId : "",
-        Node: binds(home) ? (node === undefined ? home.hostname : hostnameOf(node)) : "",
+        NodeID: place?.nodeId ?? "",
+        Node: node && place ? hostnameOf(node) : (place?.hostname ?? ""),
         ...(unsettledStateOf(view, name) ?? { State: isBound ? "not local" : stateOf(view, home) }),
         ...(binds(home) && home.identity !== "" && { Identity: home.identity }),
         Services: users.sort(compareNames),
@@ -179,8 +180,9 @@ function moveOf(view: VolumeView, name: string): Pick<VolumeReport, "Move"> {
 }
 
 function stateOf(view: VolumeView, home: VolumeHome | undefined): VolumeState {
-  if (home?.identity === EXTERNAL || isOnEveryNode(home)) return "not local";
-  if (!binds(home)) return "no home yet";
+  const isExternal = home?.identity === EXTERNAL && !isTiedVolume(home);
+  if (isExternal || isOnEveryNode(home)) return "not local";
+  if (!home?.nodeId) return "no home yet";
   const node = view.nodeOf(home.nodeId);
   if (node === undefined) return "node removed";
   if (node.status.state !== "ready") return `node ${node.status.state}`;

@@ -2,7 +2,8 @@
 
 import type { Service } from "../../../shared/domain/objects.ts";
 import { FIRST_DATA, type FolderWatch } from "../../../shared/domain/volumes/first-data-topic.ts";
-import { plainFoldersOf } from "../../../shared/domain/volumes/plain-folders.ts";
+import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
+import { localDataOf } from "../../../shared/domain/volumes/plain-folders.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
@@ -12,12 +13,13 @@ import { updateInParts } from "../../store/update-in-parts.ts";
 import { tieFolder, type WatchedFolder, watchedFoldersOf } from "./watched-folders.ts";
 
 export function startTies(ports: ActingPorts, signal: AbortSignal): void {
-  /** Has each service with plain folders. Undefined stands for folders that must be derived again. */
+  /** Has each service with local data. Undefined stands for folders that must be derived again. */
   const watched = new Map<ServiceId, readonly WatchedFolder[] | undefined>();
+  let isAllOutdated = false;
   const topic = ports.topics.open(FIRST_DATA, () => wake());
 
   function putService({ id, spec }: Service): boolean {
-    if (plainFoldersOf(spec, id, 1).length === 0) return watched.delete(id);
+    if (localDataOf(spec, id, 1).length === 0) return watched.delete(id);
     watched.set(id, undefined);
     return true;
   }
@@ -29,16 +31,19 @@ export function startTies(ports: ActingPorts, signal: AbortSignal): void {
       if (watched.has(serviceId)) watched.set(serviceId, undefined);
       return watched.has(serviceId);
     }
-    if (table !== "volumeHome" && table !== "cluster") return false;
-    for (const id of watched.keys()) watched.set(id, undefined);
-    return watched.size > 0;
+    const home = table === "volumeHome" ? (after ?? before) : undefined;
+    const isFolder = home && (meansFolder(home.id) || home.isBound || home.former?.isBound);
+    if (!isFolder && table !== "cluster") return false;
+    isAllOutdated = true;
+    return true;
   }
 
   function plan(tx: ReadTx): readonly (readonly [WatchedFolder, identity: string])[] {
     for (const [id, folders] of watched) {
-      const service = folders === undefined && tx.get("service", id);
+      const service = (isAllOutdated || folders === undefined) && tx.get("service", id);
       if (service) watched.set(id, watchedFoldersOf(tx, service));
     }
+    isAllOutdated = false;
     const all = [...watched.values()].flatMap((folders) => folders ?? []);
     const orders = new Map<NodeId, Map<string, FolderWatch>>();
     for (const { task, key, order } of all)

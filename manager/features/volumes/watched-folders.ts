@@ -5,12 +5,15 @@ import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { FolderWatch } from "../../../shared/domain/volumes/first-data-topic.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
-import { mayTie, plainFoldersOf } from "../../../shared/domain/volumes/plain-folders.ts";
+import type { LocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
+import { localDataOf, mayTie } from "../../../shared/domain/volumes/plain-folders.ts";
+import { boundSeries } from "../../../shared/features/volume-backups/repository.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isLive, newVolumeWarning } from "../../volumes/current-home.ts";
-import { binds, hasRun, homeAt, isAt, writeHome } from "../../volumes/home.ts";
+import { binds, hasRun, homeAt, isAt, isTiedVolume, writeHome } from "../../volumes/home.ts";
 import { describedBy, endSpread, hasOwnData } from "../../volumes/mounts/records.ts";
+import type { Described } from "../../volumes/mounts/storage.ts";
 import { clusterWaits, needsHome, waitsForHome } from "../../volumes/policy.ts";
 
 export interface WatchedFolder {
@@ -40,25 +43,39 @@ export function watchedFoldersOf(tx: ReadTx, service: Service): readonly Watched
     if (last === undefined || !(waits || binds(home)) || !mayChange(tx, home, last.task)) return [];
     const { task, index } = last;
     const hasEnded = isTerminal(task.status.state);
-    const order = { path: shownName(name), sinceMs: service.meta.createdMs, hasEnded };
+    const order = {
+      storage: shownName(name),
+      countsScratch: service.files !== undefined,
+      sinceMs: service.meta.createdMs,
+      hasEnded,
+    };
     return { name, task, key: `${task.id} ${index}${hasEnded ? " ended" : ""}`, order };
   });
+}
+
+/** Returns the plain folders, and the volumes that a node has found to bind a folder. */
+function unsureOf(tx: ReadTx, { id, spec }: Described, slot: number): readonly LocalVolume[] {
+  return localDataOf(spec, id, slot).filter(({ name, folder, writes }) =>
+    folder ? folder.isPlain : writes && tx.get("volumeHome", name)?.isBound,
+  );
 }
 
 function writersOf(tx: ReadTx, service: Service): readonly Writer[] {
   const { id, spec, files } = service;
   // Replicas that each write their node's folder have no home, however many tasks there are.
-  if (!plainFoldersOf(spec, id, 1).some((volume) => needsHome(spec, volume))) return [];
+  if (!unsureOf(tx, service, 1).some((volume) => needsHome(spec, volume))) return [];
   return tx
     .by("task", "service", id)
     .filter(hasRun)
     .flatMap((task) => {
       const own = describedBy(tx, task)?.spec ?? {};
       const isScaledAway = !isLive(task) || mostReplicas(spec) === 0;
-      return plainFoldersOf(own, id, task.slot).flatMap((volume, index) => {
+      return unsureOf(tx, { id, spec: own }, task.slot).flatMap((volume) => {
         const { name } = volume;
+        const index = localDataOf(own, id, task.slot).indexOf(volume);
         const isAlone = needsHome(spec, volume) && (!isScaledAway || needsHome(own, volume));
-        const counts = isAlone && mayTie(spec, shownName(name), files !== undefined);
+        const counts =
+          isAlone && (!volume.folder || mayTie(spec, shownName(name), files !== undefined));
         return counts ? { name, task, index } : [];
       });
     });
@@ -76,7 +93,8 @@ function lastWriterOf(writers: readonly Writer[]): Writer | undefined {
 /** What a task has left behind undoes no `skep volume forget` or `use`. */
 function mayChange(tx: ReadTx, home: VolumeHome | undefined, task: Task): boolean {
   if (home === undefined) return true;
-  return isLive(task) && !isAt(home, task.nodeId, (id) => tx.get("node", id));
+  const isThere = isAt(home, task.nodeId, (id) => tx.get("node", id));
+  return home.isBound ? isThere && !isTiedVolume(home) : isLive(task) && !isThere;
 }
 
 /** Makes the task's node the home, unless the store has changed since the node was asked. */
@@ -85,6 +103,10 @@ export function tieFolder(tx: WriteTx, asked: WatchedFolder, identity: string): 
   const service = tx.get("service", task.serviceId);
   if (!service || !watchedFoldersOf(tx, service).some((one) => one.key === key)) return;
   const before = tx.get("volumeHome", name);
+  if (before?.isBound) {
+    writeHome(tx, before, { ...before, series: boundSeries(before.nodeId) });
+    return;
+  }
   const home = homeAt(name, task.nodeId, (id) => tx.get("node", id), before);
   const { hostname } = home;
   const earlier = before?.hostname ?? hostname;

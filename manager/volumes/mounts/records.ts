@@ -22,6 +22,7 @@ import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import { covers, discardsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
+import { isMountFailure } from "../../../shared/domain/volumes/mount-failure.ts";
 import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import { newMeta } from "../../store/new-meta.ts";
@@ -159,10 +160,21 @@ export function describedBy(tx: ReadTx, { serviceId, specVersion }: Task): Descr
   return spec && { id: serviceId, spec };
 }
 
+/** True for a plain bind mount in which no node has found data. It may be a socket or a share. */
+export function isUntied(tx: ReadTx, storage: Storage): boolean {
+  return storage.local?.folder?.isPlain === true && usedHomeOf(tx, storage) === undefined;
+}
+
+/** An engine mounts a share when it starts the container, and a wrong server fails or hangs there. */
+function hadMounts(task: Task): boolean {
+  const { state, container, err = "" } = task.status;
+  return hasRun(task) && !isMountFailure(err) && (state !== "starting" || !!container?.pid);
+}
+
 function hasWritten(tx: ReadTx, service: Service, storage: Storage): boolean {
   if (usedHomeOf(tx, storage) !== undefined) return true;
-  if (tx.get("volumeHome", storage.name)?.nodeId === "") return false;
-  const ran = tx.by("task", "service", service.id).filter(hasRun);
+  if (tx.get("volumeHome", storage.name)?.nodeId === "" || isUntied(tx, storage)) return false;
+  const ran = tx.by("task", "service", service.id).filter(hadMounts);
   return ran
     .flatMap((task) => describedBy(tx, task) ?? [])
     .some((described) => writtenBy(described).some((one) => isSamePlace(one, storage)));
@@ -313,7 +325,9 @@ export function isSplitByTasks(tx: ReadTx, service: Service, storage: Storage): 
 export function noteRemoval(tx: WriteTx, service: Service): void {
   const own = ownRecords(tx, service);
   const undone = own.filter(
-    (one) => one.state === "left" && !one.nodeIds && reaches(tx, service, one),
+    (one) =>
+      one.state === "awaiting" ||
+      (one.state === "left" && !one.nodeIds && reaches(tx, service, one)),
   );
   const splits = storagesOf(service)
     .filter((storage) => hasOwnData(service) && isSplitByTasks(tx, service, storage))

@@ -3,10 +3,13 @@
 import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { hasOneTask, mostTasks } from "../../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
+import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { allowsSeveralWriters, asksToFollow } from "../policy.ts";
+import { tiedFoldersOf, tieFactsOf } from "../ties.ts";
 import { mountersOfNames } from "./mounters.ts";
 import {
   hasOwnData,
@@ -45,10 +48,16 @@ export function hadOneWriter(
   return earlier.length + records.length > 0 || !isInStack(spec);
 }
 
-export function replicaWriters(scene: Scene, { before, after }: MountChange): MountVerdict[] {
+export function replicaWriters(scene: Scene, change: MountChange): MountVerdict[] {
+  const { spec } = change.after;
+  if (hasOneTask(spec) || allowsSeveralWriters(spec)) return [];
+  return [...volumeWriters(scene, change), ...folderWriters(scene, change)];
+}
+
+function volumeWriters(scene: Scene, { before, after }: MountChange): MountVerdict[] {
   const { tx, contentOf } = scene;
   const { spec } = after;
-  if (!sharesHome(spec) || hasOneTask(spec) || allowsSeveralWriters(spec)) return [];
+  if (!sharesHome(spec)) return [];
   const service = spec.Name ?? "";
   return writtenBy(after).flatMap((place): MountVerdict | never[] => {
     const { local, name } = place;
@@ -64,6 +73,29 @@ export function replicaWriters(scene: Scene, { before, after }: MountChange): Mo
       "under deploy.labels, or with `service update --label-add`";
     return { service, place, outcome: "adds-writer", remark: { weight: "refusal", text } };
   });
+}
+
+/** Replicas follow a plain folder that ties the service, where Swarm would have spread them. */
+function folderWriters({ tx, contentOf }: Scene, { before, after }: MountChange): MountVerdict[] {
+  const { spec } = after;
+  if (isPerNode(spec) || (before && !hasOneTask(before.spec))) return [];
+  const service = spec.Name ?? "";
+  return tiedFoldersOf(after, tieFactsOf(tx)).flatMap(
+    ({ name, perSlot }): MountVerdict | never[] => {
+      const place = writtenBy(after).find(({ device }) => device === shownName(name));
+      const home = usedHomeOf(tx, { name });
+      if (perSlot || !place || !home) return [];
+      const content = contentOf(after, newRecord(after, { ...place, name }, { state: "split" }));
+      if (content.kind === "none") return [];
+      const text =
+        `${service}: ${mostTasks(spec)} replicas would write the ${titleOf(name)} on ${home.hostname}` +
+        `${contentText(content)}, which has had one writer. Two writers destroy the data of most ` +
+        `databases. If the program allows several, add the label ${sharedLabel(after)} under ` +
+        "deploy.labels, or with `service update --label-add`. For a folder on each node, add " +
+        `${VOLUME_LABEL.name}=anywhere`;
+      return { service, place, outcome: "adds-writer", remark: { weight: "refusal", text } };
+    },
+  );
 }
 
 function sharedLabel({ spec }: Service): string {

@@ -18,6 +18,7 @@ import {
   type LocalVolume,
   localVolumesOf,
 } from "../../../shared/domain/volumes/local-volumes.ts";
+import { localDataOf } from "../../../shared/domain/volumes/plain-folders.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
 
@@ -28,7 +29,7 @@ export type Place = Pick<MountRecord, "target" | "name" | "device" | "subpath" |
 
 export interface Storage extends Place {
   readonly writes: boolean;
-  /** False for what ends with its task, and for a bind mount that Skep leaves to the node. */
+  /** False for what ends with its task, and for a system path. */
   readonly isData: boolean;
   /** Set if the data are on the task's node. */
   readonly local: LocalVolume | undefined;
@@ -49,11 +50,13 @@ export function writtenBy(service: Described): readonly Storage[] {
 
 function storageOf({ id, spec }: Described, mount: Mount): Storage {
   const { Type, Source = "", VolumeOptions: { DriverConfig, Subpath = "" } = {} } = mount;
-  const [local] = localVolumesOf(withMounts(spec, [mount]), id, 1);
+  const alone = withMounts(spec, [mount]);
   const device = isBind(mount) ? plainPath(Source) : deviceOf(Source, DriverConfig);
   const isElsewhere = Type === "volume" && device !== undefined && !Source.includes("{{");
   // The deploy has seen this folder, but several tasks or nodes have it, so it has no home.
   const isNoted = isBind(mount) && labelOf(spec, PATHS_LABEL)?.[Source] !== undefined;
+  const [local] =
+    isBind(mount) && !isNoted ? localDataOf(alone, id, 1) : localVolumesOf(alone, id, 1);
   const folder = { service: spec.Name ?? id, path: Source, writes: mount.ReadOnly !== true };
   const origin = originOf(mount);
   return {

@@ -7,7 +7,10 @@ import { conform, object, refuse, show, string } from "../../util/document.ts";
 import type { Topic } from "../topic.ts";
 
 export interface FolderWatch {
-  readonly path: string;
+  /** A path, or the name of a volume whose options only the node's engine knows. */
+  readonly storage: string;
+  /** False if the folder of such a volume does not count below /tmp and the like. */
+  readonly countsScratch: boolean;
   /** No task has written the folder before this time. */
   readonly sinceMs: number;
   /** The task has ended, so one look is enough. */

@@ -11,6 +11,7 @@ import type { Mount, ServiceSpec } from "../spec.ts";
 import { isAtOrIn, PATHS_LABEL } from "./folders.ts";
 import { mountsOf, withMounts } from "./kept-mounts.ts";
 import { boundFolderOf, type LocalVolume, localVolumesOf } from "./local-volumes.ts";
+import { isSystemPath } from "./system-paths.ts";
 
 const SCRATCH_TREES: readonly string[] = ["/var/log", "/var/cache", "/tmp"];
 
@@ -72,4 +73,21 @@ export function localDataOf(
 export function mayTie(spec: ServiceSpec, path: string, isOfFiles: boolean): boolean {
   if (isOfFiles || !isScratchPath(path)) return true;
   return Object.keys(labelOf(spec, PATHS_LABEL) ?? {}).some((noted) => isAtOrIn(path, noted));
+}
+
+/**
+ * The leader can't tell `skep service` from the docker CLI later. So `skep service` names the folders
+ * that it adds below /tmp and the like in the label `skep.paths`, and those tie too.
+ */
+export function withNotedScratch(spec: ServiceSpec, before: ServiceSpec = {}): ServiceSpec {
+  const had = mountsOf(before).map(writtenPathOf);
+  const added = mountsOf(spec)
+    .flatMap((mount) => writtenPathOf(mount) ?? [])
+    .filter((path) => isScratchPath(path) && !isSystemPath(path) && !had.includes(path));
+  if (added.length === 0) return spec;
+  const notes = {
+    ...Object.fromEntries(added.map((path) => [path, {}])),
+    ...labelOf(spec, PATHS_LABEL),
+  };
+  return { ...spec, Labels: { ...spec.Labels, [PATHS_LABEL.name]: JSON.stringify(notes) } };
 }

@@ -1,6 +1,8 @@
 /** A plain folder ties its task once it holds data: from the node's watch to the scheduler. */
+
 import { describe, expect, test } from "vitest";
 import { FirstDataLoop } from "../../../agent/features/volumes/first-data-loop.ts";
+import { TaskRejected } from "../../../agent/runtime/runtime.ts";
 import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
 import { startTies } from "../../../manager/features/volumes/ties-loop.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -59,7 +61,7 @@ class FolderCluster extends VolumeCluster {
       topics: { follow: (_, onOrders) => Object.assign(watcher, { onOrders }) && { report } },
       folderIdentity: this.machine(id).folderIdentity,
       disk: { survey: async () => ({ hasData: !this.withoutData.has(id), size: { files: 0 } }) },
-      root: "",
+      volumes: this.machine(id).volumes,
       clock: this.clock,
       logger: silentLogger,
     });
@@ -208,6 +210,78 @@ describe("a tied folder", () => {
     await cluster.run(1);
     expect(cluster.homes()).toEqual({ [`db:${PATH}`]: second });
   });
+});
+
+describe("the check of mounts", () => {
+  test("refuses a second writer and another path only once the folder has held data", async () => {
+    const { cluster, first } = await withDb();
+    await cluster.create("twin", mounting([bind()]));
+    await cluster.remove("twin");
+    await cluster.scale("db", 2);
+    await cluster.scale("db", 1);
+    await cluster.run();
+    expect(cluster.nodeOf("db")).toBe(first);
+    cluster.fill(first);
+    await cluster.run(1);
+    await expect(cluster.scale("db", 2)).rejects.toThrow("add the label skep.volume=shared");
+    await expect(cluster.create("twin", mounting([bind()]))).rejects.toThrow("Two writers");
+    const other = mounting([bind("/srv/other")]);
+    await expect(cluster.update("db", other)).rejects.toThrow(`folder ${PATH} on host-${first}`);
+  });
+
+  test("lets an unused folder go", async () => {
+    const { cluster } = await withDb();
+    expect(await cluster.update("db", mounting([bind("/srv/other")]))).toEqual([]);
+  });
+
+  test("accepts another address for a share that no task could mount", async () => {
+    const share = (addr: string) => {
+      const Options = { type: "nfs", o: `addr=${addr}`, device: ":/export" };
+      return mounting([{ ...boundVolume(), VolumeOptions: { DriverConfig: { Options } } }]);
+    };
+    const cluster = await FolderCluster.start();
+    for (const id of NODES) {
+      const machine = cluster.machine(id);
+      const start = machine.start.bind(machine);
+      machine.start = async (taskId) => {
+        if (JSON.stringify(machine.containers.get(taskId)).includes("typo"))
+          throw new TaskRejected("failed to mount local volume");
+        return start(taskId);
+      };
+    }
+    await cluster.create("db", share("typo"));
+    await cluster.run(20);
+    expect(await cluster.update("db", share("nas"))).toEqual([]);
+    await cluster.run(20);
+    await expect(cluster.update("db", share("other"))).rejects.toThrow("earlier data");
+  });
+});
+
+test("a volume that was made by hand to bind a folder ties once that holds data", async () => {
+  const cluster = await FolderCluster.start();
+  for (const id of NODES) {
+    const { volumes, folders } = cluster.machine(id);
+    Object.assign(volumes.set("pg", "external"), { find: async () => ({ boundPath: PATH }) });
+    folders.set(PATH, `empty:${id}`);
+  }
+  await cluster.create("db", mounting(["pg"]));
+  await cluster.run(4);
+  await cluster.powerOff(cluster.nodeOf("db"));
+  const home = cluster.nodeOf("db");
+  cluster.fill(home);
+  await cluster.run(1);
+  expect(cluster.list()).toMatchObject([{ Name: "pg", NodeID: home, State: "ready" }]);
+  await cluster.remove("db");
+  await cluster.create("busy", mounting([], { ...on(home), ...replicas(3) }));
+  await cluster.run();
+  await cluster.create("db", mounting(["pg"]));
+  await cluster.run();
+  expect(cluster.nodeOf("db")).toBe(home);
+  await cluster.powerOff(home);
+  expect(cluster.reasonOf("db")).toContain(`waits for volume pg on host-${home}`);
+  await cluster.forget("pg");
+  await cluster.run();
+  expect(cluster.nodeOf("db")).not.toBe(home);
 });
 
 describe("a first write", () => {
