@@ -288,8 +288,8 @@ function movesAway(
     (own.includes(one) || !homes.some(({ id }) => hasNamesake(view.volumes, id, one.node.id)));
   const target = [...own, ...view.rankedNodes].find(takesAll)?.node;
   const away = homes.filter((home) => target && !isAt(home, target.id, view.volumes.nodeOf));
-  if (target === undefined || away.length === 0 || away.some(({ id }) => parseFolderName(id)))
-    return undefined;
+  const hasFolder = away.some((home) => parseFolderName(home.id) || home.isBound);
+  if (target === undefined || away.length === 0 || hasFolder) return undefined;
   // Each move takes along the task's other volumes on its node.
   const moves = away
     .filter((home) => home === away.find(({ nodeId }) => nodeId === home.nodeId))

@@ -10,8 +10,9 @@
  * | `shared`        | as the cluster says | no                  |
  * | `shared,follow` | yes                 | no                  |
  *
- * A folder that a deploy has placed, or that the node makes, waits for its home whatever the cluster
- * says. A plain folder (ties.ts) and one that other nodes may have too wait as the cluster says.
+ * A folder that a deploy has placed, or that the node makes, waits for its home whatever the
+ * cluster says. A plain folder (ties.ts) waits as the cluster says, and so does a written one that
+ * other nodes may have too.
  *
  * A service with `skep.backup.restore`, or with lasting mounts (../features/image-volumes) that are
  * not the docker CLI's, has the policy `home` whatever the cluster says.

@@ -32,18 +32,10 @@ export function volumeWarnings(
   // A new service's id is in no volume's name yet.
   const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
   const facts = tieFactsOf(tx);
-  return [
-    ...orderWarnings(service, facts.waitsForVolumes, facts.homes),
-    ...constraintWarnings(tx, service, facts),
-  ];
+  return [...orderWarnings(service, facts), ...constraintWarnings(tx, service, facts)];
 }
 
-export function orderWarnings(
-  service: Described,
-  byDefault: boolean,
-  homes: TieFacts["homes"] = new Map(),
-): readonly string[] {
-  const facts = { waitsForVolumes: byDefault, homes };
+export function orderWarnings(service: Described, facts: TieFacts): readonly string[] {
   const { Name } = service.spec;
   if (!asksToStartFirst(service.spec) || !writesAlone(service, facts)) return [];
   const homed = [...homedVolumesOf(service), ...tiedFoldersOf(service, facts)];

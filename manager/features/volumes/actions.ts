@@ -37,6 +37,7 @@ import { whereText } from "../../volumes/mounts/words.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
 import { foldersBeside } from "../../volumes/shared-folders.ts";
 import { guardAnswering } from "../../volumes/sole-writers.ts";
+import { tieFactsOf } from "../../volumes/ties.ts";
 import { isUnderWay, underWayText } from "../../volumes/under-way.ts";
 import { type Use, VolumeView } from "../../volumes/volume-view.ts";
 import { orderWarnings } from "../../volumes/warnings.ts";
@@ -113,7 +114,9 @@ export const setVolumePolicy: ClusterAction = (document) => {
       return [];
     }
     if (!waitsForVolumes) tx.update("cluster", { ...cluster, waitsForVolumes: true });
-    const orders = [...tx.all("service")].flatMap((service) => orderWarnings(service, true));
+    const orders = [...tx.all("service")].flatMap((service) =>
+      orderWarnings(service, tieFactsOf(tx)),
+    );
     return [...awayWarnings(VolumeView.of(tx)), ...orders];
   };
 };

@@ -3,6 +3,7 @@ import { COPIES } from "./copies.ts";
 import { COPY_COMMANDS } from "./copy-commands.ts";
 import { DEPLOYS } from "./deploys.ts";
 import { EDITS } from "./edits.ts";
+import { FOLDERS } from "./folders.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { LOOKS } from "./looks.ts";
 import { MIGRATION } from "./migration.ts";
@@ -21,6 +22,7 @@ export const program = sequenceProgram({
   "written-volumes": WRITTEN_VOLUMES,
   stops: STOPS,
   storage: STORAGE,
+  folders: FOLDERS,
   updates: UPDATES,
   backups: BACKUPS,
   migration: MIGRATION,
