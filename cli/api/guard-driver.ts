@@ -106,8 +106,3 @@ export async function guarded<Answer>(
   }
   return send({ guard: "accept" });
 }
-
-/** Returns a context in which a guard refuses instead of asking. */
-export function withoutQuestions(context: CliContext): CliContext {
-  return { ...context, interactive: false };
-}

@@ -14,6 +14,7 @@ import type { WriteTx } from "../../manager/store/types.ts";
 import { eventsOf } from "../../manager/telemetry/swarm-event.ts";
 import { NO_VIEWS } from "../../manager/topics/duty-views.ts";
 import { VolumeView } from "../../manager/volumes/volume-view.ts";
+import type { Guard } from "../../shared/domain/api/guard.ts";
 import type { VolumeReport } from "../../shared/domain/api/volume-report.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
@@ -48,6 +49,8 @@ export function mounting(
 export class VolumeCluster extends VirtualCluster {
   /** The attributes of `docker events --filter type=volume`. */
   readonly events: Readonly<Record<string, string>>[] = [];
+  /** `create` and `update` accept what is guarded. Undefined plays the docker CLI, which can't. */
+  guard: Guard | undefined = "accept";
   readonly #agents = new Map<string, Agent>();
 
   /** Has the nodes a, b and c. */
@@ -70,6 +73,10 @@ export class VolumeCluster extends VirtualCluster {
     for (const id of ["a", "b", "c"]) await cluster.addNode(id);
     cluster.failOver();
     return cluster;
+  }
+
+  get #guarding() {
+    return { views: NO_VIEWS, guard: this.guard };
   }
 
   /** Lets a subclass's agents work before each step of the clock. */
@@ -117,7 +124,7 @@ export class VolumeCluster extends VirtualCluster {
       const warnings = checkService(tx, spec, undefined, FEATURES, this.clock.now());
       tx.create("service", write.service);
       tx.create("specRevision", write.revision);
-      const ofMounts = settleMounts(tx, write.service.id, undefined, { views: NO_VIEWS });
+      const ofMounts = settleMounts(tx, write.service.id, undefined, this.#guarding);
       return [...warnings, ...ofMounts].map(String);
     });
   }
@@ -133,7 +140,7 @@ export class VolumeCluster extends VirtualCluster {
       tx.update("service", write.service);
       tx.create("specRevision", write.revision);
       const warnings = checkService(tx, spec, service, FEATURES, this.clock.now());
-      const ofMounts = settleMounts(tx, service.id, service, { views: NO_VIEWS });
+      const ofMounts = settleMounts(tx, service.id, service, this.#guarding);
       return [...warnings, ...ofMounts].map(String);
     });
   }

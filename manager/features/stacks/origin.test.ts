@@ -111,7 +111,7 @@ describe("a volume's repository", () => {
     await shop.up(db("data"), checkout("a"));
     await shop.down();
     expect(await store.update((tx) => claimStacks(tx, ["shop"], () => "team"))).toEqual([]);
-    await shop.up(db("own"));
+    await shop.up(db("own"), { guard: "accept" });
     // The gateway gives a new service its owner.
     await store.update((tx) => {
       for (const service of [...tx.all("service")])
@@ -134,7 +134,7 @@ describe("a volume's repository", () => {
     });
     expect(store.view((tx) => deployerOf(tx, "shop"))).toBeUndefined();
     expect(store.view(endedOrigins)).toHaveLength(1);
-    await shop.up(db("data"), checkout("b"));
+    await shop.up(db("data"), { ...checkout("b"), guard: "accept" });
     expect(creators(shop, "data")).toEqual(["b"]);
   });
 });

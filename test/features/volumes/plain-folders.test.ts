@@ -24,6 +24,7 @@ const boundVolume = (device = PATH): Mount => ({
 const replicas = (Replicas: number): ServiceSpec => ({ Mode: { Replicated: { Replicas } } });
 
 class FolderCluster extends VolumeCluster {
+  override guard = undefined;
   /** Nodes whose folders have only placeholders. */
   readonly withoutData = new Set<string>();
   /** Nodes that ignore the topic, as those of 0.6.0 do. */

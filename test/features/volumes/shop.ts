@@ -47,6 +47,7 @@ export function app(name, mounts, { Replicas = 1, Image = "pg:1", Labels = {}, o
 
 export async function openShop(policy?) {
   const cluster = await VolumeCluster.start(policy);
+  cluster.guard = undefined;
   const rng = seededRng(3);
   const views = new DutyViews();
   const listOf = (id) => [id, { names: [...cluster.machine(id).volumes.keys()], isWhole: true }];

@@ -99,10 +99,14 @@ export async function teamsForTest(grants = [], views = undefined) {
       send,
       post,
       change,
-      create: (spec, headers) => post("/services/create", spec, headers),
+      // The guards are not the subject here, and a yes must not get past a login's limits either.
+      create: (spec, headers) => post("/services/create?guard=accept", spec, headers),
       update: (spec, query) => change("service", spec, query),
       deploy: (Spec, rest = {}, stack = "shop") =>
-        post(`/skep/v1/stacks/${stack}/deploy`, { Spec: { Services: [], ...Spec }, ...rest }),
+        post(`/skep/v1/stacks/${stack}/deploy?guard=accept`, {
+          Spec: { Services: [], ...Spec },
+          ...rest,
+        }),
     };
   }
 

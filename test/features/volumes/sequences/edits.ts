@@ -35,7 +35,7 @@ function upOnTerminal({ manager }: Stage, folder: string, answer: string) {
 
 export const EDITS: Sequences = {
   planned: {
-    title: "a diff warns of a renamed volume only once that holds data",
+    title: "a diff shows the refusal of a renamed volume only once that holds data",
     async play(stage) {
       const file = (name: string) =>
         stage.project("planned", {
@@ -43,9 +43,9 @@ export const EDITS: Sequences = {
           volumes: { [name]: {} },
         });
       await ok(stage.skepIn(file("dtaa"), "up"));
-      assert.doesNotMatch(await ok(stage.skepIn(file("data"), "diff")), /accept-data/);
+      await ok(stage.skepIn(file("data"), "diff"));
       await stage.exec("planned_db", "echo row >/data/row");
-      assert.match(await ok(stage.skepIn(file("data"), "diff")), /accept-data/);
+      assert.match(await refused(stage.skepIn(file("data"), "diff")), /volume leave planned_dtaa/);
     },
   },
   E1: {
@@ -68,7 +68,7 @@ export const EDITS: Sequences = {
 
       const { host, id } = await stage.container("rename_db");
       const since = String(Math.floor(Date.now() / 1000));
-      await ok(stage.skepIn(folder, "up", "--prune", "--careful"));
+      await ok(stage.skepIn(folder, "up", "--prune"));
       const next = await stage.container("rename_postgres", host);
       const range = ["--since", since, "--until", "0s", "--filter", "type=container"];
       const events = await host.engine("events", ...range, "--format", "{{.Action}} {{.Actor.ID}}");
@@ -80,13 +80,13 @@ export const EDITS: Sequences = {
 
       const twin = ["--mount", "source=rename_data,target=/other", "--restart-condition", "none"];
       const create = ["service", "create", "-d", "--no-resolve-image", "--name", "twin"];
-      const said = await ok(stage.manager.docker(...create, ...twin, "pg"));
+      const said = await refused(stage.manager.docker(...create, ...twin, "pg"));
       assert.match(said, /rename_postgres writes the volume rename_data too/);
     },
   },
 
   E3: {
-    title: "another checkout after `skep down` does not start empty without a word",
+    title: "another checkout after `skep down` does not start empty",
     async play(stage) {
       const compose = {
         name: "checkouts",
@@ -97,12 +97,9 @@ export const EDITS: Sequences = {
       await stage.exec("checkouts_db", "touch /data/row");
       await ok(stage.skepIn(ann, "down", "--yes"));
       const where = new RegExp(`folder ${ann}/data`);
-      assert.match(await refused(stage.skepIn(bob, "up", "--careful")), where);
+      assert.match(await refused(stage.skepIn(bob, "up")), where);
       assert.equal(await stage.manager.dockerOk("service", "ls", "-q"), "");
-      assert.match(await ok(stage.skepIn(bob, "up")), where);
-      await isRed(stage, where);
-      await ok(stage.skepIn(bob, "down", "--yes"));
-      await ok(stage.skepIn(ann, "up", "--careful"));
+      await ok(stage.skepIn(ann, "up"));
       assert.equal(await stage.exec("checkouts_db", "ls /data"), "row");
       await isGreen(stage);
     },
@@ -124,23 +121,11 @@ export const EDITS: Sequences = {
       const services = { db: { ...IDLE, volumes: ["data:/data"] } };
       const folder = stage.project("composed", { services, volumes: { data: {} } });
       const use = /skep volume use composed_data host-3/;
-      assert.match(await ok(stage.skepIn(folder, "diff")), use);
-      assert.match(await ok(stage.skepIn(folder, "plan", "--", process.execPath, SKEP, "up")), use);
-      assert.match(await refused(stage.skepIn(folder, "up", "--careful")), use);
-      const node = (state: string) =>
-        ok(stage.skep("node", "update", "--availability", state, "host-3"));
-      await node("pause");
-      const deploy = [
-        "stack",
-        "deploy",
-        "--resolve-image=never",
-        "-c",
-        join(folder, "compose.yaml"),
-      ];
-      await ok(stage.manager.docker(...deploy, "composed"));
-      await isRed(stage, use);
-      await node("active");
+      for (const command of [["diff"], ["plan", "--", process.execPath, SKEP, "up"]])
+        assert.match(await refused(stage.skepIn(folder, ...command)), use);
+      assert.match(await refused(stage.skepIn(folder, "up")), use);
       await ok(stage.skep("volume", "use", "composed_data", "host-3"));
+      await ok(stage.skepIn(folder, "up"));
       await stage.container("composed_db", worker);
       assert.equal(await stage.exec("composed_db", "ls /data"), "row");
       await isGreen(stage);
@@ -187,11 +172,9 @@ export const EDITS: Sequences = {
         stage.exec("moved_db", "find /var/lib/pg/data -type f | xargs -r basename");
       await ok(stage.skepIn(file("data:/var/lib/pg/data"), "up"));
       await stage.exec("moved_db", "touch /var/lib/pg/data/row");
-      const said = await ok(stage.skepIn(file("data:/var/lib/pg"), "up"));
+      const said = await refused(stage.skepIn(file("data:/var/lib/pg"), "up"));
       assert.match(said, /no longer has its earlier data\. They stay in the volume moved_data/);
       assert.doesNotMatch(said, /keeps its data/);
-      await isRed(stage, /volume moved_data on host-/);
-      await ok(stage.skep("stack", "rollback", "--careful", "moved"));
       assert.equal(await rows(), "row");
       await isGreen(stage);
 
@@ -207,9 +190,10 @@ export const EDITS: Sequences = {
       await isGreen(stage);
       await stage.exec("moved_db", "touch /var/lib/pg/data/newer");
       writeFileSync(join(folder, ".env"), "");
-      assert.match(await ok(stage.skepIn(folder, "up")), /volume moved_other/);
-      await isRed(stage, /skep service accept-data moved_db/);
-      await ok(stage.skep("service", "accept-data", "moved_db"));
+      assert.match(await refused(stage.skepIn(folder, "up")), /volume leave moved_other/);
+      await ok(stage.skep("volume", "leave", "moved_other"));
+      await ok(stage.skepIn(folder, "up"));
+      assert.equal(await rows(), "row");
       await isGreen(stage);
     },
   },
@@ -236,7 +220,7 @@ export const EDITS: Sequences = {
         (await ok(stage.skep("why", "two_web"))).includes("waits for volume two_uploads"),
       );
       assert.equal((await stage.containers("two_web")).length, 1);
-      await ok(stage.skepIn(file(1), "up", "--detach", "--careful"));
+      await ok(stage.skepIn(file(1), "up", "--detach"));
       await home.powerOn();
       await stage.container("two_web", home);
       assert.equal(await stage.exec("two_web", "ls /uploads"), "photo");
@@ -245,28 +229,28 @@ export const EDITS: Sequences = {
   },
 
   "edit-after-upgrade": {
-    title: "the check covers what 0.4.0 has deployed, and the upgrade leaves the way back open",
-    hosts: { release: "0.4.0" },
+    title: "data that 0.6.0 has left stay a problem, and it reads what `skep volume leave` stores",
+    hosts: { release: "0.6.0" },
     async play(stage) {
-      const file = (name: string, volume: string, environment = {}) =>
+      const file = (volume: string) =>
         stage.project("earlier", {
-          services: { [name]: { ...IDLE, environment, volumes: [`${volume}:/data`] } },
+          services: { db: { ...IDLE, volumes: [`${volume}:/data`] } },
           volumes: { [volume]: {} },
         });
-      await ok(stage.releasedSkep("0.4.0", file("db", "data"), "up"));
-      await stage.exec("earlier_db", "touch /data/row");
-      const careful = () => refused(stage.skepIn(file("db", "other"), "up", "--careful"));
-      assert.match(await careful(), /needs Skep 0\.5\.0 on all managers/);
+      const oldUp = (volume: string) => stage.releasedSkep("0.6.0", file(volume), "up");
+      for (const volume of ["data", "other"]) {
+        await ok(oldUp(volume));
+        await stage.exec("earlier_db", "touch /data/row");
+      }
       await stage.upgradeAll();
-      assert.match(await careful(), /They stay in the volume earlier_data/);
-      assert.match(await refused(stage.skepIn(file("pg", "data"), "up")), /--prune/);
-      // A deploy by the new skep would store its place in the order, which has level 5.
-      await ok(stage.releasedSkep("0.4.0", file("db", "data", { A: "1" }), "up"));
-      await stage.upgradeAll("0.4.0");
+      await isRed(stage, /volume earlier_data.*skep service accept-data earlier_db/);
+      await ok(stage.skep("service", "accept-data", "earlier_db"));
+      assert.match(await refused(oldUp("third")), /skep volume leave earlier_other/);
+      await ok(stage.skep("volume", "leave", "earlier_other"));
+      await stage.upgradeAll("0.6.0");
       await stage.upgradeAll();
-      const said = await ok(stage.releasedSkep("0.4.0", file("db", "other"), "up"));
-      assert.match(said, /They stay in the volume earlier_data/);
-      await isRed(stage, /volume earlier_data/);
+      await ok(oldUp("third"));
+      await isGreen(stage);
     },
   },
 };

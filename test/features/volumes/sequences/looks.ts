@@ -101,17 +101,17 @@ async function edited(
 
 export const LOOKS: Sequences = {
   "harmless-edits": {
-    title: "edits that leave no data pass --careful, and a write at the old task's end is found",
+    title: "edits that leave no data pass, and a write at the old task's end is found",
     async play(stage) {
       const folder = await edited(stage, "harmless", HARMLESS);
-      await ok(stage.skepIn(folder, "up", "--careful"));
+      await ok(stage.skepIn(folder, "up"));
       const command = ["sh", "-c", "trap 'sleep 3; touch /data/row; exit' TERM; sleep 1d & wait"];
       const file = (name: string): string =>
         stage.project("stopping", {
           services: { db: { image: BUSYBOX_IMAGE, command, volumes: [`./${name}:/data`] } },
         });
       await ok(stage.skepIn(file("one"), "up"));
-      await ok(stage.skepIn(file("two"), "up", "--careful"));
+      await ok(stage.skepIn(file("two"), "up"));
       await isRed(stage, /stopping\/one on host-1 \(0 B, last written/);
       shell(file("two"), "rm -r one");
       await isGreen(stage);
@@ -127,15 +127,15 @@ export const LOOKS: Sequences = {
         edit: `echo b >> lib/app.js; ${COMMIT}`,
       };
       const folder = await edited(stage, "written", { ...HARMFUL, committed });
-      const said = await refused(stage.skepIn(folder, "up", "--careful"));
+      const said = await refused(stage.skepIn(folder, "up"));
       const guarded = [...said.matchAll(/written_(\w+): \S+ no longer/g)].map(([, key]) => key);
       assert.deepEqual(guarded.sort(), Object.keys(HARMFUL).sort(), said);
-      assert.match(said, /app\.db on host-1 \(2 B, last written .*--yes/s);
+      assert.match(said, /app\.db on host-1 \(2 B, last written .*volume leave/s);
     },
   },
 
   "several-writers": {
-    title: "one of several writers may drop its mount, and its rename only warns a CI job",
+    title: "one of several writers may drop its mount, and its rename needs --prune, also in CI",
     async play(stage) {
       const writer = { ...IDLE, volumes: ["uploads:/uploads"] };
       const file = (services: object): string =>
@@ -145,14 +145,15 @@ export const LOOKS: Sequences = {
         });
       await ok(stage.skepIn(file({ worker: writer, cron: writer }), "up"));
       await stage.exec("writers_web", "touch /uploads/photo");
-      await ok(stage.skepIn(file({ worker: writer, cron: IDLE }), "up", "--careful"));
+      await ok(stage.skepIn(file({ worker: writer, cron: IDLE }), "up"));
       const folder = file({ jobs: writer, cron: IDLE });
-      assert.match(await refused(stage.skepIn(folder, "up", "--careful")), /--prune.*--yes/s);
+      assert.match(await refused(stage.skepIn(folder, "up")), /--prune/);
       const { manager } = stage;
       const up = `env -C ${folder} CI=true ${process.execPath} ${SKEP} -H ${manager.host} up`;
-      const said = await ok(manager.run("script", "-qefc", up, "/dev/null"));
+      const said = await refused(manager.run("script", "-qefc", up, "/dev/null"));
       assert.match(said, /writers_worker, which the file no longer has/);
       assert.doesNotMatch(said, /y\/N/);
+      await ok(stage.skepIn(folder, "up", "--prune"));
       await isGreen(stage);
     },
   },
@@ -168,8 +169,8 @@ export const LOOKS: Sequences = {
         });
       await ok(stage.skepIn(file(), "up"));
       await ok(stage.skepIn(file("cache:/cache"), "up"));
-      await ok(stage.skep("stack", "rollback", "--careful", "unused"));
-      await ok(stage.skep("service", "scale", "--careful", "unused_web=2"));
+      await ok(stage.skep("stack", "rollback", "unused"));
+      await ok(stage.skep("service", "scale", "unused_web=2"));
       await isGreen(stage);
     },
   },

@@ -8,6 +8,7 @@ import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { LOOKS } from "./looks.ts";
 import { MIGRATION } from "./migration.ts";
 import { RECIPES } from "./recipes.ts";
+import { REFUSALS } from "./refusals.ts";
 import { REPLICAS } from "./replicas.ts";
 import { sequenceProgram } from "./runner.ts";
 import { STOPS } from "./stops.ts";
@@ -28,6 +29,7 @@ export const program = sequenceProgram({
   migration: MIGRATION,
   edits: EDITS,
   looks: LOOKS,
+  refusals: REFUSALS,
   replicas: REPLICAS,
   deploys: DEPLOYS,
   recipes: RECIPES,
