@@ -373,6 +373,10 @@ describe("network names", () => {
   const engineWith: RequestListener = (request, response) => {
     const input = /\/networks\/(\w+)/.exec(request.url ?? "")?.[1];
     if (request.method !== "GET" || input === undefined) return engine(request, response);
+    if (input === "ad") {
+      const message = "network ad is ambiguous (2 matches found based on ID prefix)";
+      return void response.writeHead(400).end(JSON.stringify({ message }));
+    }
     const found =
       LOCAL.find(({ Name }) => Name === input) ?? LOCAL.find(({ Id }) => Id.startsWith(input));
     response.writeHead(found === undefined ? 404 : 200).end(JSON.stringify(found ?? {}));
@@ -380,6 +384,7 @@ describe("network names", () => {
   const SWARM = [
     { Id: "x1", Name: "db" },
     { Id: "x2", Name: "cafe" },
+    { Id: "x3", Name: "ad" },
     { Id: "be11", Name: "shop" },
   ];
   const managerWith: RequestListener = (request, response) => {
@@ -393,6 +398,7 @@ describe("network names", () => {
 
   it.each([
     ["a swarm's, as the id of an engine's begins", "db", 200, { removed: "db" }],
+    ["a swarm's, as the ids of two of the engine's begin", "ad", 200, { removed: "ad" }],
     [
       "a prefix that both have",
       "cafe",

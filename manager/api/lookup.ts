@@ -66,6 +66,7 @@ function only<Found>(
     throw new ClusterError(
       "INVALID_ARGUMENT",
       `${kind} ${input} is ambiguous (${found.length} matches found)`,
+      { reason: { kind: "ambiguous" } },
     );
   }
   return first;

@@ -5,6 +5,8 @@ const VALUES = {
   "bad-field": [],
   /** `object` is a kind like `service`, and `name` is what the client has sent. */
   "not-found": ["object", "name"],
+  /** The text is no name, and begins the ids of several objects. Or several have that name. */
+  ambiguous: [],
   exists: ["object", "name"],
   /** A service or a container uses the secret, the config or the volume. */
   "in-use": ["object", "name"],

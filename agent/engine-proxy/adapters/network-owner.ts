@@ -13,6 +13,8 @@ import { idOf, isOfDockerSwarm, isOurs } from "./joint-calls.ts";
 export type Owner = "engine" | "swarm";
 
 const OTHER_TIMEOUT_MS = 3_000;
+/** The engine's refusal of a text that is no name there. */
+const SEVERAL_IDS = /matches found based on ID prefix/;
 
 /** @throws INVALID_ARGUMENT when both have a network of that name */
 export async function ownerOfNetwork(parts: ProxyParts, exchange: Exchange): Promise<Owner> {
@@ -25,7 +27,10 @@ export async function ownerOfNetwork(parts: ProxyParts, exchange: Exchange): Pro
   });
   if (local.status === 404) return "swarm";
   const name = decodedName(target.path.split("/")[2] ?? "");
-  if (local.status !== 200 || PREDEFINED.has(name) || idOf(local.value) === name) return "engine";
+  const beginsSeveral =
+    local.status !== 200 && SEVERAL_IDS.test(String(Object(local.value).message));
+  if (local.status !== 200 && !beginsSeveral) return "engine";
+  if (PREDEFINED.has(name) || idOf(local.value) === name) return "engine";
   const [path = ""] = (incoming.url ?? "").split("?");
   const swarm = await askOther(parts, async () => parts.manager(), path, exchange);
   if (swarm === undefined) return "engine";

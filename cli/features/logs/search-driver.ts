@@ -1,4 +1,5 @@
 /** Searches the logs of running and ended tasks, and prints what the nodes find. */
+
 import { once } from "node:events";
 import type { IncomingMessage } from "node:http";
 import {
@@ -9,6 +10,7 @@ import {
   type PlacedTask,
   SHORT_ID_LENGTH,
 } from "../../../shared/features/logs/search.ts";
+import { matchService } from "../../api/find-named.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, warn } from "../../context/context.ts";
@@ -34,11 +36,11 @@ export async function openSearch(
 
 /** Resolves a name as `namedServices` does, but it may name what is gone. */
 async function clusterName(context: CliContext, name: string): Promise<string> {
-  const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
-  if (service?.Spec.Name === name || service?.ID === name) return name;
+  const { whole, loosely } = await matchService(context, name);
+  if (whole !== undefined) return name;
   if ((await listMembers(context, "service", name)).length > 0) return name;
   if ((await folderProject(context))?.name === name) return name;
-  return (await projectServiceName(context, name)) ?? service?.Spec.Name ?? name;
+  return (await projectServiceName(context, name)) ?? loosely()?.Spec.Name ?? name;
 }
 
 /** Returns false if lines are missing. Before a follow, this prints only removed tasks. */

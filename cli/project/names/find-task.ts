@@ -3,6 +3,7 @@
 import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
+import { matchService } from "../../api/find-named.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
@@ -12,6 +13,7 @@ import { folderProject, mayHaveProject } from "./read-project-driver.ts";
 
 /** A whole id of a task or a container, or a task's name that ends in its id. */
 const WHOLE_ID = /(?:^|\.)[a-z\d]{25}$|^[a-f\d]{64}$/;
+const ID_PREFIX = /^[a-z\d]{1,24}$/;
 
 /** @returns a task's id for a service, else the name as it is */
 export async function findTask(context: CliContext, name: string): Promise<string> {
@@ -59,17 +61,18 @@ async function findService(
   name: string,
   takesContainers: boolean,
 ): Promise<ApiService | string> {
-  const [found, hasEngine] = await Promise.all([
-    context.api().find(`/services/${encodeURIComponent(name)}`),
+  const [{ whole, loosely }, hasEngine] = await Promise.all([
+    matchService(context, name),
     takesContainers && isKnownLimited(context).then((isLimited) => !isLimited),
   ]);
-  const asTyped = found ?? name;
-  if (found?.Spec.Name === name || !mayHaveProject()) return asTyped;
-  if (await isFullTaskName(context, name)) return asTyped;
-  if (hasEngine && (await isContainerName(context, name))) return asTyped;
+  if (whole !== undefined) return whole;
+  // Without a project, only what may begin an id has a second meaning.
+  if (!mayHaveProject() && !ID_PREFIX.test(name)) return loosely() ?? name;
+  if (await isFullTaskName(context, name)) return name;
+  if (hasEngine && (await isContainerName(context, name))) return name;
   const project = await folderProject(context);
   const own = project && taskCalled(project, name);
-  if (own === undefined) return asTyped;
+  if (own === undefined) return loosely() ?? name;
   const service = await deployedService(context, own.name);
   // A global service has no slots, and Compose's only container has the number 1.
   const hasSlots = service.Spec.Mode?.Global === undefined;
@@ -77,11 +80,10 @@ async function findService(
 }
 
 /** True for a whole id, and for `SERVICE.SLOT` with a service's full name. */
-async function isFullTaskName({ api }: CliContext, name: string): Promise<boolean> {
+async function isFullTaskName(context: CliContext, name: string): Promise<boolean> {
   if (WHOLE_ID.test(name)) return true;
   const [, stem] = /^(.+)\.\d+$/.exec(name) ?? [];
-  const service = stem && (await api().find(`/services/${encodeURIComponent(stem)}`));
-  return !!service && service.Spec.Name === stem;
+  return stem !== undefined && (await matchService(context, stem)).whole !== undefined;
 }
 
 async function isContainerName({ api }: CliContext, name: string): Promise<boolean> {

@@ -3,6 +3,7 @@
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { advising, cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
+import { matchService } from "../../api/find-named.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
 import type { Project } from "../read/model.ts";
@@ -26,10 +27,8 @@ export async function serviceMeanings(
   project: Project | undefined,
   name: string,
 ): Promise<readonly NamedService[]> {
-  const find = async (full: string): Promise<ApiService | undefined> => {
-    const found = await context.api().find(`/services/${encodeURIComponent(full)}`);
-    return found?.Spec.Name === full || found?.ID === full ? found : undefined;
-  };
+  const find = async (full: string): Promise<ApiService | undefined> =>
+    (await matchService(context, full)).whole;
   const keyOf = (full: string): string | undefined =>
     Object.keys(project?.services ?? {}).find((key) => `${project?.name}_${key}` === full);
   const direct = await find(name);

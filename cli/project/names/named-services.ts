@@ -3,6 +3,7 @@
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
+import { matchService } from "../../api/find-named.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -10,7 +11,7 @@ import { servicesCalled } from "./project-names.ts";
 import { folderProject } from "./read-project-driver.ts";
 
 /**
- * A name means the service of that name, else a stack, else the service that this folder's Compose
+ * A name means the service of that name or id, else a stack, else the service that this folder's Compose
  * file calls so, else the service whose id begins with it.
  */
 export async function namedServices(
@@ -35,26 +36,26 @@ export async function projectServiceName(
 
 /** Takes a name of this folder's Compose file too. The cluster's service of that very name comes first. */
 export async function fullServiceName(context: CliContext, name: string): Promise<string> {
-  const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
-  if (service?.Spec.Name === name || service?.ID === name) return name;
+  if ((await matchService(context, name)).whole !== undefined) return name;
   return (await projectServiceName(context, name)) ?? name;
 }
 
 /** Returns a service of the project by its full name, or says that it is not deployed. */
 export async function deployedService(context: CliContext, name: string): Promise<ApiService> {
-  const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
-  if (service?.Spec.Name === name) return service;
+  const { whole } = await matchService(context, name);
+  if (whole !== undefined) return whole;
   const message = advising`the project's service ${name} is not deployed. ${cmd`skep up`} deploys it`;
   throw new CliError(EXIT.notFound, message);
 }
 
 async function servicesOf(context: CliContext, name: string): Promise<readonly ApiService[]> {
-  const service = await context.api().find(`/services/${encodeURIComponent(name)}`);
-  if (service?.Spec.Name === name) return [service];
+  const { whole, loosely } = await matchService(context, name);
+  if (whole !== undefined) return [whole];
   const members = await listMembers(context, "service", name);
   if (members.length > 0) return members;
-  const own = service?.ID === name ? undefined : await projectServiceName(context, name);
+  const own = await projectServiceName(context, name);
   if (own !== undefined) return [await deployedService(context, own)];
+  const service = loosely();
   if (service !== undefined) return [service];
   const next = advising`${cmd`skep service ls`} lists the services`;
   const message = advising`there is no service or stack ${escapedLine(name)}. ${next}`;

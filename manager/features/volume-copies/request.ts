@@ -32,11 +32,12 @@ export function lookUpCopy(
   typed: string,
   where: string,
 ): VolumeCopy {
-  const found = copies.filter(
-    ({ id, name, role, transferId }) =>
-      (typed.length >= MIN_PREFIX_LENGTH && id.startsWith(typed)) ||
-      (role !== "other" && (typed === name || typed === transferId)),
+  const named = copies.filter(
+    ({ name, role, transferId }) => role !== "other" && (typed === name || typed === transferId),
   );
+  const isBegun = ({ id }: VolumeCopy): boolean =>
+    typed.length >= MIN_PREFIX_LENGTH && id.startsWith(typed);
+  const found = named.length > 0 ? named : copies.filter(isBegun);
   const [first, second] = found;
   if (first !== undefined && second === undefined) return first;
   const ids = (first === undefined ? copies : found).map(({ id }) => id).join(", ");

@@ -8,6 +8,7 @@ test.each([
   ["page not found", "no-route"],
   ["/skep.v1.Control/ActOnCluster is not known here", "unknown-call"],
   ["action: stop-services: expected one of task-limit, deploy-stack", "unknown-call"],
+  ["service b is ambiguous (2 matches found)", "ambiguous"],
   ["service abc does not have a previous spec", "no-previous-spec"],
   ["service web has no schedule", "no-schedule"],
   ["update out of sequence", "out-of-sequence"],

@@ -14,6 +14,7 @@ const TEXTS: readonly (readonly [RegExp, ReasonKind])[] = [
   [new RegExp(`(?:^|: )${OBJECT} (?<name>.+) not found$`), "not-found"],
   [new RegExp(`(?:^|: )${OBJECT} not found: (?<name>.+)$`), "not-found"],
   [/(?<object>service|^secret|^config|^token) (?<name>\S+) already exists$/, "exists"],
+  [/ is ambiguous \(\d+ matches found/, "ambiguous"],
   [/^(?<object>secret|config) '(?<name>\S+)' is in use by the following/, "in-use"],
   [/^(?<object>volume) (?<name>\S+) is in use by service/, "in-use"],
   [/a container mounts (?<object>volume) (?<name>\S+)\. /, "in-use"],
