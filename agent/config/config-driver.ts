@@ -1,6 +1,8 @@
 /** Reads the files that skepd's options name, and checks them before skepd changes anything. */
+
 import { createPrivateKey, X509Certificate } from "node:crypto";
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
+import { FileTooLarge, readInputFile } from "../../shared/node/input-file.ts";
 import { BRIEF, runProgramSync } from "../../shared/node/programs/run.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { OPTIONS, type SkepdConfig } from "./config-schema.ts";
@@ -14,8 +16,9 @@ type TextKey = {
 /** Returns undefined if there is no such file. */
 export function readConfigFile(path: string): Uint8Array | undefined {
   try {
-    return readFileSync(path);
+    return readInputFile(path);
   } catch (error) {
+    if (error instanceof FileTooLarge) throw new Error(FileTooLarge.WHY);
     const { code } = error as NodeJS.ErrnoException;
     // A skepd without root may be unable to look into /etc/skep. That counts as a missing file.
     const isHidden = code === "EACCES" && !existsSync(path);
@@ -72,7 +75,7 @@ function groupId(group: string): number {
 }
 
 function readPem(path: string): string {
-  return pemOf(readFileSync(path));
+  return pemOf(readInputFile(path));
 }
 
 function refuseFile(path: string): void {

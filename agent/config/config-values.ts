@@ -8,10 +8,14 @@ import type { OptionSchema, OptionValue, TextForm } from "./config-schema.ts";
 export class ConfigRefusal extends Error {}
 
 /** @param where the flag, the variable, or the file and its key */
+const MAX_SHOWN_CHARACTERS = 300;
+
 export function refusal(where: string, value: unknown, expected: string): ConfigRefusal {
   // A URL may hold a password.
   const shown = JSON.stringify(value).replace(/^("\w+:\/\/).*@/, "$1…@");
-  return new ConfigRefusal(`${where}: invalid value ${shown}: expected ${expected}`);
+  const short =
+    shown.length > MAX_SHOWN_CHARACTERS ? `${shown.slice(0, MAX_SHOWN_CHARACTERS)}…` : shown;
+  return new ConfigRefusal(`${where}: invalid value ${short}: expected ${expected}`);
 }
 
 const BOOLEANS: ReadonlyMap<string, boolean> = new Map([

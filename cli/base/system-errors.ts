@@ -1,6 +1,8 @@
 /** Words the errors of files, ports and connections, without Node's codes. */
+
 import type { PeerCertificate } from "node:tls";
 import { getSystemErrorMap } from "node:util";
+import { FileTooLarge } from "../../shared/node/input-file.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 
 const OTHER_HOST = "Name another with -H or SKEP_HOST.";
@@ -25,6 +27,7 @@ const CONNECTION_FAILURES: readonly (readonly [RegExp, text: string])[] = [
 /** Like "no such file or directory". Any other error keeps its message. */
 export function reasonOf(error: unknown): string {
   const { code, errno = 0 }: Partial<NodeJS.ErrnoException> = error instanceof Error ? error : {};
+  if (error instanceof FileTooLarge) return FileTooLarge.WHY;
   if (code === "EISDIR") return "it is a folder, not a file";
   return getSystemErrorMap().get(errno)?.[1] ?? messageOf(error);
 }

@@ -1,10 +1,10 @@
 /** Commands for a machine's membership in a cluster. */
 
-import { text as readText } from "node:stream/consumers";
 import type { Command } from "commander";
 import type { NodeAddresses, SwarmInit } from "../../shared/contract/docker.ts";
 import type { ApiInfo, ApiSwarm, ApiVersions } from "../../shared/domain/api/api-types.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
+import { readInputText } from "../../shared/node/input-file.ts";
 import { advising, cmd } from "../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputOptions } from "../base/output.ts";
@@ -137,7 +137,7 @@ function registerJoin(program: Command, context: CliContext): void {
     .argument("<address>", "host:port of a manager")
     .requiredOption("--token <token>", "What `skep join-token` shows; - reads standard input")
     .action(async (address: string, options: AddressOptions & { token: string }, self: Command) => {
-      const token = options.token === "-" ? (await readText(process.stdin)).trim() : options.token;
+      const token = options.token === "-" ? (await readInputText("-")).trim() : options.token;
       const body = { ...addressesOf(options), RemoteAddrs: [address], JoinToken: token };
       const join = (more = {}): Promise<unknown> =>
         context.api().call("/swarm/join", { method: "POST", body: { ...body, ...more } });

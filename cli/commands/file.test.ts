@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import { expect, test } from "vitest";
+import { CliError } from "../base/exit.ts";
 import { registerFiles } from "./file.ts";
 
 const OF_STACK = { Name: "shop_db_password", Labels: { "com.docker.stack.namespace": "shop" } };
@@ -19,4 +20,30 @@ test.each([
   await program.parseAsync(["secret", "set", name, import.meta.filename], { from: "user" });
   expect(calls).toContain("/secrets/create");
   expect(notes.join("")).toMatch(warning);
+});
+
+function secretCommand(find) {
+  const calls = [];
+  const call = async (path) => {
+    calls.push(path);
+    return path === "/secrets" ? [] : { ID: "new" };
+  };
+  const program = new Command();
+  registerFiles(program, { api: () => ({ find, call }), write: () => {}, note: () => {} });
+  return { calls, run: (...args) => program.parseAsync(["secret", ...args], { from: "user" }) };
+}
+
+test.each([
+  ["another secret's id", async () => ({ ID: "db7x", Version: {}, Spec: { Name: "token" } })],
+  ["several ids", () => Promise.reject(new CliError(1, "", { kind: "ambiguous" }))],
+])("secret set creates a secret whose name begins %s", async (_, find) => {
+  const { calls, run } = secretCommand(find);
+  await run("set", "db", import.meta.filename);
+  expect(calls).toContain("/secrets/create");
+});
+
+test("secret create stops reading an endless file, and names the limit", async () => {
+  const { calls, run } = secretCommand();
+  await expect(run("create", "key", "/dev/zero")).rejects.toThrow("less than 512000 bytes");
+  expect(calls).toEqual([]);
 });

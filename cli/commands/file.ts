@@ -1,7 +1,10 @@
 /** `skep secret` and `skep config` share their subcommands. */
-import { readFileSync } from "node:fs";
+
 import type { Command } from "commander";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { MAX_FILE_BYTES } from "../../shared/domain/spec.ts";
+import { FileTooLarge, readInputFile } from "../../shared/node/input-file.ts";
+import { matchOf } from "../api/find-named.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { reasonOf } from "../base/system-errors.ts";
@@ -54,7 +57,7 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
       const body = {
         Name: name,
         Labels: parsePairs(options.label ?? [], "--label"),
-        Data: readSource(source).toString("base64"),
+        Data: readSource(kind, source).toString("base64"),
       };
       const answer = await context.api().call(`${path}/create`, { method: "POST", body });
       context.write(`${answer.ID}\n`);
@@ -67,9 +70,13 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
     .action(async (name: string, source: string) => {
       const api = context.api();
       const at = `${path}/${encodeURIComponent(name)}` as const;
-      const found = await api.find(at);
+      const { whole: found } = await matchOf(name, api.find(at));
       if (found === undefined) await warnOfStacks(context, kind, name);
-      const body = { ...found?.Spec, Name: name, Data: readSource(source).toString("base64") };
+      const body = {
+        ...found?.Spec,
+        Name: name,
+        Data: readSource(kind, source).toString("base64"),
+      };
       const query = { version: found?.Version.Index };
       await api.call(found === undefined ? `${path}/create` : `/skep/v1${at}/update`, {
         method: "POST",
@@ -116,10 +123,14 @@ async function warnOfStacks(
   );
 }
 
-function readSource(source: string): Buffer {
+function readSource(kind: keyof typeof MAX_FILE_BYTES, source: string): Buffer {
   try {
-    return readFileSync(source === "-" ? 0 : source);
+    return readInputFile(source);
   } catch (error) {
+    if (error instanceof FileTooLarge) {
+      const fault = `${source} is too large: a ${kind} has less than ${MAX_FILE_BYTES[kind]} bytes`;
+      throw new CliError(EXIT.usage, `${fault}. Put a larger file into a volume`);
+    }
     throw new CliError(EXIT.usage, `cannot read ${source}: ${reasonOf(error)}`);
   }
 }

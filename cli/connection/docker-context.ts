@@ -1,11 +1,13 @@
 /** Reads and writes docker's contexts, which say where a cluster is and how to reach it. */
+
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
 import { CONTEXT_DESCRIPTION, isContextOfCluster } from "../../shared/domain/old-texts/context.ts";
 import { writeFileAtomic } from "../../shared/node/atomic-file.ts";
+import { readInputFile } from "../../shared/node/input-file.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 
 /** As the flags of `docker` and `skep`. */
@@ -125,7 +127,7 @@ function configFolder(env: NodeJS.ProcessEnv): string {
 
 function readJson(path: string): unknown {
   try {
-    return Object(JSON.parse(readFileSync(path, "utf8")));
+    return Object(JSON.parse(readInputFile(path).toString()));
   } catch (error) {
     throw new CliError(EXIT.usage, `${path}: ${(error as Error).message}`);
   }

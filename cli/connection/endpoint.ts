@@ -1,7 +1,9 @@
 /** Chooses the skepd that a command talks to. */
-import { existsSync, readFileSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { type ConnectionOptions, createSecureContext } from "node:tls";
+import { readInputFile } from "../../shared/node/input-file.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import {
   currentContext,
@@ -93,7 +95,7 @@ export function tlsFrom(options: DockerEndpoint): ConnectionOptions | undefined 
   const folder = process.env["DOCKER_CERT_PATH"];
   const read = (file: string | undefined, name: string): Buffer | undefined => {
     const path = file ?? (folder === undefined ? undefined : join(folder, name));
-    return path === undefined ? undefined : readFileSync(path);
+    return path === undefined ? undefined : readInputFile(path);
   };
   const files = {
     ca: read(options.tlscacert, "ca.pem"),

@@ -1,6 +1,7 @@
 /** Fetches what flags only name: variables, files, networks, secrets and configs. */
-import { readFileSync } from "node:fs";
+
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { readInputFile } from "../../shared/node/input-file.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
 import { reasonOf } from "../base/system-errors.ts";
@@ -22,7 +23,7 @@ export function withEnvironment(flags: FlagValues): FlagValues {
 
 function readEnvFile(path: string): Uint8Array {
   try {
-    return readFileSync(path);
+    return readInputFile(path);
   } catch (error) {
     throw new CliError(EXIT.usage, `--env-file: cannot read ${path}: ${reasonOf(error)}`);
   }

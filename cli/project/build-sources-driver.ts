@@ -1,9 +1,10 @@
 /** Reads what a project gives to a build: its options, its Dockerfile and the files that it copies. */
+
 import { createHash } from "node:crypto";
 import { createReadStream, existsSync } from "node:fs";
-import { lstat, readdir, readFile, readlink, realpath } from "node:fs/promises";
+import { lstat, readdir, readlink, realpath } from "node:fs/promises";
 import { join, resolve } from "node:path";
-import { readFileIfAny } from "../../shared/node/atomic-file.ts";
+import { FileTooLarge, readInputText } from "../../shared/node/input-file.ts";
 import { type IgnoreRules, parseIgnoreFile, pathsReadBy } from "./dockerfile.ts";
 import type { Build } from "./read/model.ts";
 
@@ -18,12 +19,12 @@ function dockerfileOf({ context = ".", dockerfile = "Dockerfile" }: Build): stri
 
 /** A context may be a URL, or have a database's folder that only root can read. */
 function ifUnreadable(error: NodeJS.ErrnoException): undefined {
-  if (error.syscall === undefined) throw error;
+  if (error.syscall === undefined && !(error instanceof FileTooLarge)) throw error;
   return undefined;
 }
 
 export async function readDockerfile(build: Build): Promise<string | undefined> {
-  return build.dockerfile_inline ?? readFile(dockerfileOf(build), "utf8").catch(ifUnreadable);
+  return build.dockerfile_inline ?? readInputText(dockerfileOf(build)).catch(ifUnreadable);
 }
 
 /** Returns a digest that is the same in each checkout, or undefined if not all sources are at hand. */
@@ -36,10 +37,10 @@ async function readDigest(build: Build): Promise<string | undefined> {
   const paths = dockerfile && pathsReadBy(dockerfile);
   if (!paths || build.additional_contexts !== undefined) return undefined;
   const root = await realpath(build.context ?? ".");
-  const ignoreFile =
-    (await readFileIfAny(`${dockerfileOf(build)}.dockerignore`)) ??
-    (await readFileIfAny(join(root, ".dockerignore")));
-  const rules = parseIgnoreFile(ignoreFile ?? "");
+  const ignoreFile = [`${dockerfileOf(build)}.dockerignore`, join(root, ".dockerignore")].find(
+    existsSync,
+  );
+  const rules = parseIgnoreFile(ignoreFile === undefined ? "" : await readInputText(ignoreFile));
   const fields = Object.entries(build).filter(([name]) => !LOCAL_FIELDS.includes(name));
   const hash = createHash("sha256").update(JSON.stringify([fields.sort(), dockerfile]));
   const present = paths.filter((path) => existsSync(join(root, path)));

@@ -1,15 +1,19 @@
 /** Runs the docker CLI, whose compose plugin resolves a project and builds its images. */
+
 import { text as readText } from "node:stream/consumers";
 import { startProgram } from "../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { SKEPD_SOCKET } from "../connection/docker-context.ts";
 import type { CliContext } from "../context/context.ts";
+import { boundingWords, OVERDUE, READ_TIMEOUT_MS, whyStopped } from "./compose-bounds-driver.ts";
 
 export const MISSING: string =
   "this needs the docker CLI with its compose plugin: Docker Desktop, Docker's package " +
   "docker-compose-plugin, docker-compose of Debian 13, or docker-compose-v2 of Ubuntu";
 
 const HOST_FLAG = "--host=";
+/** The exit code of a program that could not start another. */
+const NOT_FOUND = 127;
 
 export interface Run {
   readonly input?: string | undefined;
@@ -46,19 +50,30 @@ export async function runDocker(
   if (usesEngine) context.nameCluster?.();
   // Compose 2.37.0 and 2.37.1 don't pass --host on to their builder, which would use this machine's engine.
   const host = usesEngine && flags.find((flag) => flag.startsWith(HOST_FLAG));
-  const child = startProgram(["docker", ...flags, ...args], {
+  // Without an engine, all that a command can do is to read the project.
+  const reads = !usesEngine && run.flags === undefined;
+  const bounds = reads ? boundingWords() : [];
+  const child = startProgram([...bounds, "docker", ...flags, ...args], {
     stdio: ["pipe", out, err],
     // Docker then cancels its build or pull.
     killSignal: "SIGTERM",
     env: host ? { ...(env ?? process.env), DOCKER_HOST: host.slice(HOST_FLAG.length) } : env,
     signal,
   });
-  const ended = new Promise<number>((resolve, reject) => {
+  const ended = new Promise<number | null>((resolve, reject) => {
     child.on("error", () => {
       if (signal.aborted) reject(new CliError(EXIT.failed, "interrupted"));
       else reject(new CliError(EXIT.failed, MISSING, { kind: "docker-missing" }));
     });
-    child.on("close", (code) => resolve(code ?? EXIT.interrupted));
+    child.on("close", resolve);
+    if (!reads) return;
+    const timer = setTimeout(() => {
+      reject(new CliError(EXIT.failed, OVERDUE, { kind: "too-large" }));
+      child.kill("SIGTERM");
+      // The plugin may outlive docker, and would keep the pipes open.
+      for (const pipe of child.stdio) pipe?.destroy();
+    }, READ_TIMEOUT_MS).unref();
+    child.on("close", () => clearTimeout(timer));
   });
   // It may end before it has read everything; its exit code says why.
   child.stdin.on("error", () => {}).end(input);
@@ -68,6 +83,10 @@ export async function runDocker(
     return "";
   });
   const [code, printed = "", errors = ""] = await Promise.all([ended, ...texts]);
+  if (bounds.length > 0 && code === NOT_FOUND)
+    throw new CliError(EXIT.failed, MISSING, { kind: "docker-missing" });
+  const stopped = reads && !signal.aborted ? whyStopped(code, errors) : undefined;
+  if (stopped !== undefined) throw new CliError(EXIT.failed, stopped, { kind: "too-large" });
   if (failure === undefined && errors !== "") context.note(errors);
   // Without a failure of ours, docker has said why.
   if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep, { kind: "docker-failed" });

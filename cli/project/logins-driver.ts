@@ -1,7 +1,9 @@
 /** Reads what `docker login` has stored for an image's registry. */
-import { existsSync, readFileSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import { homedir } from "node:os";
 import { join } from "node:path";
+import { readInputFile } from "../../shared/node/input-file.ts";
 import { outputOf, ProgramError } from "../../shared/node/programs/run.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -48,7 +50,7 @@ async function fromConfig(
 ): Promise<object | undefined> {
   const path = join(env["DOCKER_CONFIG"] || join(homedir(), ".docker"), "config.json");
   if (!existsSync(path)) return undefined;
-  const config = parseConfig(readFileSync(path, "utf8"), path);
+  const config = parseConfig(readInputFile(path).toString(), path);
   const helper = config.credHelpers?.[server] ?? config.credsStore;
   return helper ? await askHelper(helper, server, env, signal) : storedLogin(config, server);
 }

@@ -1,6 +1,8 @@
 /** Guards a command that would write a secret where the build of an image picks it up. */
-import { existsSync, readFileSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { readInputFile } from "../../shared/node/input-file.ts";
 import { shellWord } from "../../shared/util/plain-text.ts";
 import { guard } from "../api/guard-driver.ts";
 import type { CliContext } from "../context/context.ts";
@@ -39,7 +41,7 @@ function isIgnored(folder: string, path: string): boolean {
 /** A file that can't be read tells a build nothing either. */
 function textOf(file: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return readInputFile(file).toString();
   } catch {
     return "";
   }

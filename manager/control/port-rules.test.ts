@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { MAX_PORTS } from "../../shared/domain/specs/published-ports.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { portsForTask, portsOf } from "../allocator/allocation.ts";
 import { changedService, newService } from "../orchestrator/next-spec.ts";
 import { storeForTest } from "../store/testing.ts";
 import { parseDocument } from "./parse-document.ts";
-import { MAX_PORTS, portWarnings } from "./port-rules.ts";
+import { portWarnings } from "./port-rules.ts";
 
 function withPorts(
   length: number,

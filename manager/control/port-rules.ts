@@ -2,13 +2,11 @@
 
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
 import { DEFAULTS, type EndpointSpec, type ServiceSpec } from "../../shared/domain/spec.ts";
-import type { PortConfig } from "../../shared/domain/specs/published-ports.ts";
+import { MAX_PORTS, type PortConfig } from "../../shared/domain/specs/published-ports.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { portsOf } from "../allocator/allocation.ts";
 import { FIRST_DYNAMIC_PORT, LAST_DYNAMIC_PORT } from "../allocator/port-book.ts";
 
-/** A quarter of all ports by TCP and UDP, and some more. */
-export const MAX_PORTS = 36_000;
 /** By default Docker starts two processes for each. */
 const MANY_HOST_PORTS = 256;
 

@@ -1,11 +1,12 @@
 /** Trades a CI job's OIDC token for a certificate, once the manager has proved whose it is. */
+
 import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
 import { connect, type DetailedPeerCertificate } from "node:tls";
 import { OIDC_PATH } from "../../../shared/features/access/api.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
+import { FileTooLarge, readInputFile } from "../../../shared/node/input-file.ts";
 import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
 import { createSigningRequest } from "../../../shared/node/pki.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -110,11 +111,12 @@ async function tokenOfJob(
 
 function readToken(file: string): string {
   try {
-    return readFileSync(file === "-" ? 0 : file, "utf8");
+    return readInputFile(file).toString();
   } catch (error) {
     // The name is left out, because it may be a token in the wrong place.
     const { code }: NodeJS.ErrnoException = Object(error);
-    throw new CliError(EXIT.usage, `--token-file: cannot read the file: ${code}`);
+    const reason = error instanceof FileTooLarge ? FileTooLarge.WHY : code;
+    throw new CliError(EXIT.usage, `--token-file: cannot read the file: ${reason}`);
   }
 }
 

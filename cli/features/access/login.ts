@@ -1,6 +1,8 @@
 /** `skep login` makes a docker context from an admin's file, or from a CI job's token. */
-import { existsSync, readFileSync } from "node:fs";
+
+import { existsSync } from "node:fs";
 import type { Command } from "commander";
+import { readInputFile } from "../../../shared/node/input-file.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { usageError } from "../../base/units.ts";
@@ -83,7 +85,7 @@ async function askForManagers(name: string, host: string): Promise<readonly stri
 
 function readLogin(file: string): Uint8Array {
   try {
-    return readFileSync(file === "-" ? 0 : file);
+    return readInputFile(file);
   } catch (error) {
     const next = "To log in to a host with a CI job's token, add --fingerprint";
     throw new CliError(EXIT.usage, `cannot read ${file}: ${reasonOf(error)}. ${next}`);
@@ -94,6 +96,7 @@ function readLogin(file: string): Uint8Array {
 function isSameCluster(name: string, { host, tls }: LoginContext): boolean {
   const { host: known, tlscacert = "" } = readContext(name, process.env);
   return (
-    known === host || (existsSync(tlscacert) && readFileSync(tlscacert, "utf8") === tls["ca.pem"])
+    known === host ||
+    (existsSync(tlscacert) && readInputFile(tlscacert).toString() === tls["ca.pem"])
   );
 }

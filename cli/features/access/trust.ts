@@ -1,8 +1,9 @@
 /** `skep access trust` creates a login for the CI jobs of one repository. */
-import { readFile } from "node:fs/promises";
+
 import { Argument, type Command } from "commander";
 import { LOGINS_PATH, PORT_PATH, type TrustSettings } from "../../../shared/features/access/api.ts";
 import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
+import { readInputText } from "../../../shared/node/input-file.ts";
 import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -92,7 +93,7 @@ async function trust(
 }
 
 function readRoots(file: string): Promise<string> {
-  return readFile(file, "utf8").catch((error: unknown) => {
+  return readInputText(file).catch((error: unknown) => {
     throw new CliError(EXIT.usage, `--ca: cannot read ${file}: ${reasonOf(error)}`);
   });
 }

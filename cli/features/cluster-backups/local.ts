@@ -1,13 +1,13 @@
 /** `skep backup ls`, `export` and `restore --local`: the backups that a manager keeps on its own disk. */
+
 import { existsSync } from "node:fs";
-import { readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { text } from "node:stream/consumers";
 import type { Command } from "commander";
 import { parseUnlockKey } from "../../../shared/domain/nodes/join-token.ts";
 import type { LocalBackup } from "../../../shared/features/cluster-backups/local-backup.ts";
 import { type BackupFacts, verifyBackup } from "../../../shared/node/backup-file.ts";
+import { readInputText } from "../../../shared/node/input-file.ts";
 import { LocalBackupFiles } from "../../../shared/node/local-backups.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
@@ -192,8 +192,7 @@ async function refuseBesideOthers(context: CliContext): Promise<void> {
 async function unlockKeyOf(context: CliContext, options: ExportOptions): Promise<string> {
   const { unlockKeyFile: file, dataRoot } = options;
   if (file !== undefined) {
-    const read = file === "-" ? text(process.stdin) : readFile(file, "utf8");
-    return read.catch((error: unknown) => {
+    return readInputText(file).catch((error: unknown) => {
       throw new CliError(EXIT.failed, `--unlock-key-file ${file}: ${reasonOf(error)}`);
     });
   }

@@ -1,5 +1,5 @@
 /** `skep notify` manages the webhooks that hear of the cluster's problems. */
-import { readFileSync } from "node:fs";
+
 import { type Command, Option } from "commander";
 import { SEVERITIES, type Severity } from "../../../shared/domain/verdict/problem.ts";
 import { MESSAGE_FORMATS, type MessageFormat } from "../../../shared/features/notify/message.ts";
@@ -9,6 +9,7 @@ import {
   type ReceiverSettings,
   type TestReport,
 } from "../../../shared/features/notify/receiver-report.ts";
+import { FileTooLarge, readInputFile } from "../../../shared/node/input-file.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { advising, bareCmd, cmd } from "../../../shared/util/sentence.ts";
@@ -149,10 +150,11 @@ async function add(
 /** The error leaves out the file's name, which may be a URL in the wrong place. */
 function readText(flag: string, file: string): string {
   try {
-    return readFileSync(file === "-" ? 0 : file, "utf8");
+    return readInputFile(file).toString();
   } catch (error) {
     const { code }: NodeJS.ErrnoException = Object(error);
-    const reason = code === "ENOENT" ? "it does not exist" : code;
+    const other = error instanceof FileTooLarge ? FileTooLarge.WHY : code;
+    const reason = code === "ENOENT" ? "it does not exist" : other;
     throw new CliError(EXIT.usage, `${flag}: cannot read the file: ${reason}`);
   }
 }

@@ -1,8 +1,8 @@
 /** `skep run` runs a command once, in a new task with a service's image, settings and data. */
 
-import { readFileSync } from "node:fs";
 import { type Command, Option } from "commander";
 import { RUNS_PATH } from "../../../shared/features/run/api.ts";
+import { readInputFile } from "../../../shared/node/input-file.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { withGuards } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -72,7 +72,7 @@ async function run(
   const note = options.quiet ? (): void => {} : loud.note;
   const context = { ...loud, note, write: note };
   const variables = (options.envFromFile ?? []).flatMap((path) =>
-    parseEnvFile(readFileSync(path), path, process.env),
+    parseEnvFile(readInputFile(path), path, process.env),
   );
   context.api().logInEarly();
   const { project, config } = (await readWholeProject(context, options)) ?? {};

@@ -1,10 +1,11 @@
 /** `skep http acme` names the cluster's ACME account, and `skep http ca` prints the local CA. */
-import { readFileSync } from "node:fs";
+
 import { type Command, Option } from "commander";
 import type {
   AcmeSettings,
   AcmeStatus,
 } from "../../../shared/features/sites/certificate-report.ts";
+import { readInputFile } from "../../../shared/node/input-file.ts";
 import {
   advising,
   bareCmd,
@@ -120,7 +121,7 @@ function settingsOf(options: AcmeOptions): AcmeSettings {
 
 function readText(flag: string, file: string): string {
   try {
-    return readFileSync(file === "-" ? 0 : file, "utf8");
+    return readInputFile(file).toString();
   } catch (error) {
     throw new CliError(EXIT.usage, `${flag}: cannot read ${file}: ${reasonOf(error)}`);
   }

@@ -4,7 +4,7 @@ import type { GuardQuery } from "../../../shared/contract/common.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
 import type { StackDeploy, StackRemark, StackResult } from "../../../shared/domain/api/stack.ts";
 import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
-import { type ConfigSpec, MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
+import { type ConfigSpec, MAX_FILE_BYTES, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { parseReason } from "../../../shared/util/error-reason.ts";
 import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
@@ -12,10 +12,12 @@ import { withImageProgress } from "../../api/image-progress.ts";
 import { postToStack } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
+import { checkPortCount, FEWER_PORTS } from "../../project/port-count.ts";
 
 /** The API takes no larger body. */
 const MAX_BYTES = 4 * 1024 * 1024;
 const NAMED_OBJECTS = 3;
+const SMALLER_SERVICES = "Move large values into configs, or split the stack into several";
 
 /**
  * Returns the warnings for the caller to print. A `Check` also returns its refusals, and a deploy
@@ -58,6 +60,8 @@ function checkSize(name: string, deploy: StackDeploy): void {
   const { Secrets, Configs, Services } = deploy.Spec;
   for (const spec of Secrets) checkFileSize("secret", spec);
   for (const spec of Configs) checkFileSize("config", spec);
+  const portsOf = ({ EndpointSpec }: ServiceSpec) => EndpointSpec?.Ports ?? [];
+  for (const spec of Services) checkPortCount(spec.Name ?? "", portsOf(spec).length);
   const largest = [...Secrets, ...Configs, ...Services]
     .map((spec) => ({ name: spec.Name, bytes: bytesOf(spec) }))
     .sort((a, b) => b.bytes - a.bytes)
@@ -67,8 +71,10 @@ function checkSize(name: string, deploy: StackDeploy): void {
     `stack ${name} has ${bytes} bytes as a request: expected at most ${MAX_BYTES}. Its largest ` +
     `objects are ${largest.join(", ")}`;
   const set = advising`${bareCmd`skep secret set`} or ${bareCmd`skep config set`}`;
-  const next = advising`Create large secrets and configs with ${set}, and declare them as external`;
-  throw new CliError(EXIT.failed, advising`${why}. ${next}`);
+  const external = advising`Create large secrets and configs with ${set}, and declare them as external`;
+  const isMostly = (part: object): boolean => 2 * bytesOf(part) > bytes;
+  const ofServices = isMostly(Services.map(portsOf)) ? FEWER_PORTS : SMALLER_SERVICES;
+  throw new CliError(EXIT.failed, advising`${why}. ${isMostly(Services) ? ofServices : external}`);
 }
 
 /** No other command would take such a file either. */

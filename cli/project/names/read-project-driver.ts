@@ -2,15 +2,17 @@
 
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
+import { isBecause } from "../../../shared/util/error-reason.ts";
 import { advising, cmd, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
 import { runDocker } from "../docker-driver.ts";
+import { checkLimits } from "../read/limits-driver.ts";
 import type { Project } from "../read/model.ts";
 import { parsePrinted } from "../read/printed.ts";
-import { type Config, nearestFiles } from "../read/project-driver.ts";
+import { type Config, likelyFiles, nearestFiles } from "../read/project-driver.ts";
 
 export interface ProjectChoice {
   readonly file?: readonly string[];
@@ -72,6 +74,7 @@ export async function readWholeProject(
     ...file.flatMap((one) => ["--file", one]),
     ...envFile.flatMap((one) => ["--env-file", one]),
   ];
+  checkLimits(likelyFiles(file, envFile), envFile);
   // Compose's warnings concern a deploy, so its words are kept for a failure.
   let said = "";
   const note = (text: Sentence): void => {
@@ -89,7 +92,10 @@ export async function readWholeProject(
   };
   try {
     // A service under a profile may name an `env_file` that this machine lacks.
-    const printed = await config("--profile", "*").catch(() => config());
+    const printed = await config("--profile", "*").catch((error: unknown) => {
+      if (!isBecause(error, "docker-failed")) throw error;
+      return config();
+    });
     return { project: parsePrinted(printed), config: { printed, warnings: said } };
   } catch (error) {
     if (!(error instanceof CliError) || context.signal.aborted) throw error;

@@ -1,7 +1,9 @@
 /** Finds the variables of secrets and configs that an included file takes from its own `.env`. */
-import { existsSync, readFileSync, statSync } from "node:fs";
+
+import { existsSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { parseDocument } from "yaml";
+import { readInputFile } from "../../../shared/node/input-file.ts";
 import { ownFiles } from "../convert/files.ts";
 import type { Input } from "../convert/scope.ts";
 import type { Source } from "./lines.ts";
@@ -75,7 +77,7 @@ function includedBy(file: Written, folder: string, outer: readonly string[]): re
     const own = resolve(folder, project_directory ?? dirname(files[0] ?? ""));
     const envFiles = [...filesAt(env_file ?? join(own, ".env")), ...outer];
     return files.flatMap((one) => {
-      const written = parse(readFileSync(one, "utf8"));
+      const written = parse(readInputFile(one).toString());
       return [{ written, envFiles }, ...includedBy(written, own, envFiles)];
     });
   });

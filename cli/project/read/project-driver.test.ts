@@ -46,3 +46,23 @@ test("passes on what Compose says of a broken file", async () => {
   await expect(resolved).rejects.toThrow("Compose cannot read the project");
   expect(notes).toEqual(["bad\n"]);
 });
+
+test.each([
+  ["a signal has ended docker", "kill -KILL $$", "Compose was killed"],
+  ["a signal has ended its plugin", "exit 255", "Compose was killed"],
+  ["its memory has run out", "echo 'fatal error: out of memory' >&2; exit 2", "may use 1024 MiB"],
+])("names the cause when %s", async (_, script, message) => {
+  const { resolved, notes, calls } = resolveWith(script);
+  await expect(resolved).rejects.toThrow(message);
+  expect([notes, calls()]).toEqual([[], 1]);
+});
+
+test("starts Compose with bounds on its CPU time and memory, and with all variables", async () => {
+  vi.stubEnv("spring.profile", "live");
+  const limits = "grep -E 'Max (cpu time|data size)' /proc/self/limits";
+  const { resolved, notes } = resolveWith(
+    `(${limits}; grep -ao spring.profile=live /proc/$$/environ) >&2; echo {}`,
+  );
+  await resolved;
+  expect(notes[0]).toMatch(/^Max cpu time +\d+ .*\nMax data size +\d+ .*\nspring.profile=live/);
+});

@@ -1,10 +1,13 @@
 /** Has `docker compose` resolve a project, and reads the files and variables that it names. */
 
-import { existsSync, readFileSync, statSync } from "node:fs";
+import { existsSync, statSync } from "node:fs";
 import { delimiter, dirname, join, relative, resolve } from "node:path";
-import { text as readText } from "node:stream/consumers";
 import { parseAllDocuments } from "yaml";
+import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
+import { FileTooLarge, readInputFile, readInputText } from "../../../shared/node/input-file.ts";
+import { isBecause } from "../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
 import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import type { CliContext } from "../../context/context.ts";
 import { filesOf, variablesOf } from "../convert/convert.ts";
@@ -12,6 +15,7 @@ import type { FileFact, Input } from "../convert/scope.ts";
 import { MISSING, type Run, runDocker } from "../docker-driver.ts";
 import { withIncludedVariables } from "./includes-driver.ts";
 import { labelSecretsIn, withLabelSecrets, withoutBuildSecrets } from "./label-secrets.ts";
+import { checkLimits } from "./limits-driver.ts";
 import type { Source } from "./lines.ts";
 import {
   dependsOnVersion,
@@ -63,6 +67,9 @@ const CONFIG = ["config", "--format", "json"];
 const STDIN = "-";
 const UNREADABLE =
   "Compose cannot read the project. Fix what it names above, or name a file with --compose-file.";
+const TOO_LARGE =
+  `it is too large: a secret has less than ${MAX_FILE_BYTES.secret} bytes, and a config less than ` +
+  `${MAX_FILE_BYTES.config}. Put a larger file into a volume`;
 
 /**
  * Most projects take one call of Compose, which lasts as long as a container's start.
@@ -73,7 +80,7 @@ export async function resolveProject(
   stack: string | undefined,
   { composeFile = [], envFile = [], profile = [], config }: ProjectOptions,
 ): Promise<ResolvedProject> {
-  const input = composeFile.includes(STDIN) ? await readText(process.stdin) : undefined;
+  const input = composeFile.includes(STDIN) ? await readInputText(STDIN) : undefined;
   const envFlags = (files: readonly string[]): readonly string[] =>
     files.flatMap((file) => ["--env-file", file]);
   const flags = [
@@ -82,6 +89,8 @@ export async function resolveProject(
     ...envFlags(envFile),
     ...profile.flatMap((name) => ["--profile", name]),
   ];
+  const likely = likelyFiles(composeFile, envFile);
+  if (config === undefined) checkLimits(likely, envFile, input);
   const { printed, warnings } = config ?? (await readConfig(context, flags, input));
   if (warnings !== "") context.note(warnings);
   const probe = async (
@@ -94,6 +103,7 @@ export async function resolveProject(
     return parseProbe(await runDocker(context, args, { input: probeFor(variables) }));
   };
   const paths = composeFile.length > 0 ? composeFile : await defaultFiles(envFile, probe);
+  if (!isSame(paths, likely)) checkLimits(paths, envFile, input);
   const compose: ResolvedProject["compose"] = (args, run, override) => {
     const start = (files: readonly string[], more: Run): Promise<string> =>
       runDocker(context, ["compose", ...flags, ...files, ...args], { ...run, ...more });
@@ -161,7 +171,7 @@ async function readConfig(
     const printed = await runDocker({ ...context, note }, args, { input, nextStep: UNREADABLE });
     return { printed, warnings };
   } catch (error) {
-    if (context.signal.aborted) throw error;
+    if (context.signal.aborted || isBecause(error, "too-large")) throw error;
     await runDocker(context, ["compose", "version"], { failure: MISSING });
     context.note(warnings);
     throw error;
@@ -173,15 +183,30 @@ async function defaultFiles(
   envFiles: readonly string[],
   probe: (folder: string, variables: readonly string[]) => Promise<Probed>,
 ): Promise<readonly string[]> {
-  const maySetFile = (path: string): boolean =>
-    statSync(path, { throwIfNoEntry: false })?.isFile() === true &&
-    readFileSync(path, "utf8").includes("COMPOSE_FILE");
-  const isSet = process.env["COMPOSE_FILE"] || process.env["COMPOSE_ENV_FILES"];
-  if (!isSet && ![".env", ...envFiles].some(maySetFile)) return nearestFiles();
+  if (!process.env["COMPOSE_FILE"] && !maySetFiles(envFiles)) return nearestFiles();
   const { variables } = await probe(process.cwd(), ["COMPOSE_FILE", "COMPOSE_PATH_SEPARATOR"]);
   const named = variables.get("COMPOSE_FILE");
   if (named) return named.split(variables.get("COMPOSE_PATH_SEPARATOR") || delimiter);
   return nearestFiles();
+}
+
+/** True if an env file may set `COMPOSE_FILE`. */
+function maySetFiles(envFiles: readonly string[]): boolean {
+  const namesIt = (path: string): boolean =>
+    statSync(path, { throwIfNoEntry: false })?.isFile() === true &&
+    readInputFile(path).includes("COMPOSE_FILE");
+  return Boolean(process.env["COMPOSE_ENV_FILES"]) || [".env", ...envFiles].some(namesIt);
+}
+
+/** Returns the files that Compose will read, or none if only Compose can tell which those are. */
+export function likelyFiles(
+  given: readonly string[],
+  envFiles: readonly string[],
+): readonly string[] {
+  const { COMPOSE_FILE: named, COMPOSE_PATH_SEPARATOR: separator } = process.env;
+  if (given.length > 0) return given;
+  if (named) return named.split(separator || delimiter);
+  return maySetFiles(envFiles) ? [] : nearestFiles();
 }
 
 /** The Compose file of this folder or the nearest one above it, and its override file. */
@@ -201,8 +226,9 @@ export function nearestFiles(): readonly string[] {
 
 function fileFact(path: string): FileFact {
   try {
-    return { data: readFileSync(path), isExecutable: (statSync(path).mode & 0o111) !== 0 };
+    return { data: readInputFile(path), isExecutable: (statSync(path).mode & 0o111) !== 0 };
   } catch (error) {
+    if (error instanceof FileTooLarge) return { error: TOO_LARGE };
     return { error: messageOf(error).replace(/^\w+: ([^,]+),.*$/s, "$1") };
   }
 }
@@ -212,5 +238,5 @@ function sourceOf(path: string, input: string | undefined): readonly Source[] {
   if (path === STDIN) return [{ name: "stdin", text: input ?? "" }];
   if (statSync(path, { throwIfNoEntry: false })?.isFile() !== true) return [];
   const near = relative(process.cwd(), path);
-  return [{ name: near.startsWith("..") ? path : near, text: readFileSync(path, "utf8") }];
+  return [{ name: near.startsWith("..") ? path : near, text: readInputFile(path).toString() }];
 }

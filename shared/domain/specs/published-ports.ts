@@ -2,6 +2,9 @@
 import type { Port, Service } from "../objects.ts";
 import { DEFAULTS, type EndpointSpec } from "../spec.ts";
 
+/** A quarter of all ports by TCP and UDP, and some more. */
+export const MAX_PORTS = 36_000;
+
 export type PortConfig = NonNullable<EndpointSpec["Ports"]>[number];
 
 export function portOf(port: PortConfig): Port {

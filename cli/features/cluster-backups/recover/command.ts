@@ -1,6 +1,5 @@
 /** `skep recover`: brings a lost cluster back from its backups, and goes on where an earlier run ended. */
-import { readFile } from "node:fs/promises";
-import { text } from "node:stream/consumers";
+
 import type { Command } from "commander";
 import { shownName } from "../../../../shared/domain/volumes/folders.ts";
 import type {
@@ -8,6 +7,7 @@ import type {
   Survey,
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import type { SecretTexts } from "../../../../shared/features/volume-backups/repository.ts";
+import { readInputText } from "../../../../shared/node/input-file.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { advising } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
@@ -115,8 +115,7 @@ async function readSheet(options: RecoverOptions): Promise<SecretTexts | undefin
     if (file === undefined) continue;
     if (options.repository === undefined)
       throw new CliError(EXIT.usage, `${flag} needs --repository`);
-    const reading = file === "-" ? text(process.stdin) : readFile(file, "utf8");
-    sheet[role] = await reading.catch((error: unknown) => {
+    sheet[role] = await readInputText(file).catch((error: unknown) => {
       throw new CliError(EXIT.usage, escapedLine(`${flag}: ${file}: ${reasonOf(error)}`));
     });
   }

@@ -1,8 +1,8 @@
 /** Gets sudo's password from a file, or from a person. */
-import { readFile } from "node:fs/promises";
+
 import { createInterface } from "node:readline";
 import { Writable } from "node:stream";
-import { text as readText } from "node:stream/consumers";
+import { readInputText } from "../../../../shared/node/input-file.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 
@@ -14,8 +14,8 @@ export async function readPassword(
   file: string,
   expected = "--sudo-password-file: expected a password",
 ): Promise<string> {
-  if (file === "-") piped ??= readText(process.stdin);
-  const text = await ((file === "-" && piped) || readFile(file, "utf8"));
+  if (file === "-") piped ??= readInputText(file);
+  const text = await ((file === "-" && piped) || readInputText(file));
   const [line = ""] = text.split(/\r?\n/, 1);
   if (line !== "") return line;
   throw new CliError(EXIT.usage, `${expected} on the first line`);
