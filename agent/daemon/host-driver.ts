@@ -1,8 +1,10 @@
 /** Holds skepd's calls to its host, and opens the sockets that skepd listens on. */
+
 import { existsSync, lstatSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
 import { arch, cpus, hostname, machine, networkInterfaces, release, totalmem } from "node:os";
 import { dirname } from "node:path";
+import { readInputFile } from "../../shared/node/input-file.ts";
 import { noteLeftOut } from "../../shared/node/loop-health.ts";
 import { createServer as createTlsServer } from "../../shared/node/owned/https.ts";
 import { connect } from "../../shared/node/owned/net.ts";
@@ -168,9 +170,9 @@ async function listenTcp(config: SkepdConfig, host: string, server: Server): Pro
   }
   const secure = createTlsServer({
     ...HTTP_LIMITS,
-    cert: pemOf(readFileSync(config.tlsCert)),
-    key: pemOf(readFileSync(config.tlsKey)),
-    ...(config.tlsCaCert === "" ? {} : { ca: pemOf(readFileSync(config.tlsCaCert)) }),
+    cert: pemOf(readInputFile(config.tlsCert)),
+    key: pemOf(readInputFile(config.tlsKey)),
+    ...(config.tlsCaCert === "" ? {} : { ca: pemOf(readInputFile(config.tlsCaCert)) }),
     requestCert: config.tlsVerify,
     rejectUnauthorized: config.tlsVerify,
     handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
