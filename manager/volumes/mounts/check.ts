@@ -8,20 +8,13 @@ import type { ReadTx } from "../../store/types.ts";
 import { needsHome } from "../policy.ts";
 import { misfitOf } from "../sharing.ts";
 import { addedWriters } from "./added-writers.ts";
-import { earlierRecords } from "./earlier.ts";
+import { earlierRecordsIn } from "./earlier.ts";
 import { checkLeaving } from "./left.ts";
 import type { VolumeLists } from "./lists.ts";
 import { type Answers, contentFrom, keyOf, type Look, looksFor } from "./looks.ts";
 import { hasOwnData, isSplitByTasks, newRecord, usedHomeOf, withId } from "./records.ts";
 import { replicaWriters } from "./replica-writers.ts";
-import {
-  type Findings,
-  type MountChange,
-  type MountRequest,
-  type MountVerdict,
-  replacedIn,
-  type Scene,
-} from "./scene.ts";
+import type { Findings, MountChange, MountRequest, MountVerdict, Scene } from "./scene.ts";
 import { decideSplit, folderRefusal, isKeptAtHome, isSpread, maySplit } from "./splits.ts";
 import { type Storage, sharesData, storagesOf } from "./storage.ts";
 import { splitText } from "./words.ts";
@@ -62,9 +55,10 @@ export function checkMounts(
 }
 
 function checkServices(scene: Scene): MountCheck {
+  const earlierOf = earlierRecordsIn(scene);
   const checks = scene.changes
     .filter(({ after }) => hasOwnData(after))
-    .map((change) => checkService(scene, change));
+    .map((change) => checkService(scene, change, earlierOf(change)));
   return {
     verdicts: checks.flatMap(({ verdicts }) => verdicts),
     outdated: checks.flatMap(({ outdated }) => outdated),
@@ -73,10 +67,13 @@ function checkServices(scene: Scene): MountCheck {
   };
 }
 
-function checkService(scene: Scene, change: MountChange): MountCheck {
+function checkService(
+  scene: Scene,
+  change: MountChange,
+  earlier: readonly MountRecord[],
+): MountCheck {
   const { tx, files } = scene;
-  const { before, after } = change;
-  const earlier = earlierRecords(tx, before, after, replacedIn(scene));
+  const { after } = change;
   const storages = storagesOf(after).filter(({ isData }) => isData);
   const left = checkLeaving(scene, change, earlier);
   const split = checkSplits(scene, change, earlier);

@@ -3,6 +3,8 @@
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
+import { cached } from "../../../shared/util/cached.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { mountersNear } from "./mounters.ts";
 import {
@@ -13,37 +15,67 @@ import {
   mayKnow,
   ownRecords,
 } from "./records.ts";
+import { type MountChange, replacedIn, type Scene } from "./scene.ts";
 import { sharesData, storagesOf, writtenBy } from "./storage.ts";
 import { programIn, programOf } from "./writers.ts";
 
-/**
- * @param before undefined for a new service
- * @param replaced the services that the same request removes, or that its files no longer define
- */
-export function earlierRecords(
+/** The services that the request removes, or that its files no longer define. */
+interface Replaced {
+  readonly ids: ReadonlySet<string>;
+  readonly names: ReadonlySet<string | undefined>;
+  readonly byProgram: ReadonlyMap<string, readonly Service[]>;
+}
+
+interface StackRecords {
+  readonly stored: readonly MountRecord[];
+  /** Those of the replaced services. */
+  readonly implied: readonly MountRecord[];
+  /** Those of both lists whose service is removed or replaced. */
+  readonly ownerless: ReadonlySet<MountRecord>;
+}
+
+/** Returns a function for each change of one request. It reads a stack's records only once. */
+export function earlierRecordsIn(scene: Scene): (change: MountChange) => readonly MountRecord[] {
+  const { tx } = scene;
+  const services = replacedIn(scene);
+  const replaced: Replaced = {
+    ids: new Set(services.map(({ id }) => id)),
+    names: new Set(services.map(({ spec }) => spec.Name)),
+    byProgram: groupBy(services, programIn),
+  };
+  const stacks = new Map<string, StackRecords>();
+  const readStack = (stack: string): StackRecords => {
+    const stored = tx.by("mountRecord", "stack", stack);
+    const implied = services.flatMap((service) => impliedRecords(tx, service));
+    const isOwnerless = ({ service }: MountRecord): boolean =>
+      tx.by("service", "name", service).every(({ id }) => replaced.ids.has(id));
+    return { stored, implied, ownerless: new Set([...stored, ...implied].filter(isOwnerless)) };
+  };
+  return ({ before, after }) => {
+    const own = ownRecords(tx, after);
+    if (before !== undefined) return [...own, ...impliedRecords(tx, before)];
+    const stack = after.spec.Labels?.[STACK_LABEL];
+    if (!stack) return own;
+    const records = cached(stacks, stack, () => readStack(stack));
+    return [...new Set([...own, ...recordsOfNew(tx, after, records, replaced)])];
+  };
+}
+
+function recordsOfNew(
   tx: ReadTx,
-  before: Service | undefined,
-  after: Service,
-  replaced: readonly Service[],
+  heir: Service,
+  { stored, implied, ownerless }: StackRecords,
+  replaced: Replaced,
 ): readonly MountRecord[] {
-  const { Name = "", Labels } = after.spec;
-  const own = ownRecords(tx, after);
-  if (before !== undefined) return [...own, ...impliedRecords(tx, before)];
-  const stack = Labels?.[STACK_LABEL];
-  if (!stack) return own;
-  const stored = tx.by("mountRecord", "stack", stack).filter((one) => mayKnow(after, one));
-  const all = [...stored, ...replaced.flatMap((service) => impliedRecords(tx, service))];
+  const { Name = "" } = heir.spec;
+  const all = [...stored.filter((one) => mayKnow(heir, one)), ...implied];
   // Another service has taken this one's place, and has left its data.
   const written = all.filter(
-    (one) => one.service !== Name && one.writer === Name && finds(after, one),
+    (one) => one.service !== Name && one.writer === Name && finds(heir, one),
   );
-  const known = [...all.filter(({ service }) => service === Name), ...written];
-  const isReplaced = ({ id }: Service): boolean => replaced.some((one) => one.id === id);
-  const gone = all
-    .filter((record) => !known.includes(record))
-    .filter((record) => tx.by("service", "name", record.service).every(isReplaced));
-  const succession = { tx, heir: after, own: known, gone, replaced };
-  return [...new Set([...own, ...known, ...inherited(succession)])];
+  const own = [...all.filter(({ service }) => service === Name), ...written];
+  const gone = all.filter((record) => ownerless.has(record) && !own.includes(record));
+  return [...own, ...inherited({ tx, heir, own, gone, replaced })];
 }
 
 /** How the record of a service that is gone relates to a path that a new service writes. */
@@ -79,7 +111,7 @@ interface Succession {
   readonly own: readonly MountRecord[];
   /** The records of the stack's services that are removed or replaced. */
   readonly gone: readonly MountRecord[];
-  readonly replaced: readonly Service[];
+  readonly replaced: Replaced;
 }
 
 /** A new service takes the place of the last one that wrote the same path, if that one is gone. */
@@ -93,7 +125,7 @@ function inherited(succession: Succession): readonly MountRecord[] {
   const atItsPaths = [...paths].flatMap((path) => inheritedAt(succession, path));
   const predecessors = [
     ...atItsPaths.map((record) => record.service),
-    ...replaced.filter((one) => programIn(one) === programIn(heir)).map(({ spec }) => spec.Name),
+    ...(replaced.byProgram.get(programIn(heir)) ?? []).map(({ spec }) => spec.Name),
   ];
   // A rename accepts nothing, so the data that the old name has left stay left, at any path.
   const left = gone
@@ -114,19 +146,21 @@ function inheritedAt(succession: Succession, path: string): readonly MountRecord
     isTaken: isTaken(succession, record),
     isMounted: isMounted(record),
     isSameProgram: programOf(record.image, record.writer) === programIn(heir),
-    isReplaced: replaced.some(({ spec }) => spec.Name === record.service),
+    isReplaced: replaced.names.has(record.service),
   });
   const here = gone.filter(isHere);
-  const [newest] = here
-    .filter((record) => ["kept", "left"].includes(record.state) && mayInherit(factsOf(record)))
-    .sort((a, b) => b.sinceMs - a.sinceMs || Number(finds(heir, b)) - Number(finds(heir, a)));
-  return here.filter(({ service }) => service === newest?.service);
+  const newest = here
+    .filter(({ state }) => state === "kept" || state === "left")
+    .map((record) => ({ record, isFound: Number(finds(heir, record)) }))
+    .sort((a, b) => b.record.sinceMs - a.record.sinceMs || b.isFound - a.isFound)
+    .find(({ record }) => mayInherit(factsOf(record)));
+  return here.filter(({ service }) => service === newest?.record.service);
 }
 
 function isTaken({ tx, heir, replaced }: Succession, record: MountRecord): boolean {
   if (finds(heir, record)) return false;
   return mountersNear(tx, record)
-    .filter((other) => hasOwnData(other) && ![heir, ...replaced].some(({ id }) => id === other.id))
+    .filter((other) => hasOwnData(other) && other.id !== heir.id && !replaced.ids.has(other.id))
     .flatMap(writtenBy)
     .some((storage) => storage.target === record.target && sharesData(record, storage));
 }
