@@ -1,6 +1,7 @@
 /** Tests whether the engine or the swarm gets a request for a network, over real sockets. */
 import type { RequestListener } from "node:http";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { engine, manager } from "./testing/answers.ts";
 import {
