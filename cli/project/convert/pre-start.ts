@@ -54,7 +54,11 @@ export function withSteps(project: Project): {
     });
     const [last] = steps.at(-1) ?? [];
     if (last === undefined) return [[name, service] as const];
-    if (hasSeveralTasks(service) && service.volumes?.some((one) => one.source && !one.read_only)) {
+    // A step gives a named volume a home, which all replicas then share.
+    const isOnEachNode = ({ type }: { readonly type?: string }): boolean =>
+      type !== "volume" || service.deploy?.mode === "global";
+    const written = service.volumes?.filter((one) => one.source && !one.read_only);
+    if (hasSeveralTasks(service) && written?.some(isOnEachNode)) {
       const message = "a step runs once, so it prepares only the volumes and folders of one node";
       remarks.push({ verdict: "notice", path: ["services", name, "pre_start"], message });
     }

@@ -57,9 +57,9 @@ export function keepCount(spec: ServiceSpec, stored: Service): Overruled | undef
 /** Names a volume whose data only one replica, or only one node, would have. */
 function volumeOfOneTask(spec: ServiceSpec): string | undefined {
   const isCache = labelOf(spec, VOLUME_LABEL) === "anywhere";
-  if (isCache || sharesHome(spec) || allowsSeveralWriters(spec)) return undefined;
+  if (isCache || allowsSeveralWriters(spec)) return undefined;
   const volume = localVolumesOf(spec, "service", 1).find(
-    ({ perSlot, writes, folder }) => !perSlot && (writes || folder === undefined),
+    ({ perSlot, writes, folder }) => !perSlot && (folder ? writes : !sharesHome(spec)),
   );
   return volume && titleOf(volume.name);
 }

@@ -144,7 +144,9 @@ export function splitText(
   home: VolumeHome | undefined,
   content: Content | undefined,
 ): string {
-  return `${service}: several tasks split the data: ${splitCause(place, home, contentText(content))}. ${splitRemedy(place, home)}`;
+  const cause = splitCause(place, home, contentText(content));
+  const consent = `If they may have data of their own, add the label ${VOLUME_LABEL.name}=anywhere`;
+  return `${service}: several tasks split the data: ${cause}. ${splitRemedy(place, home)}. ${consent}`;
 }
 
 const TWO_WRITERS = "Two writers destroy the data of most databases";

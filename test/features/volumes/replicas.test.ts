@@ -227,6 +227,12 @@ describe("a second writer", () => {
     expect([await shop.up(web(2, { mounts: [one] })), shop.problems()]).toEqual(["", []]);
   });
 
+  test("of the autoscaler is refused for a folder beside a shared volume", async () => {
+    const shop = await open();
+    const spec = web(1, { Labels: RANGE, mounts: ["up:/up", "/srv/pg:/db"] });
+    expect(await shop.up(spec)).toContain("folder /srv/pg");
+  });
+
   test("of the autoscaler runs on the home", async () => {
     const shop = await open();
     expect(await shop.up(web(1, { Labels: RANGE, Placement: { MaxReplicas: 3 } }))).toBe("");
@@ -292,6 +298,15 @@ describe("replicas that share", () => {
     for (const replicas of [3, 1, 3]) expect(await shop.up(web(replicas, { mounts }))).toBe("");
     expect(shop.nodes()).toEqual(["a", "b", "c"]);
   });
+});
+
+test("a global service that would split a volume is told of the label that accepts that", async () => {
+  const shop = await open();
+  await shop.up(web(1));
+  await shop.down();
+  const global = (Labels?) => ({ ...web(1, { Labels }), Mode: { Global: {} } });
+  expect(await shop.up(global())).toMatch(/split the data.*skep.volume=anywhere/);
+  expect(await shop.up(global({ "skep.volume": "anywhere" }))).toBe("");
 });
 
 describe("replicas with a volume on each node", () => {
