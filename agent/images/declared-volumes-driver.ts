@@ -1,7 +1,8 @@
-/** Reads the paths of an image's `VOLUME` on this node. */
+/** Reads the paths and the files of an image's `VOLUME` on this node. */
 
 import { parseDigest, parseManifest } from "../../shared/domain/images/image-manifest.ts";
 import { parseVolumePaths } from "../../shared/domain/volumes/image-volumes.ts";
+import { hostRoot } from "../../shared/node/host-root.ts";
 import type { ContentStore } from "../../shared/node/images/content-store.ts";
 import { parseJson } from "../../shared/util/document.ts";
 import type { Digest } from "../../shared/util/ids.ts";
@@ -10,7 +11,9 @@ import { imagePath, parseImageReference } from "../engine/image-reference.ts";
 import type { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "../runtime/docker/pull-driver.ts";
 import { TaskRejected } from "../runtime/runtime.ts";
-import { digestFilesAt } from "./volume-files-driver.ts";
+import { HOST_DISK } from "../volumes/folder-driver.ts";
+import { Records } from "../volumes/records-driver.ts";
+import { type Files, hasOnly, readFilesAt } from "./volume-files-driver.ts";
 
 const PULL_TIMEOUT_MS = 15 * 60_000;
 
@@ -25,11 +28,13 @@ export function volumesIn(config: unknown): readonly string[] {
   return parseVolumePaths(Object.keys(Object(Object(config).Volumes)));
 }
 
+type NodeImages = ClusterImageSource & { readonly store: ContentStore; readonly dataRoot: string };
+
 export class DeclaredVolumes {
-  readonly #images: ClusterImageSource & { readonly store: ContentStore };
+  readonly #images: NodeImages;
   #engine: { readonly client: EngineClient; readonly puller: ImagePuller } | undefined;
 
-  constructor(images: ClusterImageSource & { readonly store: ContentStore }) {
+  constructor(images: NodeImages) {
     this.#images = images;
   }
 
@@ -51,16 +56,26 @@ export class DeclaredVolumes {
     return name === undefined ? undefined : this.#inEngine(name, signal);
   }
 
-  /**
-   * Returns a digest of the image's files at the path, or undefined if there is no such image. The
-   * pull outlasts the caller, so that a later question finds the image.
-   */
-  async filesAt(image: string, path: string, pull: Pull): Promise<string | undefined> {
+  /** Returns undefined if there is no such image. The pull outlasts the caller, for a later question. */
+  async filesAt(image: string, path: string, pull: Pull): Promise<Files | undefined> {
     const signal = AbortSignal.timeout(PULL_TIMEOUT_MS);
     const isHere = (await this.#inEngine(image, signal)) !== undefined;
     const name = isHere ? image : await this.#pull(image, pull, signal);
     if (name === undefined || this.#engine === undefined) return undefined;
-    return digestFilesAt(this.#engine.client, name, path, signal);
+    return readFilesAt(this.#engine.client, name, path, signal);
+  }
+
+  /**
+   * A look tells an image's files by their ctime, which a move or a `chown` changes. If the volume
+   * has only these files, this notes that for the next look.
+   */
+  async recognize(volume: string, files: Files, signal: AbortSignal): Promise<boolean> {
+    const untilMs = Date.now();
+    const path = `/volumes/${encodeURIComponent(volume)}`;
+    const found = await this.#engine?.client.call<{ Mountpoint: string }>("GET", path, {}, signal);
+    if (!found || !(await hasOnly(hostRoot() + found.Mountpoint, files, signal))) return false;
+    await new Records(this.#images.dataRoot, HOST_DISK).write("seeded", volume, { untilMs });
+    return true;
   }
 
   /** Returns the name by which the engine knows the image. */

@@ -2,14 +2,16 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Duplex } from "node:stream";
 import { parseDigest } from "../../shared/domain/images/image-manifest.ts";
+import { isVolumeName } from "../../shared/domain/volumes/copy-names.ts";
 import { sendError, serveContent } from "../../shared/node/images/content-server.ts";
 import { createServer } from "../../shared/node/owned/http.ts";
-import { conform, object, refuse, string } from "../../shared/util/document.ts";
+import { conform, object, refuse, show, string } from "../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { readDocument, sendJson } from "../http/messages-driver.ts";
 import type { Images } from "./images-driver.ts";
 import { skewOf } from "./name-report.ts";
+import { digestOf } from "./volume-files-driver.ts";
 
 type Answer = (
   images: Images,
@@ -19,7 +21,7 @@ type Answer = (
 ) => Promise<unknown>;
 
 const VOLUMES_QUESTION = object({ pull: object({ credentials: string }) });
-const FILES_QUESTION = object({ path: string, credentials: string });
+const FILES_QUESTION = object({ path: string, credentials: string, volume: string });
 
 /** Managers ask them through `nodes-driver.ts`. */
 const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
@@ -38,10 +40,13 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
   ],
   [
     "POST /volume-files",
-    async (images, query, request) => {
+    async (images, query, request, signal) => {
       const { document } = await readDocument(request);
-      const { path = "/", credentials = "" } = conform(document, FILES_QUESTION, "");
-      return images.declared.filesAt(nameOf(query), path, { credentials });
+      const { path = "/", credentials = "", volume } = conform(document, FILES_QUESTION, "");
+      const files = await images.declared.filesAt(nameOf(query), path, { credentials });
+      if (files === undefined || volume === undefined) return files && digestOf(files);
+      if (!isVolumeName(volume)) refuse("volume", `${show(volume)}: expected a volume's name`);
+      return images.declared.recognize(volume, files, signal);
     },
   ],
   ["GET /kept", async (images) => images.kept.map(({ digest }) => digest)],

@@ -1,30 +1,36 @@
-/** Reads which files an image would put into a volume, to tell two images apart. */
+/** Reads which files an image would put into a volume, to compare them with another image's or the volume's. */
 import { createHash, type Hash } from "node:crypto";
-import { basename } from "node:path";
+import { createReadStream } from "node:fs";
+import { opendir, readlink } from "node:fs/promises";
+import { basename, join, relative } from "node:path";
 import { PLACEHOLDERS } from "../../shared/domain/volumes/folders.ts";
 import { type EngineClient, EngineError } from "../engine/client-driver.ts";
 
+/** Has a digest of each file and the target of each link, by relative path. Times and owners don't count. */
+export type Files = ReadonlyMap<string, string>;
+
+type Archive = AsyncIterable<Buffer> | Iterable<Buffer>;
+
 const BLOCK = 512;
+const TYPES = { hardLink: "1", link: "2", folder: "5", pax: "x", longName: "L", longLink: "K" };
 /** Of the headers that give the next entry its long name. */
-const MAX_EXTENSION_BYTES = 1 << 20;
+const MAX_EXTENSION_LENGTH = 1 << 20;
 const REMOVAL_TIMEOUT_MS = 60_000;
 
-/** Returns an empty digest if the image has no files there. The container that this takes is never started. */
-export async function digestFilesAt(
+/** The container that this takes is never started. */
+export async function readFilesAt(
   client: EngineClient,
   Image: string,
   path: string,
   signal: AbortSignal,
-): Promise<string> {
+): Promise<Files> {
   const body = { Image, Entrypoint: ["/none"], HostConfig: { NetworkMode: "none" } };
   const { Id } = await client.call<{ Id: string }>("POST", "/containers/create", { body }, signal);
   try {
     const request = { query: { path: `${path}/.` } };
-    return await digestOfArchive(
-      await client.stream("GET", `/containers/${Id}/archive`, request, signal),
-    );
+    return await filesIn(await client.stream("GET", `/containers/${Id}/archive`, request, signal));
   } catch (error) {
-    if (error instanceof EngineError && error.status === 404) return "";
+    if (error instanceof EngineError && error.status === 404) return new Map();
     throw error;
   } finally {
     const request = { query: { v: true, force: true }, expected: [404] };
@@ -33,45 +39,78 @@ export async function digestFilesAt(
   }
 }
 
-/**
- * Covers the names and contents of a tar archive's files and links, but no times, owners or folders.
- * @returns empty for an archive without files
- */
-export async function digestOfArchive(
-  archive: AsyncIterable<Buffer> | Iterable<Buffer>,
-): Promise<string> {
-  const files: string[] = [];
-  let longNames = "";
-  for await (const { type, name, link, content } of entriesOf(archive)) {
-    if (isExtension(type)) {
-      longNames += type === "x" ? (content.match(/ (?:link)?path=.*/g) ?? []).join() : content;
-      continue;
-    }
-    if (type !== "5" && !PLACEHOLDERS.includes(basename(name)))
-      files.push(JSON.stringify([longNames, name, link, content]));
-    longNames = "";
-  }
-  if (files.length === 0) return "";
-  return createHash("sha256").update(files.sort().join()).digest("hex");
+/** Returns an empty digest for no files. */
+export function digestOf(files: Files): string {
+  if (files.size === 0) return "";
+  const lines = [...files].map((file) => JSON.stringify(file));
+  return createHash("sha256").update(lines.sort().join()).digest("hex");
 }
 
-interface Entry {
+/** True if each file in the folder is one of these. It reads no file that has another name. */
+export async function hasOnly(folder: string, files: Files, signal: AbortSignal): Promise<boolean> {
+  for await (const entry of await opendir(folder, { recursive: true })) {
+    if (entry.isDirectory() || PLACEHOLDERS.includes(entry.name)) continue;
+    const path = join(entry.parentPath, entry.name);
+    const expected = files.get(relative(folder, path));
+    if (expected === undefined) return false;
+    if (entry.isSymbolicLink() && expected === linkTo(await readlink(path))) continue;
+    if (!entry.isFile()) return false;
+    const hash = createHash("sha256");
+    for await (const chunk of createReadStream(path, { signal })) hash.update(chunk);
+    if (hash.digest("hex") !== expected) return false;
+  }
+  return true;
+}
+
+function linkTo(target: string): string {
+  return `-> ${target}`;
+}
+
+export async function filesIn(archive: Archive): Promise<Files> {
+  const files = new Map<string, string>();
+  const plain = (name: string): string => relative("/", join("/", name));
+  let long: Partial<Header> = {};
+  for await (const entry of entriesOf(archive)) {
+    if (isExtension(entry)) {
+      long = { ...long, ...longNamesIn(entry) };
+      continue;
+    }
+    const { type, name, link, content } = { ...entry, ...long };
+    long = {};
+    if (type === TYPES.folder || PLACEHOLDERS.includes(basename(name))) continue;
+    const linked = type === TYPES.hardLink ? files.get(plain(link)) : undefined;
+    files.set(plain(name), type === TYPES.link ? linkTo(link) : (linked ?? content));
+  }
+  return files;
+}
+
+interface Header {
   readonly type: string;
   readonly name: string;
   readonly link: string;
+}
+
+interface Entry extends Header {
   /** The text of an extension, and the digest of anything else. */
   readonly content: string;
 }
 
-function isExtension(type: string): boolean {
-  return ["x", "L", "K"].includes(type);
+function isExtension({ type }: Header): boolean {
+  return [TYPES.pax, TYPES.longName, TYPES.longLink].includes(type);
 }
 
-async function* entriesOf(
-  archive: AsyncIterable<Buffer> | Iterable<Buffer>,
-): AsyncGenerator<Entry> {
+function longNamesIn({ type, content }: Entry): Partial<Header> {
+  const [text = ""] = content.split("\0");
+  if (type !== TYPES.pax) return type === TYPES.longName ? { name: text } : { link: text };
+  const [name, link] = [/^\d+ path=(.*)$/m, /^\d+ linkpath=(.*)$/m].map(
+    (one) => one.exec(text)?.[1],
+  );
+  return { ...(name && { name }), ...(link && { link }) };
+}
+
+async function* entriesOf(archive: Archive): AsyncGenerator<Entry> {
   let rest: Buffer = Buffer.alloc(0);
-  let open: (Omit<Entry, "content"> & { left: number; text: string; hash: Hash }) | undefined;
+  let open: (Header & { left: number; text: string; hash: Hash }) | undefined;
   for await (const chunk of archive) {
     for (rest = Buffer.concat([rest, chunk]); rest.length >= BLOCK; rest = rest.subarray(BLOCK)) {
       if (open === undefined) {
@@ -80,11 +119,11 @@ async function* entriesOf(
       } else {
         const part = rest.subarray(0, Math.min(BLOCK, open.left));
         open.left -= part.length;
-        if (!isExtension(open.type)) open.hash.update(part);
-        else if (open.text.length < MAX_EXTENSION_BYTES) open.text += part.toString("latin1");
+        if (!isExtension(open)) open.hash.update(part);
+        else if (open.text.length < MAX_EXTENSION_LENGTH) open.text += part.toString();
       }
       if (open.left > 0) continue;
-      yield { ...open, content: isExtension(open.type) ? open.text : open.hash.digest("hex") };
+      yield { ...open, content: isExtension(open) ? open.text : open.hash.digest("hex") };
       open = undefined;
     }
   }
@@ -92,9 +131,9 @@ async function* entriesOf(
 }
 
 /** The fields are those of POSIX's ustar. */
-function parseHeader(block: Buffer): Omit<Entry, "content"> & { readonly left: number } {
+function parseHeader(block: Buffer): Header & { readonly left: number } {
   const field = (from: number, length: number): string =>
-    block.toString("latin1", from, from + length).split("\0")[0] ?? "";
+    block.toString("utf8", from, from + length).split("\0")[0] ?? "";
   const name = `${field(345, 155)}/${field(0, 100)}`;
   const left = Number.parseInt(field(124, 12), 8);
   if (Number.isNaN(left)) throw new Error(`the archive gives no size for ${name}`);

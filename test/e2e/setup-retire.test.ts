@@ -161,11 +161,11 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
         "once would stop",
         "built runs the image only-here:1",
         "plain writes to the path /srv/plain",
-        "anonymous has an anonymous volume at /data",
         "The backups of saved are in the folder that the secret place names",
       ]) {
         expect(text).toContain(words);
       }
+      expect(text).not.toContain("anonymous volume");
       expect(text.match(/runs the image/g)).toHaveLength(1);
       expect(code).toBe(1);
       expect((await old.skep("node", "retire", "--yes", "self")).stderr).toContain(

@@ -13,7 +13,7 @@ import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 
-/** Each call rejects if the node does not answer within a few seconds. */
+/** Each call ends within a few seconds. The first two reject if the node does not answer. */
 export interface Containers {
   /** A container that is gone has no volumes. */
   volumesOf(task: Task, signal: AbortSignal): Promise<VolumesByPath>;
@@ -21,12 +21,16 @@ export interface Containers {
   pathsOf(image: string, nodeId: NodeId, signal: AbortSignal): Promise<readonly string[]>;
   /** Has the node pull the image if it lacks it. Never rejects. */
   filesOf(place: PlaceInImage, nodeId: NodeId, signal: AbortSignal): Promise<ImageFiles>;
+  /** True if the volume has only the image's files, as its node's looks say from now on. Never rejects. */
+  recognize(place: PlaceInImage, nodeId: NodeId, signal: AbortSignal): Promise<boolean>;
 }
 
 export interface PlaceInImage {
   readonly image: string;
   readonly path: string;
   readonly login: Uint8Array | undefined;
+  /** For `recognize`. */
+  readonly volume?: string;
 }
 
 /** `late`: the node has not answered in time. `unknown`: it can't get the image, or can't tell. */
@@ -44,6 +48,11 @@ interface Target {
 const ANSWER_TIMEOUT_MS = 5_000;
 const PULL_TIMEOUT_MS = 8_000;
 const LIMIT = { maxBytes: 4 << 20, tooLong: (): Error => new Error("its answer is too long") };
+
+function filesRequest({ image: name, path, login, volume }: PlaceInImage): ApiRequest {
+  const document = { path, volume, credentials: Buffer.from(login ?? []).toString("base64") };
+  return { method: "POST", path: "/volume-files", query: { name }, document };
+}
 
 export function containersOver(streams: {
   open(target: Target, signal: AbortSignal): Promise<Duplex>;
@@ -82,11 +91,13 @@ export function containersOver(streams: {
       if (!Array.isArray(paths)) throw new Error(`it lacks the image ${name}`);
       return parseVolumePaths(paths);
     },
-    async filesOf({ image: name, path, login }, nodeId, signal) {
-      const document = { path, credentials: Buffer.from(login ?? []).toString("base64") };
-      const request = { method: "POST", path: "/volume-files", query: { name }, document };
+    async recognize(place, nodeId, signal) {
+      const inTime = withTimeout(signal, ANSWER_TIMEOUT_MS);
+      return (await ask({ nodeId }, filesRequest(place), inTime).catch(() => false)) === true;
+    },
+    async filesOf(place, nodeId, signal) {
       const inTime = withTimeout(signal, PULL_TIMEOUT_MS);
-      const digest = await ask({ nodeId }, request, inTime).catch(() => undefined);
+      const digest = await ask({ nodeId }, filesRequest(place), inTime).catch(() => undefined);
       if (typeof digest !== "string") return inTime.aborted ? "late" : "unknown";
       return digest === "" ? "none" : { digest };
     },

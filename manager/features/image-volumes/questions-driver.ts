@@ -117,12 +117,20 @@ export function hiddenFiles(
     return { ...comparison, next, earlier: keyOfImage(earlierImage, change.stored?.registryAuth) };
   });
   const answers = answersTo(asking, questions);
-  return keyed.flatMap(({ next, earlier, ...comparison }) => {
+  const hiding = keyed.flatMap(({ next, earlier, ...comparison }) => {
     const hides = decideHiding(answers.get(next) ?? "unknown", answers.get(earlier) ?? "unknown");
-    if (hides === "no") return [];
-    const service = comparison.change.spec.Name ?? "";
-    return { service, text: hidingText(comparison, hides, asking.guard) };
+    return hides === "no" ? [] : { ...comparison, hides };
   });
+  // What a node recognizes as the earlier image's files is renewed when the write runs again.
+  const suspects = hiding.map(({ change, earlierImage: image, path, volume, nodeId }) => {
+    const place = { image, path, volume, login: change.stored?.registryAuth };
+    return [volume, (signal: AbortSignal) => containers.recognize(place, nodeId, signal)] as const;
+  });
+  answersTo(asking, new Map(suspects));
+  return hiding.map((one) => ({
+    service: one.change.spec.Name ?? "",
+    text: hidingText(one, one.hides, asking.guard),
+  }));
 }
 
 /** For the write of one service. Returns the doubts that the request accepts. */

@@ -15,6 +15,7 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
+import { isChanged } from "../deletion.ts";
 import { hasRun } from "../home.ts";
 import { volumeOwnerOn } from "../owner.ts";
 import { isUnderWay } from "../under-way.ts";
@@ -148,7 +149,7 @@ export function contentFrom(tx: ReadTx, record: MountRecord, answers: readonly C
     answers.find(({ kind }) => kind === "data") ??
     answers.find(({ kind }) => kind === "missing" || kind === "unknown");
   if (decisive !== undefined) return decisive;
-  if (answers.length === 0 || mayBeElsewhere(tx, record)) return UNKNOWN;
+  if (answers.length === 0 || mayBeElsewhere(tx, record, answers[0])) return UNKNOWN;
   const isLost = usedHomeOf(tx, record)
     ? answers[0]?.kind === "absent" && mayComeBack(tx, record)
     : record.device !== undefined && answers.every(({ kind }) => kind === "absent");
@@ -164,8 +165,11 @@ function mayComeBack(tx: ReadTx, { name }: MountRecord): boolean {
   );
 }
 
-function mayBeElsewhere(tx: ReadTx, { name }: MountRecord): boolean {
-  const copies = tx.by("volumeCopy", "volume", name);
+/** If the home has only an image's files, so has the copy that a move has left. */
+function mayBeElsewhere(tx: ReadTx, { name }: MountRecord, atHome: Content | undefined): boolean {
+  const copies = tx
+    .by("volumeCopy", "volume", name)
+    .filter((copy) => !atHome?.isSeeded || copy.holder === undefined || isChanged(copy));
   return (
     copies.some(({ role, size }) => role !== "other" && size?.files !== 0) ||
     tx.by("volumeMove", "volume", name).some(isUnderWay)

@@ -11,6 +11,6 @@ export const anonymousVolumes: Capability = {
     if (volumes === undefined) return undefined;
     const records = new Records(node.config.dataRoot, HOST_DISK);
     const watch = new AnonymousWatch({ ...node, volumes, disk: HOST_DISK, records });
-    return { tasks: watch.hooks, run: () => watch.run() };
+    return { tasks: watch.hooks, run: async () => watch.start() };
   },
 };

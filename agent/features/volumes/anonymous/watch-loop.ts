@@ -10,7 +10,7 @@ import {
   unnamedAmong,
 } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import { untilAborted } from "../../../../shared/node/until-aborted.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
 import { cached } from "../../../../shared/util/cached.ts";
@@ -27,7 +27,7 @@ import type { Disk } from "../../../volumes/disk.ts";
 import type { Records } from "../../../volumes/records-driver.ts";
 
 export interface AnonymousPorts {
-  readonly worker: Pick<TaskWorker, "running" | "known" | "lastSeenOf">;
+  readonly worker: Pick<TaskWorker, "running" | "known" | "lastSeenOf" | "onStatus">;
   readonly session: Pick<AgentSession, "reportWritten" | "keepsAnonymousVolumes">;
   readonly volumes: Pick<RuntimeVolumes, "root" | "find" | "remove">;
   readonly disk: Pick<Disk, "survey">;
@@ -53,10 +53,12 @@ interface Watch {
   spared?: ReadonlySet<string>;
 }
 
-const PAUSE_MS = 500;
+/** A task that an earlier agent has started may be inspected later, without a new status. */
+const IDLE_MS = 30_000;
+const MIN_PAUSE_MS = 1_000;
 /** A task's pause is this many times as long as its search, because an image may bring many files. */
-const PAUSE_PER_SEARCH = 50;
-const MAX_PAUSE_MS = 60_000;
+const PAUSE_PER_SEARCH = 20;
+const MAX_PAUSE_MS = 30_000;
 /** The leader may take a report only later, as when a service is down to one replica. */
 const REPEAT_MS = 5_000;
 const SEARCH_TIMEOUT_MS = 7_000;
@@ -76,22 +78,43 @@ export class AnonymousWatch {
     remove: (id) => void this.#cleanUp(id),
   };
 
-  async run(): Promise<void> {
-    const { worker, clock, signal } = this.#ports;
-    while (!signal.aborted) {
-      for (const id of worker.running()) {
-        const observed = worker.lastSeenOf(id);
-        const watch = observed && this.#watchOf(id, observed);
-        const startMs = clock.now();
-        // A due time that is far ahead means that the clock was set back.
-        if (!watch || (startMs < watch.dueMs && watch.dueMs - startMs < MAX_PAUSE_MS)) continue;
+  /** Call it when the node has restored its tasks. */
+  start(): void {
+    const { worker, clock, logger, signal } = this.#ports;
+    const reconciler = new Reconciler({
+      loop: null,
+      clock,
+      signal,
+      pass: (clockWentBack) => this.#pass(clockWentBack),
+      onFailure: (error) =>
+        logger.warn({ err: messageOf(error) }, "cannot watch anonymous volumes"),
+      retryMs: REPEAT_MS,
+    });
+    const statuses = worker.onStatus(
+      (id) => worker.lastSeenOf(id)?.volumeNames && reconciler.wake(),
+    );
+    signal.addEventListener("abort", () => statuses.close(), { once: true });
+    reconciler.wake();
+  }
+
+  async #pass(clockWentBack: boolean): Promise<Instant> {
+    const { worker, clock } = this.#ports;
+    let wakeAt = clock.now() + IDLE_MS;
+    for (const id of worker.running()) {
+      const observed = worker.lastSeenOf(id);
+      const watch = observed?.volumeNames && this.#watchOf(id, observed);
+      if (!watch) continue;
+      const startMs = clock.now();
+      if (watch.dueMs <= startMs || clockWentBack) {
         await this.#search(watch, observed);
-        const written = this.#report(id, watch, ({ content }) => content === "data");
-        const pauseMs = (clock.now() - startMs) * PAUSE_PER_SEARCH;
-        watch.dueMs = startMs + Math.min(written ? REPEAT_MS : pauseMs, MAX_PAUSE_MS);
+        const isWritten = this.#report(id, watch, ({ content }) => content === "data");
+        const least = isWritten ? REPEAT_MS : MIN_PAUSE_MS;
+        const pauseMs = Math.max(least, (clock.now() - startMs) * PAUSE_PER_SEARCH);
+        watch.dueMs = clock.now() + Math.min(pauseMs, MAX_PAUSE_MS);
       }
-      await sleep(clock, PAUSE_MS, signal);
+      wakeAt = Math.min(wakeAt, watch.dueMs);
     }
+    return wakeAt;
   }
 
   /** Returns undefined if the container has no anonymous volume that its spec leaves unnamed. */

@@ -140,6 +140,8 @@ function anonymousVolumes(
 ): readonly LeftData[] {
   if (isJob(Spec) || Spec.Labels?.[IMAGE_VOLUMES_LABEL.name] === "discard") return [];
   const isSingle = isSingleReplica(Spec);
+  // The node gives a single replica's volume a home as soon as it holds data. A node of 0.6.0 does not.
+  if (isSingle && !facts.node.SkepVersion?.startsWith("0.6.")) return [];
   return tasksOn(facts)
     .flatMap((task) => (task.ServiceID === ID && mounts.get(task.ID)) || [])
     .filter(({ Type, Name = "" }) => Type === "volume" && ANONYMOUS.test(Name))
@@ -148,7 +150,7 @@ function anonymousVolumes(
       key: `anonymous ${ID} ${Destination}`,
       text: joinSentences([
         `${Spec.Name} has an anonymous volume at ${Destination}, which ends with its task.`,
-        isSingle ? advising` Deploy the service with ${cmd`skep up`} to keep it.` : "",
+        isSingle ? advising` Run ${cmd`skep upgrade`} to keep it.` : "",
       ]),
       isOnlyCopy: isSingle,
     }));

@@ -156,7 +156,11 @@ test.each<[string, Given, string]>([
     { services: db({ Mounts: [{ Type: "bind", Source: "/srv" }] }) },
     "writes to the path /srv",
   ],
-  ["a single replica's anonymous volume", { mounts: ANONYMOUS }, "anonymous volume at /d"],
+  [
+    "a single replica's anonymous volume on 0.6.0",
+    { node: worker("old", { SkepVersion: "0.6.0" }), mounts: ANONYMOUS },
+    "anonymous volume at /d",
+  ],
 ])("only --abandon-data gives up %s", (_name, given, words) => {
   expect(refusal(given)).toContain(words);
   expect(refusal(given, true)).toBe("");
@@ -178,6 +182,10 @@ test.each<[string, Given]>([
   [
     "the Docker socket",
     { services: db({ Mounts: [{ Type: "bind", Source: "/var/run/docker.sock" }] }) },
+  ],
+  [
+    "an anonymous volume without data",
+    { node: worker("old", { SkepVersion: "0.7.0" }), mounts: ANONYMOUS },
   ],
   [
     "several replicas' anonymous volumes",

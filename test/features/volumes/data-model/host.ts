@@ -138,7 +138,7 @@ export class Host {
     this.#skepd = { life, worker, side };
     await worker.start(signal);
     void session.run(signal);
-    void anonymous.run();
+    anonymous.start();
   }
 
   /** The containers run on. */

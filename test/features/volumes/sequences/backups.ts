@@ -338,7 +338,8 @@ export const BACKUPS: Sequences = {
       await host.engine("run", "--name", "left-out-base", IMAGE, "sh", "-c", script);
       await host.engine("commit", "-c", "VOLUME /uploads /unused", "left-out-base", "left-out");
       const place = ["--constraint", `node.hostname==${host.name}`, "--no-resolve-image"];
-      await deploy(stage, "left", { [COMMAND]: PIPELINE }, ...place, "left-out");
+      const labels = { [COMMAND]: PIPELINE, "skep.image-volumes": "discard" };
+      await deploy(stage, "left", labels, ...place, "left-out");
       await stage.exec("left", `${FILL}; echo photo > /uploads/photo`);
       const output = await ok(backUp(stage, "left"));
       assert.match(output, /neither bash nor an sh with pipefail.*files in \/uploads are left out/);

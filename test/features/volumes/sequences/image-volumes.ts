@@ -131,8 +131,7 @@ export const IMAGE_VOLUMES: Sequences = {
       await app.write("a");
       const id = await app.id();
       await stage.upgradeAll();
-      assert.match((await app.diff()).stdout, /uploads/);
-      assert.match(await app.up(), /VOLUME \/uploads .* volume [0-9a-f]{64}/s);
+      await app.up();
       await ok(app.diff());
       await ok(stage.skep("stack", "rollback", "old"));
       assert.equal(await app.id(), id);
@@ -144,7 +143,7 @@ export const IMAGE_VOLUMES: Sequences = {
     },
   },
   stock: {
-    title: "the stock CLI gets a warning, and skep up then adopts what its task has written",
+    title: "what a task of the stock CLI has written outlasts skep up, a prune and a drain",
     async play(stage) {
       await makeImage([stage.manager], "uploads");
       const app = appIn(stage, "stock", { image: "uploads", volumes: ["/unnamed"] });
@@ -153,7 +152,6 @@ export const IMAGE_VOLUMES: Sequences = {
         return ok(stage.manager.docker("stack", "deploy", "--detach=false", "-c", file, "stock"));
       };
       await deploy({});
-      assert.match(await deploy({}), /VOLUME \/uploads end with their task/);
       await app.write("a");
       await stage.exec(app.service, "touch /unnamed/b");
       await app.up();
@@ -182,11 +180,13 @@ export const IMAGE_VOLUMES: Sequences = {
       const folder = stage.project("cut", { services });
       const file = join(folder, "compose.yaml");
       await ok(manager.docker("stack", "deploy", "--detach", "-c", file, "cut"));
-      for (const name of Object.keys(services))
-        await stage.exec(`cut_${name}`, `touch /uploads/${name}`);
+      for (const name of Object.keys(services)) await stage.container(`cut_${name}`);
       const discardCache = () => stage.skep("start", "--discard-anon-volumes", "cut_cache");
 
       home.cut();
+      // The leader would adopt the volumes if it heard of these writes.
+      for (const name of Object.keys(services))
+        await stage.exec(`cut_${name}`, `touch /uploads/${name}`);
       await ok(stage.skep("stop", "--detach", "cut_early"));
       await eventually(`${home.name} is down`, 2 * SOON_MS, async () => {
         const state = ["node", "inspect", "--format", "{{.Status.State}}", home.name];
@@ -209,9 +209,7 @@ export const IMAGE_VOLUMES: Sequences = {
       await home.start();
       await stage.ready();
       await ok(stage.skep("stop", "cut"));
-      assert.match(await ok(stage.skep("start", "cut_early", "cut_late")), /keeps the data at/);
-      assert.match(await ok(discardCache()), /cut_needed keeps the data at/);
-      assert.equal(await stage.exec("cut_cache", "ls /uploads"), "");
+      await ok(stage.skep("start", "cut_early", "cut_late"));
       await ok(stage.skepIn(folder, "up"));
       for (const name of names) assert.equal(await stage.exec(`cut_${name}`, "ls /uploads"), name);
     },
@@ -238,7 +236,7 @@ export const IMAGE_VOLUMES: Sequences = {
         const state = await stage.manager.dockerOk("service", "ps", ...format, "revived_db");
         return state.startsWith("Shutdown Failed");
       });
-      assert.match(await ok(stage.skep("start", "revived_web")), /revived_db keeps the data at/);
+      await ok(stage.skep("start", "revived_web"));
       assert.equal(await stage.exec("revived_db", "ls /uploads"), "row");
     },
   },

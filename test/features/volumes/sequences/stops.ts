@@ -37,7 +37,7 @@ export const STOPS: Sequences = {
     title: "the restart of a service keeps its anonymous volume",
     async play(stage) {
       await createStock(stage, "restarted");
-      assert.match(await ok(stage.skep("service", "restart", "restarted")), /keeps the data at/);
+      await ok(stage.skep("service", "restart", "restarted"));
       assert.equal(await stage.exec("restarted", "ls /uploads"), "row");
     },
   },

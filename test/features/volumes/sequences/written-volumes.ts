@@ -164,6 +164,27 @@ export const WRITTEN_VOLUMES: Sequences = {
       assert.equal(await page(), "3");
     },
   },
+  "touched-files": {
+    title: "an image's files are no data after a chown and a move",
+    async play(stage) {
+      for (const page of ["1", "2"]) await makeSite(stage.hosts.nodes, `owned:${page}`, page);
+      const docker = (...args: string[]) => ok(stage.manager.docker(...args));
+      const options = ["--name", "owned", "--stop-signal", "KILL", ...QUICK, ...ON_WORKER];
+      const command = ["sh", "-c", "chown -R 1000 /public; exec sleep 1d"];
+      await docker("service", "create", "-d", ...options, "owned:1", ...command);
+      await eventually("the volume is adopted", SOON_MS, () => mountsOf(stage, "owned"));
+      const { name } = (await stage.container("owned")).host;
+      await replacing(stage, "owned", () =>
+        docker("node", "update", "--availability", "drain", name),
+      );
+      await docker("node", "update", "--availability", "active", name);
+      await eventually("the move has ended", SOON_MS, async () => {
+        return !/starting/.test(await ok(stage.skep("volume", "moves")));
+      });
+      await docker("service", "update", "-q", "--image", "owned:2", "owned");
+      assert.equal(await stage.exec("owned", "cat /public/index"), "2");
+    },
+  },
   "upgraded-volumes": {
     title: "the upgrade adopts volumes with data in place, and only those wait for their node",
     hosts: { release: "0.6.0" },

@@ -101,6 +101,7 @@ export function containersOf(hosts: readonly Host[]) {
       return anonymousVolumesIn(machine.containers.get(id)?.mounts.map(toMountPoint));
     },
     filesOf: async () => "none",
+    recognize: async () => false,
     pathsOf: async (image: string) => volumesOfImage(image),
   };
 }
