@@ -267,7 +267,7 @@ test("only files named for side effects import clients of other systems", () => 
     .filter((file) => !isShell(file))
     .flatMap((file) =>
       valueImportsOf(file)
-        .filter((specifier) => CLIENTS.includes(specifier))
+        .filter((specifier) => CLIENTS.includes(specifier) || specifier.includes("/node/owned/"))
         .map((specifier) => `${file} imports ${specifier}`),
     );
   expect(wrong).toEqual([]);
@@ -278,6 +278,49 @@ test("programs are started only through shared/node/programs, which asks for a b
     importsOf(file).some((one) => /^(node:)?child_process$/.test(one)),
   );
   expect(starters).toEqual(["shared/node/programs/run.ts", "shared/node/programs/start.ts"]);
+});
+
+describe("the daemons' errors have an owner: see shared/node/owned", () => {
+  const daemons = product.filter((file) => /^(agent|manager|shared)\//.test(file));
+  const matching = (pattern: RegExp) => daemons.filter((file) => pattern.test(read(file)));
+
+  test("sockets are opened in few places", () => {
+    const opener = /\b(connect|create(Connection|Socket|(Secure)?Server)|get|request)\b|^[^{]/;
+    const imports = /^import (?!type )([^;]+) from "(?:node:)?(?:net|tls|https?|http2|dgram)"/gm;
+    const opening = daemons.filter((file) =>
+      [...read(file).matchAll(imports)].some(([, names]) => opener.test(names)),
+    );
+    expect(opening.filter((file) => !file.startsWith("shared/node/owned/"))).toEqual([
+      "shared/node/grpc/server.ts",
+    ]);
+    expect(matching(/new (Net|TLS)?Socket\(/)).toEqual([
+      // A broken pipe ends this child, and skepd reports that the search has ended early.
+      "agent/features/logs/search/main.ts",
+      "agent/runtime/process/shim/main.ts",
+    ]);
+  });
+
+  test("threads are started in few places", () => {
+    expect(matching(/new Worker\(/)).toEqual([
+      "agent/page/page-thread-driver.ts",
+      "manager/features/live/live-thread-driver.ts",
+      "manager/features/plan/plans-driver.ts",
+      "manager/raft/host/thread-driver.ts",
+    ]);
+  });
+
+  test("a class of streams owns its errors", () => {
+    const classes = matching(/\bclass \w+ extends (Duplex|Readable|Writable|Transform)\b/);
+    expect(classes.filter((file) => !read(file).includes("ownErrors(this)"))).toEqual([]);
+  });
+
+  test("only the handlers that end the process hear of uncaught errors", () => {
+    expect(matching(/uncaughtException|unhandledRejection/i)).toEqual([
+      "agent/main.ts",
+      "agent/name-server/main.ts",
+      "manager/process/process-driver.ts",
+    ]);
+  });
 });
 
 test("the CLI pauses only in poll(), which knows deadlines and Ctrl-C", () => {
