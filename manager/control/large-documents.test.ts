@@ -63,3 +63,14 @@ test("refuses a spec with more than 1,000 template actions", async () => {
   await create(1_000);
   await expect(create(1_001)).rejects.toThrow("1001 template actions: expected at most 1000");
 });
+
+test("refuses a spec with more than 500 mounts", async () => {
+  const { control } = await gatewayForTest();
+  const create = (length: number): Promise<unknown> => {
+    const Mounts = Array.from({ length }, (_, at) => ({ Type: "tmpfs", Target: `/tmp/${at}` }));
+    const specJson = encoder.encode(JSON.stringify({ ...service({ Mounts }), Name: `s${length}` }));
+    return control.writes.create({ kind: "service", specJson, registryAuth: NO_BYTES }, signal);
+  };
+  await create(500);
+  await expect(create(501)).rejects.toThrow("501 mounts: expected at most 500");
+});

@@ -19,6 +19,7 @@ import {
 import { parseConstraints } from "../../shared/domain/specs/constraint.ts";
 import { countActions, expandSpec } from "../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../shared/domain/specs/template.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { checkLabels, conform, refuse, refusePart, show } from "../../shared/util/document.ts";
 import { checkContainer } from "./container-rules.ts";
 import { checkServiceLabels } from "./label-rules.ts";
@@ -32,6 +33,8 @@ const MAX_TASKS = 1_000_000;
 
 /** Limits the leader's and the agents' work. */
 const MAX_ACTIONS = 1_000;
+/** The check of mounts compares each with the service's others. */
+const MAX_MOUNTS = 500;
 
 const MAX_ALIAS = 253;
 const ALIAS = /^[a-zA-Z0-9_](?:[a-zA-Z0-9_.-]*[a-zA-Z0-9_])?$/;
@@ -50,6 +53,7 @@ export function parseServiceSpec(
   checkLabels(typed.Labels, "Labels");
   const spec = respellLabels(typed, labels, stored);
   checkServiceLabels(spec, labels, stored);
+  checkMountCount(spec, stored);
   checkTask(spec.TaskTemplate);
   checkSwap(spec.TaskTemplate?.Resources ?? {}, stored.TaskTemplate?.Resources ?? {});
   checkMode(spec);
@@ -60,6 +64,13 @@ export function parseServiceSpec(
   checkActions(spec, stored);
   checkTemplates(spec);
   return spec;
+}
+
+function checkMountCount(spec: ServiceSpec, stored: ServiceSpec): void {
+  const { length } = mountsOf(spec);
+  const most = Math.max(MAX_MOUNTS, mountsOf(stored).length);
+  if (length > most)
+    refuse("TaskTemplate.ContainerSpec.Mounts", `${length} mounts: expected at most ${most}`);
 }
 
 function checkActions(spec: ServiceSpec, stored: ServiceSpec): void {
