@@ -19,7 +19,19 @@ export interface CronTimes {
  */
 const SHAPE = /^(?:@\w+|\S+(?:\s+\S+){4,6})$/;
 
+/** Parsing takes much of a deploy's time, and many services have the same schedule. */
+const parsed = new Map<string, CronTimes>();
+const MAX_PARSED = 1_000;
+
 export function parseCron(expression: string, timezone = "UTC"): CronTimes | undefined {
+  const key = JSON.stringify([expression, timezone]);
+  const times = parsed.get(key) ?? timesOf(expression, timezone);
+  if (parsed.size >= MAX_PARSED) parsed.clear();
+  if (times !== undefined) parsed.set(key, times);
+  return times;
+}
+
+function timesOf(expression: string, timezone: string): CronTimes | undefined {
   if (!SHAPE.test(expression.trim()) || !isTimezone(timezone)) return undefined;
   try {
     const cron = new Cron(expression, { timezone, fixedTimeRule: "no-wildcard" });

@@ -24,6 +24,7 @@ import {
   withMounts,
 } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { lastingName } from "../../../shared/node/lasting-name.ts";
+import { cached } from "../../../shared/util/cached.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
@@ -262,16 +263,22 @@ function noticesOf(spec: ServiceSpec, added: readonly Mount[]): readonly string[
   return [sentences.join(". ")];
 }
 
+/** The first lasting mount of each usual name. A deploy asks for each of its services. */
+const lentMounts = new WeakMap<readonly ServiceSpec[], ReadonlyMap<string | undefined, Mount>>();
+
 /** `volumes_from` names a lender's anonymous volume by its usual name, which it may not have. */
 export function withBorrowedVolumes(spec: ServiceSpec, all: readonly ServiceSpec[]): ServiceSpec {
-  const lent = (mount: Mount): Mount | undefined =>
-    all.flatMap((lender) =>
-      mountsOf(lender).filter(
-        (one) => isLasting(one) && mount.Source === usualNameOf(lender, targetOf(one)),
-      ),
-    )[0];
+  const lent = cached(lentMounts, all, () => {
+    const lasting = all.flatMap((lender) =>
+      mountsOf(lender)
+        .filter(isLasting)
+        .map((mount) => [usualNameOf(lender, targetOf(mount)), mount] as const),
+    );
+    return new Map(lasting.reverse());
+  });
   const mounts = mountsOf(spec).map((mount) => {
-    const volume = mount.Type === "volume" && !isLasting(mount) ? lent(mount) : undefined;
+    const volume =
+      mount.Type === "volume" && !isLasting(mount) ? lent.get(mount.Source) : undefined;
     return volume === undefined ? mount : { ...mount, Source: firstNameOf(volume) };
   });
   return withMounts(spec, mounts);
