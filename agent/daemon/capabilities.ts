@@ -29,6 +29,7 @@ import { edge } from "../features/sites/capability.ts";
 import { floatingAddresses } from "../features/sites/floating/capability.ts";
 import { volumeBackups } from "../features/volume-backups/capability.ts";
 import { snapshotFiller } from "../features/volume-backups/restore-driver.ts";
+import type { VolumeMounters } from "../features/volume-copies/mounters-driver.ts";
 import { anonymousVolumes } from "../features/volumes/anonymous/capability.ts";
 import { volumeTransfers } from "../features/volumes/capability.ts";
 import { storageCheck } from "../features/volumes/storage-check/capability.ts";
@@ -46,6 +47,7 @@ export function listCapabilities(
   searches: SearchCalls,
   managerSocket: () => string,
   serveMetrics: ServeMetrics,
+  volumeMounters: VolumeMounters,
 ): readonly Capability[] {
   return [
     nameServer,
@@ -70,6 +72,7 @@ export function listCapabilities(
     volumeTransfers({ snapshot: snapshotFiller }),
     anonymousVolumes,
     volumeBackups,
+    volumeMounters.capability,
     lossProbes,
     clusterBackups(images, managerSocket),
     backupDrills(managerSocket),

@@ -29,6 +29,7 @@ import { recoveryCalls } from "../features/cluster-backups/recover/recovery-driv
 import { SearchCalls } from "../features/logs/search-server.ts";
 import { MigrationCalls } from "../features/migration/calls-server.ts";
 import { removeEdge } from "../features/sites/capability.ts";
+import { VolumeMounters } from "../features/volume-copies/mounters-driver.ts";
 import { ClusterImages } from "../images/cluster-images-loop.ts";
 import { Images } from "../images/images-driver.ts";
 import { serveKeptImages } from "../images/node-images-server.ts";
@@ -102,6 +103,7 @@ class Daemon {
   readonly #life: NodeLifecycle;
   readonly #proxy: EngineProxy;
   /** Set while the node is in a cluster. */
+  readonly #volumeMounters = new VolumeMounters();
   #networks: NetworkAccess | undefined;
   #page: (() => NodePage) | undefined;
   /** The last one that has started. */
@@ -188,6 +190,7 @@ class Daemon {
         searches,
         () => this.#life.apiSocket,
         (listener, signal) => this.#serveMetrics(listener, signal),
+        this.#volumeMounters,
       ),
       clock,
       rng: systemRng(),
@@ -231,6 +234,7 @@ class Daemon {
       engineWrites: this.#machine.writes,
       recovery: recoveryCalls({ config, clock, images, life: this.#life }),
       keptVolumes: () => new Records(config.dataRoot, HOST_DISK).keys("kept"),
+      volumeMounters: this.#volumeMounters,
       page: () => this.#page?.(),
       version: SKEP_VERSION,
       warnings: () => [...warnings, ...this.#networkSupport.warnings],

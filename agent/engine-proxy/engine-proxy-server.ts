@@ -60,6 +60,7 @@ import { forwardContainerCreate, mergeEvents, mergeNetworks } from "./adapters/j
 import { toLiveState } from "./adapters/live-state.ts";
 import { managerToStart } from "./adapters/manager-wait.ts";
 import { ManagerWrites } from "./adapters/manager-writes.ts";
+import { refuseMountedVolume, removesMountedVolume } from "./adapters/mounted-volumes.ts";
 import { ownerOfNetwork, refuseTakenName } from "./adapters/network-owner.ts";
 import { pruneNetworks } from "./adapters/network-prune.ts";
 import { answerNodeRoute } from "./adapters/node-routes.ts";
@@ -305,7 +306,14 @@ async function toEngine(parts: ProxyParts, exchange: Exchange, body?: Uint8Array
   if (attachments !== undefined && (await answerAttachedCall(parts, exchange, attachments))) return;
   if (makesContainer) return forwardContainerCreate(exchange, engine, ping.version);
   if (incoming.method === "POST" && target.path === "/volumes/prune") {
-    return pruneVolumes(exchange, engine, ping, parts.keptVolumes?.() ?? []);
+    return pruneVolumes(parts, exchange, engine, ping);
+  }
+  await refuseMountedVolume(parts, exchange, engine);
+  if (await removesMountedVolume(parts, exchange, engine)) {
+    const query = new URLSearchParams(exchange.query);
+    query.delete("v");
+    const to = engineTarget({ ...exchange, target: { ...target, query: `?${query}` } }, ping);
+    return forward(incoming, response, engine, to, { signal });
   }
   parts.builds.follow(target.path, response);
   const to = engineTarget(exchange, ping);

@@ -36,6 +36,8 @@ export function loweredTarget(
 export type VolumePrune =
   /** For engines that can't spare named volumes, or the anonymous ones that services keep. */
   | { readonly kind: "anonymous"; readonly filters: Filters }
+  /** For a node on which a service mounts a volume. */
+  | { readonly kind: "all"; readonly filters: Filters }
   /** @param query replaces the client's own */
   | { readonly kind: "engine"; readonly query: string | undefined };
 
@@ -48,19 +50,16 @@ export function planVolumePrune(
   engine: ApiVersion,
   query: URLSearchParams,
   isPodman = false,
-  hasKeptVolumes = false,
+  { hasKept = false, hasMounted = false }: { hasKept?: boolean; hasMounted?: boolean } = {},
 ): VolumePrune {
   const sparesNamed = !isBefore(engine, "1.42") && !isPodman;
-  if (
-    isBefore(asked ?? engine, "1.42") ||
-    (sparesNamed && !hasKeptVolumes) ||
-    (isPodman && !asked)
-  ) {
+  const meansAll = isBefore(asked ?? engine, "1.42") || (isPodman && !asked);
+  if (!hasMounted && (meansAll || (sparesNamed && !hasKept)))
     return { kind: "engine", query: undefined };
-  }
   const given = givenFiltersOf(query, VOLUME_PRUNE_FILTERS);
   const filters = without(given, "all");
-  if (prunesAll(given.get("all") ?? ["false"])) {
+  if (meansAll || prunesAll(given.get("all") ?? ["false"])) {
+    if (hasMounted) return { kind: "all", filters };
     return { kind: "engine", query: sparesNamed ? undefined : `?${withFilters(query, filters)}` };
   }
   // Such an engine knows an anonymous volume by its label, whatever the name looks like.

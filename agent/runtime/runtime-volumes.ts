@@ -56,6 +56,8 @@ export interface RuntimeVolumes {
   /** Returns the name of the volume's substitute if tasks use that, and otherwise its own. */
   lastUsedName?(name: string, signal: AbortSignal): Promise<string>;
   list(signal: AbortSignal): Promise<readonly NamedVolume[]>;
+  /** Calls the listener whenever a volume is deleted, by anyone. Ends when the engine's stream does. */
+  followRemovals?(listener: () => void, signal: AbortSignal): Promise<void>;
   /** Leaves a volume that exists as it is. */
   create(name: string, settings: NewVolume, signal: AbortSignal): Promise<void>;
   /**

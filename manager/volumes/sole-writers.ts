@@ -6,13 +6,13 @@
 import { doubtFor, type Guard, passGuard } from "../../shared/domain/api/guard.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { absenceOf, isAnswering, witnessOf } from "../../shared/domain/nodes/node-absence.ts";
-import type { Node, Task } from "../../shared/domain/objects.ts";
+import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { hasOneTask } from "../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isOnNode } from "../../shared/domain/task-state.ts";
 import { shownName } from "../../shared/domain/volumes/folders.ts";
 import type { LocalVolume } from "../../shared/domain/volumes/local-volumes.ts";
-import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
+import { localDataOf, mayTie } from "../../shared/domain/volumes/plain-folders.ts";
 import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { binds, isOnEveryNode } from "./home.ts";
@@ -21,12 +21,14 @@ import { allowsSeveralWriters, forbidsSecondWriter, needsHome, waitsFor } from "
 import { type TieFacts, trackedVolumesOf } from "./ties.ts";
 import type { VolumeView } from "./volume-view.ts";
 
+type Writer = Described & Pick<Service, "files">;
+
 /** From down, or from the machine's last answer. The other nodes probe it meanwhile. */
 const RENAMED_WAIT_MS = 10_000;
 const LOOK_AGAIN_MS = 1_000;
 
 /** Returns the storages that only one task of the service writes, and that other nodes may reach. */
-function soleWrites(service: Described, { waitsForVolumes, homes }: TieFacts): readonly Storage[] {
+function soleWrites(service: Writer, { waitsForVolumes, homes }: TieFacts): readonly Storage[] {
   const { id, spec } = service;
   if (isPerNode(spec) || !forbidsSecondWriter(spec, waitsForVolumes)) return [];
   const folders = localDataOf(spec, id, 1).flatMap(({ name, folder }) =>
@@ -37,12 +39,13 @@ function soleWrites(service: Described, { waitsForVolumes, homes }: TieFacts): r
     if (!writes || !(isPerSlot || hasOneTask(spec))) return false;
     if (device === undefined) return homes?.get(name)?.identity === EXTERNAL;
     // Any folder may be on a network's file system, but one such as /var/log holds no data.
-    return !device.startsWith("/") || isData || isPerSlot || folders.includes(device);
+    if (!device.startsWith("/") || isData || isPerSlot) return true;
+    return folders.includes(device) && mayTie(spec, device, service.files !== undefined);
   });
 }
 
 /** True if a replacement on another node would write what the service's task writes. */
-export function mayWriteTwice(service: Described, facts: TieFacts): boolean {
+export function mayWriteTwice(service: Writer, facts: TieFacts): boolean {
   const { spec } = service;
   const ties = (volume: LocalVolume): boolean => {
     const home = facts.homes?.get(volume.name);

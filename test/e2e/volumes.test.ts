@@ -159,10 +159,9 @@ describe.skipIf(unavailable(...HOSTS_NEED))("volumes", () => {
 
   test("nothing starts on a removed volume until its home is forgotten", async () => {
     await manager.dockerOk("service", "scale", "--detach", "shop_db=0");
-    await eventually(
-      "the volume is removed",
-      SOON_MS,
-      async () => (await home.docker("volume", "rm", "shop_data")).code === 0,
+    expect((await home.docker("volume", "rm", "shop_data")).stderr).toContain("in use by service");
+    await eventually("the volume is removed", SOON_MS, () =>
+      home.engine("volume", "rm", "shop_data"),
     );
     await manager.dockerOk("service", "scale", "--detach", "shop_db=1");
     await says(`volume shop_data is gone from ${home.name}`);

@@ -162,7 +162,7 @@ export class VolumeCluster extends VirtualCluster {
   async act(action: string, document: object): Promise<readonly string[]> {
     const argumentsJson = new TextEncoder().encode(JSON.stringify(document));
     const act = parseAction([VOLUMES.clusterActions ?? {}], { action, argumentsJson });
-    return await this.store.update((tx) => act(tx, this.clock.now()));
+    return await this.store.update((tx) => act(tx, this.clock.now(), { now: this.clock.now() }));
   }
 
   forget(...Names: readonly string[]): Promise<readonly string[]> {

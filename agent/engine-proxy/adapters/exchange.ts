@@ -25,6 +25,7 @@ import type { Logger } from "../../../shared/util/logger.ts";
 import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { Attachments } from "../../attachments/attachments-loop.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
+import type { VolumeMounters } from "../../features/volume-copies/mounters-driver.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";
 import type { ResponseFor } from "../../http/messages-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
@@ -54,6 +55,7 @@ export interface EngineProxyOptions {
   readonly recovery?: RecoveryCalls;
   /** The anonymous volumes that services keep on this node. */
   readonly keptVolumes?: () => readonly string[];
+  readonly volumeMounters?: Pick<VolumeMounters, "among">;
   readonly version: string;
   readonly warnings?: () => readonly string[];
   readonly now: () => number;

@@ -10,6 +10,7 @@ import { vi } from "vitest";
 import { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
+import type { VolumeMounters } from "../../features/volume-copies/mounters-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import type { InitRequest, LocalNodeStatus, NodeLife } from "../../membership/lifecycle.ts";
 import {
@@ -45,6 +46,7 @@ export interface ProxyForTestOptions {
   readonly look?: ContainerAttachments["look"];
   readonly images?: Partial<ClusterImages>;
   readonly keptVolumes?: () => readonly string[];
+  readonly volumeMounters?: Pick<VolumeMounters, "among">;
 }
 
 export const INACTIVE: LocalNodeStatus = {
@@ -134,6 +136,7 @@ export async function proxyForTest(options: ProxyForTestOptions): Promise<ProxyF
     networks: () => accessOf(options),
     images: () => options.images as ClusterImages | undefined,
     keptVolumes: options.keptVolumes,
+    volumeMounters: options.volumeMounters,
     version: "0.1.0",
     now: () => 0,
     logger: silentLogger,

@@ -14,10 +14,12 @@ import {
   MAX_HOLDINGS,
   WHOLE_LIST,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import type { RuntimeVolumes } from "../../runtime/runtime-volumes.ts";
 import type { NodeTopic, NodeTopics } from "../../session/node-topic.ts";
 import type { UnknownTaskList } from "../../task/unknown-tasks.ts";
 import { NO_ACCESS, refusal, type VolumeStore } from "../../volumes/volume-store-driver.ts";
@@ -27,6 +29,7 @@ export interface CopiesPorts {
   readonly topics: NodeTopics;
   /** Undefined if skepd can't reach its engine's volumes. */
   readonly disk: { readonly store: VolumeStore; readonly copies: NodeCopies } | undefined;
+  readonly volumes?: Pick<RuntimeVolumes, "followRemovals"> | undefined;
   readonly unknownTasks: UnknownTaskList;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -36,6 +39,9 @@ type Result = Omit<CopyAnswer, "kind" | "id">;
 
 /** The leader asks for a fresh list whenever a decision depends on it. */
 const RELIST_MS = 60_000;
+/** A prune deletes many volumes in a row. */
+const AFTER_REMOVAL_MS = 500;
+const RECONNECT_MS = 5_000;
 const MAX_ERROR_LENGTH = 600;
 
 export class CopiesLoop {
@@ -56,6 +62,21 @@ export class CopiesLoop {
     this.#topic = ports.topics.follow(COPIES, (orders) => this.#apply(orders));
     ports.unknownTasks.onChange(() => this.listSoon());
     this.listSoon();
+    void this.#followRemovals();
+  }
+
+  /** Only a list tells the leader that the volume of a service without tasks is gone. */
+  async #followRemovals(): Promise<void> {
+    const { volumes, clock, logger } = this.#ports;
+    const { signal } = this.#stop;
+    while (volumes?.followRemovals !== undefined && !signal.aborted) {
+      await volumes
+        .followRemovals(() => this.listSoon(AFTER_REMOVAL_MS), signal)
+        .catch((error: unknown) => {
+          if (!signal.aborted) logger.debug({ err: messageOf(error) }, "cannot follow volumes");
+        });
+      await sleep(clock, RECONNECT_MS, signal);
+    }
   }
 
   listSoon(delayMs = 0): void {

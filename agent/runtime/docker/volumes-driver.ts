@@ -21,7 +21,7 @@ import { hostRoot } from "../../../shared/node/host-root.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
 import { speaks } from "../../engine/address.ts";
-import { type EngineClient, EngineError } from "../../engine/client-driver.ts";
+import { type EngineClient, EngineError, jsonLines } from "../../engine/client-driver.ts";
 import { isEmptyFolder } from "../../engine/storage-driver.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import type { NotedVolume } from "../../engine/writes/write-note.ts";
@@ -250,6 +250,14 @@ export class EngineVolumes implements RuntimeVolumes {
       all.push({ name: volume.Name ?? "", ...(await this.#describe(volume, signal)) });
     }
     return all;
+  }
+
+  async followRemovals(listener: () => void, signal: AbortSignal): Promise<void> {
+    // Docker says `destroy`, and Podman one of the others.
+    const filters = JSON.stringify({ type: ["volume"], event: ["destroy", "remove", "prune"] });
+    const request = { query: { filters }, timeoutMs: 0 };
+    const events = await this.#client.stream("GET", "/events", request, signal);
+    for await (const _event of jsonLines<unknown>(events)) listener();
   }
 
   async #describe(given: EngineVolume, signal: AbortSignal): Promise<RuntimeVolume> {

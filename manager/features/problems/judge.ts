@@ -71,6 +71,7 @@ import { siteRuleFindings } from "./site-rules.ts";
 import { splitVolumeNotices } from "./split-volumes.ts";
 import { stalledMoveFindings } from "./stalled-moves.ts";
 import type { Trouble } from "./trouble.ts";
+import { vanishedVolumeFindings } from "./vanished-volumes.ts";
 import type { Standing, Verdicts } from "./verdicts.ts";
 import { Witnesses } from "./witnesses.ts";
 
@@ -310,6 +311,7 @@ export class Judge {
       ...siteCertificateFindings(scene, sites, (host) => ownerOfHost(tx, host)),
       ...clusterCertificateFindings(scene, nodes, validityOf),
       ...disputeFindings(scene),
+      ...vanishedVolumeFindings(scene),
       ...leftDataFindings(scene),
       ...backupFindings(
         scene,

@@ -88,7 +88,7 @@ function basisOf(tx: ReadTx, name: string): readonly unknown[] {
   return [tx.get("volumeHome", name), ...tx.by("volumeMove", "volume", name)];
 }
 
-function withFinding({ fault: _, ...home }: VolumeHome, found: string): VolumeHome {
+export function withFinding({ fault: _, ...home }: VolumeHome, found: string): VolumeHome {
   const check = { name: home.id, mustExist: true, identity: home.identity, oneWriter: false };
   const fault = faultOf(check, found);
   return fault === undefined ? home : { ...home, fault };

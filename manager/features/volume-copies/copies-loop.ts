@@ -1,6 +1,6 @@
 /** The leader's duty that keeps the records of copies true, and gives every order that deletes one. */
 
-import type { VolumeCopy } from "../../../shared/domain/objects.ts";
+import type { VolumeCopy, VolumeHome } from "../../../shared/domain/objects.ts";
 import {
   COPIES,
   type CopyAnswer,
@@ -42,6 +42,7 @@ import {
 } from "./measured.ts";
 import { isSameBasis, Questions } from "./questions.ts";
 import { basisOf, changesOf, type Holdings, holdingsIn, unheardRestore } from "./reconcile.ts";
+import { changedFaults } from "./vanished.ts";
 
 export interface CopiesView {
   /** Has the nodes list and measure the copies of one volume, or of all that have a record. */
@@ -187,6 +188,8 @@ export class CopiesLoop implements CopiesView {
       this.#measurements.forget(before.id);
     if (table === "node" && after === undefined)
       for (const byNode of [this.#restsUntil, this.#listAnswers]) byNode.delete(before.id);
+    // The list must have a new volume, or its deletion would not change the list.
+    if (table === "volumeHome" && after?.used && !before?.used) this.#awaited.add(after.nodeId);
     if (table === "node") this.#changedNodes.add((after ?? before).id);
     else if (table === "volumeCopy") this.#dirtyVolumes.add((after ?? before).volume);
     else if (table === "volumeHome") this.#dirtyVolumes.add((after ?? before).id);
@@ -247,7 +250,9 @@ export class CopiesLoop implements CopiesView {
     const isAnswering = canAnswer(node) && holdings !== undefined;
     const differs =
       isAnswering &&
-      (unheardRestore(tx, node) !== undefined || changesOf(tx, node, holdings).length > 0);
+      (unheardRestore(tx, node) !== undefined ||
+        changesOf(tx, node, holdings).length > 0 ||
+        this.#changedFaults(tx, nodeId, holdings).length > 0);
     if (!differs) this.#dirtyNodes.delete(nodeId);
     if (!isAnswering) this.#awaited.delete(nodeId);
     if (!isAnswering || (!differs && !this.#awaited.has(nodeId))) return undefined;
@@ -270,6 +275,12 @@ export class CopiesLoop implements CopiesView {
     };
   }
 
+  #changedFaults(tx: ReadTx, nodeId: NodeId, holdings: Holdings): readonly VolumeHome[] {
+    return this.#topic.reportsOf(nodeId)?.has(WHOLE_LIST)
+      ? changedFaults(tx, nodeId, holdings)
+      : [];
+  }
+
   #askForList(nodeId: NodeId, basis: readonly unknown[], now: Instant): CopyAnswer | undefined {
     return this.#questions.ask(nodeId, { action: "list" }, now, { basis, everyMs: RETRY_MS });
   }
@@ -282,6 +293,7 @@ export class CopiesLoop implements CopiesView {
       else if (kind === "update") tx.update("volumeCopy", copy);
       else tx.create("volumeCopy", { ...copy, id: shortCopyId(newId(this.#ports.rng)) });
     }
+    for (const home of this.#changedFaults(tx, nodeId, holdings)) tx.update("volumeHome", home);
     const heardRestoreMs = unheardRestore(tx, node);
     if (heardRestoreMs === undefined) return;
     tx.update("node", { ...node, heardRestoreMs });

@@ -6,6 +6,7 @@ import { type HandlerOf, json, type Route } from "../../api/route.ts";
 import { VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { CopiesLoop } from "./copies-loop.ts";
 import { discardCopies, discardOldCopies, removeVolume } from "./delete.ts";
+import { startMounters } from "./mounters-loop.ts";
 import { showDeletion, surveyCopies } from "./report.ts";
 import { useCopies } from "./use.ts";
 
@@ -63,7 +64,10 @@ const ROUTES: readonly Route[] = [
 ];
 
 export const VOLUME_COPIES: ManagerFeature = {
-  actingDuty: (ports, signal) => new CopiesLoop(ports).start(signal),
+  actingDuty(ports, signal) {
+    new CopiesLoop(ports).start(signal);
+    startMounters(ports, signal);
+  },
   routes: ROUTES,
   clusterActions: {
     "survey-copies": surveyCopies,

@@ -21,7 +21,7 @@ beforeEach(async () => {
   [a, b, c] = cluster.hosts;
   cluster.judgeProblems();
   for (const { machine } of [b, c])
-    for (const path of ["/mnt/shared", "/var/log"]) machine.supply(path);
+    for (const path of ["/mnt/shared", "/var/log/app"]) machine.supply(path);
   await cluster.setAvailability(a.nodeId, "pause");
 });
 
@@ -131,7 +131,7 @@ test("a machine that is off fails over within the usual time", async () => {
 test.each([
   ["without data", ""],
   ["that only reads", `--mount ${MOUNTS.NFS},readonly`],
-  ["that writes logs", "--mount type=bind,src=/var/log,dst=/log"],
+  ["that writes logs", "--mount type=bind,src=/var/log/app,dst=/log"],
   ["with several replicas", `--mount ${MOUNTS.NFS} --replicas 2`],
   ["that allows several writers", `--mount ${MOUNTS.NFS} --label skep.volume=shared`],
 ])("a service %s fails over although the machine answers", async (_, flags) => {

@@ -209,6 +209,8 @@ describe("a home that was only cut off", () => {
   });
 
   test("is not restored while another node reaches it, and is waited for afterwards", async () => {
+    await update("--label-add skep.backup.restore=5m");
+    cluster.ledger.restoreOnLoss.maxAgeMs = 300_000;
     Object.assign(b, { isCutOff: true, staysReachable: true });
     await cluster.run(60);
     expect(status()).toContain("the machine of host-b still answers host-a and host-c");
@@ -218,6 +220,23 @@ describe("a home that was only cut off", () => {
     await cluster.run(15);
     expect(runners()).toEqual(["c"]);
     expect(notices()[0].text).toMatch(/up to 2 minutes of writes.*only its skepd had failed/);
+  });
+
+  test.each([
+    ["the machine dies", () => {}],
+    ["the leader changes as the machine dies", () => cluster.failOver()],
+    ["its node is removed", () => operator.type(`skep node rm --force ${b.nodeId}`)],
+  ])("waits for a person if it has written on for too long, and %s", async (_, act) => {
+    await b.killSkepd();
+    b.staysReachable = true;
+    await cluster.run(60);
+    await b.powerOff();
+    await act();
+    await cluster.run(30);
+    cluster.failOver();
+    await cluster.run(60);
+    expect([runners(), restores()]).toEqual([[], []]);
+    expect(status()).toContain("older than");
   });
 
   test("keeps its service if another node reaches it again during the restore", async () => {

@@ -7,6 +7,7 @@ import { FOLDERS } from "./folders.ts";
 import { IMAGE_VOLUMES } from "./image-volumes.ts";
 import { LOOKS } from "./looks.ts";
 import { MIGRATION } from "./migration.ts";
+import { ONLY_COPIES } from "./only-copies.ts";
 import { RECIPES } from "./recipes.ts";
 import { REFUSALS } from "./refusals.ts";
 import { REPLICAS } from "./replicas.ts";
@@ -22,6 +23,7 @@ export const program = sequenceProgram({
   "image-volumes": IMAGE_VOLUMES,
   "written-volumes": WRITTEN_VOLUMES,
   stops: STOPS,
+  "only-copies": ONLY_COPIES,
   storage: STORAGE,
   folders: FOLDERS,
   updates: UPDATES,
