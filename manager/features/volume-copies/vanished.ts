@@ -1,11 +1,11 @@
 /** Finds the homes whose volume is gone while its services have no task, whose agent would notice. */
 
-import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
+import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { MISSING } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { isLive } from "../../volumes/current-home.ts";
 import { binds } from "../../volumes/home.ts";
 import { mountersOfNames } from "../../volumes/mounts/mounters.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
@@ -22,7 +22,8 @@ export function idleMountersOf(tx: ReadTx, name: string): readonly Service[] {
     ({ id, spec }) =>
       slots.some((slot) => localVolumesOf(spec, id, slot).some((one) => one.name === name)),
   );
-  return services.some(({ id }) => tx.by("task", "service", id).some(isLive)) ? [] : services;
+  const isActive = (task: Task): boolean => isWanted(task) && !isTerminal(task.status.state);
+  return services.some(({ id }) => tx.by("task", "service", id).some(isActive)) ? [] : services;
 }
 
 /** Returns the homes whose fault the node's whole list changes. */
