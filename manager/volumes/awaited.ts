@@ -7,7 +7,8 @@
 import type { AwaitedVolume, Node, Task, VolumeMove } from "../../shared/domain/objects.ts";
 import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { shownName } from "../../shared/domain/volumes/folders.ts";
-import { localVolumesOf, withPlainVolumes } from "../../shared/domain/volumes/local-volumes.ts";
+import { withPlainVolumes } from "../../shared/domain/volumes/local-volumes.ts";
+import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { WriteTx } from "../store/types.ts";
 import { binds, isAt } from "./home.ts";
@@ -67,7 +68,7 @@ export function awaitedReason(view: VolumeView, task: Task): TaskError | undefin
   const { serviceId, specVersion, slot } = task;
   const spec = view.awaited.size === 0 ? undefined : view.specOf(serviceId, specVersion);
   if (spec === undefined) return undefined;
-  const awaited = localVolumesOf(withPlainVolumes(spec), serviceId, slot).flatMap(
+  const awaited = localDataOf(withPlainVolumes(spec), serviceId, slot).flatMap(
     ({ name }) => view.awaited.get(name) ?? [],
   );
   if (awaited.length === 0) return undefined;

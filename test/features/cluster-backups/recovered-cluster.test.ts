@@ -1,9 +1,11 @@
 /** The managers of a recovered cluster, on virtual time: what waits, and which backups they accept. */
+
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { RECOVERY } from "../../../manager/features/cluster-backups/recover/feature.ts";
 import { inventoryOf } from "../../../manager/features/cluster-backups/recover/inventory.ts";
 import { awaitVolumes } from "../../../manager/features/cluster-backups/recover/nodes-data.ts";
 import { volumeObstacle } from "../../../manager/features/volume-moves/begin.ts";
+import { tieFolder, watchedFoldersOf } from "../../../manager/features/volumes/watched-folders.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
 import { TABLE_NAMES } from "../../../manager/store/schema.ts";
 import { State } from "../../../manager/store/state.ts";
@@ -59,6 +61,8 @@ async function recover(): Promise<void> {
     for (const table of TABLE_NAMES) for (const one of tx.all(table)) state.put(table, one);
     doubtVolumes(state, atMs, atMs);
     awaitVolumes(state);
+    for (const { id } of [...tx.all("volumeHome")])
+      if (!state.get("volumeHome", id)) tx.remove("volumeHome", id);
     for (const table of ["cluster", "volumeHome"])
       for (const one of state.all(table)) tx.update(table, one);
   });
@@ -207,6 +211,24 @@ test("a volume without backups in the state is looked for with the secrets of ot
     { access: { location: "/mnt/b/late" }, isOwn: false },
   ]);
   expect(unsaved).toEqual([{ Service: "late", Source: "/srv/conf" }]);
+});
+
+test("a tied bind mount is awaited, and a volume that binds a folder only under its name", async () => {
+  await cluster.act("set-volume-policy", { Policy: "home" });
+  for (const id of OLD) cluster.machine(id).folders.set("/srv/pg", "filled:1");
+  await cluster.create("db", mounting([BOUND, { Type: "bind", Source: "/srv/pg", Target: "/c" }]));
+  await cluster.run();
+  await cluster.store.update((tx) => {
+    const folders = watchedFoldersOf(tx, tx.by("service", "name", "db")[0]);
+    for (const folder of folders) tieFolder(tx, folder, "filled:1");
+  });
+  expect(Object.keys(cluster.homes()).sort()).toEqual(["db:/srv/b", "db:/srv/pg"]);
+  await recover();
+  expect([awaited(), Object.keys(cluster.homes())]).toEqual([
+    ["bound", "db:/srv/pg"],
+    ["db:/srv/pg"],
+  ]);
+  expect(cluster.store.view((tx) => inventoryOf(tx, "0.7.0")).unsaved).toEqual([]);
 });
 
 test("a home that comes back without the volume does not bring it back", async () => {

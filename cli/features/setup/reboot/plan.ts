@@ -221,7 +221,7 @@ export function forecastOf(
   };
 }
 
-/** The docker CLI's bind mounts have no home, so nothing keeps their task on its node. */
+/** A task that leaves its node also leaves each bind mount that does not tie it. */
 function writesFolder({ Spec }: ApiService): boolean {
   return (Spec.TaskTemplate?.ContainerSpec?.Mounts ?? []).some(
     ({ Type, ReadOnly, Source = "" }) =>

@@ -6,14 +6,14 @@ import type {
   Task,
   VolumeHome,
 } from "../../../../shared/domain/objects.ts";
-import { parseFolderName } from "../../../../shared/domain/volumes/folders.ts";
+import { parseFolderName, shownName } from "../../../../shared/domain/volumes/folders.ts";
+import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import {
   boundFolderOf,
   isLocalDriver,
-  localVolumesOf,
-  mountsLocalVolume,
   withPlainVolumes,
 } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { plainFoldersOf } from "../../../../shared/domain/volumes/plain-folders.ts";
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import type { UnsavedMount } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { cached } from "../../../../shared/util/cached.ts";
@@ -24,7 +24,8 @@ import type { State } from "../../../store/state.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { currentHome } from "../../../volumes/current-home.ts";
-import { binds } from "../../../volumes/home.ts";
+import { binds, isTiedVolume } from "../../../volumes/home.ts";
+import { tiedFoldersOf, tieFactsOf, trackedVolumesOf } from "../../../volumes/ties.ts";
 import { VolumeView } from "../../../volumes/volume-view.ts";
 import { standInHome } from "../../volume-backups/bound.ts";
 import { volumeOfMount, volumesToBackUp } from "../../volume-backups/jobs.ts";
@@ -39,12 +40,13 @@ export interface Mounter {
 /** By the name of each volume or folder, also of those that have no home. */
 export function mountersOf(tx: ReadTx): ReadonlyMap<string, readonly Mounter[]> {
   const mounters = new Map<string, Mounter[]>();
+  const ties = tieFactsOf(tx);
   for (const service of tx.all("service")) {
     const spec = withPlainVolumes(service.spec);
-    if (!mountsLocalVolume(spec)) continue;
+    if (mountsOf(spec).length === 0) continue;
     const slots = groupBy(tx.by("task", "service", service.id), ({ slot }) => slot);
     for (const slot of slots.size === 0 ? [1] : slots.keys()) {
-      for (const { name } of localVolumesOf(spec, service.id, slot))
+      for (const { name } of trackedVolumesOf({ id: service.id, spec }, slot, ties))
         cached(mounters, name, () => []).push({ service, slot, tasks: slots.get(slot) ?? [] });
     }
   }
@@ -92,7 +94,7 @@ function nodesData(tx: ReadTx): readonly AwaitedVolume[] {
   });
 }
 
-/** Plain bind mounts, and local volumes whose names change with the node or the task. */
+/** Plain bind mounts without a home, and local volumes whose names change with the node or the task. */
 export function unsavedMounts(tx: ReadTx): readonly UnsavedMount[] {
   return [...tx.all("service")].flatMap((service) =>
     (service.spec.TaskTemplate?.ContainerSpec?.Mounts ?? []).flatMap((mount) => {
@@ -100,16 +102,38 @@ export function unsavedMounts(tx: ReadTx): readonly UnsavedMount[] {
       const isLocal =
         Type === "volume" && Source !== "" && isLocalDriver(driver?.Name, driver?.Options);
       const hasData = isLocal || (Type === "bind" && !isSystemPath(Source));
-      return hasData && !volumeOfMount(service, mount, 1)
+      const isTied = tiedFoldersOf(service, tieFactsOf(tx)).some(
+        ({ name }) => shownName(name) === plainPath(Source),
+      );
+      return hasData && !isTied && !volumeOfMount(service, mount, 1)
         ? { Service: service.spec.Name ?? "", Source }
         : [];
     }),
   );
 }
 
+/**
+ * A volume that binds a folder is awaited and restored under its own name, so its tie must not keep
+ * the task at the lost node. The node that gets the data ties the task again.
+ */
+function untieBoundVolumes(state: State): void {
+  for (const service of state.all("service")) {
+    const { id, spec } = service;
+    const slots = new Set([1, ...state.by("task", "service", id).map(({ slot }) => slot)]);
+    for (const slot of slots) {
+      const ofBinds = plainFoldersOf(withPlainVolumes(spec), id, slot).map(({ name }) => name);
+      for (const { name } of plainFoldersOf(spec, id, slot))
+        if (!ofBinds.includes(name)) state.remove("volumeHome", name);
+    }
+  }
+  for (const { series: _, ...home } of [...state.all("volumeHome")].filter(isTiedVolume))
+    state.put("volumeHome", Object.freeze(home));
+}
+
 /** The backup may be that of a recovered cluster, which still awaited some volumes. */
 export function awaitVolumes(state: State): void {
   const cluster = onlyCluster(state);
+  untieBoundVolumes(state);
   const all = [...nodesData(state), ...(cluster.awaitedVolumes ?? []).filter((one) => !one.isHeld)];
   const awaitedVolumes = [...new Map(all.map((one) => [one.name, one])).values()];
   awaitedVolumes.sort((a, b) => compareNames(a.name, b.name));
