@@ -192,10 +192,15 @@ export class DiskMachine extends VolumeMachine {
     }
   }
 
-  /** As `git checkout`. */
-  supply(path: string): void {
+  /** As `mkdir -p`. */
+  makeByHand(path: string): void {
     this.#makeFolder(path);
     this.folders.set(path, "");
+  }
+
+  /** As `git checkout`. */
+  supply(path: string): void {
+    this.makeByHand(path);
     this.#folders.get(path).isSupplied = true;
   }
 

@@ -42,11 +42,12 @@ const PROJECT_THEMES: Themes = [
   ["rename-service", "rename-service"],
   ["rename-source", "source"],
   ["target", "image"],
-  ["replicas", "scale", "scale"],
+  ["replicas", "scale", "scale", "shared"],
   ["checkout", "checkout", "down", "up"],
   ["down", "stop", "start", "run"],
   ["rollback", "rollback", "update"],
-  ["yes", "careful", "renew", "label"],
+  ["yes", "yes", "renew", "label"],
+  ["client", "client", "up"],
   ["move", "drain", "retire", "on"],
   ["off", "on", "on", "cut-off", "reconnect", "reconnect"],
   ["destroy", "node-rm", "rejoin", "on", "forget", "use"],
@@ -74,8 +75,7 @@ export function drawProjectSequence(seed: number): Sequence {
   const setups = Object.keys(PROJECTS) as ProjectSetup[];
   const setup = setups[rng.below(setups.length)] as ProjectSetup;
   const themes = PROJECT_THEMES.filter(() => rng.fraction() < THEME_SHARE);
-  // Without `accept-data` the status would stay red, and nothing more could be judged.
-  const actions = ["up", "accept-data", "accept-data", ...themes.flat()];
+  const actions = ["up", "yes", "accept-data", ...themes.flat()];
   return { setup, steps: drawSteps(seed, actions, PROJECT_LENGTH) };
 }
 

@@ -4,7 +4,15 @@
  */
 import type { Clock } from "../../../../shared/util/clock.ts";
 
-export const INVARIANTS = ["writes", "starts", "advice", "status", "alarms"] as const;
+export const INVARIANTS = [
+  "writes",
+  "starts",
+  "advice",
+  "status",
+  "alarms",
+  "consent",
+  "refusals",
+] as const;
 export type Invariant = (typeof INVARIANTS)[number];
 
 export interface Violation {

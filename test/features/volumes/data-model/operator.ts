@@ -129,7 +129,7 @@ export class Operator {
     return this.cluster.run(seconds);
   }
 
-  protected record(line: string, { exitCode, text }: Outcome): void {
+  record(line: string, { exitCode, text }: Outcome): void {
     const last = text.split("\n").findLast((one) => /^[^(]/.test(one));
     this.transcript.push(exitCode === 0 ? line : `${line}   # exit ${exitCode}: ${last}`);
   }
@@ -202,7 +202,7 @@ export class Operator {
     const isNamed = ({ ID }: ListedCopy): boolean => ids.some((id) => ID.startsWith(id));
     const asks: (() => () => void)[] = [];
     const doom = ({ folder }: Pick<ListedCopy, "folder">): void => {
-      if (folder !== undefined) asks.push(() => ledger.allowDeletion(folder));
+      if (folder && rest.includes("--yes")) asks.push(() => ledger.allowDeletion(folder));
     };
     for (const name of names) {
       const allow = (content): void => void asks.push(() => ledger.allowStart(name, content));

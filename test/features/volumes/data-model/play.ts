@@ -32,8 +32,8 @@ export interface PlayOptions {
 
 /** `starts` and `advice` go by a volume's name, which a project's edits change. */
 function invariantsOf({ setup }: Sequence, wanted: readonly Invariant[]): readonly Invariant[] {
-  const checked = setup in SETUPS ? ["writes", "starts", "advice"] : ["writes", "status", "alarms"];
-  return wanted.filter((invariant) => checked.includes(invariant));
+  const ofVolume = (invariant: Invariant): boolean => ["starts", "advice"].includes(invariant);
+  return wanted.filter((one) => one === "writes" || ofVolume(one) === setup in SETUPS);
 }
 
 /**

@@ -37,6 +37,7 @@ export interface Turn extends Scene {
   readonly pick: <One>(choices: readonly One[]) => One;
 }
 
+const YES_OR_NOT = [" --yes", " --yes", ""];
 const DAY_MS = 24 * 3_600_000;
 
 export const ACTIONS = {
@@ -74,10 +75,12 @@ export const ACTIONS = {
   },
   forget: ({ operator, volume, pick }) =>
     operator.type(`skep volume forget ${pick([operator.volumes.join(" "), volume])}`),
-  discard: ({ operator, volume }) => operator.type(`skep volume discard ${volume}`),
+  discard: ({ operator, volume, pick }) =>
+    operator.type(`skep volume discard ${volume}${pick(YES_OR_NOT)}`),
   "discard-copy": async ({ operator, volume, pick }) => {
     const copy = pick(await operator.copiesOf(volume));
-    if (copy?.ID) await operator.type(`skep volume discard ${volume} --copy ${copy.ID}`);
+    if (copy?.ID)
+      await operator.type(`skep volume discard ${volume} --copy ${copy.ID}${pick(YES_OR_NOT)}`);
   },
   use: ({ operator, host }) =>
     operator.type(`skep volume use -d ${operator.volumes.join(" ")} ${operator.nameOf(host)}`),
@@ -87,8 +90,10 @@ export const ACTIONS = {
     const node = operator.nameOf(copy.host);
     await operator.type(`skep volume use -d ${volume} ${node} --copy ${copy.ID}`);
   },
-  rm: ({ operator, volume, host, pick }) =>
-    operator.type(`skep volume rm ${volume}${pick(["", ` --node ${operator.nameOf(host)}`])}`),
+  rm: ({ operator, volume, host, pick }) => {
+    const where = pick(["", ` --node ${operator.nameOf(host)}`]);
+    return operator.type(`skep volume rm ${volume}${where}${pick(YES_OR_NOT)}`);
+  },
   advice: ({ operator }) => followAdvice(operator),
 
   prune: ({ operator, host }) => {

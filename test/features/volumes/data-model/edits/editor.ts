@@ -1,9 +1,8 @@
 /**
- * An operator who tries each edit with `--careful`, and then goes ahead. Once the new tasks run, the
- * disks show whether the guard and the problem, or their absence, were right.
+ * An operator who tries each edit, and says yes if it is refused. Once the new tasks run, the disks
+ * show whether the refusal and the problem, or their absence, were right.
  */
 import { join } from "node:path";
-import { deployProject } from "../../../../../cli/features/stacks/compose/deploy-driver.ts";
 import { guardRefusal } from "../../../../../shared/domain/api/guard.ts";
 import { alarmOf, checkAlarm, eventually, isAtRest } from "../alarms.ts";
 import { DataCluster } from "../data-cluster.ts";
@@ -11,18 +10,17 @@ import type { Folder } from "../disk-machine.ts";
 import type { Host } from "../host.ts";
 import { Operator } from "../operator.ts";
 import { Checkouts } from "../project/checkouts.ts";
-import { describeService, resolveFile, STACK, volumesOfImage } from "../project/compose-file.ts";
+import { type Client, deploy, sendsWholeStack, waysAhead } from "../project/clients.ts";
+import { STACK, volumesOfImage } from "../project/compose-file.ts";
 import { Skepd } from "../project/skepd.ts";
 import type { Outcome } from "../terminal.ts";
 import { type Container, type Possession, Whereabouts } from "../whereabouts.ts";
 import { EDITED, type EditSetup, type File, firstFile, plainName, suppliedIn } from "./file.ts";
 
-/** What the operator does about an edit that leaves data. */
-export const ANSWERS = ["accept-data", "undo", "delete", "yes"] as const;
+/** What the operator does about data that an old task has written after the edit. */
+export const ANSWERS = ["accept-data", "undo", "delete"] as const;
 /** What happens just before or just after the next edit. */
 export type Circumstance = "down" | "last-write" | "new-leader";
-
-type Flag = "yes" | "careful" | undefined;
 
 interface EditOptions {
   readonly isRollback?: boolean;
@@ -30,6 +28,7 @@ interface EditOptions {
   /** The edit risks data in a way that the disks need not show, so a guard is allowed. */
   readonly isRisky?: boolean;
   readonly answer?: (typeof ANSWERS)[number];
+  readonly yes?: boolean;
 }
 
 const GUARDED = guardRefusal([]).message;
@@ -38,6 +37,9 @@ const WATCH_SECONDS = 8;
 
 export class Editor extends Operator {
   readonly whereabouts: Whereabouts;
+  readonly client: Client;
+  /** If false, the operator runs the commands that a refusal names, where it names any. */
+  usesYesFlag = false;
   readonly circumstances = new Set<Circumstance>();
   /** What the disks have shown after each edit. */
   readonly results: ("harmless" | "harmful")[] = [];
@@ -51,6 +53,7 @@ export class Editor extends Operator {
 
   constructor(cluster: DataCluster, setup: EditSetup) {
     super(cluster, setup);
+    this.client = EDITED[setup].client ?? "up";
     this.whereabouts = new Whereabouts(cluster.hosts, plainName);
     this.terminal.skepd = new Skepd(cluster, this.#checkouts, this.terminal.callManager);
     // These tasks write only when a step says so.
@@ -66,7 +69,7 @@ export class Editor extends Operator {
     for (const { machine } of cluster.hosts) machine.volumesOfImage = volumesOfImage;
     const editor = new Editor(cluster, setup);
     await cluster.run(1);
-    await editor.#deploy(firstFile(setup), undefined);
+    await editor.#deploy(firstFile(setup));
     await editor.#rest();
     return editor;
   }
@@ -96,6 +99,24 @@ export class Editor extends Operator {
     this.whereabouts.note();
   }
 
+  /** Gives a service a second replica and takes it back. That may be refused only for its data. */
+  async tryTwoReplicas(next: File, service: string): Promise<void> {
+    const { file, whereabouts, cluster } = this;
+    const written = this.containersOf(service)
+      .flatMap(({ mounts }) => mounts)
+      .filter(({ folder }) => folder?.writes.size > 0);
+    const { exitCode, text } = await this.#deploy(next);
+    if (exitCode !== 0 && written.length === 0)
+      cluster.ledger.violate("refusals", "a second replica without data is refused", text);
+    if (exitCode === 0) await this.#rest();
+    const split = whereabouts.lacking.filter(isWritten);
+    if (split.length > 0)
+      cluster.ledger.violate("consent", "a second replica splits data", describe(split));
+    this.results.push(exitCode === 0 ? "harmless" : "harmful");
+    await this.edit(file);
+    this.previous = undefined;
+  }
+
   async edit(next: File, options: EditOptions = {}): Promise<void> {
     const { cluster, whereabouts, circumstances, file: before } = this;
     const { isRollback, isRisky, answer = this.answer } = options;
@@ -107,11 +128,10 @@ export class Editor extends Operator {
     const filled = [...ledger.copies].filter(({ writes }) => writes.size > 0);
     const old = whereabouts.containers;
 
-    const first = await this.#deploy(next, "careful", options);
+    const first = await this.#deploy(next, options);
     const isGuarded = first.exitCode !== 0 && first.text.includes(GUARDED);
-    const flag = isGuarded && answer === "yes" ? "yes" : undefined;
-    const { exitCode, text } = isGuarded ? await this.#deploy(next, flag, options) : first;
-    if (exitCode !== 0) return ledger.violate("alarms", "an edit is refused", text);
+    const { exitCode, text } = isGuarded ? await this.#goAhead(next, options, first) : first;
+    if (exitCode !== 0) return ledger.violate("refusals", "an edit has no way ahead", text);
     this.previous = isDown || isRollback ? undefined : before;
     if (circumstances.delete("last-write")) {
       const running = whereabouts.containers;
@@ -125,27 +145,41 @@ export class Editor extends Operator {
     const foreseeable = lacking.filter(({ folder }) => filled.includes(folder as Folder));
     this.results.push(lacking.length === 0 ? "harmless" : "harmful");
     if (isGuarded && foreseeable.length === 0 && !isRisky)
-      ledger.violate("alarms", "a harmless edit is guarded", first.text);
+      ledger.violate("refusals", "a harmless edit is refused", first.text);
     if (lacking.length === 0 && this.#alarm !== undefined)
       ledger.violate("alarms", "a harmless edit causes a problem", this.#alarm);
     if (!isGuarded && foreseeable.some(isWritten))
-      ledger.violate("status", "an edit leaves data without a guard", describe(foreseeable));
-    const needsAlarm = flag === undefined && lacking.some(isWritten);
+      ledger.violate("consent", "an edit leaves data without a yes", describe(foreseeable));
+    const needsAlarm = !isGuarded && lacking.some(isWritten);
     if (needsAlarm && !(await eventually(this, () => alarmOf(cluster) !== undefined)))
       ledger.violate("status", "an edit leaves data without a problem", describe(lacking));
-    // `--yes` answers for the data that the guard could know.
-    const isAnswered = flag === "yes" && foreseeable.length === lacking.length;
+    // A yes answers for the data that the guard could know.
+    const isAnswered = isGuarded && foreseeable.length === lacking.length;
     if (lacking.length > 0 && !isAnswered) await this.#resolve(answer, before);
     whereabouts.accept();
     await checkAlarm(this, whereabouts);
+  }
+
+  /** A client that sends its services one by one may be refused once for each. */
+  async #goAhead(file: File, options: EditOptions, refusal: Outcome): Promise<Outcome> {
+    const followsAdvice = this.client === "docker" || !this.usesYesFlag;
+    if (!followsAdvice || (waysAhead(refusal).length === 0 && this.client !== "docker"))
+      return this.#deploy(file, { ...options, yes: true });
+    let outcome = refusal;
+    for (let tries = sendsWholeStack(this.client) ? 1 : file.length; tries > 0; tries--) {
+      for (const line of waysAhead(outcome)) await this.type(line);
+      outcome = await this.#deploy(file, options);
+      if (outcome.exitCode === 0) break;
+    }
+    return outcome;
   }
 
   async #resolve(answer: Editor["answer"], before: File): Promise<void> {
     const { lacking, containers } = this.whereabouts;
     const mounted = containers.flatMap(({ mounts }) => mounts.map(({ folder }) => folder));
     if (answer === "undo") {
-      const { exitCode, text } = await this.#deploy(before, "careful");
-      if (exitCode !== 0) this.cluster.ledger.violate("alarms", "the way back is refused", text);
+      const { exitCode, text } = await this.#deploy(before);
+      if (exitCode !== 0) this.cluster.ledger.violate("refusals", "the way back is refused", text);
       this.previous = undefined;
       await this.#rest();
       // If a service began with two replicas, the last one keeps its own new `VOLUME`.
@@ -167,19 +201,15 @@ export class Editor extends Operator {
     }
   }
 
-  async #deploy(file: File, flag: Flag, options: EditOptions = {}): Promise<Outcome> {
+  async #deploy(file: File, options: EditOptions = {}): Promise<Outcome> {
     const folder = this.#checkouts.folderOf(EDITED[this.setup].checkout);
     await this.#checkOut(file, folder);
     this.file = file;
-    const flags = flag === undefined ? "" : ` --${flag}`;
-    if (options.isRollback) return this.type(`skep stack rollback -d ${STACK}${flags}`);
-    const prune = !options.keepsOrphans;
-    const all = { isPlan: false, prune, ...(flag && { [flag]: true }) };
-    const resolved = resolveFile(file, folder);
-    const outcome = await this.terminal.run((context) => deployProject(context, resolved, all));
-    const services = file.map(describeService).join(", ");
-    this.record(`skep up${prune ? " --prune" : ""}${flags}   # ${services}`, outcome);
-    return outcome;
+    const { client } = this;
+    const { yes, isRollback, keepsOrphans } = options;
+    if (isRollback && sendsWholeStack(client))
+      return this.type(`skep stack rollback -d ${STACK}${yes ? " --yes" : ""}`);
+    return deploy(this, { client, services: file, folder, prune: !keepsOrphans, yes });
   }
 
   /** A supplied file goes with its mount, unless a task has written to it. `./src` stays. */

@@ -13,11 +13,15 @@ const SUPPLIED: readonly ComposeMount[] = [
   { source: "./src", target: "/app/src" },
 ];
 
-/** The mounts that `web` begins with, and where the deploys come from. */
+/** The mounts that `web` begins with, and the checkout and client of the deploys. */
 export const EDITED = {
   "edit-volumes": { checkout: "ann", mounts: [UPLOADS, CACHE] },
   "edit-laptop": { checkout: "laptop", mounts: [UPLOADS, DATA, PATH] },
   "edit-checkout": { checkout: "ann", mounts: [UPLOADS, DATA, ...SUPPLIED] },
+  "edit-stack": { checkout: "ann", client: "stack", mounts: [UPLOADS, CACHE] },
+  "edit-docker": { checkout: "laptop", client: "docker", mounts: [UPLOADS, CACHE, PATH] },
+  "edit-service": { checkout: "laptop", client: "service", mounts: [UPLOADS, PATH] },
+  "edit-page": { checkout: "laptop", client: "page", mounts: [UPLOADS, PATH] },
 } as const;
 export type EditSetup = keyof typeof EDITED;
 

@@ -46,20 +46,19 @@ export const EDIT_ACTIONS = {
     await operator.edit(operator.file);
     operator.previous = undefined;
   },
-  "second-replica": async ({ operator, pick }) => {
-    const { file } = operator;
-    const service = pick(file);
-    // Skep refuses to split a laptop's data folder.
-    const hasDataFolder = service.mounts.some(({ source }) => source.startsWith("./data"));
-    if (hasDataFolder && operator.setup === "edit-laptop") return;
-    // The second replica may share a volume only because it happens to get the same node.
-    const mounts = operator.containersOf(service.service).flatMap((one) => one.mounts);
-    const isRisky = mounts.some((mount) => isNamed(mount) && mount.folder.writes.size > 0);
-    await operator.edit(changed(file, service, { replicas: 2 }), { isRisky, answer: "undo" });
-    if (operator.file !== file) await operator.edit(file);
-    operator.previous = undefined;
+  "second-replica": ({ operator, pick }) => {
+    const service = pick(operator.file);
+    const labels = pick([{ "skep.volume": "shared" }, { "skep.volume": "shared" }, {}]);
+    const next = changed(operator.file, service, { replicas: 2, labels });
+    return operator.tryTwoReplicas(next, service.service);
   },
 
+  "yes-flag": ({ operator }) => {
+    operator.usesYesFlag = !operator.usesYesFlag;
+    operator.note(
+      `from now on, a yes is ${operator.usesYesFlag ? "--yes" : "the advised command"}`,
+    );
+  },
   answer: ({ operator, pick }) => {
     operator.answer = pick(ANSWERS);
     operator.note(`from now on, the answer to left data is: ${operator.answer}`);

@@ -1,7 +1,6 @@
 /**
- * The fourth invariant: the status is green only if every running task has the application's newest
- * writes, or the operator has accepted otherwise. It follows the writes, whatever their service,
- * volume or folder is called. Of the managers it knows only whether their status is green.
+ * Checks that every running task has the application's newest writes, unless the operator has said
+ * yes to other data. It follows the writes, whatever their service, volume or folder is called.
  */
 import { relative } from "node:path/posix";
 import { STEP_MS } from "../../../../lib/virtual-cluster.ts";
@@ -28,10 +27,15 @@ export interface Instance {
 
 /** The status must turn red within this time. The managers' slowest checks run every 5 s. */
 const NOTICE_MS = 15_000;
+const STAYS_GREEN = "the status is green while a task lacks the newest writes";
 
 export class Application {
   /** While this is true, the operator accepts whatever data a task has. */
   acceptsAny = false;
+  /** True once the label `skep.volume=shared` has said that several may write. */
+  allowsWriters = false;
+  /** True if a host that no manager heard had the data at the first deploy. Only the status can tell. */
+  isUnforeseeable = false;
   readonly #cluster: DataCluster;
   /**
    * A task must have one of these writes, and its own write then takes that one's place. The writes
@@ -83,6 +87,7 @@ export class Application {
     const writers = instances.filter(({ isReadOnly }) => !isReadOnly);
     for (const writer of writers) this.write(writer);
     this.#checkWriters(writers.filter(({ isRun }) => !isRun));
+    if (!this.acceptsAny && !this.isUnforeseeable) this.#checkConsent(instances);
     const judged = !this.acceptsAny && this.#cluster.isGreen ? instances : [];
     const before = this.#greenFor;
     this.#greenFor = new Map();
@@ -92,25 +97,30 @@ export class Application {
       const ms = last?.hasData === hasData ? last.ms + STEP_MS : 0;
       this.#greenFor.set(one.taskId, { hasData, ms });
       if (ms < NOTICE_MS) continue;
-      if (newest === undefined) this.#reportStray(one);
+      if (newest === undefined)
+        this.#cluster.ledger.violate("status", STAYS_GREEN, this.#describe(one));
       else if (instances.length === 1) this.#newest = new Set([newest]);
     }
   }
 
+  #checkConsent(instances: readonly Instance[]): void {
+    const stray = instances.find(({ folder, subpath }) => !this.#newestIn(folder, subpath));
+    const kind = "a task lacks the newest writes, and nobody has said yes";
+    if (stray) this.#cluster.ledger.violate("consent", kind, this.#describe(stray));
+  }
+
   /** The file has one service, so two services are the names before and after a rename. */
   #checkWriters(writers: readonly Instance[]): void {
-    for (const { service, folder, source, host } of writers) {
+    for (const { service, folder, source, host } of this.allowsWriters ? [] : writers) {
       const other = writers.find((one) => one.folder === folder && one.service !== service);
       if (other === undefined) continue;
       const detail = `${service} and ${other.service} write ${source} on ${host.name}`;
-      this.#cluster.ledger.violate("status", "two services write the same data", detail);
+      this.#cluster.ledger.violate("consent", "two services write the same data", detail);
     }
   }
 
-  #reportStray({ service, host, source }: Instance): void {
-    const detail = `${service} runs on ${host.name} with ${source}, which lacks write #${lastOf(this.#newest)?.number}`;
-    const kind = "the status is green while a task lacks the newest writes";
-    this.#cluster.ledger.violate("status", kind, detail);
+  #describe({ service, host, source }: Instance): string {
+    return `${service} runs on ${host.name} with ${source}, which lacks write #${lastOf(this.#newest)?.number}`;
   }
 }
 

@@ -1,9 +1,5 @@
-/** An operator who edits a Compose file, and deploys it with the code of `skep up`. */
+/** An operator who edits a Compose file, and deploys it with any client. */
 import { isDeepStrictEqual } from "node:util";
-import {
-  type DeployOptions,
-  deployProject,
-} from "../../../../../cli/features/stacks/compose/deploy-driver.ts";
 import type { ApiService, ApiTask } from "../../../../../shared/domain/api/api-types.ts";
 import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
 import { checkAlarm, isAtRest } from "../alarms.ts";
@@ -14,10 +10,9 @@ import type { Outcome } from "../terminal.ts";
 import { Whereabouts } from "../whereabouts.ts";
 import { Application } from "./application.ts";
 import { type Checkout, Checkouts } from "./checkouts.ts";
+import { type Client, type Deploy, deploy, sendsWholeStack, waysAhead } from "./clients.ts";
 import {
   type ComposeFile,
-  describeService,
-  resolveFile,
   SERVICE_KEYS,
   STACK,
   serviceIn,
@@ -25,7 +20,7 @@ import {
 } from "./compose-file.ts";
 import { Skepd } from "./skepd.ts";
 
-/** What differs from `FIRST_FILE`, and where the first deploy comes from. */
+/** What differs from `FIRST_FILE`, and the checkout and client of the first deploy. */
 export const PROJECTS = {
   "up-plain": { image: "app:1", target: "/data" },
   "up-volume": {},
@@ -35,6 +30,12 @@ export const PROJECTS = {
   "up-path": { source: "/srv/data" },
   /** Compose has left its volume on host-b, and nothing is deployed yet. */
   "up-after-compose": {},
+  "stack-image": { client: "stack", source: "" },
+  "docker-volume": { client: "docker" },
+  "docker-image": { client: "docker", source: "" },
+  "docker-path": { client: "docker", source: "/srv/data" },
+  "service-image": { client: "service", source: "" },
+  "service-path": { client: "service", source: "/srv/data" },
 } as const;
 export type ProjectSetup = keyof typeof PROJECTS;
 
@@ -51,25 +52,28 @@ export const ACCEPTING_LABELS = [
   ["skep.image-volumes", "discard"],
 ] as const;
 const ACCEPTS = /volume (use|forget)|accept-data/;
-
-type Flag = "yes" | "careful";
+const HARMLESS = /--availability|service update -d --force|service scale -d \S+=0/;
 
 export class Developer extends Operator {
   readonly application: Application;
   readonly checkouts = new Checkouts();
   file: ComposeFile;
   checkout: Checkout;
-  /** The next command that can be guarded gets this flag. */
-  flag: Flag | undefined;
+  client: Client;
+  /** The next command that can be guarded gets a yes. */
+  saysYes = false;
+  /** True while another deploy of the file would change nothing. */
+  isDeployed = false;
   readonly #whereabouts: Whereabouts;
   #hasDeployed = false;
   #source = `${STACK}_data`;
 
   constructor(cluster: DataCluster, setup: ProjectSetup) {
     super(cluster, setup);
-    const { checkout = "ann", ...changes } = PROJECTS[setup];
+    const { checkout = "ann", client = "up", ...changes } = PROJECTS[setup];
     this.file = { ...FIRST_FILE, ...changes };
     this.checkout = checkout;
+    this.client = client;
     this.application = new Application(cluster);
     this.#whereabouts = new Whereabouts(cluster.hosts, () => STACK);
     cluster.writeOnce = () => {
@@ -136,26 +140,35 @@ export class Developer extends Operator {
   }
 
   /** Edits the file and deploys it. A refused edit is taken back. */
-  async up(edit: Partial<ComposeFile> = {}, options: Partial<DeployOptions> = {}): Promise<void> {
+  async up(edit: Partial<ComposeFile> = {}, options: Partial<Deploy> = {}): Promise<void> {
     // Nobody but the developer knows that another volume was meant to have Compose's data.
     const file = this.#hasDeployed ? { ...this.file, ...edit } : this.file;
     const services = await this.services();
     // An orphan of an earlier deploy goes now, so that no two services share a volume on purpose.
     const hasOrphan = services.some(({ Spec }) => Spec.Name !== `${STACK}_${this.file.service}`);
     const { prune = hasOrphan, renewAnonVolumes } = options;
-    const resolved = resolveFile([serviceIn(file)], this.checkouts.folderOf(this.checkout));
+    const { client } = this;
+    const folder = this.checkouts.folderOf(this.checkout);
+    const request = { client, services: [serviceIn(file)], folder, prune, renewAnonVolumes };
+    const isHarmless = this.isDeployed && !renewAnonVolumes && isDeepStrictEqual(file, this.file);
     this.checkouts.mirror(this.cluster.manager.machine);
-    const { exitCode } = await this.#guarded(async (flag) => {
-      const all = { isPlan: false, prune, renewAnonVolumes, ...(flag && { [flag]: true }) };
-      const outcome = await this.terminal.run((context) => deployProject(context, resolved, all));
-      const flags = [prune && "--prune", renewAnonVolumes && "-V", flag && `--${flag}`];
-      const line = ["skep up", ...flags].filter(Boolean).join(" ");
-      this.record(`${this.checkout}$ ${line}   # ${describeService(serviceIn(file))}`, outcome);
-      return outcome;
-    });
+    const send = async (yes: boolean): Promise<Outcome> => {
+      const outcome = await deploy(this, { ...request, yes: yes && client !== "docker" });
+      const commands = yes ? waysAhead(outcome) : [];
+      if (outcome.exitCode === 0 || commands.length === 0) return outcome;
+      for (const line of commands) await this.type(line);
+      return deploy(this, request);
+    };
+    const { exitCode, text } = await this.#guarded(send, sendsWholeStack(client) || !prune);
+    if (exitCode !== 0 && isHarmless)
+      this.cluster.ledger.violate("refusals", "an unchanged deploy is refused", text);
     if (exitCode !== 0) return;
     this.file = file;
+    this.isDeployed = true;
+    this.application.allowsWriters ||= file.labels["skep.volume"] === "shared";
     if (!this.#hasDeployed && this.#isComposeGone()) this.application.acceptsAny = true;
+    if (!this.#hasDeployed && this.setup === "up-after-compose")
+      this.application.isUnforeseeable = !isAtRest(this.cluster);
     this.#hasDeployed = true;
     if (renewAnonVolumes) this.application.acceptsAny = true;
   }
@@ -168,30 +181,37 @@ export class Developer extends Operator {
     );
   }
 
-  /** Types a command that takes `--yes` and `--careful`. */
+  /** Types a command that takes `--yes`. */
   typeGuarded(line: string): Promise<Outcome> {
-    return this.#guarded((flag) => this.type(flag ? `${line} --${flag}` : line));
+    return this.#guarded((yes) => this.type(yes ? `${line} --yes` : line));
   }
 
-  async #guarded(command: (flag: Flag | undefined) => Promise<Outcome>): Promise<Outcome> {
-    const { flag } = this;
+  /** @param isWhole false if the client removes services before it sends a request that is refused */
+  async #guarded(command: (yes: boolean) => Promise<Outcome>, isWhole = true): Promise<Outcome> {
+    const { saysYes } = this;
     const specs = async () => (await this.services()).map(({ ID, Spec }) => ({ ID, Spec }));
     const before = await specs();
-    const outcome = await command(flag);
+    const outcome = await command(saysYes);
     const after = await specs();
     if (outcome.exitCode !== 0 && !isDeepStrictEqual(before, after)) {
-      this.cluster.ledger.violate("status", "a refused command changes a service", outcome.text);
+      const { ledger } = this.cluster;
+      if (isWhole) ledger.violate("consent", "a refused command changes a service", outcome.text);
+      else this.note("the client has pruned before the refusal");
+      this.isDeployed = false;
     }
     // A step that is refused leaves no trace, so that a sequence plays the same without it.
     if (outcome.exitCode !== 0) return outcome;
-    this.flag = undefined;
-    if (flag === "yes" || after.some(hasAcceptingLabel)) this.application.acceptsAny = true;
+    this.saysYes = false;
+    if (saysYes || after.some(hasAcceptingLabel)) this.application.acceptsAny = true;
     return outcome;
   }
 
   override async type(line: string): Promise<Outcome> {
     const outcome = await this.checkouts.withOwnSettings(() => super.type(line));
     if (outcome.exitCode === 0 && ACCEPTS.test(line)) this.application.acceptsAny = true;
+    if (outcome.exitCode === 0 && !line.startsWith("skep node")) this.isDeployed = false;
+    if (outcome.exitCode !== 0 && HARMLESS.test(line) && (await this.services()).length > 0)
+      this.cluster.ledger.violate("refusals", "a harmless command is refused", outcome.text);
     return outcome;
   }
 

@@ -2,6 +2,7 @@
 
 import type { Turn } from "../steps.ts";
 import { CHECKOUTS } from "./checkouts.ts";
+import { CLIENTS, type Client, sendsWholeStack } from "./clients.ts";
 import { SERVICE_KEYS, STACK } from "./compose-file.ts";
 import { ACCEPTING_LABELS, type Developer } from "./developer.ts";
 
@@ -17,7 +18,13 @@ export const PROJECT_ACTIONS = {
   up: ({ operator }) => operator.up(),
   checkout: ({ operator, pick }) => {
     operator.checkout = pick(without(CHECKOUTS, operator.checkout));
+    operator.isDeployed = false;
     operator.note(`the next deploys come from ${operator.checkout}`);
+  },
+  client: ({ operator, pick }) => {
+    operator.client = pick(without(Object.keys(CLIENTS) as Client[], operator.client));
+    operator.isDeployed = false;
+    operator.note(`the next deploys use ${CLIENTS[operator.client]}`);
   },
   "rename-service": ({ operator, pick }) => {
     const service = pick(without(SERVICE_KEYS, operator.file.service));
@@ -46,10 +53,14 @@ export const PROJECT_ACTIONS = {
     const hasOne = Object.keys(operator.file.labels).length > 0;
     return operator.up({ labels: Object.fromEntries(hasOne ? [] : [pick(ACCEPTING_LABELS)]) });
   },
-  renew: ({ operator }) => operator.up({}, { renewAnonVolumes: true }),
+  shared: ({ operator }) => operator.up({ labels: { "skep.volume": "shared" } }),
+  renew: ({ operator }) =>
+    sendsWholeStack(operator.client) && operator.up({}, { renewAnonVolumes: true }),
 
-  yes: ({ operator }) => setFlag(operator, "yes"),
-  careful: ({ operator }) => setFlag(operator, "careful"),
+  yes: ({ operator }) => {
+    operator.saysYes = true;
+    operator.note("the developer says yes from now until a command succeeds");
+  },
   "accept-data": ({ operator }) => operator.acceptData(),
 
   scale: async ({ operator, pick }) => {
@@ -82,11 +93,6 @@ export const PROJECT_ACTIONS = {
     await host.powerOff();
   },
 } satisfies Record<string, (turn: ProjectTurn) => unknown>;
-
-function setFlag(developer: Developer, flag: Developer["flag"]): void {
-  developer.flag = flag;
-  developer.note(`the developer adds --${flag} from now until a command succeeds`);
-}
 
 /** After a rollback, the deployed service may have another name than the file's. */
 async function serviceOf(developer: Developer): Promise<string> {
