@@ -1,5 +1,6 @@
 /** The fifth invariant: no problem says that data are left or split unless they really are. */
 import { isDeepStrictEqual } from "node:util";
+import { isSameSpec } from "../../../../shared/domain/specs/same-spec.ts";
 import { isWanted } from "../../../../shared/domain/task-state.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
 import type { DataCluster } from "./data-cluster.ts";
@@ -25,7 +26,7 @@ export function isAtRest(cluster: DataCluster): boolean {
     for (const { id, spec } of tx.all("service")) {
       const current = tx.by("task", "service", id).filter((task) => {
         const { TaskTemplate } = tx.get("specRevision", specRevisionId(id, task.specVersion)).spec;
-        const isCurrent = isDeepStrictEqual(TaskTemplate, spec.TaskTemplate);
+        const isCurrent = isSameSpec({ TaskTemplate }, { TaskTemplate: spec.TaskTemplate });
         return isCurrent && isWanted(task) && task.status.state === "running";
       });
       if (current.length === 0 || current.length !== spec.Mode.Replicated?.Replicas) return false;

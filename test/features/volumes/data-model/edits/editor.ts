@@ -25,9 +25,6 @@ export type Circumstance = "down" | "last-write" | "new-leader";
 interface EditOptions {
   readonly isRollback?: boolean;
   readonly keepsOrphans?: boolean;
-  /** The edit risks data in a way that the disks need not show, so a guard is allowed. */
-  readonly isRisky?: boolean;
-  readonly answer?: (typeof ANSWERS)[number];
   readonly yes?: boolean;
 }
 
@@ -117,9 +114,22 @@ export class Editor extends Operator {
     this.previous = undefined;
   }
 
+  /** The service must never write beside its old self. A second deploy then prunes that. */
+  async renameWithoutPrune(next: File, service: string): Promise<void> {
+    await this.#deploy(next, { keepsOrphans: true });
+    await this.sleep(WATCH_SECONDS);
+    const written = this.containersOf(service)
+      .flatMap(({ mounts }) => mounts)
+      .flatMap(({ folder, isReadOnly }) => (isReadOnly ? [] : folder));
+    if (new Set(written).size < written.length)
+      this.cluster.ledger.violate("consent", "two services write the same data", service);
+    await this.edit(next);
+    this.previous = undefined;
+  }
+
   async edit(next: File, options: EditOptions = {}): Promise<void> {
     const { cluster, whereabouts, circumstances, file: before } = this;
-    const { isRollback, isRisky, answer = this.answer } = options;
+    const { isRollback } = options;
     const { ledger } = cluster;
     if (ledger.violations.some(({ invariant }) => invariant !== "starts")) return;
     this.#alarm = undefined;
@@ -144,7 +154,7 @@ export class Editor extends Operator {
     const { lacking } = whereabouts;
     const foreseeable = lacking.filter(({ folder }) => filled.includes(folder as Folder));
     this.results.push(lacking.length === 0 ? "harmless" : "harmful");
-    if (isGuarded && foreseeable.length === 0 && !isRisky)
+    if (isGuarded && foreseeable.length === 0)
       ledger.violate("refusals", "a harmless edit is refused", first.text);
     if (lacking.length === 0 && this.#alarm !== undefined)
       ledger.violate("alarms", "a harmless edit causes a problem", this.#alarm);
@@ -155,7 +165,7 @@ export class Editor extends Operator {
       ledger.violate("status", "an edit leaves data without a problem", describe(lacking));
     // A yes answers for the data that the guard could know.
     const isAnswered = isGuarded && foreseeable.length === lacking.length;
-    if (lacking.length > 0 && !isAnswered) await this.#resolve(answer, before);
+    if (lacking.length > 0 && !isAnswered) await this.#resolve(this.answer, before);
     whereabouts.accept();
     await checkAlarm(this, whereabouts);
   }

@@ -36,16 +36,8 @@ export const EDIT_ACTIONS = {
     operator.previous && operator.edit(operator.previous, { isRollback: true }),
 
   "rename-and-prune": ({ operator, pick }) => operator.edit(renamed(operator, pick(operator.file))),
-  "rename-one-writer": async ({ operator }) => {
-    const [worker, web] = operator.file;
-    const isShared = ({ source }: ComposeMount): boolean =>
-      web.mounts.some((mount) => mount.source === source && !mount.isReadOnly);
-    if (!worker.mounts.every(isShared)) return;
-    const isRisky = worker.mounts.some(({ isReadOnly }) => !isReadOnly);
-    await operator.edit(renamed(operator, worker), { keepsOrphans: true, isRisky });
-    await operator.edit(operator.file);
-    operator.previous = undefined;
-  },
+  "rename-one-writer": ({ operator }) =>
+    operator.renameWithoutPrune(renamed(operator, operator.file[0]), operator.file[0].service),
   "second-replica": ({ operator, pick }) => {
     const service = pick(operator.file);
     const labels = pick([{ "skep.volume": "shared" }, { "skep.volume": "shared" }, {}]);
