@@ -38,7 +38,7 @@ import type { SchedulerView } from "./scheduler-view.ts";
 
 /**
  * A volume's first task waits this long for other services that share the volume, because their
- * constraints count too. `docker stack deploy` creates a stack's services one by one.
+ * constraints count too. `docker stack deploy` sends a stack's services one by one.
  */
 const SETTLE_MS = 1_000;
 const STACK_SETTLE_MS = 3_000;
@@ -429,7 +429,8 @@ function settlesAt({ volumes }: SchedulerView, task: Task, now: Instant): Instan
   const service = volumes.service(task.serviceId);
   if (service === undefined) return now;
   const grewAt = volumes.stackGrewAt(service);
-  const since = grewAt ?? service.meta.createdMs;
+  const updatedAt = service.files === undefined ? service.updateStatus?.startedMs : undefined;
+  const since = Math.max(grewAt ?? service.meta.createdMs, updatedAt ?? 0);
   // A time in the future comes from an earlier leader's clock.
   return since > now ? now : since + (grewAt === undefined ? SETTLE_MS : STACK_SETTLE_MS);
 }
