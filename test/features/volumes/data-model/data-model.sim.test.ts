@@ -74,76 +74,68 @@ test("a restored cluster refuses to restore elsewhere a volume with which the Sw
   );
 });
 
-test.each([
-  // A renamed service and its old self.
-  ["up-volume: rename-service", []],
-  ["up-volume: rename-service home 1", []],
-  // A second replica.
-  ["up-plain: replicas", ["left-data"]],
-  ["up-plain: replicas, off b, jump, replicas, on", []],
-  // Another checkout.
-  ["up-folder: down, checkout, up", ["left-data"]],
-  ["up-folder: down, checkout, up, accept-data", []],
-  // A volume that Compose has left on a worker.
-  ["up-after-compose: up", ["left-data"]],
-  ["up-after-compose: up, use b", []],
-  // Another target, or another source.
-  ["up-volume: target", ["left-data"]],
-  ["up-volume: target, rollback", []],
-  ["up-volume: careful, target", []],
-  ["up-volume: yes, target", []],
-  ["up-volume: source home 1", ["left-data"]],
-  ["up-volume: source home 1, down, up", ["left-data"]],
-  // An image with its VOLUME elsewhere, and a mount that leaves that path with two replicas.
-  ["up-volume: image a 1", ["left-data"]],
-  ["up-folder: replicas, target b 11", ["left-data"]],
-  // A rename beside two replicas, on a volume and on a folder without a home.
-  ["up-plain: scale, rename-service", ["left-data"]],
-  ["up-plain: replicas away 7, source home 11, rename-service away 3", ["left-data"]],
-  // The image has left the data, and the mount then leaves its path and returns.
-  ["up-laptop: image away 9, target c 2, target away 0", ["left-data"]],
-  // A rename of two replicas, whose first one has the data of the image's VOLUME.
-  ["up-image: replicas b 6, rename-service c 9", ["left-data"]],
-  // A rename, after the mount has left the path of the data.
-  ["up-folder: target b 5, replicas away 0, rename-service home 1", ["left-data"]],
-  // Compose's host is off during the first deploy.
-  ["up-after-compose: off home, up, on c", ["left-data"]],
-  ["up-after-compose: election c 0 0.5, up", ["left-data"]],
-  ["up-laptop: election away 3 0, source home 2 8", ["left-data"]],
-  ["up-after-compose: up, rejoin home 0, node-rm", ["left-data"]],
-  // An earlier image's VOLUME, and a rename beside a run.
-  ["up-folder: image home 2, image home 7, rename-source, accept-data, image a 6", ["left-data"]],
-  ["up-image: stop, run away 0 1.5, rename-service", ["left-data"]],
-  // The data are mounted below the earlier image's VOLUME.
-  ["up-volume: image a 2, accept-data, image away 3", ["left-data"]],
-  ["up-after-compose: renew away 3, image a 2, accept-data b, image away 3", ["left-data"]],
-  // An edit that only looks like the way back.
-  ["up-volume: image c 6, target away 0", ["left-data"]],
-  ["up-laptop: target b 9, rename-source away 11, source home 5", ["left-data"]],
-  [
-    "up-volume: target home 2, image away 8, target home 9, rename-source, accept-data, target away 2, target c 2",
-    ["left-data"],
-  ],
-  // The old service's data move, and the old service comes back beside the new one.
-  ["up-image: rename-service c 0, move away 3", ["left-data"]],
-  ["up-image: rename-service b 1, rename-service home 6", ["left-data"]],
-  // The data are accepted after a rename with a late prune, and the old name comes back.
-  [
-    "up-after-compose: source home 2, source away 5, source c 5, rollback c 11, rename-service home 10, up home 7, accept-data away 3, rename-service a 5",
-    [],
-  ],
-  // The problem outlasts an edit and its undoing, a second service, and a stop.
-  ["up-after-compose: up, source b 7, source b 6", ["left-data"]],
-  ["up-volume: source away 2, rename-service, rename-service", ["left-data"]],
-  ["up-plain: source away 0, stop, run", ["left-data"]],
-])("after %s, the status lists %j", async (text, expected) => {
-  let kinds: readonly string[] | undefined;
-  const onEnd = ({ cluster }: Operator): void => {
-    kinds = cluster.problems.list().problems.map(({ kind }) => kind);
+async function playProject(text: string) {
+  let end: { refusals: number; problems: readonly string[] } | undefined;
+  const onEnd = ({ cluster, transcript }: Operator): void => {
+    const refusals = transcript.filter((line) => line.includes("# exit 1:")).length;
+    end = { refusals, problems: cluster.problems.list().problems.map(({ kind }) => kind) };
   };
   const failure = await play(parseSequence(text), { onEnd });
   expect(failure && formatFailure(failure)).toBeUndefined();
-  expect(kinds).toEqual(expected);
+  return end;
+}
+
+test.each([
+  // A renamed service and its old self.
+  "up-volume: rename-service",
+  "up-path: shared, scale, label, rename-service",
+  // A second writer.
+  "up-plain: replicas",
+  "docker-volume: replicas",
+  "docker-path: scale",
+  // Another checkout.
+  "up-folder: down, checkout, up",
+  // A volume that Compose has left on a worker.
+  "up-after-compose: up",
+  "up-after-compose: election c 0 0.5, up",
+  // Another target, or another source.
+  "up-volume: target",
+  "up-volume: source home 1",
+  "up-volume: down, source home 1",
+  "up-laptop: election away 3 0, source home 2 8",
+  "docker-volume: source home 1",
+  "docker-path: source",
+  "docker-image: source c 1",
+  "service-path: source",
+  // An image with its VOLUME elsewhere.
+  "up-volume: image a 1",
+  "up-laptop: image away 9",
+  // A rename of a service whose data are in the image's VOLUME.
+  "up-image: rename-service c 1",
+  "up-image: stop, run away 0 1.5, rename-service",
+  "docker-image: rename-service c 1",
+])("the last step of %s is refused, and leaves no problem", async (text) => {
+  expect(await playProject(text)).toEqual({ refusals: 1, problems: [] });
+});
+
+test.each([
+  "up-volume: rename-service home 1",
+  "up-volume: yes, target",
+  "up-plain: shared, replicas, off b, jump, on, replicas",
+  "up-folder: down, checkout, yes, up",
+  "up-after-compose: use b, up",
+  "docker-volume: rename-service, up",
+  "docker-path: rename-service, up",
+  "docker-path: off home 0 30, up, on",
+  "docker-image: crash, update, off home 0 30, up, on",
+  "service-image: crash, down, up, client, up",
+])("no step of %s is refused, or leaves a problem", async (text) => {
+  expect(await playProject(text)).toEqual({ refusals: 0, problems: [] });
+});
+
+test("the status tells of Compose's volume on a host that was off during the first deploy", async () => {
+  const { problems } = await playProject("up-after-compose: off home, up, on c");
+  expect(problems).toEqual(["left-data"]);
 });
 
 // A variant counts the worker's mounts, then those of web, and for a write then web's `VOLUME`.
@@ -154,7 +146,7 @@ test.each([
   // One of two writers, then the last one, and both at once.
   ["edit-volumes: write, drop-mount, drop-mount", "harmless harmful"],
   ["edit-volumes: write, drop-everywhere", "harmful"],
-  ["edit-volumes: write, rename-one-writer", "harmless harmless"],
+  ["edit-volumes: write, rename-one-writer", "harmless"],
   [
     "edit-volumes: write away 6, read-only, rename-and-prune home 9, add-mount away 4, rename-everywhere home 7",
     "harmless harmless harmless harmful",
@@ -168,6 +160,8 @@ test.each([
   ["edit-volumes: other-target a 2, write a 2, other-target a 2", "harmless harmful"],
   // The operator deletes a folder that is left.
   ["edit-checkout: answer a 2, write a 2, drop-mount a 2", "harmful"],
+  // A new volume goes where both of its services can run, though they are sent one by one.
+  ["edit-docker: write a 4, read-only a 0, rename-everywhere", "harmless harmless"],
   // A former replica has left an empty volume on another node, which turns up during a look.
   [
     "edit-checkout: other-source a 4 1, second-replica a 0 1, write a 6 1, other-source a 2 1, second-replica a 0 1",
@@ -189,7 +183,7 @@ test.each([
 });
 
 test("the problem of left data ends when a person deletes them, also under a new leader", async () => {
-  const text = "up-volume: source home 1, down, up, election, prune b 0 70";
+  const text = "up-after-compose: off home, up, on c, election, prune b 0 70";
   const { setup, steps } = parseSequence(text);
   const operator = await Developer.start(setup);
   onTestFinished(() => operator.close());

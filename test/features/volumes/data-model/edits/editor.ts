@@ -110,7 +110,8 @@ export class Editor extends Operator {
     if (split.length > 0)
       cluster.ledger.violate("consent", "a second replica splits data", describe(split));
     this.results.push(exitCode === 0 ? "harmless" : "harmful");
-    await this.edit(file);
+    if (exitCode === 0) await this.edit(file);
+    this.file = file;
     this.previous = undefined;
   }
 
