@@ -65,6 +65,8 @@ export interface SettledWrite {
   readonly failure?: Sentence;
   /** The service's image, if a limited caller may run it, or an admin's name has led to an upload. */
   readonly allowed?: string;
+  /** True if the name means an image that was built in the cluster. */
+  readonly isBuilt?: boolean;
 }
 
 export interface StoredService extends ServiceImage {
@@ -159,7 +161,8 @@ export class ServiceImages {
     }
     const warnings = [...resolution.warnings, ...notesOf(resolution, answered)];
     const found = image.includes("@") ? undefined : pinnedImage(resolution, pinsRegistry);
-    return { ...(found && { document: give(found) }), warnings, ...failed };
+    const built = resolution.candidate !== undefined && { isBuilt: true };
+    return { ...(found && { document: give(found) }), warnings, ...failed, ...built };
   }
 
   /** @returns the resolution from which a client made `image`, if it has just asked */

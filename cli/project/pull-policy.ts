@@ -56,9 +56,8 @@ export function asksForNewest(service: Service): boolean {
 export function rebuildPolicyOf(
   { build, pull_policy }: Service,
   flag: PullChoice | true | undefined,
-): "take" | "guard" | "keep" {
+): "take" | "keep" {
   if (flag === true) return "take";
   const policy = flag ?? (build?.pull || build?.no_cache ? "always" : pull_policy) ?? "build";
-  if (policy === "build") return "guard";
   return KEEPING_POLICIES.includes(policy) ? "keep" : "take";
 }

@@ -1,5 +1,6 @@
 /** Creates, updates, rolls back and removes services. */
 
+import { passGuard } from "../../shared/domain/api/guard.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
@@ -32,9 +33,11 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { withSharing } from "../volumes/sharing.ts";
 import { decidedOn } from "./decided-on.ts";
+import { emptiedCredentialDoubts } from "./emptied-credentials.ts";
 import { keepVersions } from "./file-versions.ts";
 import { find } from "./find.ts";
 import { type Guarding, settleMounts } from "./mount-writes.ts";
+import { followsTagUnasked, type ImageChange, movedTagDoubts } from "./moved-tag.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
 import { withoutUndeployed } from "./undeployed.ts";
@@ -115,6 +118,7 @@ export function updateService(
   const warnings = [
     ...overruled.warnings,
     ...checkService(tx, wanted, service, features, now, views),
+    ...(rollback ? [] : guardUnasked(tx, { stored: service, spec: wanted, login: auth }, context)),
     ...(isStopped(service) ? [stoppedText(service.spec.Name)] : []),
   ];
   // A request that was wholly in vain must not replace the spec that a rollback brings back.
@@ -135,6 +139,13 @@ export function updateService(
   keepRevision(tx, askedBy(write.revision, request.client));
   const hidden = guardHiddenFiles(tx, renewal.comparisons, asking);
   return [...warnings, ...hidden, ...settleMounts(tx, service.id, service, context)];
+}
+
+/** Guards against what a client changes although nobody has edited its file. */
+function guardUnasked(tx: ReadTx, change: ImageChange, { guard }: Guarding): readonly Sentence[] {
+  const { stored, spec } = change;
+  const moved = followsTagUnasked(spec) ? movedTagDoubts(tx, change, guard) : [];
+  return passGuard([...moved, ...emptiedCredentialDoubts(stored.spec, spec, guard)], guard);
 }
 
 /** Each feature gets the service as the features before it have left it. */

@@ -58,6 +58,7 @@ const DEPLOY = object({
   AdoptsLater: boolean,
   SeenVolumes: anything,
   Unbuilt: list(string),
+  GuardedTags: list(string),
 });
 type Deploy = TypeOf<typeof DEPLOY>;
 
@@ -77,6 +78,7 @@ interface Settled {
   readonly seen: SeenVolumes;
   readonly warnings: readonly Sentence[];
   readonly allowed?: string | undefined;
+  readonly isBuilt?: boolean;
 }
 
 /** Deploys a stack, in the cluster or in a plan. */
@@ -136,7 +138,10 @@ function withSettled(deploy: Deploy, settled: readonly Settled[]): object {
   if (settled.length === 0) return deploy;
   const Spec = { ...deploy.Spec, Services: settled.map(({ document }) => document) };
   const SeenVolumes = Object.fromEntries(settled.map(({ name, seen }) => [name, seen]));
-  return { ...deploy, Spec, ...(deploy.AnonymousVolumes && { SeenVolumes }) };
+  // Whoever builds an image has asked for it, and only skepd knows where a name leads.
+  const built = new Set(settled.flatMap(({ name, isBuilt }) => (isBuilt ? name : [])));
+  const GuardedTags = deploy.GuardedTags?.filter((name) => !built.has(name));
+  return { ...deploy, Spec, GuardedTags, ...(deploy.AnonymousVolumes && { SeenVolumes }) };
 }
 
 /** Maps the names of the swarm's services or networks to their ids. */
@@ -229,12 +234,13 @@ async function settle(
   write: ServiceWrite & { readonly document: object },
   { name, serviceId, deploy }: { name: string; serviceId: string | undefined; deploy: Deploy },
 ): Promise<Settled> {
-  const { document = write.document, warnings, allowed, failure } = await names.settle(write);
+  const { document = write.document, failure, ...image } = await names.settle(write);
+  const { warnings, allowed } = image;
   if (failure !== undefined && write.query.get(RESOLVE_IMAGE) === "always") {
     refuse("", failure, "FAILED_PRECONDITION");
   }
   const spec = specIn(document) ?? {};
-  const settled = { name, document, spec, warnings, allowed };
+  const settled = { name, document, spec, ...image };
   if (caller !== SKEPD && allowed === undefined) return { ...settled, seen: {} };
   if (!deploy.AnonymousVolumes || !keepsImageVolumes(spec)) {
     const Paths = await volumes.look(spec, signal);

@@ -116,6 +116,8 @@ async function planOfSkep(
     return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
       ...options,
       prune: true,
+      // A diff changes nothing, so it shows what a guard would refuse, with that guard's words.
+      yes: true,
       isPlan: true,
     });
   });

@@ -6,9 +6,12 @@
 import { statSync } from "node:fs";
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { StackSpec } from "../../../shared/domain/api/stack.ts";
+import { FEATURE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
+import { isLimited as hasLimitedLogin } from "../../api/is-limited.ts";
+import { listMembers, postToStack } from "../../api/stack-api.ts";
 import { CliError } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
 import { convert } from "../../project/convert/convert.ts";
@@ -18,8 +21,6 @@ import { mayHaveProject, type ProjectChoice } from "../../project/names/read-pro
 import { placePaths } from "../../project/paths/place-paths-driver.ts";
 import type { Project } from "../../project/read/model.ts";
 import { type ResolvedProject, resolveProject } from "../../project/read/project-driver.ts";
-import { clusterFacts } from "../stacks/compose/cluster-driver.ts";
-import { sendStack } from "../stacks/send-stack.ts";
 
 interface FileUse {
   readonly kind: "secret" | "config";
@@ -45,23 +46,27 @@ export async function staleFileDoubts(
   const spec = await wantedSpec(context, resolved);
   // Only the leader can compare a secret.
   const Spec = { ...spec, Networks: [], Services: [] };
-  const { Changes } = await sendStack(context, project.name, { Spec, Check: true });
+  const check = { Spec, Check: true };
+  const { Changes } = await postToStack(context, project.name, "deploy", check, {
+    guard: "accept",
+  });
   const declared = declaredFiles(project);
-  const isStale = async (use: FileUse, wanted: readonly FileUse[]): Promise<boolean> => {
-    const { kind, name = "" } = wanted.find((one) => isAtSamePlace(one, use)) ?? {};
+  const isStale = async (service: string, use: FileUse): Promise<boolean> => {
+    const wanted = usesOf(spec.Services.find(({ Name }) => Name === service) ?? {});
+    const { kind, name } = wanted.find((one) => isAtSamePlace(one, use)) ?? {};
     const change = Changes.find(({ Kind, Name }) => Kind === kind && Name === name);
     if (change === undefined || change.ID === use.id) return false;
     const key = `${kind}s ${name}`;
-    if (!declared.has(key)) return true;
-    const path = declared.get(key);
-    return path !== undefined && !(await wasSetLater(context, use, path, change.ID));
+    const { volumes = [] } = project.services?.[service.slice(project.name.length + 1)] ?? {};
+    const mounted = volumes.find(({ target }) => target === use.target)?.source ?? "";
+    const path = declared.has(key) ? declared.get(key) : mounted;
+    return path !== undefined && !(await wasReplaced(context, use, path, change.ID));
   };
   const doubts: Sentence[] = [];
   for (const { Spec: stored } of own) {
     const { Name = "" } = stored;
-    const wanted = usesOf(spec.Services.find((one) => one.Name === Name) ?? {});
     const uses = usesOf(stored);
-    const verdicts = await Promise.all(uses.map((use) => isStale(use, wanted)));
+    const verdicts = await Promise.all(uses.map((use) => isStale(Name, use)));
     const targets = uses.filter((_, at) => verdicts[at]).map(shownTarget);
     if (targets.length === 0) continue;
     const harm = `${Name} would ${verb} with the deployed content of ${[...new Set(targets)].join(", ")}, which differs from the project's`;
@@ -92,8 +97,12 @@ async function readFiles(
 
 async function wantedSpec(context: CliContext, resolved: ResolvedProject): Promise<StackSpec> {
   const { project, folder, sources } = resolved;
-  const cluster = await clusterFacts(context, project.name);
-  const { running, isLimited = false } = cluster;
+  const [members, isLimited] = await Promise.all([
+    listMembers(context, "service", project.name),
+    hasLimitedLogin(context),
+  ]);
+  const running = members.map(({ Spec }) => Spec);
+  const cluster = { level: FEATURE_LEVEL, nodes: undefined, running };
   const { spec } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
   const stack = project.name;
   const placed = await placePaths(context, { stack, folder, spec, running, sources, isLimited });
@@ -117,17 +126,22 @@ function declaredFiles(project: Project): ReadonlyMap<string, string | undefined
   );
 }
 
-/** True if the file is unedited, and `skep secret set` or a colleague has replaced its version since. */
-async function wasSetLater(
+/**
+ * True if the file is unedited since its deploy, and a rollback, `skep secret set` or a colleague has
+ * replaced that version.
+ */
+async function wasReplaced(
   { api, signal }: CliContext,
   { kind, id }: FileUse,
   path: string,
   idOfFile: string,
 ): Promise<boolean> {
   const versions = await api().call(`/skep/v1/${kind}s/${id}/history`, { signal });
-  const used = versions.find(({ ID }) => ID === id);
-  const isKnown = versions.some(({ ID }) => ID === idOfFile);
-  return isKnown && statSync(path).mtimeMs < Date.parse(used?.CreatedAt ?? "");
+  const both = versions.filter(({ ID }) => ID === id || ID === idOfFile);
+  // A folder's time says nothing of the files in it.
+  const stats = statSync(path, { throwIfNoEntry: false });
+  if (both.length < 2 || !stats?.isFile()) return false;
+  return both.some(({ CreatedAt }) => stats.mtimeMs < Date.parse(CreatedAt));
 }
 
 function usesOf({ TaskTemplate }: ServiceSpec): readonly FileUse[] {

@@ -18,8 +18,6 @@ export interface Project {
   readonly sources?: readonly Source[];
   /** True under a login below admin, which can't look at a node's disk. */
   readonly isLimited?: boolean;
-  /** True under `--yes`: a mount whose stored source is gone takes this project's folder instead. */
-  readonly followsMoves?: boolean;
   /** The read-only paths outside the folder that count as the project's: see outside-paths.ts. */
   readonly copiedSources?: ReadonlySet<string>;
 }

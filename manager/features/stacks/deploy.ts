@@ -34,10 +34,9 @@ import { adoptVolumes } from "./found-volumes.ts";
 import { hiddenNames, warnOfHiddenNames } from "./hidden-names.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
 import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
-import { guardMovedTags } from "./moved-tags.ts";
 import { ensureNetwork } from "./network-writes.ts";
 import { laterCommands, noteCommand, refuseOvertaken, refuseStaleRead, spares } from "./order.ts";
-import { deployerOf, noteOrigin } from "./origin.ts";
+import { noteOrigin } from "./origin.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
 import { acceptRollbacks, retried, withShortTimeKept } from "./retries.ts";
@@ -50,6 +49,8 @@ import {
   type WantedService,
   writeServices,
 } from "./service-writes.ts";
+import { earlierDeploys } from "./sources.ts";
+import { guardUnaskedChanges } from "./unasked-changes.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack } from "./versions.ts";
 
@@ -62,9 +63,9 @@ export function deployStack(
   return (tx, now, context) => {
     checkStackName(context.subject);
     const result = allOrNothing(tx, context, deploy.isCheck, (write) => apply(write, deploy));
-    const Repository = deploy.isCheck ? deployerOf(tx, context.subject) : undefined;
+    const earlier = deploy.isCheck && earlierDeploys(tx, context.subject, deploy);
     return {
-      answer: { ...result, Repository, DeployedAt: timestamp(now), IsCheck: deploy.isCheck },
+      answer: { ...result, ...earlier, DeployedAt: timestamp(now), IsCheck: deploy.isCheck },
     };
   };
 }
@@ -104,7 +105,7 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   const hiddenBefore = hiddenNames(tx, stack);
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   refuseOvertaken(write, later, (name) => listed.has(nameKey(name)));
-  guardMovedTags(write, wanted, deploy);
+  guardUnaskedChanges(write, wanted, deploy);
   guardHiddenFiles(write, deploy, comparisons);
   warnOfHiddenNames(write, hiddenBefore);
   adoptVolumes(tx, stack, deploy.found);
@@ -133,10 +134,10 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   const Started = startStopped(write, wanted);
   awaitSteps(write, attempts, deploy.endsSteps);
   const result = { ...outcome.result(version), ...(Started.length > 0 && { Started }) };
-  const { began, prunes, kept } = deploy;
+  const { began, prunes, kept, source } = deploy;
   if (began === undefined) return result;
   const objects = [...files, ...[...listed].map((name) => ({ kind: "service", name }))];
-  noteCommand(write, { kind: "deploy", began, version, objects, prunes, kept: [...kept] });
+  noteCommand(write, { kind: "deploy", began, version, objects, prunes, kept: [...kept], source });
   return { ...result, Specs: specsOf(tx, wanted.map(nameOf)) };
 }
 

@@ -6,6 +6,7 @@
 import {
   type CommandStart,
   ORDER_LEVEL,
+  type ProjectSource,
   type StackResult,
 } from "../../../shared/domain/api/stack.ts";
 import type { Service, StackCommand } from "../../../shared/domain/objects.ts";
@@ -19,6 +20,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { hasMembers, nameOf } from "./members.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { type Deploy, STACK_NAME } from "./parse-deploy.ts";
+import { isSourceEntry, sourceEntry } from "./sources.ts";
 import { runsAsIn } from "./versions.ts";
 
 const MAX_COMMANDS_PER_STACK = 50;
@@ -32,6 +34,7 @@ interface Asked {
   readonly objects: readonly { readonly kind: string; readonly name: string }[];
   readonly prunes: boolean;
   readonly kept?: readonly string[];
+  readonly source?: ProjectSource | undefined;
 }
 
 /** Need not survive this process, because the next leader begins with a greater index. */
@@ -145,6 +148,7 @@ export function refuseOvertaken(
 export function noteCommand(write: StackWrite, asked: Asked): void {
   const { tx, stack, outcome } = write;
   const { began = { Index: tx.index, Count: Number.MAX_SAFE_INTEGER }, prunes, kept = [] } = asked;
+  const { source } = asked;
   // A command that changes nothing must not end an upgraded cluster's way back.
   const changes = asked.kind === "removal" ? hasMembers(tx, stack) : outcome.isChanged;
   if (!changes && tx.level < ORDER_LEVEL) return;
@@ -157,7 +161,10 @@ export function noteCommand(write: StackWrite, asked: Asked): void {
     kind: asked.kind,
     client: clientName(write.client),
     version: asked.version ?? 0,
-    objects: asked.objects.map(({ kind, name }) => keyOf(kind, name)),
+    objects: [
+      ...asked.objects.map(({ kind, name }) => keyOf(kind, name)),
+      ...(source ? [sourceEntry(source)] : []),
+    ],
     prunes,
     kept,
   };
@@ -165,7 +172,7 @@ export function noteCommand(write: StackWrite, asked: Asked): void {
   const isNeedless = (old: StackCommand): boolean =>
     latestFirst(command, old) <= 0 &&
     (prunes || !old.prunes) &&
-    old.objects.every((key) => named.has(key));
+    old.objects.every((key) => named.has(key) || (source !== undefined && isSourceEntry(key)));
   const forget = (commands: readonly StackCommand[]): void => {
     for (const { id } of commands) tx.remove("stackCommand", id);
   };

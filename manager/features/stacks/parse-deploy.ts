@@ -7,6 +7,7 @@ import {
   type FoundVolumes,
   MAX_REMOTE_LENGTH,
   MAX_REMOTES,
+  type ProjectSource,
   type SeenVolumes,
   type StackObjectKind,
 } from "../../../shared/domain/api/stack.ts";
@@ -34,6 +35,7 @@ import type { StackWrite } from "./outcome.ts";
 const MAX_OBJECTS = 500;
 const MAX_FILES = 100;
 const MAX_FILE_NAME = 512;
+const MAX_SOURCE_BYTES = 16_384;
 export const STACK_NAME: RegExp = /^[a-zA-Z0-9][\w.-]{0,62}$/;
 
 const NAMED = object({ Name: string });
@@ -44,6 +46,12 @@ const SEEN = object({
   Container: object({ TaskID: string, Volumes: map(string) }),
 });
 const CHECKOUT = object({ Commit: string, Root: string, Remotes: list(string), IsDirty: boolean });
+const SOURCE = object({
+  Folder: string,
+  FolderID: string,
+  ComposeFiles: list(string),
+  EnvFiles: list(string),
+});
 const DEPLOY = object({
   Spec: object({ Networks: OBJECTS, Secrets: OBJECTS, Configs: OBJECTS, Services: OBJECTS }),
   Began: object({ Index: uint64, Count: uint64 }),
@@ -60,6 +68,7 @@ const DEPLOY = object({
   FoundVolumes: object({ NodeID: string, Names: list(string) }),
   SharesVolumes: boolean,
   Checkout: CHECKOUT,
+  Source: SOURCE,
   AdoptsLater: boolean,
   AnonymousVolumes: choice("keep", "renew"),
   SeenVolumes: map(SEEN),
@@ -89,6 +98,7 @@ export interface Deploy {
   readonly found: FoundVolumes;
   readonly sharesVolumes: boolean;
   readonly checkout: Checkout | undefined;
+  readonly source: ProjectSource | undefined;
   readonly anonymousVolumes: "keep" | "renew" | undefined;
   readonly adoptsLater: boolean;
   /** By the service's name. */
@@ -147,6 +157,7 @@ export function parseDeploy(document: unknown): Deploy {
     found,
     sharesVolumes: given.SharesVolumes === true,
     checkout: given.Checkout && parseCheckout(given.Checkout),
+    source: given.Source && parseSource(given.Source),
     logins,
     adoptsLater: given.AdoptsLater === true,
     anonymousVolumes: given.AnonymousVolumes || undefined,
@@ -165,6 +176,15 @@ function parseCheckout({ Commit = "", Remotes = [], ...rest }: TypeOf<typeof CHE
   if (Remotes.length > MAX_REMOTES || !Remotes.every(isName))
     refuse("Checkout.Remotes", `expected at most ${MAX_REMOTES} names like github.com/acme/shop`);
   return { ...rest, Commit, Remotes };
+}
+
+function parseSource(given: TypeOf<typeof SOURCE>): ProjectSource {
+  const { Folder = "", FolderID, ComposeFiles = [], EnvFiles = [] } = given;
+  const source = { Folder, ...(FolderID && { FolderID }), ComposeFiles, EnvFiles };
+  const { length } = jsonBytes(source);
+  if (length > MAX_SOURCE_BYTES)
+    refuse("Source", `the names have ${length} bytes: expected at most ${MAX_SOURCE_BYTES}`);
+  return source;
 }
 
 function parseSeen(service: string, { Paths, Container }: TypeOf<typeof SEEN>): SeenVolumes {

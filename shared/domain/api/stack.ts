@@ -62,6 +62,8 @@ export interface StackDeploy {
   readonly SharesVolumes?: boolean;
   /** The git checkout that has the project. A leader of 0.4.0 ignores this field. */
   readonly Checkout?: Checkout;
+  /** With `Began`: a later `Check` answers with it. A leader of 0.6.0 ignores this field. */
+  readonly Source?: ProjectSource;
   /**
    * Single replicas keep the data in their image's `VOLUME`, as under Compose. With `renew`, all
    * anonymous volumes start empty.
@@ -72,7 +74,10 @@ export interface StackDeploy {
    * client before 0.6.0 would take that change of the spec for somebody else's deploy.
    */
   readonly AdoptsLater?: boolean;
-  /** The names of services for which nobody has asked for a newer image. A moved tag is guarded. */
+  /**
+   * The names of services for which nobody has asked for a newer image. A moved tag is guarded,
+   * unless it names a major version or the team's own image.
+   */
   readonly GuardedTags?: readonly string[];
   /**
    * The names of services for which nobody has asked for a time to start. Such a service keeps a
@@ -101,6 +106,26 @@ export interface GitRepository {
 export interface Checkout extends GitRepository {
   /** True if it has changed or untracked files. Absent if git did not tell. */
   readonly IsDirty?: boolean;
+}
+
+/** Where a client has read a project. A file's name is relative to the folder, or absolute. */
+export interface ProjectSource {
+  readonly Folder: string;
+  /** Stays the same when the folder is renamed. */
+  readonly FolderID?: string;
+  /** Empty if one of them is a pipe or a URL. */
+  readonly ComposeFiles: readonly string[];
+  readonly EnvFiles: readonly string[];
+}
+
+/** Another stack in which a service has data, and has the name of one in the request. */
+export interface Namesake {
+  readonly Stack: string;
+  readonly Service: string;
+  readonly Repository?: GitRepository | undefined;
+  readonly Source?: ProjectSource | undefined;
+  /** As `Files` of the service's deploy. */
+  readonly Files: readonly string[];
 }
 
 export interface SeenVolumes {
@@ -162,6 +187,10 @@ export interface StackResult {
   readonly DeployedAt?: string;
   /** Only for a `Check`: the git repository that has last deployed the stack, or left its volumes. */
   readonly Repository?: GitRepository | undefined;
+  /** Only for a `Check`: that of the last deploy of one of these services. */
+  readonly LastSource?: ProjectSource | undefined;
+  /** Only for the `Check` of a new stack. */
+  readonly Namesakes?: readonly Namesake[];
   readonly Changes: readonly StackChange[];
   /** What a wait must find running, by the service's id. Only for `Began` or `WithSpecs`. */
   readonly Specs?: Readonly<Record<string, ServiceSpec>>;

@@ -8,6 +8,7 @@ import type {
   StackSpec,
 } from "../../../../shared/domain/api/stack.ts";
 import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
@@ -22,14 +23,13 @@ import { untimedServices } from "../../../project/convert/lifecycle.ts";
 import { withImagesOfOwners, withSteps } from "../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
 import { placePaths } from "../../../project/paths/place-paths-driver.ts";
-import { isOtherRepository, readCheckout } from "../../../project/read/git-driver.ts";
+import { readCheckout } from "../../../project/read/git-driver.ts";
 import { withoutBuildSecrets } from "../../../project/read/label-secrets.ts";
 import { placesIn } from "../../../project/read/lines.ts";
 import type { Project } from "../../../project/read/model.ts";
-import type { ResolvedProject } from "../../../project/read/project-driver.ts";
+import type { ProjectOptions, ResolvedProject } from "../../../project/read/project-driver.ts";
 import type { Remark } from "../../../project/remark.ts";
 import { askStart } from "../order-driver.ts";
-import { foreignStackDoubt } from "../other-repository.ts";
 import { sendStack } from "../send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
 import { emptiedValueDoubts } from "./emptied-values-driver.ts";
@@ -43,13 +43,14 @@ import {
   withPullFlag,
   yieldNames,
 } from "./images/images-driver.ts";
-import { refusedBuilds, settleRebuilds } from "./images/rebuilds-driver.ts";
+import { settleRebuilds } from "./images/rebuilds-driver.ts";
+import { type EarlierDeploys, mistakenStackDoubts, sourceOf } from "./mistaken-stack-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
 import { toStackFile, unknownLabelWarnings } from "./stack-file/stack-file.ts";
 
-export interface DeployOptions extends ImageOptions, GuardOptions {
+export interface DeployOptions extends ProjectOptions, ImageOptions, GuardOptions {
   /** The command has the stack's name as an argument or a flag. */
   readonly isNamed?: boolean;
   readonly prune?: boolean;
@@ -83,7 +84,8 @@ interface Prepared {
   /** The services that the CLI removes itself. */
   readonly removals: readonly string[];
   /** What does not depend on the images. */
-  readonly request: Pruning & Pick<StackDeploy, "Checkout" | "FoundVolumes" | "SharesVolumes">;
+  readonly request: Pruning &
+    Pick<StackDeploy, "Checkout" | "Source" | "FoundVolumes" | "SharesVolumes">;
 }
 
 /** Nodes report their devices every 20 s. */
@@ -122,7 +124,6 @@ async function prepare(
     running,
     sources,
     isLimited,
-    followsMoves: options.yes === true,
   });
   const SharesVolumes = options.isLikeDocker !== true;
   const volumes = await findVolumes(context, project, paths.spec.Services, cluster, SharesVolumes);
@@ -145,21 +146,22 @@ async function prepare(
     : await check(context, project, paths.spec, { ...pruning, ...storage });
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
   const Checkout = await reading;
-  const deployer = options.isNamed ? undefined : checked?.deployer;
-  const isForeign =
-    deployer &&
-    (await isOtherRepository(folder, Checkout, deployer)) &&
-    !(await resolved.namesItself());
+  // A part changes no service that runs, so it may read other files than the stack's deploy.
+  const earlier = { ...checked?.earlier, ...(isPart && { LastSource: undefined }) };
+  const isNew = ({ Name }: ServiceSpec): boolean => !running.some((one) => one.Name === Name);
+  const written = isPart
+    ? { ...converted.spec, Services: converted.spec.Services.filter(isNew), Configs: [] }
+    : converted.spec;
   await guard(context, options, [
-    ...(isForeign ? [foreignStackDoubt(stack, deployer)] : []),
-    // A part changes no service that runs.
-    ...(isPart ? [] : await emptiedValueDoubts(context, resolved, converted.spec, cluster)),
+    ...(options.isNamed ? [] : await mistakenStackDoubts(resolved, options, Checkout, earlier)),
+    ...(await emptiedValueDoubts(context, resolved, written, cluster)),
   ]);
   const { spec } = checked ?? paths;
   const request = {
     ...pruning,
     ...(removals.length > 0 && { Prune: false, Keep: [] }),
     ...(Checkout && { Checkout }),
+    ...(!isPart && { Source: sourceOf(resolved, options) }),
     ...storage,
   };
   return { cluster, spec, removals, request };
@@ -191,8 +193,7 @@ async function buildAndDeploy(
     builds,
   );
   const rebuilds = { project, cluster, options, builds };
-  const settled = await settleRebuilds(context, named, rebuilds);
-  const { services, logins, guardedTags } = settled;
+  const { services, logins, guardedTags } = await settleRebuilds(context, named, rebuilds);
   const { at = began, left = MAX_RETRIES } = retry ?? {};
   const deploy = {
     ...(began && { Began: began }),
@@ -216,7 +217,8 @@ async function buildAndDeploy(
   const resolves = options.resolveImage === "never" ? "never" : "always";
   const sent = options.send?.(deploy) ?? sendStack(context, stack, deploy, resolves, options);
   const result = await sent.catch(async (error: unknown) => {
-    const refused = refusedBuilds(error, builds, settled);
+    // After any other error, the services may have got the builds.
+    const refused = isBecause(error, "overtaken") ? builds : { built: [] };
     await yieldNames(context, project, cluster, refused).catch((failure: unknown) =>
       warn(context, `a refused build keeps its image's name: ${messageOf(failure)}`),
     );
@@ -264,8 +266,8 @@ async function check(
   project: Project,
   Spec: StackSpec,
   request: Prepared["request"],
-): Promise<Conversion & { readonly deployer: StackResult["Repository"] }> {
-  const { Refusals, Repository: deployer } = await sendStack(context, project.name, {
+): Promise<Conversion & { readonly earlier: EarlierDeploys }> {
+  const { Refusals, ...earlier } = await sendStack(context, project.name, {
     Spec,
     ...request,
     Check: true,
@@ -275,11 +277,11 @@ async function check(
     return {
       spec: Spec,
       remarks: Refusals.map((one) => fromManager(project, "refused", one)),
-      deployer,
+      earlier,
     };
   }
   const { spec, remarks } = await check(context, project, lost.spec, request);
-  return { spec, remarks: [...lost.remarks, ...remarks], deployer };
+  return { spec, remarks: [...lost.remarks, ...remarks], earlier };
 }
 
 /** Prints the project as a file for `docker stack deploy`. Needs no cluster. */

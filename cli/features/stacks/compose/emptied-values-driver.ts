@@ -68,8 +68,10 @@ export async function emptiedValueDoubts(
     const halves = [names.slice(0, names.length / 2), names.slice(names.length / 2)];
     return (await Promise.all(halves.map(search))).flat();
   };
+  const isNew = (name: string): boolean =>
+    written.has(name) && !Services.some(({ Name }) => Name === name);
   const passedOn = Object.entries(project.services ?? {})
-    .filter(([key]) => !Services.some(({ Name }) => Name === `${project.name}_${key}`))
+    .filter(([key]) => isNew(`${project.name}_${key}`))
     .flatMap(([, { environment = {} }]) => Object.entries(environment))
     .flatMap(([name, value]) => (value === null ? name : []));
   const unset = suspects(warnings, running, next, passedOn).filter(

@@ -1,7 +1,7 @@
 /**
- * Finds the running values that unset variables would empty, and the new credentials that they would
- * leave empty. Compose names such variables, but not their places. A second reading, in which each
- * variable has a mark as its value, shows those.
+ * Finds the running values that unset variables would empty, and the new credentials that they
+ * would leave empty. Compose names such variables, but not their places. A second reading, in which
+ * each variable has a mark as its value, shows those.
  */
 import type { StackSpec } from "../../../../shared/domain/api/stack.ts";
 import {

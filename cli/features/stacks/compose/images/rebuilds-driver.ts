@@ -5,7 +5,7 @@
  * | the new build has | the service |
  * |---|---|
  * | the same content, apart from Compose's labels | keeps its image |
- * | other content from the same sources | is treated as if its tag had moved |
+ * | other content from the same sources | gets the new image, unless its `pull_policy` keeps the old one |
  * | other sources, or unknown ones | gets the new image |
  */
 import { createHash } from "node:crypto";
@@ -14,8 +14,6 @@ import { BUILD_RECORD_LABEL } from "../../../../../shared/domain/labels/service-
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
 import { imageOf } from "../../../../../shared/domain/specs/spec-parts.ts";
 import { mountsOf } from "../../../../../shared/domain/volumes/kept-mounts.ts";
-import { isBecause } from "../../../../../shared/util/error-reason.ts";
-import { Declined } from "../../../../context/confirm-driver.ts";
 import { type CliContext, warn } from "../../../../context/context.ts";
 import type { BuiltImage, EngineImage } from "../../../../project/build-driver.ts";
 import { digestOfSources, readDockerfile } from "../../../../project/build-sources-driver.ts";
@@ -49,7 +47,7 @@ interface BuildFacts {
 }
 
 interface Rebuild {
-  readonly verdict: "take" | "guard" | "keep" | "same";
+  readonly verdict: "take" | "keep" | "same";
   readonly record: string | undefined;
 }
 
@@ -90,22 +88,7 @@ export async function settleRebuilds(
       record,
     );
   });
-  const guarded = having("guard").flatMap(({ Name }) => Name ?? []);
-  return { ...named, services, guardedTags: [...named.guardedTags, ...guarded] };
-}
-
-/**
- * Returns the builds of a failed deploy that a later one with `--no-build` must not take. After any
- * other error, the services may have got them.
- */
-export function refusedBuilds(error: unknown, builds: Builds, sent: NamedImages): Builds {
-  if (isBecause(error, "overtaken")) return builds;
-  if (!isBecause(error, "guarded") && !(error instanceof Declined)) return { built: [] };
-  const guarded = sent.services.filter(({ Name = "" }) => sent.guardedTags.includes(Name));
-  const built = builds.built.filter((key) =>
-    guarded.some((spec) => imageOf(spec).startsWith(`${builds.images?.get(key)?.name}@`)),
-  );
-  return { ...builds, built };
+  return { ...named, services };
 }
 
 async function judge(

@@ -1,8 +1,7 @@
 import { expect, test } from "vitest";
 import { imageOf } from "../../../../../shared/domain/specs/spec-parts.ts";
 import { tempFolder } from "../../../../../test/lib/temp-folder.ts";
-import { Declined } from "../../../../context/confirm-driver.ts";
-import { refusedBuilds, settleRebuilds } from "./rebuilds-driver.ts";
+import { settleRebuilds } from "./rebuilds-driver.ts";
 
 const ROWS = [{ Type: "volume", Source: "rows", Target: "/rows" }];
 const [OLD, NEW] = ["db:1@sha256:a", "db:1@sha256:b"];
@@ -52,18 +51,18 @@ test.each([
 });
 
 test.each([
-  ["a moved base", ["shop_db"], MOVED],
-  ["a base with other variables", ["shop_db"], { config: { Env: ["PGDATA=/new"] } }],
-  ["data in the image's VOLUME", ["shop_db"], { Mounts: [], config: { Volumes: { "/rows": {} } } }],
-  ["--pull always", [], { ...MOVED, pull: "always" }],
-  ["--pull", [], { ...MOVED, pull: true }],
-  ["--no-cache", [], { ...MOVED, cache: false }],
-  ["--no-cache and the same content", [], { cache: false }],
-  ["an edited Dockerfile", [], { ...MOVED, from: "pg:17", pull: "missing" }],
-  ["no data", [], { ...MOVED, Mounts: [], pull: "missing" }],
-])("with %s, the new build is sent, and guarded for %j", async (_what, guarded, change) => {
+  ["a moved base", MOVED],
+  ["a base with other variables", { config: { Env: ["PGDATA=/new"] } }],
+  ["data in the image's VOLUME", { Mounts: [], config: { Volumes: { "/rows": {} } } }],
+  ["--pull always", { ...MOVED, pull: "always" }],
+  ["--pull", { ...MOVED, pull: true }],
+  ["--no-cache", { ...MOVED, cache: false }],
+  ["--no-cache and the same content", { cache: false }],
+  ["an edited Dockerfile", { ...MOVED, from: "pg:17", pull: "missing" }],
+  ["no data", { ...MOVED, Mounts: [], pull: "missing" }],
+])("with %s, the new build is sent without a guard", async (_what, change) => {
   const { services, guardedTags } = await deploy((await deploy([], OLD)).services, NEW, change);
-  expect([services.map(imageOf), guardedTags]).toEqual([[NEW, NEW], guarded]);
+  expect([services.map(imageOf), guardedTags]).toEqual([[NEW, NEW], []]);
 });
 
 test("an image that another command has set is not kept", async () => {
@@ -92,16 +91,4 @@ test.each([
   const { services } = await deploy([], OLD, { from });
   const next = await deploy(services, NEW, { ...MOVED, from, pull: "missing" });
   expect([next.services.map(imageOf), next.guardedTags]).toEqual([[NEW, NEW], []]);
-});
-
-test.each([
-  ["a guard's refusal", ["db"], { reason: { kind: "guarded" } }],
-  ["the answer no", ["db"], new Declined(1, "nothing was changed")],
-  ["a later deploy", ["db", "web"], { reason: { kind: "overtaken" } }],
-  ["a lost answer", [], { reason: { kind: "outcome-unknown" } }],
-])("after %s, the builds %j give their names back", async (_what, expected, error) => {
-  const sent = await deploy((await deploy([], OLD)).services, NEW, MOVED);
-  const built = ["db", "web"];
-  const images = new Map(built.map((key) => [key, { name: `${key}:1` }]));
-  expect(refusedBuilds(error, { built, images }, sent).built).toEqual(expected);
 });

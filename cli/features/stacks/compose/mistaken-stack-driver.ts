@@ -1,0 +1,78 @@
+/** Guards a deploy whose stack has its name only from the project's folder, and may be the wrong one. */
+
+import { existsSync, realpathSync, statSync } from "node:fs";
+import { dirname, isAbsolute, relative, resolve } from "node:path";
+import type {
+  Checkout,
+  Namesake,
+  ProjectSource,
+  StackResult,
+} from "../../../../shared/domain/api/stack.ts";
+import { isOtherRepository } from "../../../project/read/git-driver.ts";
+import type { ProjectOptions, ResolvedProject } from "../../../project/read/project-driver.ts";
+import { foreignStackDoubt } from "../other-repository.ts";
+import {
+  hasLostItsFolder,
+  otherFilesDoubt,
+  type Project,
+  renamedFolderDoubt,
+} from "./mistaken-stack.ts";
+
+export type EarlierDeploys = Pick<StackResult, "Repository" | "LastSource" | "Namesakes">;
+
+export function sourceOf(
+  { folder, sources, hasAllSources }: ResolvedProject,
+  { envFile = [] }: ProjectOptions,
+): ProjectSource {
+  // Another checkout must give the same name to the same file.
+  const nameOf = (path: string): string => {
+    const near = relative(folder, resolve(path));
+    return near.startsWith("..") && isAbsolute(path) ? path : near;
+  };
+  const envFiles =
+    envFile.length > 0 ? envFile : (process.env["COMPOSE_ENV_FILES"] ?? "").split(",");
+  const EnvFiles = envFiles.filter(Boolean).map(nameOf);
+  const files = sources.map(({ name }) => name);
+  const { ino, birthtimeNs } = statSync(folder, { bigint: true, throwIfNoEntry: false }) ?? {};
+  return {
+    Folder: folder,
+    // Without the time, an inode that is used again would look like the same folder.
+    ...(birthtimeNs ? { FolderID: `${ino}-${birthtimeNs}` } : {}),
+    ComposeFiles: hasAllSources && !files.includes("stdin") ? files.map(nameOf) : [],
+    EnvFiles: EnvFiles.length > 0 ? EnvFiles : [".env"],
+  };
+}
+
+/** Call it only if the command has not named the stack. */
+export async function mistakenStackDoubts(
+  resolved: ResolvedProject,
+  options: ProjectOptions,
+  checkout: Checkout | undefined,
+  { Repository, LastSource, Namesakes = [] }: EarlierDeploys,
+): Promise<readonly string[]> {
+  const {
+    folder,
+    project: { name: stack },
+  } = resolved;
+  const project: Project = {
+    stack,
+    source: sourceOf(resolved, options),
+    hasFileFlags: (options.composeFile ?? []).length > 0,
+    hasFile: (path) => existsSync(path) && !isLinkInto(folder, dirname(path)),
+  };
+  const isSameProject = async ({ Source, Repository: theirs }: Namesake): Promise<boolean> => {
+    if (Source?.FolderID !== undefined && Source.FolderID === project.source.FolderID) return true;
+    return !!checkout && !!theirs && !(await isOtherRepository(folder, checkout, theirs));
+  };
+  const doubts: string[] = [];
+  if (Repository && (await isOtherRepository(folder, checkout, Repository)))
+    doubts.push(foreignStackDoubt(stack, Repository));
+  else if (LastSource) doubts.push(...[otherFilesDoubt(project, LastSource) ?? []].flat());
+  for (const other of Namesakes.filter((one) => hasLostItsFolder(project, one)))
+    if (await isSameProject(other)) doubts.push(renamedFolderDoubt(stack, other));
+  return doubts.length === 0 || (await resolved.namesItself()) ? [] : doubts;
+}
+
+function isLinkInto(folder: string, other: string): boolean {
+  return other !== folder && realpathSync(other) === realpathSync(folder);
+}

@@ -1,0 +1,51 @@
+import { expect, test } from "vitest";
+import { hasLostItsFolder, otherFilesDoubt } from "./mistaken-stack.ts";
+
+const SOURCE = { Folder: "/srv/shop", ComposeFiles: ["compose.yaml"], EnvFiles: [".env"] };
+const project = ({ hasFileFlags = false, files = [], ...source } = {}) => ({
+  stack: "shop",
+  source: { ...SOURCE, ...source },
+  hasFileFlags,
+  hasFile: (path: string) => files.includes(path),
+});
+const withFile = (name: string) => ({ ComposeFiles: ["compose.yaml", name] });
+
+test.each([
+  ["another env file", {}, { EnvFiles: [".env.staging"] }],
+  ["a forgotten env file", { EnvFiles: [".env.prod"] }, {}],
+  ["env files in another order", { EnvFiles: ["a", "b"] }, { EnvFiles: ["b", "a"] }],
+  ["one more -f", {}, { ...withFile("staging.yaml"), hasFileFlags: true }],
+  ["a forgotten -f", withFile("prod.yaml"), { files: ["/srv/shop/prod.yaml"] }],
+])("%s needs the stack's name", (_what, last, now) => {
+  expect(otherFilesDoubt(project(now), { ...SOURCE, ...last })).toMatch(/add -p shop/);
+});
+
+test.each([
+  ["another checkout", { Folder: "/ci/shop" }, {}],
+  ["another spelling", { EnvFiles: ["../prod.env"] }, { EnvFiles: ["/srv/prod.env"] }],
+  ["a new override file", {}, withFile("compose.override.yaml")],
+  ["a deleted file", withFile("compose.override.yaml"), {}],
+  ["a renamed file", { ComposeFiles: ["docker-compose.yml"] }, { hasFileFlags: true }],
+  ["a pipe", {}, { ComposeFiles: [], hasFileFlags: true, files: ["/srv/shop/compose.yaml"] }],
+])("%s simply deploys", (_what, last, now) => {
+  expect(otherFilesDoubt(project(now), { ...SOURCE, ...last })).toBeUndefined();
+});
+
+const from = (Folder: string, more = {}) => ({ Source: { ...SOURCE, Folder, ...more } });
+
+test.each([
+  ["is gone", true, from("/opt/Store"), []],
+  ["is still a checkout", false, from("/opt/store"), ["/opt/store/compose.yaml"]],
+  ["has not named the stack", false, from("/opt/work"), []],
+  ["had another file", false, from("/opt/store", { ComposeFiles: ["tools.yaml"] }), []],
+  ["is known by its name, and gone", true, { Files: ["store/compose.yaml"] }, []],
+  [
+    "is known by its name, and here",
+    false,
+    { Files: ["store/compose.yaml"] },
+    ["/srv/store/compose.yaml"],
+  ],
+])("the folder of another stack %s, so it may be this one: %s", (_what, isLost, known, files) => {
+  const other = { Stack: "store", Service: "store_db", Files: [], ...known };
+  expect(hasLostItsFolder(project({ files }), other)).toBe(isLost);
+});

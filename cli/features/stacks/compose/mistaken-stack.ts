@@ -1,0 +1,60 @@
+/** Tells from where a project was deployed before whether its folder has named the wrong stack. */
+
+import { basename, dirname, join, resolve } from "node:path";
+import type { Namesake, ProjectSource } from "../../../../shared/domain/api/stack.ts";
+import { isSame } from "../../../../shared/util/is-same.ts";
+
+export interface Project {
+  readonly stack: string;
+  readonly source: ProjectSource;
+  /** True if flags have chosen the Compose files. */
+  readonly hasFileFlags: boolean;
+  /** Says whether this machine has the file, other than as a link into the project. */
+  readonly hasFile: (path: string) => boolean;
+}
+
+/** Returns a doubt if the stack would get the values of other files than last time. */
+export function otherFilesDoubt(project: Project, last: ProjectSource): string | undefined {
+  const { stack, source, hasFileFlags, hasFile } = project;
+  const pathsOf = (files: readonly string[]): readonly string[] =>
+    files.map((file) => resolve(source.Folder, file));
+  const doubt = (kind: "EnvFiles" | "ComposeFiles"): string =>
+    `the stack ${stack} was last deployed with ${last[kind].join(", ")}, and would get the values of ${source[kind].join(", ")}. ` +
+    `It has that name only from the folder. Name another stack with -p, or add -p ${stack} if you mean this one`;
+  if (!isSame(pathsOf(last.EnvFiles), pathsOf(source.EnvFiles))) return doubt("EnvFiles");
+  const [before, now] = [pathsOf(last.ComposeFiles), pathsOf(source.ComposeFiles)];
+  const dropped = before.filter((path) => !now.includes(path));
+  // A file that is gone was renamed or deleted. A pipe has no name to compare.
+  if (before.length === 0 || now.length === 0 || !dropped.every(hasFile)) return undefined;
+  // A new override file, or one more in COMPOSE_FILE, is an edit of the project.
+  const isAdded = hasFileFlags && now.some((path) => !before.includes(path));
+  return dropped.length > 0 || isAdded ? doubt("ComposeFiles") : undefined;
+}
+
+/**
+ * True if the other stack has its name from a folder that had these files, and has them no more.
+ * A folder that still has them is another checkout, which is meant as a stack of its own.
+ */
+export function hasLostItsFolder({ source, hasFile }: Project, other: Namesake): boolean {
+  // Of a deploy before 0.7.0, the cluster knows the folder's name at most.
+  const [first = `${other.Stack}/${source.ComposeFiles[0]}`] = other.Files;
+  const folder = other.Source?.Folder ?? join(dirname(source.Folder), dirname(first));
+  const [main = basename(first)] = other.Source?.ComposeFiles ?? [];
+  const isNamedByFolder = stackNameOf(folder) === other.Stack;
+  return isNamedByFolder && main === source.ComposeFiles[0] && !hasFile(join(folder, main));
+}
+
+export function renamedFolderDoubt(stack: string, { Stack, Service }: Namesake): string {
+  return (
+    `this project was deployed as the stack ${Stack}, from a folder of that name. As ${stack} it would be a second stack, without the data of ${Service}. ` +
+    `Write name: ${Stack} into the file or add -p ${Stack}. For a second stack, add -p ${stack}`
+  );
+}
+
+/** As Compose makes a project's name. */
+function stackNameOf(folder: string): string {
+  return basename(folder)
+    .toLowerCase()
+    .replace(/[^\w-]/g, "")
+    .replace(/^[_-]+/, "");
+}

@@ -1,0 +1,130 @@
+import { describe, expect, test } from "vitest";
+import { app, shopForTest } from "./testing.ts";
+
+const pinned = (tag: string, digit: string): string => `${tag}@sha256:${digit.repeat(64)}`;
+const ROWS = { Type: "volume", Source: "rows", Target: "/rows" };
+const login = (entry: object) => ({ RegistryAuth: { shop_db: btoa(JSON.stringify(entry)) } });
+const LOGIN = login({ username: "ada", password: "s3cret" });
+
+/** Sends the second spec as `docker stack deploy` does. Returns the refusal, or nothing. */
+async function dockerUpdate(before, after, query = "") {
+  const shop = await shopForTest();
+  await shop.stockDeploy(before);
+  const { id, meta } = shop.service("shop_db");
+  const index = shop.index();
+  const path = `/services/${id}/update?version=${meta.versionIndex}${query}`;
+  const { status, json } = await shop.ask("POST", path, after);
+  expect(shop.index() === index).toBe(status !== 200);
+  return status === 200 ? "" : json.message;
+}
+
+describe("a tag that has moved", () => {
+  async function redeploy(tag: string, { Mounts = [ROWS], guard = "refuse", ...rest } = {}) {
+    const shop = await shopForTest();
+    await shop.deploy({ Services: [app("db", { Image: pinned(tag, "1"), Mounts })] });
+    const before = shop.index();
+    const Spec = { Services: [app("db", { Image: pinned(tag, "2"), Mounts })] };
+    const body = { Spec, GuardedTags: ["shop_db"], ...rest };
+    const { text } = await shop.ask("POST", `/skep/v1/stacks/shop/deploy?guard=${guard}`, body);
+    return { text, isStored: shop.index() !== before };
+  }
+
+  test.each([
+    ["postgres:latest", {}],
+    ["postgres:alpine3.20", {}],
+    ["mysql:lts-oraclelinux9", {}],
+    ["reg.example:5000/db:stable", {}],
+    ["postgres:latest", { Mounts: [{ Type: "volume", Target: "/rows" }] }],
+    ["postgres:latest", LOGIN],
+    ["bitnami/postgresql:latest", LOGIN],
+    ["reg.example/db:latest", login({ serveraddress: "reg.example" })],
+  ])("is refused for %s with %j", async (tag, more) => {
+    expect(await redeploy(tag, more)).toEqual({
+      text: expect.stringMatching(/shop_db has data.* has moved.*pull_policy.*--pull always/),
+      isStored: false,
+    });
+  });
+
+  test.each([
+    ["postgres:17", {}],
+    ["postgres:17.2-alpine3.20", {}],
+    ["timescale/timescaledb:latest-pg17", {}],
+    ["prom/prometheus:v3", {}],
+    ["nginx:latest", { Mounts: [] }],
+    ["nginx:latest", { Mounts: [{ ...ROWS, ReadOnly: true }] }],
+    ["acme/shop:latest", LOGIN],
+    ["reg.example/postgres:main", LOGIN],
+    ["postgres:latest", { GuardedTags: [] }],
+  ])("simply deploys for %s with %j", async (tag, more) => {
+    expect(await redeploy(tag, more)).toEqual({
+      text: expect.not.stringContaining("has moved"),
+      isStored: true,
+    });
+  });
+
+  test("deploys with a warning after a yes", async () => {
+    expect(await redeploy("postgres:latest", { guard: "accept" })).toEqual({
+      text: expect.stringContaining("has moved"),
+      isStored: true,
+    });
+  });
+
+  test.each([
+    [
+      "postgres:latest",
+      {},
+      /--resolve-image changed.*service update --image postgres:latest shop_db/,
+    ],
+    ["postgres:latest", { Runtime: "container" }, /^$/],
+    ["postgres:17", {}, /^$/],
+    ["shop:latest", {}, /^$/],
+  ])("the docker CLI's %s with %j", async (tag, TaskTemplate, answer) => {
+    const Labels = { "com.docker.stack.image": tag };
+    const db = (digit) =>
+      app("db", { Image: pinned(tag, digit), Mounts: [ROWS] }, { Labels, TaskTemplate });
+    expect(await dockerUpdate(db("1"), db("2"))).toMatch(answer);
+  });
+});
+
+describe("a running credential", () => {
+  const env = (...Env: string[]) => app("db", { Env });
+  const command = (text: string) => app("db", { Args: text.split(" ") });
+
+  test.each([
+    [env("DB_PASSWORD=s3cret"), env("DB_PASSWORD=")],
+    [env("API_KEY=s3cret"), env("API_KEY")],
+    [env("URL=pg://app:s3cret@db"), env("URL=pg://:@db")],
+    [env("DSN=Host=db;Password=s3cret;Port=1"), env("DSN=Host=db;Password=;Port=1")],
+    [command("redis --requirepass s3cret --port 1"), command("redis --requirepass --port 1")],
+    [command("serve --token=s3cret"), command("serve --token=")],
+  ])("can't be emptied by the docker CLI (%#)", async (before, after) => {
+    const refusal = await dockerUpdate(before, after);
+    expect(refusal).toMatch(/of shop_db would lose its password.*(--env-rm|out of the command)/);
+    expect(refusal).not.toContain("s3cret");
+    expect(await dockerUpdate(before, after, "&guard=accept")).toBe("");
+  });
+
+  test.each([
+    ["another value", env("DB_PASSWORD=s3cret"), env("DB_PASSWORD=other")],
+    ["its removal", env("DB_PASSWORD=s3cret"), env()],
+    ["a move into a file", env("PASSWORD=s3cret"), env("PASSWORD=", "PASSWORD_FILE=/run/pw")],
+    ["one that was always empty", env("TOKEN=", "A=1"), env("TOKEN=", "A=2")],
+    ["a new empty one", env(), env("TOKEN=")],
+    ["other empty values", env("KEYBOARD=de", "KEY_FILE=/k"), env("KEYBOARD=", "KEY_FILE=")],
+    ["a URL without a login", env("URL=pg://app:s3cret@db"), env("URL=pg://db")],
+    ["a command without the option", command("redis --requirepass s3cret"), command("redis")],
+  ])("does not stand in the way of %s", async (_what, before, after) => {
+    expect(await dockerUpdate(before, after)).toBe("");
+  });
+
+  test("can't be emptied by a plain client's deploy of the stack", async () => {
+    const shop = await shopForTest();
+    await shop.deploy({ Services: [env("TOKEN=s3cret")] });
+    const body = { Spec: { Services: [env("TOKEN=")] } };
+    const path = "/skep/v1/stacks/shop/deploy";
+    expect((await shop.ask("POST", path, body)).text).toContain("would lose its password");
+    expect(shop.envOf("shop_db")).toEqual(["TOKEN=s3cret"]);
+    await shop.ok("POST", `${path}?guard=refuse`, body);
+    expect(shop.envOf("shop_db")).toEqual(["TOKEN="]);
+  });
+});
