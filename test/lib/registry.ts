@@ -22,14 +22,14 @@ export interface Registry {
 const [user, password] = ["skep", "correct horse"];
 
 /** @returns the arguments of `docker-registry` */
-function configure(folder: string, address: string): readonly string[] {
+function configure(folder: string, address: string, isPublic = false): readonly string[] {
   const made = spawnSync("htpasswd", ["-Bbn", user, password], { encoding: "utf8" });
   writeFileSync(join(folder, "htpasswd"), made.stdout);
   const lines = [
     "version: 0.1",
     `storage: { filesystem: { rootdirectory: ${join(folder, "data")} } }`,
     `http: { addr: "${address}" }`,
-    `auth: { htpasswd: { realm: skep, path: ${join(folder, "htpasswd")} } }`,
+    isPublic ? "" : `auth: { htpasswd: { realm: skep, path: ${join(folder, "htpasswd")} } }`,
   ];
   writeFileSync(join(folder, "registry.yml"), lines.join("\n"));
   return ["serve", join(folder, "registry.yml")];
@@ -66,12 +66,13 @@ export interface HostsRegistry {
 /**
  * One registry for all hosts, which are logged in. Engines trust only loopback without TLS, so each
  * host runs a server there, on the same files. The servers end with their hosts.
+ * @param isPublic true for a registry that asks for no login
  */
-export async function startHostsRegistry(hosts: Hosts): Promise<HostsRegistry> {
+export async function startHostsRegistry(hosts: Hosts, isPublic = false): Promise<HostsRegistry> {
   const folder = join(hosts.folder, "registry");
   mkdirSync(folder);
   const address = `${LOOPBACK}:5000`;
-  const args = configure(folder, address);
+  const args = configure(folder, address, isPublic);
   const pids: number[] = [];
   await Promise.all(
     hosts.nodes.map(async (host) => {

@@ -4,6 +4,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { runCommand, SKEP } from "../../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
+import { startHostsRegistry } from "../../../lib/registry.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, type Stage } from "../../volumes/sequences/stage.ts";
 import { BUILT, builtProject, contentOf } from "./built-project.ts";
@@ -87,31 +88,70 @@ async function fullDisk(stage: Stage): Promise<void> {
 }
 
 async function movedTag(stage: Stage): Promise<void> {
-  const move = (content: string) =>
-    stage.manager.engine("build", "-t", "db:1", builtProject(stage, "db", content));
-  const db = { ...IDLE, image: "db:1", volumes: ["rows:/rows"] };
-  const compose = { services: { db, cache: { ...IDLE, image: "db:1" } }, volumes: { rows: {} } };
-  const folder = stage.project("moved", compose);
-  const doubt = /moved_db has data, and gets another image only because the tag db:1 has moved/;
+  const { manager } = stage;
+  const { address } = await startHostsRegistry(stage.hosts, true);
+  const [latest, major] = [`${address}/postgres:latest`, `${address}/postgres:17`];
+  const move = async (content: string): Promise<void> => {
+    const [vendor, folder] = [stage.host(3), builtProject(stage, "db", content)];
+    await vendor.engine("build", "-t", latest, "-t", major, folder);
+    for (const tag of [latest, major]) await vendor.engine("push", tag);
+    await manager.engine(
+      "build",
+      "-t",
+      "ours:latest",
+      builtProject(stage, "ours", `our ${content}`),
+    );
+  };
+  const deploy = { update_config: { monitor: "1s" } };
+  const project = (name: string, images: Record<string, string>, stateless = {}): string => {
+    const keys = Object.keys(images);
+    const services = keys.map((key) => [
+      key,
+      { ...IDLE, deploy, image: images[key], volumes: [`${key}:/rows`] },
+    ]);
+    const volumes = Object.fromEntries(keys.map((key) => [key, {}]));
+    return stage.project(name, {
+      version: "3.9",
+      services: { ...Object.fromEntries(services), ...stateless },
+      volumes,
+    });
+  };
+  const cache = { ...IDLE, deploy, image: latest };
+  const folder = project("moved", { db: latest, named: major, ours: "ours:latest" }, { cache });
+  const up = (...flags: readonly string[]) => stage.skepIn(folder, "up", ...flags);
+  const file = join(project("docked", { db: latest }), "compose.yaml");
+  const docker = (...flags: readonly string[]) =>
+    manager.docker("stack", "deploy", "-c", file, ...flags, "docked");
+  const doubt = /_db has data, and gets another image only because the tag \S+ has moved/;
   await move("16");
-  await ok(stage.skepIn(folder, "up"));
+  await ok(up());
+  await ok(docker());
   await move("17");
   const before = await specOf(stage, "moved_cache");
-  const refusal = await refused(stage.skepIn(folder, "up", "--careful"));
+  const refusal = await refused(up());
   assert.match(refusal, doubt);
-  assert.doesNotMatch(refusal, /moved_cache/);
+  assert.doesNotMatch(refusal, /moved_(cache|named|ours)|--yes/);
   assert.match(
     await refused(shell(stage, folder, 'echo n | CI= script -qec "skep up" /dev/null')),
     doubt,
   );
-  await ok(stage.skepIn(folder, "up", "--careful", "--pull", "missing"));
+  await ok(up("--pull", "missing"));
   assert.deepEqual(await specOf(stage, "moved_cache"), before);
   assert.equal(await contentOf(stage, "moved_db"), "16");
-  assert.doesNotMatch(await ok(stage.skepIn(folder, "up", "--careful", "--pull", "always")), doubt);
+  assert.doesNotMatch(await ok(up("--pull", "always")), doubt);
   assert.equal(await contentOf(stage, "moved_db"), "17");
+
+  assert.match(await refused(docker()), doubt);
+  await ok(docker("--resolve-image", "changed"));
+  assert.equal(await contentOf(stage, "docked_db"), "16");
+  await ok(manager.docker("service", "update", "--image", latest, "docked_db"));
+  await ok(docker());
+
   await move("18");
-  assert.match(await ok(stage.skepIn(folder, "up")), doubt);
-  assert.equal(await contentOf(stage, "moved_db"), "18");
+  assert.doesNotMatch(await ok(up("--with-registry-auth")), doubt);
+  for (const key of ["db", "named", "cache"])
+    assert.equal(await contentOf(stage, `moved_${key}`), "18");
+  assert.equal(await contentOf(stage, "moved_ours"), "our 18");
 }
 
 async function movedBase(stage: Stage, stack: string, skepIn = stage.skepIn.bind(stage)) {
@@ -120,7 +160,7 @@ async function movedBase(stage: Stage, stack: string, skepIn = stage.skepIn.bind
     stage.manager.engine("build", "-t", base, builtProject(stage, base, content));
   const db = { ...BUILT, volumes: ["rows:/rows"] };
   const folder = stage.project(stack, { services: { db }, volumes: { rows: {} } });
-  const up = (...flags: readonly string[]) => skepIn(folder, "up", "--careful", ...flags);
+  const up = (...flags: readonly string[]) => skepIn(folder, "up", ...flags);
   const write = (file: string, text: string) => writeFileSync(join(folder, file), text);
   const dockerfile = `FROM ${base}\nCOPY schema /schema\n`;
   write("Dockerfile", dockerfile);
@@ -133,12 +173,11 @@ async function movedBase(stage: Stage, stack: string, skepIn = stage.skepIn.bind
   await ok(up());
   await move("17");
   write("README", "The build does not read this file.");
-  assert.match(await refused(up()), /has data, .* the tag of its base image has moved/);
   assert.match(await ok(up("--pull", "missing")), /keeps its image/);
   await ok(skepIn(folder, "diff", "--exit-code"));
   assert.doesNotMatch(await ok(up("--no-build")), /Updating/);
   assert.deepEqual((await specOf(stage, name)).TaskTemplate, TaskTemplate);
-  await ok(up("--pull", "always"));
+  await ok(up());
   await ok(up("--no-build"));
   assert.equal(await contentOf(stage, name), "17");
   write("schema", "two");
@@ -202,10 +241,14 @@ async function oldEngine(stage: Stage): Promise<void> {
 
 export const IMAGES: Sequences = {
   P1: { title: "a build that the cluster cannot keep fails the deploy", play: fullDisk },
-  P6: { title: "a moved tag is guarded for a service with data", play: movedTag },
+  "moved-tag": {
+    title: "a service with data gets no new major version unasked",
+    hosts: {},
+    play: movedTag,
+  },
   "moved-base": {
     title:
-      "the rebuild of an unchanged project replaces no task with data, also from a limited login",
+      "a rebuild replaces a task with data only if the image differs and may be taken, also from a limited login",
     async play(stage) {
       await movedBase(stage, "based");
       await movedBase(stage, "crew", await logIn(stage, "crew"));

@@ -1,13 +1,12 @@
 /** A deploy says first what is unusual, and can be traced. */
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { rmSync, writeFileSync } from "node:fs";
+import { cpSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
 import { ok, refused, type Sequences, type Stage } from "../../volumes/sequences/stage.ts";
 
 const IDLE = { image: BUSYBOX_IMAGE, init: true, command: ["sleep", "1d"] };
-const variable = (name: string): string => `\${${name}}`;
 
 function git(folder: string, ...args: readonly string[]): string {
   const author = ["-c", "user.name=ada", "-c", "user.email=ada@example.com"];
@@ -27,37 +26,36 @@ function repository(stage: Stage, name: string, stack: string): string {
 }
 
 export const ORIGIN: Sequences = {
-  P7: {
-    title: "an unset variable that would empty a running value is guarded",
+  "renamed-folder": {
+    title: "a renamed folder starts no second stack, and a second checkout does",
     async play(stage) {
-      const environment = {
-        SECRET_KEY: variable("SECRET_KEY"),
-        URL: `postgres://u:${variable("PW")}@db`,
-        PASSED: null,
-        OPTIONAL: variable("NEVER_SET"),
-      };
-      const web = { ...IDLE, environment, configs: ["site"], ports: [`${variable("PORT")}:80`] };
-      const configs = { site: { content: `token=${variable("TOKEN")}` } };
-      const folder = stage.project("unset", { services: { web }, configs });
-      const names = ["SECRET_KEY", "PW", "PASSED", "TOKEN"];
-      const dotEnv = (value: string, port: string): void => {
-        const lines = [...names.map((name) => `${name}=${value}`), `PORT=${port}`];
-        writeFileSync(join(folder, ".env"), lines.join("\n"));
-      };
-      dotEnv("s3cret", "8077");
-      await ok(stage.skepIn(folder, "up", "--careful"));
-      rmSync(join(folder, ".env"));
-      const refusal = await refused(stage.skepIn(folder, "up", "--careful"));
-      const named = [...refusal.matchAll(/(\w+) is not set, so/g)].map(([, name]) => name);
-      assert.deepEqual(named.sort(), [...names, "PORT"].sort());
-      assert.doesNotMatch(refusal, /s3cret/);
-      assert.equal(await stage.exec("unset_web", "echo $SECRET_KEY"), "s3cret");
-      assert.match((await stage.skepIn(folder, "diff")).stderr, /warning: PW is not set/);
-      dotEnv("", "8077");
-      await ok(stage.skepIn(folder, "up", "--careful", "-d"));
-      rmSync(join(folder, ".env"));
-      const warned = await ok(stage.skepIn(folder, "up", "-d"));
-      assert.deepEqual(warned.match(/warning: \w+ is not set/g), ["warning: PORT is not set"]);
+      const first = repository(stage, "ren", "store");
+      await ok(stage.skepIn(first, "up"));
+      await stage.exec("store_db", "echo kept > /data/file");
+      const second = join(first, "../store-staging");
+      cpSync(first, second, { recursive: true });
+      await ok(stage.skepIn(second, "up"));
+      // A copy is known by its repository alone.
+      const copy = join(first, "../store2");
+      cpSync(first, copy, { recursive: true });
+      rmSync(first, { recursive: true });
+      const doubt = /deployed as the stack store, .* name: store /;
+      assert.match(await refused(stage.skepIn(copy, "up")), doubt);
+      await ok(stage.skep("down", "store", "--yes"));
+      assert.match(await refused(stage.skepIn(copy, "up")), doubt);
+      await ok(stage.skepIn(copy, "up", "-p", "store"));
+      assert.equal(await stage.exec("store_db", "cat /data/file"), "kept");
+      assert.doesNotMatch(await ok(stage.skep("service", "ls")), /store2/);
+
+      const db = { ...IDLE, volumes: ["data:/data"] };
+      const plain = stage.project("plain", { services: { db }, volumes: { data: {} } });
+      await ok(stage.skepIn(plain, "up"));
+      await stage.exec("plain_db", "echo kept > /data/file");
+      const moved = `${plain}2`;
+      renameSync(plain, moved);
+      assert.match(await refused(stage.skepIn(moved, "up")), /deployed as the stack plain, /);
+      await ok(stage.skepIn(moved, "up", "-p", "plain2"));
+      await ok(stage.skepIn(moved, "up"));
     },
   },
   P8: {
@@ -75,7 +73,8 @@ export const ORIGIN: Sequences = {
       assert.doesNotMatch((await stage.skepIn(second, "diff")).stderr, foreign);
       rmSync(join(second, ".env"));
       await ok(stage.skepIn(first, "down", "--yes", "--careful"));
-      assert.match(await ok(stage.skepIn(second, "up")), foreign);
+      assert.match(await refused(stage.skepIn(second, "up")), foreign);
+      await ok(stage.skepIn(second, "up", "-p", "app"));
       await ok(stage.skepIn(second, "up", "--careful"));
       const down = await ok(stage.skepIn(second, "down", "--volumes", "--yes"));
       assert.match(down, /Kept volume app_data on \S+ another git repository/);

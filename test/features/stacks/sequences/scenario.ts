@@ -1,10 +1,12 @@
 import { sequenceProgram } from "../../volumes/sequences/runner.ts";
 import { BOUNDED } from "./bounded.ts";
+import { FILES } from "./files.ts";
 import { IMAGES } from "./images.ts";
 import { ORDER } from "./order.ts";
 import { ORIGIN } from "./origin.ts";
 import { REPORTS } from "./reports.ts";
 import { STEPS } from "./steps.ts";
+import { VALUES } from "./values.ts";
 
 export const program = sequenceProgram({
   images: IMAGES,
@@ -12,5 +14,7 @@ export const program = sequenceProgram({
   order: ORDER,
   steps: STEPS,
   origin: ORIGIN,
+  values: VALUES,
+  files: FILES,
   reports: REPORTS,
 });
