@@ -116,8 +116,6 @@ async function planOfSkep(
     return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
       ...options,
       prune: true,
-      // A diff changes nothing, so it shows what a guard would refuse, with that guard's words.
-      yes: true,
       isPlan: true,
     });
   });

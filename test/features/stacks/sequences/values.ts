@@ -44,7 +44,7 @@ async function unsetVariables(stage: Stage): Promise<void> {
     assert.doesNotMatch(refusal, /s3cret|--yes/);
   }
   assert.equal(await stage.exec("unset_web", "echo $SECRET_KEY"), "s3cret");
-  assert.match(await ok(stage.skepIn(folder, "diff")), /warning: PW is not set/);
+  assert.match(await refused(stage.skepIn(folder, "diff")), /PW is not set, so/);
   dotEnv("");
   await ok(up());
   assert.equal(await stage.exec("unset_web", 'echo "[$SECRET_KEY]"'), "[]");
