@@ -109,6 +109,10 @@ export class CopiesLoop implements CopiesView {
       holdings: this.holdings,
       awaited: this.#awaited,
       answers: this.#listAnswers,
+      liveNodes: () =>
+        store.view((tx) =>
+          [...tx.all("node")].flatMap(({ id, status }) => (status.state === "down" ? [] : id)),
+        ),
       isWhole: (nodeId) => this.#topic.reportsOf(nodeId)?.has(WHOLE_LIST) === true,
       ask: (nodeIds) => {
         for (const nodeId of nodeIds) {

@@ -12,7 +12,7 @@ test("after a renewal, only a node that has answered can say that it lacks a vol
   const answers = new Map([["fails", {}]]);
   const ask = () => answers.set("answers", {});
   const source = { clock: systemClock, holdings, answers, awaited: new Set(), ask };
-  const lists = new NodeLists({ ...source, isWhole: () => true });
+  const lists = new NodeLists({ ...source, isWhole: () => true, liveNodes: () => [] });
   const fresh = await lists.renew(new AbortController().signal);
   holdings.set("returns", data);
   const each = (read) => [...holdings.keys()].map(read);
@@ -27,7 +27,15 @@ test("a late answer to one renewal is no answer to the next", async () => {
   const [answers, awaited] = [new Map(), new Set()];
   const ask = (ids) => ids.map((id) => awaited.add(id));
   const holdings = new Map([["slow", new Map()]]);
-  const lists = new NodeLists({ clock, holdings, answers, awaited, ask, isWhole: () => true });
+  const lists = new NodeLists({
+    clock,
+    holdings,
+    answers,
+    awaited,
+    ask,
+    isWhole: () => true,
+    liveNodes: () => [],
+  });
   const renew = () => lists.renew(new AbortController().signal);
   const answer = () => answers.set("slow", {}) && awaited.delete("slow");
   await Promise.all([renew(), clock.advance(3_000)]);

@@ -2,7 +2,7 @@
 
 import { isEngineName } from "../../../shared/domain/volumes/image-volumes.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
-import type { Clock } from "../../../shared/util/clock.ts";
+import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { CopiedLists, VolumeLists } from "../../volumes/mounts/lists.ts";
 import type { Holdings } from "./reconcile.ts";
@@ -14,20 +14,26 @@ export interface ListSource {
   readonly awaited: ReadonlySet<NodeId>;
   /** For each node, the last answer that has brought its list. */
   readonly answers: ReadonlyMap<NodeId, object>;
+  /** The nodes that are not down. */
+  liveNodes(): readonly NodeId[];
   isWhole(nodeId: NodeId): boolean;
   ask(nodeIds: readonly NodeId[]): void;
 }
 
 const WAIT_MS = 2_000;
 const LOOK_AGAIN_MS = 20;
+/** The nodes find a new leader, and send it their first list, within this time. */
+const FIRST_LISTS_MS = 5_000;
 
 export class NodeLists implements VolumeLists {
   readonly #source: ListSource;
   /** A node with a hung engine delays one write, and not each. */
   readonly #late = new Set<NodeId>();
+  readonly #firstListsDue: Instant;
 
   constructor(source: ListSource) {
     this.#source = source;
+    this.#firstListsDue = source.clock.now() + FIRST_LISTS_MS;
   }
 
   isExpected(nodeId: NodeId): boolean {
@@ -53,6 +59,7 @@ export class NodeLists implements VolumeLists {
 
   async renew(signal: AbortSignal): Promise<VolumeLists> {
     const { clock, holdings, awaited, answers } = this.#source;
+    while (this.#awaitsFirstLists() && !signal.aborted) await sleep(clock, LOOK_AGAIN_MS, signal);
     const asked = [...holdings.keys()].filter((nodeId) => !this.#isLate(nodeId));
     const before = new Map(asked.map((id) => [id, answers.get(id)]));
     const since = this.#since((id) => !before.has(id) || answers.get(id) === before.get(id));
@@ -66,6 +73,11 @@ export class NodeLists implements VolumeLists {
     }
     for (const nodeId of open) this.#late.add(nodeId);
     return since;
+  }
+
+  #awaitsFirstLists(): boolean {
+    const { clock, liveNodes } = this.#source;
+    return clock.now() < this.#firstListsDue && liveNodes().some((id) => this.isExpected(id));
   }
 
   /** An old list may be older than a volume, so it cannot say that one is absent. */
