@@ -2,7 +2,6 @@
 
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
-import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { deleteFrom } from "../../../shared/util/delete-from.ts";
@@ -11,6 +10,7 @@ import type { VolumeView } from "../volume-view.ts";
 import { hasOwnData } from "./records.ts";
 import { type Storage, sharesData, writtenBy } from "./storage.ts";
 import { isTwinOf, stackOf } from "./twins.ts";
+import { mayStart } from "./writers.ts";
 
 /** The names of the services that have an `awaiting` record. */
 export class AwaitingServices {
@@ -56,11 +56,11 @@ export function predecessorOf(view: VolumeView, service: Service): Predecessor |
 /** A task writes what its own spec mounts until it has stopped. */
 function stillWritten(view: VolumeView, service: Service): readonly Storage[] {
   const { id, spec } = service;
-  const running = view
-    .tasksOf(id)
+  const tasks = view.tasksOf(id);
+  const running = tasks
     .filter(isOnNode)
     .flatMap(({ specVersion }) => view.specOf(id, specVersion) ?? []);
-  const specs = mostReplicas(spec) > 0 ? [spec, ...running] : running;
+  const specs = mayStart(service, tasks) ? [spec, ...running] : running;
   return specs.flatMap((one) => writtenBy({ id, spec: one }));
 }
 

@@ -1,9 +1,10 @@
 /** Finds the other service that writes the same storage, and tells a rename from sharing. */
 
-import type { Service } from "../../../shared/domain/objects.ts";
+import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { TwinWriters } from "../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -168,12 +169,23 @@ function isInOneFile(a: Service, b: Service): boolean {
   return stackOf(a.spec) === stackOf(b.spec) && originOf(a, b.files ?? []) === "same";
 }
 
+export function mayWrite(tx: ReadTx, service: Service): boolean {
+  const tasks = tx.by("task", "service", service.id);
+  return tasks.some(isOnNode) || mayStart(service, tasks);
+}
+
 /** A stopped service counts, because `skep start` starts it with the others. */
-export function mayWrite(tx: ReadTx, { id, spec, schedule }: Service): boolean {
-  const tasks = tx.by("task", "service", id);
-  if (tasks.some(isOnNode) || schedule !== undefined) return true;
-  if (spec.Mode?.ReplicatedJob === undefined) return mostReplicas(spec) > 0;
-  return tasks.length === 0 || tasks.some(({ status }) => !isTerminal(status.state));
+export function mayStart(service: Service, tasks: readonly Task[]): boolean {
+  const { spec, schedule } = service;
+  if (schedule !== undefined) return true;
+  const hasEnded = tasks.length > 0 && tasks.every(({ status }) => isTerminal(status.state));
+  if (spec.Mode?.ReplicatedJob !== undefined) return !hasEnded;
+  const neverRestarts = spec.TaskTemplate?.RestartPolicy?.Condition === "none";
+  // The next deploy of its stack gives a failed service another try.
+  const isRetried = !!stackOf(spec) && tasks.some(({ status }) => status.state !== "complete");
+  return (
+    mostReplicas(spec) > 0 && !(hasEnded && neverRestarts && !isRetried && !isStopped(service))
+  );
 }
 
 /** Services that constraints keep apart mean two volumes or folders by one name. */

@@ -213,3 +213,15 @@ test("a renamed database with a writing sidecar needs --prune, also with a yes",
   expect((await shop.up(file("pg"), { guard: "accept" })).refused).toContain("--prune");
   expect((await shop.up(file("pg"), { Prune: true })).refused).toBe("");
 });
+
+test("a command that has ended for good may be run again under another name", async () => {
+  const { cluster } = await openShop();
+  const once = app("load", ["data:/in"]);
+  once.TaskTemplate.RestartPolicy = { Condition: "none" };
+  await cluster.create("first", once);
+  await cluster.run();
+  await expect(cluster.create("second", once)).rejects.toThrow("Two writers");
+  cluster.machine(cluster.nodeOf("first")).endAll(0);
+  await cluster.run();
+  expect(await cluster.create("second", once)).toEqual([]);
+});
