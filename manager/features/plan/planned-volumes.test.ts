@@ -25,7 +25,7 @@ async function plan(
   );
   for (const spec of specs) {
     const body = new TextEncoder().encode(JSON.stringify(spec));
-    const url = "/services/create";
+    const url = "/services/create?guard=accept";
     await copy.ask({
       kind: "request",
       caller: SKEPD,

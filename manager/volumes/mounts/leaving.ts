@@ -1,7 +1,7 @@
 /** Finds the data that a service's next spec leaves behind. */
 
 import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/objects.ts";
-import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
+import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { isAtOrIn, overlap } from "../../../shared/domain/volumes/folders.ts";
@@ -206,7 +206,8 @@ export function strandedData(
   if (!local || local.folder || !needsHome(after.spec, local)) return [];
   const old = before && storagesOf(before).find((one) => one.name === name);
   if (before !== undefined && old !== undefined) {
-    const home = hasOneTask(after.spec) ? splitHomeOf(tx, before, old) : undefined;
+    const keepsOneTask = hasOneTask(after.spec) && mostReplicas(after.spec) > 0;
+    const home = keepsOneTask ? splitHomeOf(tx, before, old) : undefined;
     const isLeft = home !== undefined && runsAwayFrom(tx, after, home);
     return isLeft ? [newRecord(after, storage, { nodeIds: [home.nodeId] })] : [];
   }

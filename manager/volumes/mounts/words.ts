@@ -109,7 +109,13 @@ export function leftAhead(
     : "";
   const leave = cmd`skep volume leave ${shownName(record.name)}`;
   const without = advising`To go on without them, first run ${leave}, which deletes nothing`;
-  return joinSentences([...example, advising`${wayBack(tx, record)}${line}`, without], ". ");
+  const home = usedHomeOf(tx, record);
+  // The data are at their home, and only the remaining replica is not.
+  const back =
+    home && record.nodeIds?.includes(home.nodeId)
+      ? advising`To use them, first run ${cmd`skep service scale ${`${record.service}=0`}`}`
+      : advising`${wayBack(tx, record)}${line}`;
+  return joinSentences([...example, back, without], ". ");
 }
 
 /** True if a stack's file has another plain volume in the place of the record's. */

@@ -343,7 +343,10 @@ describe("replicas with a volume on each node", () => {
     await shop.cluster.run();
     expect(await shop.up(web(2))).toContain("split the data");
     await shop.scaleUnchecked(2, { Labels: { "com.docker.stack.namespace": "shop" } });
-    expect(await shop.up(web(1))).toContain(`skep volume use up host-${home}`);
+    expect(await shop.up(web(1))).toContain("skep service scale shop_web=0");
+    await shop.scale(0);
+    await shop.cluster.setAvailability(home, "active");
+    expect([await shop.up(web(1)), shop.nodes()]).toEqual(["", [home]]);
   });
 });
 

@@ -115,7 +115,7 @@ describe.each(Object.entries(WAYS_OUT))("%s", (name, [specOf, field, grant]) => 
     expect(named("service", "shop_web").specVersion).toBe(specVersion);
 
     await login("jane", "deploy", ["shop"], [grant]);
-    await ok(jane.update(spec));
+    await ok(jane.update(spec, "&guard=accept"));
     expect(named("service", "shop_web").specVersion, name).toBe(specVersion + 1);
   });
 });
