@@ -10,4 +10,15 @@ export interface Correction {
   readonly reason: string;
 }
 
-export const CORRECTIONS: readonly Correction[] = [];
+export const CORRECTIONS: readonly Correction[] = [
+  {
+    command: "PASSWORD=one DATA=data2 skep up",
+    results: ["exit 0", "exit 1"],
+    reason: "a script is refused a deploy that leaves a service's data behind",
+  },
+  {
+    command: "CI=true skep up",
+    results: ["exit 0", "exit 1"],
+    reason: "a script is refused a deploy that empties a running password",
+  },
+];

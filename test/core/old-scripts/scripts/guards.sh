@@ -16,7 +16,7 @@ PASSWORD=one DATA=data2 skep up --careful # fails
 PASSWORD=one DATA=data2 skep up
 PASSWORD=one skep up --yes
 CI=true skep up
-PASSWORD=one CACHE=cache2 skep up --careful # fails
+PASSWORD=one CACHE=cache2 skep up --careful
 PASSWORD=one skep up --yes
-PASSWORD=one DATA_PATH=/srv skep up --careful
+PASSWORD=one DATA_PATH=/srv skep up --careful # fails
 PASSWORD=one skep down --volumes --yes
