@@ -18,9 +18,9 @@ import {
   type ServiceWrite,
 } from "../api/feature.ts";
 import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
-import { guardHiddenFiles, withLatestVolumes } from "../features/image-volumes/questions-driver.ts";
-import { withInheritedVolumes } from "../features/image-volumes/removal.ts";
-import { renewVolumes } from "../features/image-volumes/renewal.ts";
+import { guardHiddenFiles, withLatestVolumes } from "../image-volumes/questions-driver.ts";
+import { withInheritedVolumes } from "../image-volumes/removal.ts";
+import { renewVolumes } from "../image-volumes/renewal.ts";
 import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
 import {
   changedService,

@@ -9,7 +9,7 @@ import { isSameStatus } from "../../shared/domain/tasks/same-status.ts";
 import type { VolumesByPath } from "../../shared/domain/volumes/image-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId, type TaskId } from "../../shared/util/ids.ts";
-import { keepWritten } from "../features/image-volumes/written.ts";
+import { keepWritten } from "../image-volumes/written.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../store/types.ts";
 import { noteUnmarked } from "../volumes/owner.ts";
 import { noteVolumes } from "../volumes/reports.ts";

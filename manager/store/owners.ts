@@ -1,10 +1,17 @@
 /** Finds the team that has an object, as the `owner` of its OwnedStack. Undefined means none. */
+import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { Access } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { parseFolderName } from "../../shared/domain/volumes/folders.ts";
 import { placesOf } from "../../shared/features/sites/labels.ts";
 import { sitesIn } from "./sites.ts";
 import type { Change, ReadTx } from "./types.ts";
 import { recordOfVolume } from "./volume-patterns.ts";
+
+/** Returns the owner of what an admin creates with this spec's label. */
+export function ownerByLabel(tx: Pick<ReadTx, "get">, spec: ServiceSpec): string | undefined {
+  return tx.get("ownedStack", stackOrRunsStack(spec) ?? "")?.owner;
+}
 
 /** @param name a volume's name, or the name of a folder's home */
 export function ownerOfVolume(tx: Pick<ReadTx, "get" | "by">, name: string): string | undefined {

@@ -28,6 +28,7 @@ import { cached } from "../../../shared/util/cached.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
+import { adoptVolumes, specOfTask } from "../../image-volumes/adopt.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
@@ -43,7 +44,6 @@ import {
 } from "../../volumes/lasting-mounts.ts";
 import { ANSWERS, keyOf, type Look } from "../../volumes/mounts/looks.ts";
 import { hasFollowingVolumes, hasOneWriter, waitsForHome } from "../../volumes/policy.ts";
-import { adoptVolumes, specOfTask } from "./adopt.ts";
 import { decideOpenPaths } from "./open-paths.ts";
 
 export interface Keeping {

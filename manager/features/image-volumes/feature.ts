@@ -2,8 +2,8 @@
 
 import { IMAGE_VOLUMES_LABEL } from "../../../shared/domain/volumes/image-volumes.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
+import { noteLastingVolumes } from "../../image-volumes/removal.ts";
 import { withLastingMounts } from "../../volumes/lasting-mounts.ts";
-import { noteLastingVolumes } from "./removal.ts";
 
 export const IMAGE_VOLUMES: ManagerFeature = {
   labels: [IMAGE_VOLUMES_LABEL],

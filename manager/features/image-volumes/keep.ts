@@ -3,9 +3,9 @@
 import type { SeenContainer } from "../../../shared/domain/api/stack.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { refuse } from "../../../shared/util/document.ts";
+import { adoptVolumes } from "../../image-volumes/adopt.ts";
 import { isUpToDate } from "../../orchestrator/up-to-date.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { adoptVolumes } from "./adopt.ts";
 
 /** An adoption takes the task's own spec for the service's, which would undo such an update. */
 export function isUpdating(tx: ReadTx, service: Service, task: Task): boolean {

@@ -2,9 +2,9 @@
 import { expect, test } from "vitest";
 import { task } from "../../../test/lib/objects.ts";
 import { nodeForTest } from "../../gateway/testing/gateway.ts";
+import { CONTAINERS } from "../../image-volumes/containers-driver.ts";
 import { FEATURES } from "../../process/features.ts";
 import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
-import { CONTAINERS } from "../image-volumes/containers-driver.ts";
 import { app, shopForTest } from "../stacks/testing.ts";
 
 const volumeOf = (slot: number) => `a${slot}`.repeat(32);

@@ -11,10 +11,10 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { AskFirst } from "../../api/action.ts";
+import { CONTAINERS, type Containers } from "../../image-volumes/containers-driver.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
-import { CONTAINERS, type Containers } from "../image-volumes/containers-driver.ts";
 
 /** A task whose container may have anonymous volumes. */
 export interface Holder {

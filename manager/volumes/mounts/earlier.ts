@@ -2,6 +2,7 @@
 
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
+import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
@@ -121,7 +122,12 @@ function inherited(succession: Succession): readonly MountRecord[] {
   const read = storagesOf(heir).filter((storage) =>
     gone.some((record) => record.target === storage.target && sharesData(record, storage)),
   );
-  const paths = new Set([...writtenPaths(heir), ...read.map(({ target }) => target)]);
+  // Nobody has read the image of the docker CLI's service, but the same program has the same `VOLUME`.
+  const ofImage = (imageVolumesOf(heir) ? [] : gone).filter(
+    (record) => record.origin === "image" && isSameProgram(record, heir),
+  );
+  const targets = [...read, ...ofImage].map(({ target }) => target);
+  const paths = new Set([...writtenPaths(heir), ...targets]);
   const atItsPaths = [...paths].flatMap((path) => inheritedAt(succession, path));
   const predecessors = [
     ...atItsPaths.map((record) => record.service),
@@ -145,7 +151,7 @@ function inheritedAt(succession: Succession, path: string): readonly MountRecord
     isOutdated: own.filter(isHere).some(({ sinceMs }) => sinceMs >= record.sinceMs),
     isTaken: isTaken(succession, record),
     isMounted: isMounted(record),
-    isSameProgram: programOf(record.image, record.writer) === programIn(heir),
+    isSameProgram: isSameProgram(record, heir),
     isReplaced: replaced.names.has(record.service),
   });
   const here = gone.filter(isHere);
@@ -155,6 +161,12 @@ function inheritedAt(succession: Succession, path: string): readonly MountRecord
     .sort((a, b) => b.record.sinceMs - a.record.sinceMs || b.isFound - a.isFound)
     .find(({ record }) => mayInherit(factsOf(record)));
   return here.filter(({ service }) => service === newest?.record.service);
+}
+
+/** A service may be named after its image before a rename or after it, as `postgres` is. */
+function isSameProgram({ image, writer }: MountRecord, heir: Service): boolean {
+  const isSameImage = programOf(image) === programOf(imageOf(heir.spec));
+  return isSameImage || programOf(image, writer) === programIn(heir);
 }
 
 function isTaken({ tx, heir, replaced }: Succession, record: MountRecord): boolean {

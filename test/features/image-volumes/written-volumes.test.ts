@@ -158,6 +158,16 @@ describe("a single replica that has written its anonymous volume", () => {
     expect(writes()).toEqual([1]);
   });
 
+  test("is not replaced by an empty one under another name in its stack", async () => {
+    const Labels = { "com.docker.stack.namespace": "shop" };
+    const { cluster, remove, send, write } = await running(db({ Labels }));
+    write();
+    await cluster.run(3);
+    await remove();
+    await send("/services/create", db({ Labels, Name: "web", Image: "nginx" }));
+    await expect(send("/services/create", db({ Labels, Name: "pg" }))).rejects.toThrow("/data");
+  });
+
   test("is refused a mount that would leave the data", async () => {
     const { update, write } = await running();
     write();

@@ -1,6 +1,6 @@
 /**
  * Tells the leader which anonymous volumes of this node's tasks hold data, and keeps those of a
- * single replica when its container goes. manager/features/image-volumes gives them a home.
+ * single replica when its container goes. manager/image-volumes gives them a home.
  */
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import {

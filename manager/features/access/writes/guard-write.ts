@@ -3,6 +3,7 @@
  * object which a limited caller stores. So every way to a spec meets the same rule: a create, a
  * rollback, a run, a stack's deploy, its check and a plan.
  */
+
 import type {
   Config,
   FileKind,
@@ -12,6 +13,7 @@ import type {
 } from "../../../../shared/domain/objects.ts";
 import { object } from "../../../../shared/util/document.ts";
 import type { ClientWrite, ServiceCheck } from "../../../api/feature.ts";
+import { ownerByLabel } from "../../../store/owners.ts";
 import type { IdOf, ReadTx, TableName, Tables, WriteTx } from "../../../store/types.ts";
 import { stackOf } from "../../stacks/members.ts";
 import { parseDeploy } from "../../stacks/parse-deploy.ts";
@@ -28,7 +30,6 @@ import {
   checkNewVersion,
   checkOwnVolumes,
   claimVolumes,
-  ownerByLabel,
   sharingWarnings,
   withConfined,
   withOwner,

@@ -4,9 +4,9 @@ import { folderVolumeName } from "../../../../shared/domain/volumes/folder-volum
 import { firstNameOf, originOf } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
+import { CONTAINERS } from "../../../image-volumes/containers-driver.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { inFirstSlot, usualNameOf } from "../../../volumes/lasting-mounts.ts";
-import { CONTAINERS } from "../../image-volumes/containers-driver.ts";
 import { app, bind, denied, file, ok, teamsForTest, volume } from "./testing.ts";
 
 const SOCKET = bind("/var/run/docker.sock");

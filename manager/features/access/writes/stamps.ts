@@ -1,6 +1,5 @@
 /** Gives new objects and volumes their owner, also when an admin writes them. */
 
-import { stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
 import type { Config, OwnedVolume, Secret, Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
@@ -11,7 +10,7 @@ import { refuse } from "../../../../shared/util/document.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
 import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import { newMeta } from "../../../store/new-meta.ts";
-import { ownerOfVolume, stackOfOwner } from "../../../store/owners.ts";
+import { ownerByLabel, ownerOfVolume, stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
 import { newClaim } from "../../../volumes/owner.ts";
@@ -29,11 +28,6 @@ export function withOwner<Of extends { readonly owner?: string }>(
   owner: string | undefined,
 ): Of {
   return owner === undefined || owner === object.owner ? object : { ...object, owner };
-}
-
-/** Returns the owner of what an admin creates with this spec's label. */
-export function ownerByLabel(tx: ReadTx, spec: ServiceSpec): string | undefined {
-  return tx.get("ownedStack", stackOrRunsStack(spec) ?? "")?.owner;
 }
 
 /**

@@ -4,19 +4,19 @@
  * make. So nothing restarts, and homes, moves and backups see the volumes like any others.
  */
 
-import type { SeenContainer } from "../../../shared/domain/api/stack.ts";
-import type { Service, SpecRevision, Task } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
-import { covers, isEngineName } from "../../../shared/domain/volumes/image-volumes.ts";
-import { refuse } from "../../../shared/util/document.ts";
-import { specRevisionId, type TaskId } from "../../../shared/util/ids.ts";
-import { changeSince } from "../../orchestrator/dirty.ts";
-import { historyOf, isFinished, keepRevision, withVersion } from "../../orchestrator/history.ts";
-import { newMeta } from "../../store/new-meta.ts";
-import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { homeAt, writeHome } from "../../volumes/home.ts";
-import { inFirstSlot, withLastingMount } from "../../volumes/lasting-mounts.ts";
+import type { SeenContainer } from "../../shared/domain/api/stack.ts";
+import type { Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { withReplicasOf } from "../../shared/domain/specs/spec-parts.ts";
+import { covers, isEngineName } from "../../shared/domain/volumes/image-volumes.ts";
+import { refuse } from "../../shared/util/document.ts";
+import { specRevisionId, type TaskId } from "../../shared/util/ids.ts";
+import { changeSince } from "../orchestrator/dirty.ts";
+import { historyOf, isFinished, keepRevision, withVersion } from "../orchestrator/history.ts";
+import { newMeta } from "../store/new-meta.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import { homeAt, writeHome } from "../volumes/home.ts";
+import { inFirstSlot, withLastingMount } from "../volumes/lasting-mounts.ts";
 
 /** Some of a container's anonymous volumes. */
 export type Found = readonly (readonly [path: string, name: string])[];
@@ -64,8 +64,8 @@ export function adoptVolumes(
 }
 
 /**
- * Adopts volumes without a deploy, so an update that is under way goes on. If the task has an earlier
- * spec, that gets the mounts too, in a version of its own.
+ * Adopts volumes without a deploy, so an update that is under way goes on. If the task has an
+ * earlier spec, that gets the mounts too, in a version of its own.
  * @returns the service as it is stored now
  */
 export function adoptInPlace(tx: WriteTx, stored: Service, task: Task, found: Found): Service {

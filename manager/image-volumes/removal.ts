@@ -1,28 +1,23 @@
 /** Notes the volumes of a removed service, and gives them to the next service of its name. */
 
-import { runOf } from "../../../shared/domain/labels/run-label.ts";
-import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
-import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { runOf } from "../../shared/domain/labels/run-label.ts";
+import { isInStack } from "../../shared/domain/labels/service-labels.ts";
+import type { MountRecord, Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import {
   covers,
   firstNameOf,
   isLasting,
   keepsImageVolumes,
-} from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf, targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";
-import { newMeta } from "../../store/new-meta.ts";
-import type { WriteTx } from "../../store/types.ts";
-import {
-  inFirstSlot,
-  mountAt,
-  usualNameOf,
-  withLastingMount,
-} from "../../volumes/lasting-mounts.ts";
-import { impliedRecords, writeRecords } from "../../volumes/mounts/records.ts";
-import { programOf } from "../../volumes/mounts/writers.ts";
-import { ownerByLabel } from "../access/writes/stamps.ts";
+} from "../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf, targetOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { newMeta } from "../store/new-meta.ts";
+import { ownerByLabel } from "../store/owners.ts";
+import type { WriteTx } from "../store/types.ts";
+import { inFirstSlot, mountAt, usualNameOf, withLastingMount } from "../volumes/lasting-mounts.ts";
+import { impliedRecords, writeRecords } from "../volumes/mounts/records.ts";
+import { programOf } from "../volumes/mounts/writers.ts";
 
 /** A deploy that has read the image finds a volume by its usual name, and other clients by its record. */
 export function noteLastingVolumes(tx: WriteTx, service: Service): void {

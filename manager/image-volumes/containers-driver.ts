@@ -1,17 +1,17 @@
 /** Asks nodes for the anonymous volumes of a container, and for the `VOLUME` paths and files of an image. */
 
 import type { Duplex } from "node:stream";
-import type { Task } from "../../../shared/domain/objects.ts";
+import type { Task } from "../../shared/domain/objects.ts";
 import {
   anonymousVolumesIn,
   parseVolumePaths,
   type VolumesByPath,
-} from "../../../shared/domain/volumes/image-volumes.ts";
-import { isRefusal, readText } from "../../../shared/node/docker-client/answers.ts";
-import { type ApiRequest, DockerClient } from "../../../shared/node/docker-client/docker-client.ts";
-import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
-import type { DutyView } from "../../topics/duty-views.ts";
+} from "../../shared/domain/volumes/image-volumes.ts";
+import { isRefusal, readText } from "../../shared/node/docker-client/answers.ts";
+import { type ApiRequest, DockerClient } from "../../shared/node/docker-client/docker-client.ts";
+import { withTimeout } from "../../shared/node/with-timeout.ts";
+import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import type { DutyView } from "../topics/duty-views.ts";
 
 /** Each call ends within a few seconds. The first two reject if the node does not answer. */
 export interface Containers {

@@ -10,7 +10,8 @@ test.each([
   ["D: a backup and the same image", { needsVolume: true }, "keep"],
   ["E: only the image's files", { isKeptByLabel: true }, "drop"],
   ["F: nothing, and start-first", { content: "nothing", startsFirst: true }, "drop"],
-  ["G: nothing", { content: "nothing", hasNewImage: true }, "keep"],
+  ["G: nothing, after a removal", { content: "nothing", isLeftOver: true }, "drop"],
+  ["H: nothing", { content: "nothing", hasNewImage: true }, "keep"],
 ])("the renewal of a volume, %s", (_, facts, verdict) => {
   expect(decideRenewal({ content: "image-files", ...facts })).toBe(verdict);
 });

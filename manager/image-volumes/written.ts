@@ -1,10 +1,10 @@
 /** Keeps an anonymous volume of a single replica from the moment that it holds data. */
 
-import { labelOf } from "../../../shared/domain/labels/label-values.ts";
-import type { Service, Task } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
+import { isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import {
   asksToKeepImageVolumes,
   covers,
@@ -14,14 +14,16 @@ import {
   mayKeepImageVolumes,
   unnamedAmong,
   type VolumesByPath,
-} from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
-import type { TaskId } from "../../../shared/util/ids.ts";
-import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { VOLUME_LABEL } from "../../volumes/labels.ts";
-import { hasOwnData, newRecord, writeRecords } from "../../volumes/mounts/records.ts";
-import { clusterWaits } from "../../volumes/policy.ts";
-import { claimVolumes, ownerByLabel } from "../access/writes/stamps.ts";
+} from "../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import type { TaskId } from "../../shared/util/ids.ts";
+import { newMeta } from "../store/new-meta.ts";
+import { ownerByLabel } from "../store/owners.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import { recordOfVolume } from "../store/volume-patterns.ts";
+import { VOLUME_LABEL } from "../volumes/labels.ts";
+import { hasOwnData, newRecord, writeRecords } from "../volumes/mounts/records.ts";
+import { clusterWaits } from "../volumes/policy.ts";
 import { adoptInPlace, claimHomes, type Found, specOfTask, withFound } from "./adopt.ts";
 import { isHeir, noteLastingVolumes } from "./removal.ts";
 
@@ -37,7 +39,9 @@ export function keepWritten(tx: WriteTx, taskId: TaskId, written: VolumesByPath)
   const next = { ...service, spec: withFound(service.spec, task, open, service) };
   // The node is only believed as far as an image could go.
   if (mountsOf(next.spec).filter(isLasting).length > MAX_PATHS) return;
-  if (service.owner !== undefined) claimVolumes(tx, next, true);
+  const { owner } = service;
+  if (owner !== undefined)
+    for (const [, id] of open) tx.create("ownedVolume", { id, meta: newMeta(), owner });
   if (tx.get("service", service.id) === undefined) {
     claimHomes(tx, task, open);
     noteLastingVolumes(tx, next);
@@ -48,11 +52,12 @@ export function keepWritten(tx: WriteTx, taskId: TaskId, written: VolumesByPath)
   if (!isWanted(task)) noteLeft(tx, service, task, others);
 }
 
-/** A volume with a home belongs to a service already, so a node can't lead this one to it. */
+/** A volume with a home or a team is somebody's already, so a node can't lead this service to it. */
 export function homelessAmong(tx: ReadTx, own: ServiceSpec, volumes: VolumesByPath): Found {
   return Object.entries(unnamedAmong(own, volumes)).filter(
     ([, name], at, all) =>
-      tx.get("volumeHome", name) === undefined && all.findIndex(([, one]) => one === name) === at,
+      (tx.get("volumeHome", name) ?? recordOfVolume(tx, name)) === undefined &&
+      all.findIndex(([, one]) => one === name) === at,
   );
 }
 

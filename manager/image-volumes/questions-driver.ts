@@ -1,26 +1,26 @@
 /** Asks the nodes what a client's write must know about images and containers. */
 
-import { doubtFor, type Guard, passGuard } from "../../../shared/domain/api/guard.ts";
-import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
-import type { Service } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import { isWanted } from "../../../shared/domain/task-state.ts";
+import { doubtFor, type Guard, passGuard } from "../../shared/domain/api/guard.ts";
+import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
+import { isWanted } from "../../shared/domain/task-state.ts";
 import {
   covers,
   IMAGE_VOLUMES_LABEL,
   isLasting,
   type VolumesByPath,
-} from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
-import { cached } from "../../../shared/util/cached.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
-import { AskFirst } from "../../api/action.ts";
-import { deepEqual } from "../../orchestrator/dirty.ts";
-import type { ReadTx, WriteTx } from "../../store/types.ts";
-import type { ViewReader } from "../../topics/duty-views.ts";
-import { hasRun } from "../../volumes/home.ts";
-import { ANSWERS, keyOf, type Look } from "../../volumes/mounts/looks.ts";
+} from "../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { cached } from "../../shared/util/cached.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
+import { AskFirst } from "../api/action.ts";
+import { deepEqual } from "../orchestrator/dirty.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
+import { hasRun } from "../volumes/home.ts";
+import { ANSWERS, keyOf, type Look } from "../volumes/mounts/looks.ts";
 import { adoptInPlace, specOfTask } from "./adopt.ts";
 import { CONTAINERS, type ImageFiles } from "./containers-driver.ts";
 import type { Comparison } from "./renewal.ts";

@@ -9,35 +9,45 @@
  * | D | holds no data                              | a label needs a volume                | `keep`    |
  * | E | has only an image's files                  |                                       | `drop`    |
  * | F | is empty                                   | the service asks for `start-first`    | `drop`    |
- * | G | is empty                                   |                                       | `keep`    |
+ * | G | is empty                                   | it is a removed service's adopted one | `drop`    |
+ * | H | is empty                                   |                                       | `keep`    |
  *
  * After `drop`, each task has an anonymous volume of its own, until one holds data (written.ts).
- * G loses nothing, since an engine fills an empty volume, and a program may write only as it stops.
+ * H loses nothing, since an engine fills an empty volume, and a program may write only as it stops.
  */
 
-import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
-import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
-import { asksToStartFirst } from "../../../shared/domain/specs/update-order.ts";
+import { LABELS } from "../../shared/domain/gen/labels.ts";
+import type { MountRecord, Service } from "../../shared/domain/objects.ts";
+import type { Mount, ServiceSpec } from "../../shared/domain/spec.ts";
+import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
+import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
+import { isOnNode } from "../../shared/domain/task-state.ts";
 import {
   asksToKeepImageVolumes,
   firstNameOf,
+  isEngineName,
   keepsImageVolumes,
   originOf,
-} from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf, targetOf, withMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
-import { UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
-import { lastingName } from "../../../shared/node/lasting-name.ts";
-import type { Instant } from "../../../shared/util/clock.ts";
-import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
-import { compareSpecs } from "../../orchestrator/dirty.ts";
-import { newMeta } from "../../store/new-meta.ts";
-import type { ReadTx } from "../../store/types.ts";
-import type { ViewReader } from "../../topics/duty-views.ts";
-import { inFirstSlot } from "../../volumes/lasting-mounts.ts";
-import { ANSWERS, contentFrom, keyOf, type Look, looksFor } from "../../volumes/mounts/looks.ts";
-import { hasOwnData, newRecord, usedHomeOf } from "../../volumes/mounts/records.ts";
+} from "../../shared/domain/volumes/image-volumes.ts";
+import { mountsOf, targetOf, withMounts } from "../../shared/domain/volumes/kept-mounts.ts";
+import { UNKNOWN } from "../../shared/domain/volumes/looks-topic.ts";
+import { lastingName } from "../../shared/node/lasting-name.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
+import { compareSpecs } from "../orchestrator/dirty.ts";
+import { newMeta } from "../store/new-meta.ts";
+import type { ReadTx } from "../store/types.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
+import { inFirstSlot } from "../volumes/lasting-mounts.ts";
+import {
+  ANSWERS,
+  contentFrom,
+  keyOf,
+  type Look,
+  looksFor,
+  tasksWith,
+} from "../volumes/mounts/looks.ts";
+import { hasOwnData, newRecord, usedHomeOf } from "../volumes/mounts/records.ts";
 
 export interface RenewalFacts {
   readonly content: "data" | "image-files" | "nothing";
@@ -47,13 +57,15 @@ export interface RenewalFacts {
   /** `skep.backup` and `skep.volume` concern a service's named volumes. */
   readonly needsVolume: boolean;
   readonly startsFirst: boolean;
+  /** A stop has adopted the volume for a service that is gone, as are its tasks. */
+  readonly isLeftOver: boolean;
 }
 
 export function decideRenewal(facts: RenewalFacts): "keep" | "compare" | "rename" | "drop" {
-  const { content, hasNewImage, isKeptByLabel, needsVolume, startsFirst } = facts;
+  const { content, hasNewImage, isKeptByLabel, needsVolume, startsFirst, isLeftOver } = facts;
   if (content === "data") return hasNewImage && !isKeptByLabel ? "compare" : "keep";
   if (needsVolume) return content === "image-files" && hasNewImage ? "rename" : "keep";
-  return content === "image-files" || startsFirst ? "drop" : "keep";
+  return content === "image-files" || startsFirst || isLeftOver ? "drop" : "keep";
 }
 
 export interface VolumeChange {
@@ -105,6 +117,7 @@ export function renewVolumes<Change extends VolumeChange>(
       isKeptByLabel: asksToKeepImageVolumes(spec),
       needsVolume: [LABELS.backup, LABELS.volume].some(({ name }) => spec.Labels?.[name]),
       startsFirst: asksToStartFirst(spec),
+      isLeftOver: !change.stored && isEngineName(volume) && !tasksWith(tx, record).some(isOnNode),
     });
     if (verdict === "compare") comparisons.push({ change, path, volume, nodeId, earlierImage });
     if (verdict === "keep" || verdict === "compare") continue;
