@@ -8,7 +8,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { namesCredential } from "../../shared/domain/specs/credentials.ts";
 import { advising, bareCmd, type Sentence } from "../../shared/util/sentence.ts";
 
-const URL_PASSWORD = /:\/\/[^\s/:@]*:([^\s/@]*)@/g;
+const URL_PASSWORD = /:\/\/[^\s/:@]*:([^\s@]{0,256})@/g;
 /** Like `--password=x` or `;Password=x`, and like `--requirepass x`. */
 const SETTING = /(?<![\w.-])([\w.-]+)=["']?([^\s;&"']*)/g;
 const OPTION = /(?<!\S)(--[\w-]+)(?=\s|$)\s*["']?(?!--)([^\s"']*)/g;

@@ -93,7 +93,7 @@ describe("a running credential", () => {
   test.each([
     [env("DB_PASSWORD=s3cret"), env("DB_PASSWORD=")],
     [env("API_KEY=s3cret"), env("API_KEY")],
-    [env("URL=pg://app:s3cret@db"), env("URL=pg://:@db")],
+    [env("URL=pg://app:s3cret/+@db"), env("URL=pg://:@db")],
     [env("DSN=Host=db;Password=s3cret;Port=1"), env("DSN=Host=db;Password=;Port=1")],
     [command("redis --requirepass s3cret --port 1"), command("redis --requirepass --port 1")],
     [command("serve --token=s3cret"), command("serve --token=")],

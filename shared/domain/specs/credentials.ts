@@ -9,8 +9,12 @@ const SWITCH = /^(?:allow|random|use|enable|disable|skip|no)$/;
 const NO_CREDENTIAL =
   /(?:^|_)(?:(?:public|pub|site|cache|sort|primary|partition|routing|shard)_keys?|proxy_pass)$|^pwd$/;
 
+/** Bounds the work on a client's text. Only its end tells. */
+const MAX_LENGTH = 200;
+
 export function namesCredential(name: string): boolean {
   const words = name
+    .slice(-MAX_LENGTH)
     .replace(/([a-z])([A-Z])/g, "$1_$2")
     .toLowerCase()
     .split(/[^a-z\d]+/)
@@ -22,7 +26,7 @@ export function namesCredential(name: string): boolean {
 
 /** True if a credential follows this text, as after `postgres://app:`, `--password=` or `token: `. */
 export function precedesCredential(text: string): boolean {
-  const end = text.slice(-200);
+  const end = text.slice(-MAX_LENGTH);
   if (/:\/\/[^\s/:@]*:$/.test(end)) return true;
   return namesCredential(/([\w.-]+)["']?(?:\s*[=:]\s*|\s+)["']?$/.exec(end)?.[1] ?? "");
 }
