@@ -15,11 +15,13 @@ import { tieFolder, type WatchedFolder, watchedFoldersOf } from "./watched-folde
 export function startTies(ports: ActingPorts, signal: AbortSignal): void {
   /** Has each service with local data. Undefined stands for folders that must be derived again. */
   const watched = new Map<ServiceId, readonly WatchedFolder[] | undefined>();
+  const { clock } = ports;
   let isAllOutdated = false;
   const topic = ports.topics.open(FIRST_DATA, () => wake());
 
-  function putService({ id, spec }: Service): boolean {
-    if (localDataOf(spec, id, 1).length === 0) return watched.delete(id);
+  function putService({ id, spec, previousSpec = {} }: Service): boolean {
+    const hasData = [spec, previousSpec].some((one) => localDataOf(one, id, 1).length > 0);
+    if (!hasData) return watched.delete(id);
     watched.set(id, undefined);
     return true;
   }
@@ -41,7 +43,7 @@ export function startTies(ports: ActingPorts, signal: AbortSignal): void {
   function plan(tx: ReadTx): readonly (readonly [WatchedFolder, identity: string])[] {
     for (const [id, folders] of watched) {
       const service = (isAllOutdated || folders === undefined) && tx.get("service", id);
-      if (service) watched.set(id, watchedFoldersOf(tx, service));
+      if (service) watched.set(id, watchedFoldersOf(tx, service, clock.now()));
     }
     isAllOutdated = false;
     const all = [...watched.values()].flatMap((folders) => folders ?? []);
@@ -63,7 +65,9 @@ export function startTies(ports: ActingPorts, signal: AbortSignal): void {
     apply,
     plan,
     execute: async (found) => {
-      await updateInParts(ports.store, found, signal, (tx, one) => tieFolder(tx, ...one));
+      await updateInParts(ports.store, found, signal, (tx, one) =>
+        tieFolder(tx, ...one, clock.now()),
+      );
       return null;
     },
     failure: "cannot store the homes of folders yet",

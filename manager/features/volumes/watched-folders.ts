@@ -8,12 +8,21 @@ import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { LocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
 import { localDataOf, mayTie } from "../../../shared/domain/volumes/plain-folders.ts";
 import { boundSeries } from "../../../shared/features/volume-backups/repository.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isLive, newVolumeWarning } from "../../volumes/current-home.ts";
 import { binds, hasRun, homeAt, isAt, isTiedVolume, writeHome } from "../../volumes/home.ts";
-import { describedBy, endSpread, hasOwnData } from "../../volumes/mounts/records.ts";
-import type { Described } from "../../volumes/mounts/storage.ts";
+import {
+  describedBy,
+  endSpread,
+  givesUp,
+  hasOwnData,
+  newRecord,
+  reaches,
+  writeRecords,
+} from "../../volumes/mounts/records.ts";
+import { type Described, writtenBy } from "../../volumes/mounts/storage.ts";
 import { clusterWaits, needsHome, waitsForHome } from "../../volumes/policy.ts";
 
 export interface WatchedFolder {
@@ -32,8 +41,15 @@ interface Writer {
   readonly index: number;
 }
 
+/** How long after its last task a folder that the service no longer mounts is still looked at. */
+const DROPPED_WATCH_MS = 60_000;
+
 /** INVARIANT: a node is asked only about the folders of a task that the managers have run there. */
-export function watchedFoldersOf(tx: ReadTx, service: Service): readonly WatchedFolder[] {
+export function watchedFoldersOf(
+  tx: ReadTx,
+  service: Service,
+  now: Instant,
+): readonly WatchedFolder[] {
   if (!hasOwnData(service)) return [];
   const waits = waitsForHome(service.spec, clusterWaits(tx));
   return [...groupBy(writersOf(tx, service), ({ name }) => name)].flatMap(([name, writers]) => {
@@ -43,6 +59,8 @@ export function watchedFoldersOf(tx: ReadTx, service: Service): readonly Watched
     if (last === undefined || !(waits || binds(home)) || !mayChange(tx, home, last.task)) return [];
     const { task, index } = last;
     const hasEnded = isTerminal(task.status.state);
+    const isLongOver = hasEnded && now - task.status.timestampMs > DROPPED_WATCH_MS;
+    if (isLongOver && isDropped(service, task, name)) return [];
     const order = {
       storage: shownName(name),
       countsScratch: service.files !== undefined,
@@ -53,6 +71,10 @@ export function watchedFoldersOf(tx: ReadTx, service: Service): readonly Watched
   });
 }
 
+function isDropped({ id, spec }: Service, { slot }: Task, name: string): boolean {
+  return !localDataOf(spec, id, slot).some((volume) => volume.name === name);
+}
+
 /** Returns the plain folders, and the volumes that a node has found to bind a folder. */
 function unsureOf(tx: ReadTx, { id, spec }: Described, slot: number): readonly LocalVolume[] {
   return localDataOf(spec, id, slot).filter(({ name, folder, writes }) =>
@@ -61,9 +83,10 @@ function unsureOf(tx: ReadTx, { id, spec }: Described, slot: number): readonly L
 }
 
 function writersOf(tx: ReadTx, service: Service): readonly Writer[] {
-  const { id, spec, files } = service;
+  const { id, spec, previousSpec = {}, files } = service;
+  const unsure = [spec, previousSpec].flatMap((one) => unsureOf(tx, { id, spec: one }, 1));
   // Replicas that each write their node's folder have no home, however many tasks there are.
-  if (!unsureOf(tx, service, 1).some((volume) => needsHome(spec, volume))) return [];
+  if (!unsure.some((volume) => needsHome(spec, volume))) return [];
   return tx
     .by("task", "service", id)
     .filter(hasRun)
@@ -98,10 +121,10 @@ function mayChange(tx: ReadTx, home: VolumeHome | undefined, task: Task): boolea
 }
 
 /** Makes the task's node the home, unless the store has changed since the node was asked. */
-export function tieFolder(tx: WriteTx, asked: WatchedFolder, identity: string): void {
+export function tieFolder(tx: WriteTx, asked: WatchedFolder, identity: string, now: Instant): void {
   const { name, task, key } = asked;
   const service = tx.get("service", task.serviceId);
-  if (!service || !watchedFoldersOf(tx, service).some((one) => one.key === key)) return;
+  if (!service || !watchedFoldersOf(tx, service, now).some((one) => one.key === key)) return;
   const before = tx.get("volumeHome", name);
   if (before?.isBound) {
     writeHome(tx, before, { ...before, series: boundSeries(before.nodeId) });
@@ -113,4 +136,15 @@ export function tieFolder(tx: WriteTx, asked: WatchedFolder, identity: string): 
   const warning = earlier !== hostname && newVolumeWarning(task, name, hostname, earlier);
   writeHome(tx, before, { ...home, used: true, identity, ...(warning && { warning }) });
   endSpread(tx, name);
+  if (isDropped(service, task, name)) noteLastWrite(tx, service, asked);
+}
+
+/** The check of mounts has let the folder go while it was empty. The second look reports its data. */
+function noteLastWrite(tx: WriteTx, service: Service, { name, task }: WatchedFolder): void {
+  const earlier = { ...service, ...describedBy(tx, task) };
+  const records = writtenBy(earlier)
+    .filter((storage) => storage.name === name && !givesUp(service, storage))
+    .map((storage) => newRecord(earlier, storage))
+    .filter((record) => !reaches(tx, service, record));
+  writeRecords(tx, [], records);
 }

@@ -219,8 +219,8 @@ test("a tied bind mount is awaited, and a volume that binds a folder only under 
   await cluster.create("db", mounting([BOUND, { Type: "bind", Source: "/srv/pg", Target: "/c" }]));
   await cluster.run();
   await cluster.store.update((tx) => {
-    const folders = watchedFoldersOf(tx, tx.by("service", "name", "db")[0]);
-    for (const folder of folders) tieFolder(tx, folder, "filled:1");
+    const folders = watchedFoldersOf(tx, tx.by("service", "name", "db")[0], cluster.clock.now());
+    for (const folder of folders) tieFolder(tx, folder, "filled:1", cluster.clock.now());
   });
   expect(Object.keys(cluster.homes()).sort()).toEqual(["db:/srv/b", "db:/srv/pg"]);
   await recover();

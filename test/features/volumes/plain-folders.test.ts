@@ -235,6 +235,17 @@ describe("the check of mounts", () => {
     expect(await cluster.update("db", mounting([bind("/srv/other")]))).toEqual([]);
   });
 
+  test("records a folder that the old task fills while it stops", async () => {
+    const { cluster, first } = await withDb();
+    cluster.machine(first).stopMs = 3_000;
+    await cluster.update("db", mounting([]));
+    await cluster.run(2);
+    cluster.fill(first);
+    await cluster.run();
+    const records = cluster.store.view((tx) => [...tx.all("mountRecord")]);
+    expect(records).toMatchObject([{ state: "kept", service: "db", device: PATH }]);
+  });
+
   test("accepts another address for a share that no task could mount", async () => {
     const share = (addr: string) => {
       const Options = { type: "nfs", o: `addr=${addr}`, device: ":/export" };
