@@ -312,7 +312,7 @@ function nextForVolume(
         ? "Skep can offer no copy or backup of it now. If the removed machine still has it, join that machine again."
         : "Bring it back: Skep can offer no copy or backup of it now.",
       ...(gone?.some(meansFolder)
-        ? [advising`If you have moved its project, run ${cmd`skep up --yes`} in the new folder.`]
+        ? [advising`If you have moved its project, run ${cmd`skep up`} in the new folder.`]
         : []),
       ...(lost.length > 0
         ? [

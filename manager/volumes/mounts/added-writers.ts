@@ -4,7 +4,7 @@ import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasRun } from "../home.ts";
-import { isUntied, newRecord, ownRecords } from "./records.ts";
+import { newRecord, ownRecords } from "./records.ts";
 import type { Findings, MountChange, Scene } from "./scene.ts";
 import { type Storage, sharesData, writtenBy } from "./storage.ts";
 import { stackOf } from "./twins.ts";
@@ -70,7 +70,6 @@ function checkWriter(
   const writer = (isAdded || wasAwaiting) && otherWriterOf(scene, change, place);
   if (!writer) return {};
   const { other, sign } = writer;
-  if (writtenBy(other).some((one) => sharesData(one, place) && isUntied(tx, one))) return {};
   const isInStack = !!stackOf(after.spec) && stackOf(after.spec) === stackOf(other.spec);
   const fate = decideAdded({
     sign,

@@ -15,7 +15,7 @@ import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { allowsSeveralWriters } from "../policy.ts";
 import { mountersNear } from "./mounters.ts";
-import { hasOwnData, nodesFor, ownRecords } from "./records.ts";
+import { hasOwnData, isUntied, nodesFor, ownRecords } from "./records.ts";
 import type { MountChange, Scene } from "./scene.ts";
 import { contains, type Storage, sharesData, writtenBy } from "./storage.ts";
 import {
@@ -149,7 +149,7 @@ function alsoWritten(
   storage: Storage,
   other: Service,
 ): Storage | undefined {
-  const theirs = writtenBy(other).find((one) => sharesData(one, storage));
+  const theirs = writtenBy(other).find((one) => sharesData(one, storage) && !isUntied(tx, one));
   if (!theirs || other.id === service.id || !isWriter(tx, other)) return undefined;
   return !storage.local || haveCommonNode(tx, service.spec, other.spec) ? theirs : undefined;
 }
