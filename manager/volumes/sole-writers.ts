@@ -1,6 +1,6 @@
 /**
- * A dead skepd is not a dead machine: its containers write on. A task that waits for its home starts
- * nowhere else anyway. These rules hold back the others, whose storage every node may reach.
+ * A dead skepd is not a dead machine: its containers write on. A task that waits for its home
+ * starts nowhere else anyway. These rules hold back those whose storage every node may reach.
  */
 
 import { doubtFor, type Guard, passGuard } from "../../shared/domain/api/guard.ts";

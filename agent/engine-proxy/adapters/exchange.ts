@@ -17,6 +17,7 @@ import {
 } from "../../../shared/domain/api/docker-api.ts";
 import type { Finding } from "../../../shared/domain/api/node-reports.ts";
 import type { RouteFacts } from "../../../shared/domain/routes/route-facts.ts";
+import type { MountedVolume } from "../../../shared/domain/volumes/mounters-topic.ts";
 import type { ProxyAddress } from "../../../shared/node/docker-client/connections.ts";
 import type { QueryReader } from "../../../shared/node/docker-query.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
@@ -25,7 +26,6 @@ import type { Logger } from "../../../shared/util/logger.ts";
 import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { Attachments } from "../../attachments/attachments-loop.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
-import type { VolumeMounters } from "../../features/volume-copies/mounters-driver.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";
 import type { ResponseFor } from "../../http/messages-driver.ts";
 import type { EnginePing, Upstream } from "../../http/upstream-driver.ts";
@@ -55,11 +55,19 @@ export interface EngineProxyOptions {
   readonly recovery?: RecoveryCalls;
   /** The anonymous volumes that services keep on this node. */
   readonly keptVolumes?: () => readonly string[];
-  readonly volumeMounters?: Pick<VolumeMounters, "among">;
+  readonly volumeMounters?: Mounters;
   readonly version: string;
   readonly warnings?: () => readonly string[];
   readonly now: () => number;
   readonly logger: Logger;
+}
+
+export interface Mounters {
+  /** Returns the volumes that a service mounts, or undefined if no manager answers. */
+  among(
+    names: readonly string[],
+    signal: AbortSignal,
+  ): Promise<readonly MountedVolume[] | undefined>;
 }
 
 /** Each gets a request's body, and resolves with the answer's. */

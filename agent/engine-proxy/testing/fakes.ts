@@ -10,9 +10,9 @@ import { vi } from "vitest";
 import { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
-import type { VolumeMounters } from "../../features/volume-copies/mounters-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
 import type { InitRequest, LocalNodeStatus, NodeLife } from "../../membership/lifecycle.ts";
+import type { Mounters } from "../adapters/exchange.ts";
 import {
   type ChooseApi,
   type ContainerAttachments,
@@ -46,7 +46,7 @@ export interface ProxyForTestOptions {
   readonly look?: ContainerAttachments["look"];
   readonly images?: Partial<ClusterImages>;
   readonly keptVolumes?: () => readonly string[];
-  readonly volumeMounters?: Pick<VolumeMounters, "among">;
+  readonly volumeMounters?: Mounters;
 }
 
 export const INACTIVE: LocalNodeStatus = {

@@ -5,7 +5,7 @@ import {
   type MountedVolume,
   type MountersAnswer,
   NAMES_PER_QUESTION,
-} from "../../../shared/features/volume-copies/mounters-topic.ts";
+} from "../../../shared/domain/volumes/mounters-topic.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock } from "../../../shared/util/clock.ts";

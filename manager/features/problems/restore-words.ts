@@ -53,8 +53,15 @@ export const REASONS: Readonly<Record<Obstacle, (one: Assessment) => string>> = 
   shrunk: ({ facts }) => `the last backup of ${namesOf(facts.shrunk)} is far smaller than before`,
   "mixed-runs": () => "the last backups of one task's volumes are from different runs",
   "stored-there": (one) => `the backups are stored on ${homeOf(one)}: ${one.facts.storedThere}`,
-  "too-old": ({ facts }) =>
-    `the last backup is from ${formatSecond(facts.currentMs)}, and ${RESTORE_LABEL.name} allows an age of ${formatGoDuration(facts.maxAgeMs)}`,
+  "too-old": (one) => {
+    const { currentMs, maxAgeMs, heardMs, isLost } = one.facts;
+    // For a node that was removed while it was up, that time is the present.
+    const since =
+      isLost && one.group.node
+        ? `, but ${homeOf(one)} may have written until ${formatSecond(heardMs)}`
+        : "";
+    return `the last backup is from ${formatSecond(currentMs)}, and ${RESTORE_LABEL.name} allows an age of ${formatGoDuration(maxAgeMs)}${since}`;
+  },
   "no-quorum": (one) => `the managers have no quorum without ${homeOf(one)}`,
   "no-target": ({ facts }) => `no other node can take over: ${facts.noTarget}`,
   idle: () => "no task needs the data now",

@@ -1,9 +1,6 @@
 /** The leader's duty that answers the nodes' questions about the volumes that services mount. */
 
-import {
-  MOUNTERS,
-  type MountersAnswer,
-} from "../../../shared/features/volume-copies/mounters-topic.ts";
+import { MOUNTERS, type MountersAnswer } from "../../../shared/domain/volumes/mounters-topic.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";

@@ -6,7 +6,7 @@ import { expandSpec } from "../../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../../shared/domain/specs/template.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
-import type { MountedVolume } from "../../../shared/features/volume-copies/mounters-topic.ts";
+import type { MountedVolume } from "../../../shared/domain/volumes/mounters-topic.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt } from "../../volumes/home.ts";
 import { needsHome } from "../../volumes/policy.ts";

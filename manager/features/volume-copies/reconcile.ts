@@ -2,7 +2,7 @@
  * Holds a node's list of its copies against the records. In each table, the first row that applies
  * decides.
  *
- * INVARIANT: a list never changes a home. It keeps tasks from starting only in a node's first list
+ * INVARIANT: a list never moves a home. It keeps tasks from starting only in a node's first list
  * after a restore of the cluster, when the managers can't know better.
  */
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";

@@ -236,7 +236,7 @@ describe("a home that was only cut off", () => {
     cluster.failOver();
     await cluster.run(60);
     expect([runners(), restores()]).toEqual([[], []]);
-    expect(status()).toContain("older than");
+    expect(status()).toContain("allows an age of 30s");
   });
 
   test("keeps its service if another node reaches it again during the restore", async () => {

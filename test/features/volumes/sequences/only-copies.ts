@@ -157,7 +157,7 @@ export const ONLY_COPIES: Sequences = {
       home.powerOff();
       for (const name of ["files", "after"])
         await eventually(`${name} runs`, FAILOVER_MS, async () => (await hostsOf(stage, name))[0]);
-      await statusHas(stage, /older than/);
+      await statusHas(stage, /allows an age of 30s, but host-2 may have written until/);
       await pause(15_000);
       assert.deepEqual(await hostsOf(stage, "db"), []);
       await ok(stage.skep("volume", "restore", "--home-is-off", "rows"));

@@ -3,8 +3,8 @@
  * of Docker's API. The question is a report, and the answer is the order with the same key.
  */
 
-import type { Topic } from "../../domain/topic.ts";
 import { conform, list, object, refuse, string } from "../../util/document.ts";
+import type { Topic } from "../topic.ts";
 
 export interface MountersQuestion {
   readonly volumes: readonly string[];
