@@ -83,6 +83,7 @@ import type { Shape } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { storageKeys } from "../volumes/mounts/mounters.ts";
 import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
+import { sourceKeys } from "./volume-patterns.ts";
 
 export interface IndexRule<T> {
   readonly keys: (object: T) => readonly string[];
@@ -200,6 +201,11 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
       address: ofSpec((spec) => fixedAddressesOf(spec).map(({ address }) => address)),
       httpPlace: ofSpec((spec) => (hasRoutes(spec) ? [EVERY_SITE, ...placesOf(spec)] : [])),
       storage: { keys: storageKeys, same: (before, after) => before.spec === after.spec },
+      source: {
+        keys: ({ spec, previousSpec = {} }) => [spec, previousSpec].flatMap(sourceKeys),
+        same: (before, after) =>
+          before.spec === after.spec && before.previousSpec === after.previousSpec,
+      },
       port: {
         keys: publishedPorts,
         same: (before, after) => before.spec === after.spec && before.endpoint === after.endpoint,
@@ -268,7 +274,13 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     noun: "a version of a service",
     encode: encodeSpecRevision,
     decode: decodeSpecRevision,
-    indexes: { service: single((revision) => revision.serviceId) },
+    indexes: {
+      service: single((revision) => revision.serviceId),
+      source: {
+        keys: ({ spec }) => sourceKeys(spec),
+        same: (before, after) => before.spec === after.spec,
+      },
+    },
     events: false,
   },
   volume: {

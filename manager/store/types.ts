@@ -78,6 +78,7 @@ export interface Indexes {
   /**
    * `port`: PORT/PROTOCOL, from the spec or the allocator. `address`: from `skep.address`.
    * `httpPlace`: HOST or HOST/PATH, from `skep.http` and its redirects.
+   * `source`, of revisions too: read it through volume-patterns.ts.
    * `storage`: read it through ../volumes/mounts/mounters.ts.
    */
   readonly service:
@@ -88,13 +89,14 @@ export interface Indexes {
     | "port"
     | "address"
     | "httpPlace"
-    | "storage";
+    | "storage"
+    | "source";
   readonly task: "service" | "node" | "stopping";
   readonly network: "name";
   readonly cluster: "name";
   readonly secret: "name";
   readonly config: "name";
-  readonly specRevision: "service";
+  readonly specRevision: "service" | "source";
   readonly volume: "name";
   readonly volumeHome: "node";
   readonly volumeMove: "volume";

@@ -1,7 +1,9 @@
 /** Finds a team's volume. A name with a template stands for many volumes, and has one record. */
+
 import type { OwnedVolume } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import type { ReadTx } from "./types.ts";
+import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import type { ReadTx, Tables } from "./types.ts";
 
 const FIRST_SLOT = /^\{\{if eq \.Task\.Slot "1"\}\}([^{}]*)\{\{end\}\}$/;
 const ACTION = /\{\{\s*(?:"([\w.-]*)"|\.(\w+\.\w+))\s*\}\}/g;
@@ -9,6 +11,9 @@ const LABEL = /\{\{\s*(?:index\s+\.Service\.Labels\s+"([^"\\]*)"|\.Service\.Labe
 const FIRST_HOSTNAME = /^\{\{\s*\.Node\.Hostname\s*\}\}/;
 /** No engine takes a longer one, and a match could take very long. */
 const MAX_NAME = 255;
+const PLAIN_NAME = /^[\w.-]+$/;
+/** The indexes `source` list the specs with a name that stands for many volumes under this key. */
+const ANY_TEMPLATE = "*";
 const SLOT_OR_ID = String.raw`(?:\d+|[a-z0-9]{25})`;
 
 /**
@@ -30,6 +35,7 @@ export function coverOf(
   template: string,
   { Name = "", Labels = {} }: ServiceSpec,
 ): readonly string[] {
+  if (PLAIN_NAME.test(template)) return [template];
   const labelled = template.replace(LABEL, (action, quoted, field) =>
     Object.hasOwn(Labels, quoted ?? field) ? `${Labels[quoted ?? field]}` : action,
   );
@@ -59,8 +65,9 @@ function withFields(template: string, service: string): string {
 }
 
 function matches(pattern: string, name: string): boolean {
+  if (!pattern.includes("#")) return false;
   const [first = "", ...others] = pattern.split("#");
-  if (others.length === 0 || name.length > MAX_NAME || !name.startsWith(first)) return false;
+  if (name.length > MAX_NAME || !name.startsWith(first)) return false;
   const parts = [first, ...others].map((part) => part.replace(/[^\w-]/g, "\\$&"));
   return new RegExp(`^${parts.join(SLOT_OR_ID)}$`).test(name.replaceAll("#", "1"));
 }
@@ -91,4 +98,27 @@ export function recordOfVolume(
   const exact = tx.get("ownedVolume", name);
   if (exact !== undefined || name.includes("#")) return exact;
   return tx.by("ownedVolume", "form", "pattern").find(({ id }) => matches(id, name));
+}
+
+/** The keys of a spec in the indexes `source`. */
+export function sourceKeys(spec: ServiceSpec): readonly string[] {
+  return mountsOf(spec).flatMap(({ Type, Source }) => {
+    if (Type !== "volume" || !Source) return [];
+    const name = patternOf(Source, spec.Name) ?? "";
+    return PLAIN_NAME.test(name) ? name : ANY_TEMPLATE;
+  });
+}
+
+/**
+ * Returns the services or the revisions that may mount one of these names or patterns, and perhaps
+ * others. A service counts with its present and its previous spec.
+ */
+export function mayMount<T extends "service" | "specRevision">(
+  tx: Pick<ReadTx, "all" | "by">,
+  table: T,
+  names: readonly string[],
+): readonly Tables[T][] {
+  if (!names.every((name) => PLAIN_NAME.test(name))) return [...tx.all(table)];
+  const found = [...names, ANY_TEMPLATE].flatMap((key) => tx.by(table, "source", key));
+  return [...new Map(found.map((row) => [row.id, row])).values()];
 }

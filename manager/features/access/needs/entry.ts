@@ -4,14 +4,14 @@
  */
 import { stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
 import { isUnreachable } from "../../../../shared/domain/nodes/node-absence.ts";
-import type { Service, Task } from "../../../../shared/domain/objects.ts";
+import type { Service, SpecRevision, Task } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isOnNode, isTerminal, isWanted } from "../../../../shared/domain/task-state.ts";
 import { splitGrant } from "../../../../shared/features/access/grants.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
 import { hasUpdateEnded } from "../../../orchestrator/history.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { mayBeSame } from "../../../store/volume-patterns.ts";
+import { mayBeSame, mayMount } from "../../../store/volume-patterns.ts";
 import { withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
 import { type Rights, requireRole } from "../rights.ts";
 import { deny, lackedFor, owns, refuseLacking, ungranted } from "./lacking.ts";
@@ -96,18 +96,26 @@ export function requireWritable(
   what = "a write to",
 ): void {
   if (volumes.length === 0) return;
-  const present = [...tx.all("service")].flatMap((service) =>
+  const revisions = mayMount(tx, "specRevision", volumes);
+  const services = [
+    ...mayMount(tx, "service", volumes),
+    ...revisions.flatMap(({ serviceId }) => tx.get("service", serviceId) ?? []),
+  ];
+  const present = [...new Set(services)].flatMap((service) =>
     service.id === except ? [] : specsInEffect(tx, service).map((spec) => ({ ...service, spec })),
   );
-  for (const one of [...present, ...stillStopping(tx)]) {
+  for (const one of [...present, ...stillStopping(tx, revisions)]) {
     const name = sharedVolume(tx, one.spec, volumes);
     if (name !== undefined) refuseFeeding(tx, rights, one, `${what} the volume ${name}`, isPower);
   }
 }
 
 /** Lists the specs of removed services whose tasks have not ended yet. */
-function stillStopping(tx: ReadTx): readonly Pick<Service, "spec" | "owner">[] {
-  return [...tx.all("specRevision")].flatMap(({ serviceId, specVersion, spec }) => {
+function stillStopping(
+  tx: ReadTx,
+  revisions: readonly SpecRevision[],
+): readonly Pick<Service, "spec" | "owner">[] {
+  return revisions.flatMap(({ serviceId, specVersion, spec }) => {
     const isLive = (task: Task): boolean =>
       task.specVersion === specVersion && task.nodeId !== "" && !isTerminal(task.status.state);
     if (tx.get("service", serviceId) || !tx.by("task", "service", serviceId).some(isLive))

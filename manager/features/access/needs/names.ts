@@ -26,12 +26,9 @@ export function isNameOfStack(tx: ReadTx, stack: string, name: string): boolean 
   if (!name.includes("_", stack.length + 1)) return true;
   const hasName = (other = ""): boolean =>
     other.length > stack.length && nameKey(name).startsWith(`${nameKey(other)}_`);
-  return (
-    ![...tx.all("ownedStack")].some(({ id }) => hasName(id)) &&
-    !MEMBER_KINDS.some((kind) =>
-      [...tx.all(kind)].some(({ spec }) => hasName(stackOrRunsStack(spec))),
-    )
-  );
+  const stacks = new Set(Array.from(tx.all("ownedStack"), ({ id }): string | undefined => id));
+  for (const kind of MEMBER_KINDS) tx.each(kind, ({ spec }) => stacks.add(stackOrRunsStack(spec)));
+  return ![...stacks].some(hasName);
 }
 
 /** True for a service of the stack, also for one that a deploy has yet to create. */

@@ -8,8 +8,14 @@ import { originalName } from "../../../../shared/domain/volumes/substitutes.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
-import type { ReadTx } from "../../../store/types.ts";
-import { coverOf, mayBeSame, patternOf, recordOfVolume } from "../../../store/volume-patterns.ts";
+import type { ReadTx, Tables } from "../../../store/types.ts";
+import {
+  coverOf,
+  mayBeSame,
+  mayMount,
+  patternOf,
+  recordOfVolume,
+} from "../../../store/volume-patterns.ts";
 import { isNameOfStack } from "./names.ts";
 import type { Scene } from "./rules.ts";
 
@@ -41,21 +47,25 @@ export function hasOptions({ VolumeOptions }: Mount): boolean {
 
 /** An engine ignores a plain mount's lack of options if it has the volume already. */
 export function hadOptions(tx: ReadTx, name: string): boolean {
-  const records = [...tx.all("ownedVolume")].filter((record) => record.hasOptions);
-  const homes = [...tx.all("volumeHome")].filter(
-    ({ identity, former }) => identity === EXTERNAL || former?.identity === EXTERNAL,
-  );
-  return [...records, ...homes].some(({ id }) => mayBeSame(id, name));
+  const ids: string[] = [];
+  tx.each("ownedVolume", (record) => record.hasOptions && ids.push(record.id));
+  tx.each("volumeHome", ({ id, identity, former }) => {
+    if (identity === EXTERNAL || former?.identity === EXTERNAL) ids.push(id);
+  });
+  return ids.some((id) => mayBeSame(id, name));
 }
 
 /**
  * Returns every name of a volume that a record has or a kept spec may mount. The specs in effect
  * are not enough: an earlier one has left its data on the nodes, and a rollback mounts that again.
+ * @param near allows leaving out the names that can't be one of these volumes
  */
-export function knownVolumes(tx: ReadTx): ReadonlySet<string> {
+export function knownVolumes(tx: ReadTx, near?: readonly string[]): ReadonlySet<string> {
+  const rowsOf = <T extends "service" | "specRevision">(table: T): readonly Tables[T][] =>
+    near === undefined ? [...tx.all(table)] : mayMount(tx, table, near);
   const specs = [
-    ...[...tx.all("service")].flatMap(({ spec, previousSpec = {} }) => [spec, previousSpec]),
-    ...[...tx.all("specRevision")].map(({ spec }) => spec),
+    ...rowsOf("service").flatMap(({ spec, previousSpec = {} }) => [spec, previousSpec]),
+    ...rowsOf("specRevision").map(({ spec }) => spec),
     ...[...tx.all("stackVersion")].flatMap(({ services }) => services.map(({ spec }) => spec)),
   ];
   const moved = [...tx.all("volumeMove")].flatMap(({ volumes }) => volumes);
@@ -78,6 +88,12 @@ export function isOwnVolume({ tx, isOwn }: Pick<Scene, "tx" | "isOwn">, name: st
 /** A scene judges one spec. The only names that are added meanwhile are its own claims. */
 const TAKEN = new WeakMap<Scene, readonly string[]>();
 
+function takenNear(scene: Scene, name: string): readonly string[] {
+  const names = volumesOf(scene.spec).map((volume) => volume.name);
+  if (!names.includes(name)) return [...knownVolumes(scene.tx, [name])];
+  return cached(TAKEN, scene, () => [...knownVolumes(scene.tx, names)]);
+}
+
 /** Nobody can guess an engine's name of an anonymous volume, so that one needs no prefix. */
 export function isClaimable(scene: Scene, { name, mount }: NamedVolume): boolean {
   const { tx, stack } = scene;
@@ -87,6 +103,5 @@ export function isClaimable(scene: Scene, { name, mount }: NamedVolume): boolean
   if (parseCopyName(inFirstSlot) !== undefined) return false;
   // A substitute has options, which a plain mount of its name would get without a grant.
   if (originalName(inFirstSlot) !== inFirstSlot) return false;
-  const taken = cached(TAKEN, scene, () => [...knownVolumes(tx)]);
-  return taken.every((one) => !mayBeSame(one, name) || isOwnVolume(scene, one));
+  return takenNear(scene, name).every((one) => !mayBeSame(one, name) || isOwnVolume(scene, one));
 }
