@@ -10,9 +10,9 @@ import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUnnamed, mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { writtenBy } from "../../shared/domain/volumes/storage.ts";
 import { advising, bareCmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
-import { writtenBy } from "../volumes/mounts/storage.ts";
 
 export interface ImageChange {
   readonly stored: Service;

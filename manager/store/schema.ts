@@ -81,7 +81,7 @@ import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import { hasRoutes, placesOf } from "../../shared/features/sites/labels.ts";
 import type { Shape } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import { storageKeys } from "../volumes/mounts/mounters.ts";
+import { storageKeys } from "./mounters.ts";
 import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
 import { sourceKeys } from "./volume-patterns.ts";
 

@@ -79,7 +79,7 @@ export interface Indexes {
    * `port`: PORT/PROTOCOL, from the spec or the allocator. `address`: from `skep.address`.
    * `httpPlace`: HOST or HOST/PATH, from `skep.http` and its redirects.
    * `source`, of revisions too: read it through volume-patterns.ts.
-   * `storage`: read it through ../volumes/mounts/mounters.ts.
+   * `storage`: read it through mounters.ts.
    */
   readonly service:
     | "name"

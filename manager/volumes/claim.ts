@@ -9,6 +9,7 @@ import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { succeeds } from "../../shared/domain/tasks/successor.ts";
 import { plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
+import { type Storage, sharesData, writtenBy } from "../../shared/domain/volumes/storage.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { WriteTx } from "../store/types.ts";
 import { canAnswer } from "./copies.ts";
@@ -24,7 +25,6 @@ import {
   writeHome,
 } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
-import { type Storage, sharesData, writtenBy } from "./mounts/storage.ts";
 import { allowsSeveralWriters } from "./policy.ts";
 import { keeperOf } from "./records.ts";
 import type { Use, VolumeView } from "./volume-view.ts";

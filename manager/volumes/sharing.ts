@@ -20,17 +20,17 @@ import {
   sharesHome,
   withSharedHome,
 } from "../../shared/domain/volumes/shared-home.ts";
+import { type Described, type Storage, storagesOf } from "../../shared/domain/volumes/storage.ts";
 import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
+import { mountersOfNames } from "../store/mounters.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds, isAt } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { NO_LISTS, type VolumeLists } from "./mounts/lists.ts";
-import { mountersOfNames } from "./mounts/mounters.ts";
 import { hasRunAway } from "./mounts/records.ts";
 import { hadOneWriter } from "./mounts/replica-writers.ts";
-import { type Described, type Storage, storagesOf } from "./mounts/storage.ts";
 import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
 
 /** What is known of a volume that several replicas mount. */

@@ -13,10 +13,15 @@ import { isOnNode } from "../../shared/domain/task-state.ts";
 import { shownName } from "../../shared/domain/volumes/folders.ts";
 import type { LocalVolume } from "../../shared/domain/volumes/local-volumes.ts";
 import { localDataOf, mayTie } from "../../shared/domain/volumes/plain-folders.ts";
+import {
+  type Described,
+  type Storage,
+  sharesData,
+  storagesOf,
+} from "../../shared/domain/volumes/storage.ts";
 import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { binds, isOnEveryNode } from "./home.ts";
-import { type Described, type Storage, sharesData, storagesOf } from "./mounts/storage.ts";
 import { allowsSeveralWriters, forbidsSecondWriter, needsHome, waitsFor } from "./policy.ts";
 import { type TieFacts, trackedVolumesOf } from "./ties.ts";
 import type { VolumeView } from "./volume-view.ts";

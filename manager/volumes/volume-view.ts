@@ -26,6 +26,7 @@ import {
   withPlainVolumes,
 } from "../../shared/domain/volumes/local-volumes.ts";
 import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
+import { writtenBy } from "../../shared/domain/volumes/storage.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
@@ -38,7 +39,6 @@ import { Followers } from "./followers.ts";
 import { isOnEveryNode, type Rules } from "./home.ts";
 import { AwaitingServices } from "./mounts/awaiting.ts";
 import { keeperSlotOf } from "./mounts/splits.ts";
-import { writtenBy } from "./mounts/storage.ts";
 import {
   clusterWaits,
   forbidsSecondWriter,

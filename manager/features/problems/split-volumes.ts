@@ -7,6 +7,7 @@ import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { hasOneTask, RANGE_LABEL, rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { asksToSpread, sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
+import type { Storage } from "../../../shared/domain/volumes/storage.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import {
   advising,
@@ -22,7 +23,6 @@ import { engineOf } from "../../volumes/home.ts";
 import { VOLUME_LABEL } from "../../volumes/labels.ts";
 import { usedHomeOf } from "../../volumes/mounts/records.ts";
 import { keeperSlotOf } from "../../volumes/mounts/splits.ts";
-import type { Storage } from "../../volumes/mounts/storage.ts";
 import { clusterWaits, waitsForHome } from "../../volumes/policy.ts";
 import { sharableVolumes, whyNotOnOneNode } from "../../volumes/sharing.ts";
 import type { FoundNotice } from "./advised.ts";

@@ -1,11 +1,11 @@
 /** Counts the rows that a stack's writes read, so that a scan of a table for each service fails. */
 
 import { expect, test } from "vitest";
+import { storagesOf } from "../../../shared/domain/volumes/storage.ts";
 import { BACKUP_SECRETS, largeStack } from "../../../test/lib/large-stack.ts";
 import { NODE_ID } from "../../gateway/testing/gateway.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { WriteTx } from "../../store/types.ts";
-import { storagesOf } from "../../volumes/mounts/storage.ts";
 import { shopForTest } from "./testing.ts";
 
 const [FEW, MANY] = [20, 200];

@@ -5,9 +5,9 @@
 
 import type { Namesake, ProjectSource, StackResult } from "../../../shared/domain/api/stack.ts";
 import type { StackCommand } from "../../../shared/domain/objects.ts";
+import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { writtenBy } from "../../volumes/mounts/storage.ts";
 import { hasMembers, nameOf, stackOf } from "./members.ts";
 import { deployerOf } from "./origin.ts";
 import type { Deploy } from "./parse-deploy.ts";

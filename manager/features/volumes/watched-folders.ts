@@ -7,6 +7,7 @@ import type { FolderWatch } from "../../../shared/domain/volumes/first-data-topi
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { LocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
 import { localDataOf, mayTie } from "../../../shared/domain/volumes/plain-folders.ts";
+import { type Described, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { boundSeries } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
@@ -22,7 +23,6 @@ import {
   reaches,
   writeRecords,
 } from "../../volumes/mounts/records.ts";
-import { type Described, writtenBy } from "../../volumes/mounts/storage.ts";
 import { clusterWaits, needsHome, waitsForHome } from "../../volumes/policy.ts";
 
 export interface WatchedFolder {

@@ -2,11 +2,11 @@
 
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { type Storage, sharesData, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasRun } from "../home.ts";
 import { newRecord, ownRecords } from "./records.ts";
 import type { Findings, MountChange, Scene } from "./scene.ts";
-import { type Storage, sharesData, writtenBy } from "./storage.ts";
 import { stackOf } from "./twins.ts";
 import { awaitingText, writerAhead, writerText } from "./words.ts";
 import { type OtherWriter, otherWriterOf } from "./writers.ts";

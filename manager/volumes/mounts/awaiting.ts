@@ -3,12 +3,12 @@
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { type Storage, sharesData, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { deleteFrom } from "../../../shared/util/delete-from.ts";
 import { allowsSeveralWriters } from "../policy.ts";
 import type { VolumeView } from "../volume-view.ts";
 import { hasOwnData } from "./records.ts";
-import { type Storage, sharesData, writtenBy } from "./storage.ts";
 import { isTwinOf, stackOf } from "./twins.ts";
 import { mayStart } from "./writers.ts";
 

@@ -4,6 +4,7 @@ import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord } from "../../../shared/domain/objects.ts";
 import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
+import { type Storage, sharesData, storagesOf } from "../../../shared/domain/volumes/storage.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { needsHome } from "../policy.ts";
 import { misfitOf } from "../sharing.ts";
@@ -16,7 +17,6 @@ import { hasOwnData, isSplitByTasks, newRecord, usedHomeOf, withId } from "./rec
 import { replicaWriters } from "./replica-writers.ts";
 import type { Findings, MountChange, MountRequest, MountVerdict, Scene } from "./scene.ts";
 import { decideSplit, folderRefusal, isKeptAtHome, isSpread, maySplit } from "./splits.ts";
-import { type Storage, sharesData, storagesOf } from "./storage.ts";
 import { splitText } from "./words.ts";
 
 export interface MountCheck {

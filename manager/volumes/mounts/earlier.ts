@@ -4,10 +4,11 @@ import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
+import { sharesData, storagesOf, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { mountersNear } from "../../store/mounters.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { mountersNear } from "./mounters.ts";
 import {
   finds,
   hasOwnData,
@@ -17,7 +18,6 @@ import {
   ownRecords,
 } from "./records.ts";
 import { type MountChange, replacedIn, type Scene } from "./scene.ts";
-import { sharesData, storagesOf, writtenBy } from "./storage.ts";
 import { programIn, programOf } from "./writers.ts";
 
 /** The services that the request removes, or that its files no longer define. */

@@ -5,12 +5,22 @@ import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-r
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { isAtOrIn, overlap } from "../../../shared/domain/volumes/folders.ts";
+import {
+  contains,
+  isSamePlace,
+  partAt,
+  type Storage,
+  sharesData,
+  storageAt,
+  storagesOf,
+  writtenBy,
+} from "../../../shared/domain/volumes/storage.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import { mountersNear, mountersOfNames } from "../../store/mounters.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isAt } from "../home.ts";
 import { needsHome } from "../policy.ts";
-import { mountersNear, mountersOfNames } from "./mounters.ts";
 import {
   hasOwnData,
   imageVolumesOf,
@@ -22,16 +32,6 @@ import {
 } from "./records.ts";
 import { type MountChange, replacedIn, type Scene } from "./scene.ts";
 import { splitHomeOf } from "./splits.ts";
-import {
-  contains,
-  isSamePlace,
-  partAt,
-  type Storage,
-  sharesData,
-  storageAt,
-  storagesOf,
-  writtenBy,
-} from "./storage.ts";
 import { mayWrite, programOf } from "./writers.ts";
 
 interface PartFacts {

@@ -4,6 +4,13 @@ import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isAtOrIn, overlap } from "../../../shared/domain/volumes/folders.ts";
 import { UNKNOWN } from "../../../shared/domain/volumes/looks-topic.ts";
+import {
+  contains,
+  isSamePlace,
+  partAt,
+  storagesOf,
+  writtenBy,
+} from "../../../shared/domain/volumes/storage.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { decideLeaving, staysLeft } from "./fates.ts";
 import { isMisplaced, keepersOf, leftParts, strandedData } from "./leaving.ts";
@@ -20,7 +27,6 @@ import {
 } from "./records.ts";
 import { isReleased } from "./released.ts";
 import { type Findings, type MountChange, replacedIn, type Scene } from "./scene.ts";
-import { contains, isSamePlace, partAt, storagesOf, writtenBy } from "./storage.ts";
 import { leftAhead, leftText } from "./words.ts";
 
 /** A service's earlier records, by how they relate to the change. */

@@ -10,8 +10,15 @@ import {
   NONE,
   UNKNOWN,
 } from "../../../shared/domain/volumes/looks-topic.ts";
+import {
+  isSamePlace,
+  storageAt,
+  storagesOf,
+  writtenBy,
+} from "../../../shared/domain/volumes/storage.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import { mountersOfNames } from "../../store/mounters.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
@@ -19,9 +26,7 @@ import { isChanged } from "../deletion.ts";
 import { hasRun } from "../home.ts";
 import { volumeOwnerOn } from "../owner.ts";
 import { isUnderWay } from "../under-way.ts";
-import { mountersOfNames } from "./mounters.ts";
 import { describedBy, usedHomeOf } from "./records.ts";
-import { isSamePlace, storageAt, storagesOf, writtenBy } from "./storage.ts";
 
 export interface Look {
   readonly nodeId: NodeId;

@@ -24,13 +24,6 @@ import { overlap, parseFolderName } from "../../../shared/domain/volumes/folders
 import { covers, discardsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { isMountFailure } from "../../../shared/domain/volumes/mount-failure.ts";
 import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
-import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
-import { newMeta } from "../../store/new-meta.ts";
-import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { binds, hasRun, isAt, isOnEveryNode } from "../home.ts";
-import { VOLUME_LABEL } from "../labels.ts";
-import { needsHome } from "../policy.ts";
-import type { VolumeLists } from "./lists.ts";
 import {
   type Described,
   isSamePlace,
@@ -41,7 +34,14 @@ import {
   storageAt,
   storagesOf,
   writtenBy,
-} from "./storage.ts";
+} from "../../../shared/domain/volumes/storage.ts";
+import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
+import { newMeta } from "../../store/new-meta.ts";
+import type { ReadTx, WriteTx } from "../../store/types.ts";
+import { binds, hasRun, isAt, isOnEveryNode } from "../home.ts";
+import { VOLUME_LABEL } from "../labels.ts";
+import { needsHome } from "../policy.ts";
+import type { VolumeLists } from "./lists.ts";
 
 /** Runs and steps use the data of another service. A Swarm answers for a service that it still runs. */
 export function hasOwnData(service: Service): boolean {

@@ -6,11 +6,12 @@ import { hasOneTask, mostTasks } from "../../../shared/domain/specs/replica-rang
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
+import { type Described, type Storage, writtenBy } from "../../../shared/domain/volumes/storage.ts";
+import { mountersOfNames } from "../../store/mounters.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VOLUME_LABEL } from "../labels.ts";
 import { allowsSeveralWriters, asksToFollow } from "../policy.ts";
 import { tiedFoldersOf, tieFactsOf } from "../ties.ts";
-import { mountersOfNames } from "./mounters.ts";
 import {
   hasOwnData,
   hasSeveralWriters,
@@ -19,7 +20,6 @@ import {
   usedHomeOf,
 } from "./records.ts";
 import type { MountChange, MountVerdict, Scene } from "./scene.ts";
-import { type Described, type Storage, writtenBy } from "./storage.ts";
 import { contentText } from "./words.ts";
 
 /**

@@ -4,10 +4,10 @@ import type { WayAhead } from "../../../shared/domain/api/guard.ts";
 import type { MountOutcome } from "../../../shared/domain/api/stack.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
+import type { Place } from "../../../shared/domain/volumes/storage.ts";
 import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { VolumeLists } from "./lists.ts";
-import type { Place } from "./storage.ts";
 
 export interface MountChange {
   /** Undefined for a new service. */

@@ -3,6 +3,7 @@
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
+import { contains, sharesData, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { newCopy } from "../copies.ts";
 import { VolumeView } from "../volume-view.ts";
@@ -17,7 +18,6 @@ import {
   withId,
   writeRecords,
 } from "./records.ts";
-import { contains, sharesData, writtenBy } from "./storage.ts";
 
 /** Returns the records of the data that the service has left, or that had none at the first look. */
 export function openRecords(tx: ReadTx, service: Service): readonly MountRecord[] {

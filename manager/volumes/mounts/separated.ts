@@ -9,6 +9,7 @@ import type {
   VolumeHome,
 } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
+import { storagesOf } from "../../../shared/domain/volumes/storage.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { hasRun, isAt, isReachable } from "../home.ts";
@@ -28,7 +29,6 @@ import {
   writeRecords,
 } from "./records.ts";
 import { splitHomeOf } from "./splits.ts";
-import { storagesOf } from "./storage.ts";
 
 export interface Split {
   /** The record that accepts the split. */

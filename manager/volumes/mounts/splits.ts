@@ -10,12 +10,12 @@ import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { FOLDER_LABEL, whySplit } from "../../../shared/domain/volumes/folder-volumes.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
+import type { Storage } from "../../../shared/domain/volumes/storage.ts";
+import { mountersOfNames } from "../../store/mounters.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, isAt, isOnEveryNode, type NodeOf } from "../home.ts";
 import { clusterWaits, homedVolumesOf, needsHome, waitsFor } from "../policy.ts";
-import { mountersOfNames } from "./mounters.ts";
 import { nodesFor, usedHomeOf } from "./records.ts";
-import type { Storage } from "./storage.ts";
 
 export interface SplitFacts {
   /** How many tasks the next spec has. */

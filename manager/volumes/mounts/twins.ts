@@ -3,8 +3,8 @@
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
+import type { Storage } from "../../../shared/domain/volumes/storage.ts";
 import { hasOneUser } from "../policy.ts";
-import type { Storage } from "./storage.ts";
 
 export interface Writer {
   readonly spec: ServiceSpec;

@@ -4,6 +4,7 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { MountRecord, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
+import { type Place, storagesOf } from "../../../shared/domain/volumes/storage.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import {
@@ -21,7 +22,6 @@ import { recordsOf } from "../records.ts";
 import { nodeWord } from "../recovery.ts";
 import type { Predecessor } from "./awaiting.ts";
 import { usedHomeOf } from "./records.ts";
-import { type Place, storagesOf } from "./storage.ts";
 import { stackOf } from "./twins.ts";
 import type { OtherWriter } from "./writers.ts";
 

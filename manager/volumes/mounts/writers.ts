@@ -8,16 +8,21 @@ import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { TwinWriters } from "../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
+import {
+  contains,
+  type Storage,
+  sharesData,
+  writtenBy,
+} from "../../../shared/domain/volumes/storage.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import { mountersNear } from "../../store/mounters.ts";
 import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { allowsSeveralWriters } from "../policy.ts";
-import { mountersNear } from "./mounters.ts";
 import { hasOwnData, isUntied, nodesFor, ownRecords } from "./records.ts";
 import type { MountChange, Scene } from "./scene.ts";
-import { contains, type Storage, sharesData, writtenBy } from "./storage.ts";
 import {
   baseName,
   commandOf,

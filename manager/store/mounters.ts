@@ -3,10 +3,10 @@
  * each service of a stack must not read all services of the cluster.
  */
 
-import type { Service } from "../../../shared/domain/objects.ts";
-import { localVolumesOf, withPlainVolumes } from "../../../shared/domain/volumes/local-volumes.ts";
-import type { ReadTx } from "../../store/types.ts";
-import { type Described, type Place, storagesOf } from "./storage.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import { localVolumesOf, withPlainVolumes } from "../../shared/domain/volumes/local-volumes.ts";
+import { type Described, type Place, storagesOf } from "../../shared/domain/volumes/storage.ts";
+import type { ReadTx } from "./types.ts";
 
 /** Deeper folders count as their ancestor at this depth, so that a long path has few keys. */
 const MAX_DEPTH = 12;

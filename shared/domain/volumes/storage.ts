@@ -1,26 +1,16 @@
 /** Says which storage a service's task finds at a path: a volume, a folder, or a part of one. */
 
-import { isBind } from "../../../shared/domain/labels/api-access.ts";
-import { labelOf } from "../../../shared/domain/labels/label-values.ts";
-import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
-import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
-import {
-  folderName,
-  isAtOrIn,
-  PATHS_LABEL,
-  shownName,
-} from "../../../shared/domain/volumes/folders.ts";
-import { originOf } from "../../../shared/domain/volumes/image-volumes.ts";
-import { mountsOf, targetOf, withMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
-import {
-  boundFolderOf,
-  isLocalDriver,
-  type LocalVolume,
-  localVolumesOf,
-} from "../../../shared/domain/volumes/local-volumes.ts";
-import { localDataOf } from "../../../shared/domain/volumes/plain-folders.ts";
-import { cached } from "../../../shared/util/cached.ts";
-import { plainPath } from "../../../shared/util/plain-path.ts";
+import { cached } from "../../util/cached.ts";
+import { plainPath } from "../../util/plain-path.ts";
+import { isBind } from "../labels/api-access.ts";
+import { labelOf } from "../labels/label-values.ts";
+import type { MountRecord, Service } from "../objects.ts";
+import type { Mount, ServiceSpec } from "../spec.ts";
+import { folderName, isAtOrIn, PATHS_LABEL, shownName } from "./folders.ts";
+import { originOf } from "./image-volumes.ts";
+import { mountsOf, targetOf, withMounts } from "./kept-mounts.ts";
+import { boundFolderOf, isLocalDriver, type LocalVolume, localVolumesOf } from "./local-volumes.ts";
+import { localDataOf } from "./plain-folders.ts";
 
 export type Described = Pick<Service, "id" | "spec">;
 
