@@ -69,7 +69,6 @@ const DEPLOY = object({
   SharesVolumes: boolean,
   Checkout: CHECKOUT,
   Source: SOURCE,
-  AdoptsLater: boolean,
   AnonymousVolumes: choice("keep", "renew"),
   SeenVolumes: map(SEEN),
   GuardedTags: list(string),
@@ -100,7 +99,6 @@ export interface Deploy {
   readonly checkout: Checkout | undefined;
   readonly source: ProjectSource | undefined;
   readonly anonymousVolumes: "keep" | "renew" | undefined;
-  readonly adoptsLater: boolean;
   /** By the service's name. */
   readonly seen: ReadonlyMap<string, SeenVolumes>;
   /** The decoded logins, by the service's name. */
@@ -159,7 +157,6 @@ export function parseDeploy(document: unknown): Deploy {
     checkout: given.Checkout && parseCheckout(given.Checkout),
     source: given.Source && parseSource(given.Source),
     logins,
-    adoptsLater: given.AdoptsLater === true,
     anonymousVolumes: given.AnonymousVolumes || undefined,
     seen: new Map(seen.map(([name, one]) => [name, parseSeen(name, one)])),
   };

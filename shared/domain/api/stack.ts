@@ -69,10 +69,7 @@ export interface StackDeploy {
    * anonymous volumes start empty.
    */
   readonly AnonymousVolumes?: "keep" | "renew";
-  /**
-   * If no node can read an image, the leader adopts the volumes of the service's first container. A
-   * client before 0.6.0 would take that change of the spec for somebody else's deploy.
-   */
+  /** Asks a leader of 0.6.0 to adopt the volumes of an image that no node can read. Later ones always do. */
   readonly AdoptsLater?: boolean;
   /**
    * The names of services for which nobody has asked for a newer image. A moved tag is guarded,

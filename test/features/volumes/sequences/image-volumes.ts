@@ -251,7 +251,8 @@ export const IMAGE_VOLUMES: Sequences = {
       assert.match(await app.up({}, "--with-registry-auth"), /VOLUME \/uploads keeps/);
       await app.write("a");
       const id = await app.id();
-      assert.match(await app.up({ deploy: { replicas: 3 } }), /but the first.* \/uploads end/s);
+      const scaled = await app.up({ deploy: { replicas: 3 } }, "--yes");
+      assert.match(scaled, /but the first.* \/uploads end/s);
       await app.up();
       assert.equal(await app.id(), id);
       await app.up({}, "-V");
