@@ -5,7 +5,9 @@ import { firstNameOf, originOf } from "../../../../shared/domain/volumes/image-v
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { CONTAINERS } from "../../../image-volumes/containers-driver.ts";
+import { keepWritten } from "../../../image-volumes/written.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
+import { theCluster } from "../../../store/the-cluster.ts";
 import { inFirstSlot, usualNameOf } from "../../../volumes/lasting-mounts.ts";
 import { app, bind, denied, file, ok, teamsForTest, volume } from "./testing.ts";
 
@@ -102,6 +104,23 @@ describe("an anonymous volume of a service that the caller may not change", () =
     await ok(keep());
     expect(owner()).toBe("owner1");
   });
+});
+
+test("a team goes on with the anonymous volume that its task has written", async () => {
+  const { jane, named, store } = await teamsForTest();
+  const volumes = () => mountsOf(named("service", "shop_web").spec).map(firstNameOf);
+  await ok(jane.create(app("web")));
+  await startTask(store, named("service", "shop_web"));
+  await store.update((tx) => {
+    tx.update("cluster", { ...theCluster(tx), waitsForVolumes: true });
+    keepWritten(tx, "t", { "/var/lib/db": ANONYMOUS });
+  });
+  expect(store.view((tx) => ownerOfVolume(tx, ANONYMOUS))).toBe("owner1");
+  await ok(jane.update(app("web", { Image: "app:2" })));
+  await ok(jane.update({ ...named("service", "shop_web").spec, Mode: { Replicated: {} } }));
+  await ok(jane.send("DELETE", "/services/shop_web"));
+  await ok(jane.create(app("web")));
+  expect(volumes()).toEqual([ANONYMOUS]);
 });
 
 test("new code fills no new volume that a rollback would give to the admin's spec", async () => {
