@@ -10,9 +10,8 @@ import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { hasOneTask } from "../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
 import { isOnNode } from "../../shared/domain/task-state.ts";
-import { shownName } from "../../shared/domain/volumes/folders.ts";
 import type { LocalVolume } from "../../shared/domain/volumes/local-volumes.ts";
-import { localDataOf, mayTie } from "../../shared/domain/volumes/plain-folders.ts";
+import { mayTie } from "../../shared/domain/volumes/plain-folders.ts";
 import {
   type Described,
   type Storage,
@@ -34,18 +33,15 @@ const LOOK_AGAIN_MS = 1_000;
 
 /** Returns the storages that only one task of the service writes, and that other nodes may reach. */
 function soleWrites(service: Writer, { waitsForVolumes, homes }: TieFacts): readonly Storage[] {
-  const { id, spec } = service;
+  const { spec } = service;
   if (isPerNode(spec) || !forbidsSecondWriter(spec, waitsForVolumes)) return [];
-  const folders = localDataOf(spec, id, 1).flatMap(({ name, folder }) =>
-    folder ? shownName(name) : [],
-  );
   return storagesOf(service).filter(({ writes, name, device, local, isData }) => {
     const isPerSlot = local?.perSlot ?? name.includes(".Task.Slot");
     if (!writes || !(isPerSlot || hasOneTask(spec))) return false;
     if (device === undefined) return homes?.get(name)?.identity === EXTERNAL;
     // Any folder may be on a network's file system, but one such as /var/log holds no data.
-    if (!device.startsWith("/") || isData || isPerSlot) return true;
-    return folders.includes(device) && mayTie(spec, device, service.files !== undefined);
+    if (local?.folder?.isPlain) return mayTie(spec, device, service.files !== undefined);
+    return isData || !device.startsWith("/");
   });
 }
 

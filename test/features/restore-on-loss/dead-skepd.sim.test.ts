@@ -1,5 +1,6 @@
 /** Kills the skepd of host-b, whose machine answers on and whose containers write on. */
 import { beforeEach, describe, expect, test } from "vitest";
+import { mounting } from "../../lib/volume-cluster.ts";
 import type { DataCluster } from "../volumes/data-model/data-cluster.ts";
 import type { Host } from "../volumes/data-model/host.ts";
 import { Operator, SERVICE } from "../volumes/data-model/operator.ts";
@@ -131,11 +132,23 @@ test("a machine that is off fails over within the usual time", async () => {
 test.each([
   ["without data", ""],
   ["that only reads", `--mount ${MOUNTS.NFS},readonly`],
-  ["that writes logs", "--mount type=bind,src=/var/log/app,dst=/log"],
   ["with several replicas", `--mount ${MOUNTS.NFS} --replicas 2`],
   ["that allows several writers", `--mount ${MOUNTS.NFS} --label skep.volume=shared`],
 ])("a service %s fails over although the machine answers", async (_, flags) => {
   await startOnB(`${flags} --label tier=any`.trim());
+  await killSkepd();
+  await cluster.run(19);
+  expect(runners("app")).toEqual(["b", "c"]);
+});
+
+test("a service of the docker CLI that writes only logs fails over too", async () => {
+  const body = mounting([{ Type: "bind", Source: "/var/log/app", Target: "/log" }], {
+    Name: "app",
+  });
+  await cluster.setAvailability(c.nodeId, "pause");
+  await cluster.during(operator.terminal.api.call("/services/create", { method: "POST", body }));
+  await cluster.run(8);
+  await cluster.setAvailability(c.nodeId, "active");
   await killSkepd();
   await cluster.run(19);
   expect(runners("app")).toEqual(["b", "c"]);
