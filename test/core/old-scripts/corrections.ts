@@ -21,4 +21,9 @@ export const CORRECTIONS: readonly Correction[] = [
     results: ["exit 0", "exit 1"],
     reason: "a script is refused a deploy that empties a running password",
   },
+  {
+    command: 'skep service restart "$NAME"',
+    results: ["exit 0", "exit 1"],
+    reason: "a script is refused a restart that loses the anonymous volumes of several replicas",
+  },
 ];
