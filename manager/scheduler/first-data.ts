@@ -8,7 +8,6 @@ import { otherError, type TaskError } from "../../shared/domain/task-reasons/wor
 import { isTerminal } from "../../shared/domain/task-state.ts";
 import { plainFoldersOf } from "../../shared/domain/volumes/plain-folders.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { isSameSlot } from "../volumes/claim.ts";
 import { isLive } from "../volumes/current-home.ts";
 import { hasRun } from "../volumes/home.ts";
 import { needsHome } from "../volumes/policy.ts";
@@ -25,7 +24,7 @@ type EarlyChoice =
   | { readonly kind: "wait"; readonly reason: TaskError; readonly until: Instant };
 
 /**
- * |   | the slot's last task that has run      | this task                         |
+ * |   | the last task that ran with the folder | this task                         |
  * |---|----------------------------------------|-----------------------------------|
  * | A | is on a node that is not ready         | is free, and so fails over        |
  * | B | runs on until this one is prepared     | runs on that node, if it can      |
@@ -45,7 +44,7 @@ export function chooseBeforeFirstData(
   const last = plainFoldersOf(spec, task.serviceId, task.slot)
     .filter((volume) => needsHome(spec, volume))
     .flatMap(({ name }) => volumes.usesOf(name))
-    .find((use) => isSameSlot(use.task, task) && hasRun(use.task))?.task;
+    .find((use) => hasRun(use.task))?.task;
   const node = last && view.node(last.nodeId);
   if (last === undefined || node?.node.status.state !== "ready") return undefined;
   if (isLive(last)) return fits(node) && !node.isSick ? { kind: "node", node } : undefined;

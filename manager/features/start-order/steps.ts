@@ -15,10 +15,11 @@ import {
   isTerminal,
   isWanted,
 } from "../../../shared/domain/task-state.ts";
-import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
+import { localDataOf } from "../../../shared/domain/volumes/plain-folders.ts";
 import { isJob, modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { clusterWaits, hasOneWriter, homedVolumesOf } from "../../volumes/policy.ts";
+import { homedVolumesOf } from "../../volumes/policy.ts";
+import { tiedFoldersOf, tieFactsOf, writesAlone } from "../../volumes/ties.ts";
 
 /** Returns the service's steps that write a volume which only one task may write. */
 export function rivalStepsOf(tx: ReadTx, service: Service): readonly Service[] {
@@ -29,11 +30,13 @@ export function rivalStepsOf(tx: ReadTx, service: Service): readonly Service[] {
     if (step === undefined || ownerOfStep(step.spec) !== spec.Name) break;
     steps.push(step);
   }
-  if (steps.length === 0 || isJob(modeOf(spec)) || !hasOneWriter(service, clusterWaits(tx)))
-    return [];
-  const own = homedVolumesOf({ id, spec: servedSpec(service) }).filter(({ writes }) => writes);
+  if (steps.length === 0 || isJob(modeOf(spec))) return [];
+  const [served, ties] = [{ id, spec: servedSpec(service) }, tieFactsOf(tx)];
+  if (!writesAlone(service, ties)) return [];
+  const homed = [...homedVolumesOf(served), ...tiedFoldersOf(served, ties)];
+  const own = homed.filter(({ writes }) => writes);
   return steps.filter((step) =>
-    localVolumesOf(step.spec, step.id, 0).some(
+    localDataOf(step.spec, step.id, 0).some(
       ({ name, writes }) => writes && own.some((one) => one.name === name),
     ),
   );

@@ -1,7 +1,8 @@
 /** Decides which plain folders the nodes must watch for data, and what a finding does to their homes. */
 
+import { ownerOfStep } from "../../../shared/domain/labels/step-label.ts";
 import type { Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
-import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { hasOneTask, mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
 import type { FolderWatch } from "../../../shared/domain/volumes/first-data-topic.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
@@ -50,8 +51,9 @@ export function watchedFoldersOf(
   service: Service,
   now: Instant,
 ): readonly WatchedFolder[] {
-  if (!hasOwnData(service)) return [];
-  const waits = waitsForHome(service.spec, clusterWaits(tx));
+  const owner = hasOwnData(service) ? service : ownerOf(tx, service);
+  if (owner === undefined) return [];
+  const waits = waitsForHome(owner.spec, clusterWaits(tx));
   return [...groupBy(writersOf(tx, service), ({ name }) => name)].flatMap(([name, writers]) => {
     const home = tx.get("volumeHome", name);
     const last = lastWriterOf(writers);
@@ -69,6 +71,12 @@ export function watchedFoldersOf(
     };
     return { name, task, key: `${task.id} ${index}${hasEnded ? " ended" : ""}`, order };
   });
+}
+
+/** A step of `pre_start` may fill the folder of a single replica before its first task. */
+function ownerOf(tx: ReadTx, { spec }: Service): Service | undefined {
+  const [owner] = tx.by("service", "name", ownerOfStep(spec) ?? "");
+  return owner && hasOneTask(owner.spec) ? owner : undefined;
 }
 
 function isDropped({ id, spec }: Service, { slot }: Task, name: string): boolean {

@@ -3,7 +3,9 @@
 import { describe, expect, test } from "vitest";
 import { FirstDataLoop } from "../../../agent/features/volumes/first-data-loop.ts";
 import { TaskRejected } from "../../../agent/runtime/runtime.ts";
+import { convertProject } from "../../../cli/project/testing.ts";
 import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
+import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { startTies } from "../../../manager/features/volumes/ties-loop.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { FIRST_DATA } from "../../../shared/domain/volumes/first-data-topic.ts";
@@ -362,6 +364,34 @@ describe("the task fails over, and nothing is stored", () => {
     await cluster.powerOff(first);
     expect(cluster.nodeOf("db")).not.toBe(first);
   });
+});
+
+test("a step of pre_start ties its service, which later stops for the step", async () => {
+  const cluster = await FolderCluster.start();
+  const step = "shop_db-pre-start-1";
+  for (const id of NODES) cluster.machine(id).folders.set(PATH, `empty:${id}`);
+  const up = async (image: string) => {
+    const volumes = [{ type: "bind", source: PATH, target: "/data" }];
+    const services = { db: { image, volumes, pre_start: [{ command: ["migrate"] }] } };
+    const Services = convertProject({ services }).spec.Services.map((one) => ({
+      ...one,
+      TaskTemplate: { ...one.TaskTemplate, Networks: [] },
+    }));
+    const context = { ...cluster.context, subject: "shop", client: "", hostNetworks: () => [] };
+    const deploy = deployStack(JSON.parse(JSON.stringify({ Spec: { Services } })));
+    await cluster.store.update((tx) => deploy(tx, context.now, context));
+    await cluster.run(8);
+  };
+  await up("db:1");
+  const home = cluster.nodeOf(step);
+  await cluster.create("busy", mounting([], { ...on(home), ...replicas(3) }));
+  await cluster.run(2);
+  cluster.fill(home);
+  cluster.machine(home).endAll(0);
+  await cluster.run(15);
+  expect(cluster.nodeOf("shop_db")).toBe(home);
+  await up("db:2");
+  expect([cluster.nodesOf(step), cluster.nodesOf("shop_db")]).toEqual([[home], []]);
 });
 
 test("a folder without data keeps start-first", async () => {
