@@ -3,14 +3,22 @@
  * loop runs. Plain JavaScript, so that managers run as they are shipped, without a loader.
  * It only sends: a listener here would take messages that come before the manager listens.
  */
+import { openSync, readSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 
 const TICK_MS = 10;
 const REPORTED_MS = 10;
 
+let schedstat;
+const line = Buffer.alloc(64);
+
+/** The main thread's CPU time. The file begins with it, in nanoseconds. */
 function cpuMs() {
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1_000;
+  schedstat ??= openSync("/proc/thread-self/schedstat");
+  return (
+    Number.parseInt(line.toString("latin1", 0, readSync(schedstat, line, { position: 0 })), 10) /
+    1e6
+  );
 }
 
 if (isMainThread && process.send !== undefined) {

@@ -50,6 +50,6 @@ export interface Probed {
   readonly kind: "probed";
   /** The event loop's worst delay. */
   readonly lateMs: number;
-  /** The delay, but at most the CPU time of the process in it: other programs don't lengthen it. */
+  /** The delay, but at most the main thread's CPU time in it, which other programs hardly change. */
   readonly busyMs: number;
 }
