@@ -3,6 +3,7 @@
 import { basename, dirname, join, resolve } from "node:path";
 import type { Namesake, ProjectSource } from "../../../../shared/domain/api/stack.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
+import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 
 export interface Project {
   readonly stack: string;
@@ -44,11 +45,10 @@ export function hasLostItsFolder({ source, hasFile }: Project, other: Namesake):
   return isNamedByFolder && main === source.ComposeFiles[0] && !hasFile(join(folder, main));
 }
 
-export function renamedFolderDoubt(stack: string, { Stack, Service }: Namesake): string {
-  return (
-    `this project was deployed as the stack ${Stack}, from a folder of that name. As ${stack} it would be a second stack, without the data of ${Service}. ` +
-    `Write name: ${Stack} into the file or add -p ${Stack}. For a second stack, add -p ${stack}`
-  );
+export function renamedFolderDoubt(stack: string, { Stack, Service }: Namesake): Sentence {
+  const harm = `this project was deployed as the stack ${Stack}, from a folder of that name. As ${stack} it would be a second stack, without the data of ${Service}`;
+  const keep = advising`Write name: ${Stack} into the file, or run ${cmd`skep up -p ${Stack}`}`;
+  return advising`${harm}. ${keep}. For a second stack, add -p ${stack}`;
 }
 
 /** As Compose makes a project's name. */
