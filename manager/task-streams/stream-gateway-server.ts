@@ -56,6 +56,7 @@ export function createStreamGateway(options: StreamGatewayOptions): UpgradeListe
           return;
         }
         const bytes = await stream.open();
+        if (socket.destroyed) return void bytes.destroy();
         const isFramed = id !== null;
         socket.write(`${upgraded}${isFramed ? `${FRAMED_HEADER}: 1\r\n` : ""}\r\n`);
         if (head.length > 0) bytes.write(head);

@@ -89,7 +89,11 @@ export class TaskStreams {
 
   /** Returns a stream that this process reads and writes. */
   async open(target: StreamTarget, signal: AbortSignal): Promise<Duplex> {
-    return (await this.reach(target, signal)).open();
+    const stream = await (await this.reach(target, signal)).open();
+    // A caller that has given up during the handshake would never close it.
+    if (signal.aborted) stream.destroy();
+    signal.throwIfAborted();
+    return stream;
   }
 
   /** @throws UNAVAILABLE when the node can't be reached */

@@ -332,6 +332,23 @@ describe("the manager refuses", () => {
   }, 120_000);
 });
 
+test("a client that leaves during a stream's handshake leaves nothing behind", async () => {
+  const { streams } = await start();
+  const leave = new AbortController();
+  const reach = streams.reach.bind(streams);
+  let isClosed = false;
+  streams.reach = async (...args) => {
+    const stream = await reach(...args);
+    stream.onClose(() => {
+      isClosed = true;
+    });
+    leave.abort(new Error("the client has left"));
+    return stream;
+  };
+  await expect(streams.open({ nodeId: "a" }, leave.signal)).rejects.toThrow("has left");
+  await expect.poll(() => isClosed).toBe(true);
+});
+
 test("a node that gives up waiting for its partner leaves nothing behind", async () => {
   const { nodes, addr, streams } = await start();
   const end = new AbortController();
