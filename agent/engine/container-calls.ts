@@ -9,7 +9,7 @@ export type ContainerCall =
  * `start`, `update`, `rename` and `rm` are left out, since the agent decides about those.
  * `forward` and `listening` are Skep's own.
  */
-const ACTIONS: ReadonlySet<string> = new Set([
+export const CONTAINER_ACTIONS: ReadonlySet<string> = new Set([
   ...["archive", "attach", "changes", "exec", "export", "forward", "json", "kill", "logs"],
   ...["listening", "pause", "resize", "restart", "stats", "stop", "top", "unpause", "wait"],
 ]);
@@ -19,7 +19,7 @@ const EXEC = /^\/exec\/([^/.]+)(?:\.([^/]*))?\/(json|resize|start)\/*$/;
 /** @param path has no API version and no query */
 export function containerCallOf(path: string): ContainerCall | undefined {
   const [, name = "", action = ""] = CONTAINER.exec(path) ?? [];
-  if (ACTIONS.has(action)) return { kind: "container", name: decoded(name), action };
+  if (CONTAINER_ACTIONS.has(action)) return { kind: "container", name: decoded(name), action };
   const [, id, task = "", step = ""] = EXEC.exec(path) ?? [];
   return id === undefined ? undefined : { kind: "exec", id, task, action: step };
 }

@@ -147,6 +147,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "core/old-scripts/scenario.ts",
       "plays users' scripts against the last release and today's build, and compares their exit codes",
     ],
+    "broken-streams": [
+      "core/broken-streams/scenario.ts",
+      "drops and stalls the clients of every route, kills the children, and checks what the daemons keep",
+    ],
     chaos: [
       "core/chaos/scenario.ts",
       "puts real managers under random faults, and checks that no acknowledged write is lost",

@@ -67,7 +67,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   "image-copies": {
     onHosts: "fetches the image from a holder",
     scenarios: ["hoster"],
-    tests: e2e("images", "image-copies"),
+    tests: e2e("images", "image-copies", "slow-holder"),
   },
   "image-volumes": { onHosts: '"image-volume"', scenarios: ["stacks", "sequences"] },
   live: {
@@ -243,6 +243,11 @@ export const AREAS: Readonly<Record<string, Owner>> = {
   start: {
     paths: ["cli/local/", "README.md", "docs/start/cluster.md", "docs/start/production.md"],
     tests: e2e("quickstart", "hosts", "host-disks"),
+  },
+  streams: {
+    paths: ["shared/node/owned/", "shared/node/programs/", "agent/http/"],
+    scenarios: ["broken-streams"],
+    tests: e2e("broken-streams"),
   },
   workflows: { paths: [".github/"], tests: conformance("github/workflows") },
 };

@@ -67,6 +67,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "migration-import": { args: [], minutes: 2 },
     "migration-mesh": { args: [], minutes: 15 },
     "old-scripts": { args: [], minutes: 5 },
+    "broken-streams": { args: seeded, minutes: 4 },
     chaos: { args: seeded, minutes: 2 },
     // A short run has short pauses, since each sample needs a deploy of its own.
     soak: {
