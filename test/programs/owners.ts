@@ -69,7 +69,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["hoster"],
     tests: e2e("images", "image-copies", "slow-holder"),
   },
-  "image-volumes": { onHosts: '"image-volume"', scenarios: ["stacks", "sequences"] },
+  "image-volumes": {
+    paths: ["manager/image-volumes/"],
+    onHosts: '"image-volume"',
+    scenarios: ["stacks", "sequences"],
+  },
   live: {
     onHosts: "[data-verdict",
     scenarios: ["problems"],
