@@ -1,4 +1,5 @@
 /** `skep logs` and `skep service logs` merge the output of tasks. */
+import { setMaxListeners } from "node:events";
 import type { IncomingMessage } from "node:http";
 import { StringDecoder } from "node:string_decoder";
 import { type Command, Option } from "commander";
@@ -173,6 +174,8 @@ async function printRunning(
   // One service's failure must close the other streams, or the command would never end.
   const end = new AbortController();
   const reading = { ...context, signal: AbortSignal.any([context.signal, end.signal]) };
+  // The stream of each service listens to it.
+  setMaxListeners(0, reading.signal);
   const asked = { ...options, timestamps: true, raw: false };
   const follow = async (service: ApiService, signal: AbortSignal): Promise<void> => {
     tasks.add(service);
