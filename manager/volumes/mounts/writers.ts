@@ -7,7 +7,7 @@ import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
 import type { TwinWriters } from "../../../shared/domain/verdict/problem.ts";
-import { titleOf } from "../../../shared/domain/volumes/folders.ts";
+import { folderName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import {
   contains,
   type Storage,
@@ -21,7 +21,7 @@ import { mountersNear } from "../../store/mounters.ts";
 import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { allowsSeveralWriters } from "../policy.ts";
-import { hasOwnData, isUntied, nodesFor, ownRecords } from "./records.ts";
+import { hasOwnData, isUntied, nodesFor, ownRecords, usedHomeOf } from "./records.ts";
 import type { MountChange, Scene } from "./scene.ts";
 import {
   baseName,
@@ -154,7 +154,13 @@ function alsoWritten(
   storage: Storage,
   other: Service,
 ): Storage | undefined {
-  const theirs = writtenBy(other).find((one) => sharesData(one, storage) && !isUntied(tx, one));
+  // A plain bind mount may be a socket or an unused folder, unless the other's folder has a home.
+  const counts = (one: Storage): boolean => {
+    if (!storage.local?.folder?.isPlain) return !isUntied(tx, one);
+    const folder = { service: other.spec.Name ?? other.id, path: one.device ?? "", writes: true };
+    return usedHomeOf(tx, { name: folderName(folder) }) !== undefined;
+  };
+  const theirs = writtenBy(other).find((one) => sharesData(one, storage) && counts(one));
   if (!theirs || other.id === service.id || !isWriter(tx, other)) return undefined;
   return !storage.local || haveCommonNode(tx, service.spec, other.spec) ? theirs : undefined;
 }
