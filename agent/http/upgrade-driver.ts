@@ -42,6 +42,8 @@ export async function forwardUpgrade(
  * @param mayReset an error of `engine` only ends its output. The caller listens for that error.
  */
 export function join(client: Duplex, engine: Duplex, fromClient: Buffer, mayReset = false): void {
+  // A client that has left already emits no further event.
+  if (client.destroyed) return void engine.destroy();
   if (fromClient.length > 0) engine.write(fromClient);
   pipeBytes(client, engine);
   pipeBytes(engine, client);
