@@ -18,7 +18,7 @@
  */
 
 export interface ProjectFile {
-  /** Relative to the project. */
+  /** Relative to the project. For a mounted file outside one, its name. */
   readonly path: string;
   readonly isInGit: boolean;
   readonly isWholeMount: boolean;

@@ -125,12 +125,19 @@ async function* entriesOf(
 
 async function supplyIn(walk: Walk, inner: string, stats: Stats): Promise<Supply> {
   const { top, path, project } = walk;
-  if (project === undefined) return isSeed(walk, stats) ? "supplied" : "data";
+  const isWholeMount = inner === "";
+  const isWrittenOnce = stats.mtimeMs - stats.birthtimeMs < WRITE_MS;
+  if (project === undefined) {
+    // People mount a file such as /etc/nginx/nginx.conf without `:ro`, and it is no project's.
+    if (isWholeMount)
+      return supplyOf({ path: basename(path), isInGit: false, isWholeMount, isWrittenOnce });
+    return isSeed(walk, stats) ? "supplied" : "data";
+  }
   return supplyOf({
     path: relative(project.folder, path + inner),
     isInGit: await matchesIndex(project.index.get(path + inner), top + inner, stats),
-    isWholeMount: inner === "",
-    isWrittenOnce: stats.mtimeMs - stats.birthtimeMs < WRITE_MS,
+    isWholeMount,
+    isWrittenOnce,
   });
 }
 

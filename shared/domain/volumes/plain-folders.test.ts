@@ -11,6 +11,11 @@ test("each slot has a folder of its own if the path names the slot", () => {
   expect(plainFoldersOf(spec, "id", 2)).toMatchObject([{ name: "db:/srv/2", perSlot: true }]);
 });
 
+test("the machine's programs and root certificates are no plain folders", () => {
+  const spec = binding("/usr/bin/docker", "/usr/local/bin/docker-compose", "/etc/pki/ca-trust");
+  expect(plainFoldersOf(spec, "id", 1)).toEqual([]);
+});
+
 test("a folder below /tmp may tie unless the docker CLI has added it", () => {
   const ofDocker = binding("/tmp/old");
   const spec = withNotedScratch(binding("/tmp/old", "/tmp/new", "/srv/pg"), ofDocker);

@@ -5,6 +5,8 @@ const SYSTEM_TREES: readonly string[] = [
   ...["/boot", "/dev", "/proc", "/run", "/sys", "/lib/modules", "/usr/lib/modules"],
   ...["/usr/share/zoneinfo", "/etc/ssl/certs", "/var/lib/docker", "/var/lib/containerd"],
   ...["/var/lib/containers", "/var/log/journal", "/tmp/.X11-unix"],
+  ...["/bin", "/sbin", "/usr/bin", "/usr/sbin", "/usr/local/bin", "/usr/libexec"],
+  ...["/etc/pki/ca-trust", "/etc/pki/tls/certs", "/usr/share/ca-certificates"],
 ];
 
 const SYSTEM_PATHS: readonly string[] = [

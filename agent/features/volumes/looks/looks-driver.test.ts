@@ -65,6 +65,9 @@ test.each([
   ["E: what Compose has left", "mkdir pg; echo 17 > pg/PG_VERSION", "pg", ":", "data"],
   ["E: an earlier dump", "mkdir backups; echo a > backups/a.sql", "backups", ":", "data"],
   ["sources outside a project", `${SRC}; rm compose.yaml`, "src", ":", "data"],
+  ["a config file outside one", "mv compose.yaml a.conf", "a.conf", ":", "none"],
+  ["such a file that was written", "mv compose.yaml a.conf", "a.conf", "echo b >> a.conf", "data"],
+  ["another file outside one", "mv compose.yaml acme.json", "acme.json", ":", "data"],
   [
     "only folders and placeholders",
     "mkdir d; touch d/.gitkeep",
