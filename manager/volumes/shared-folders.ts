@@ -53,15 +53,21 @@ export function followedHomes(
     if (volume.folder === undefined) return false;
     return !view.isHomed({ task, volume }) || !binds(currentHome(view, volume.name));
   });
-  const names = [...homeless.flatMap(({ name }) => overlapping(view, name)), ...alike(view, task)];
-  const homes = [...new Set(names)]
-    .filter((name) => holdsData(view, name))
-    .map((name) => currentHome(view, name))
-    .filter(binds)
-    .filter(mayUse);
   const stack = spec.Labels?.[STACK_LABEL];
-  const ofStack = homes.filter(({ id }) => stack !== undefined && id.startsWith(`${stack}_`));
-  return [...tiedVolumesOf(view, task), ...(ofStack.length > 0 ? ofStack : homes)];
+  const homesAmong = (names: readonly string[]): readonly VolumeHome[] => {
+    const homes = [...new Set(names)]
+      .filter((name) => holdsData(view, name))
+      .map((name) => currentHome(view, name))
+      .filter(binds)
+      .filter(mayUse);
+    const ofStack = homes.filter(({ id }) => stack !== undefined && id.startsWith(`${stack}_`));
+    return ofStack.length > 0 ? ofStack : homes;
+  };
+  const followed = [
+    ...tiedVolumesOf(view, task),
+    ...homesAmong(homeless.flatMap(({ name }) => overlapping(view, name))),
+  ];
+  return followed.length > 0 ? followed : withoutNamesakes(view, homesAmong(alike(view, task)));
 }
 
 function tiedVolumesOf(view: VolumeView, task: Task): readonly VolumeHome[] {
@@ -74,16 +80,35 @@ function tiedVolumesOf(view: VolumeView, task: Task): readonly VolumeHome[] {
 
 /**
  * A plain folder without a home follows only those of the very same path, as after a rename.
- * A path inside another folder may be a share or a socket.
+ * A path inside another folder may be a share or a socket. A task that waits for a home of its own
+ * follows none: it would wait for two nodes.
  */
-function alike(view: VolumeView, { serviceId, specVersion, slot }: Task): readonly string[] {
+function alike(view: VolumeView, task: Task): readonly string[] {
+  const { serviceId, specVersion, slot } = task;
   const present = view.service(serviceId)?.spec ?? {};
   if (!view.waits(present)) return [];
   const paths = plainFoldersOf(view.specOf(serviceId, specVersion) ?? {}, serviceId, slot)
     .filter((volume) => needsHome(present, volume) && !view.homes.has(volume.name))
     .map(({ name }) => shownName(name));
-  if (paths.length === 0) return [];
+  if (paths.length === 0 || waitsForOwnHome(view, task)) return [];
   return [...view.homes.keys()].filter((name) => paths.includes(shownName(name))).sort();
+}
+
+function waitsForOwnHome(view: VolumeView, task: Task): boolean {
+  return view.volumesOf(task).some((volume) => {
+    const use = { task, volume };
+    return view.isHomed(use) && view.rulesOf(use).waits && binds(currentHome(view, volume.name));
+  });
+}
+
+/**
+ * A path with homes on several nodes, such as /opt/certs, means each node's own folder. Of those,
+ * a task follows only the ones that their services have left, as after a rename.
+ */
+function withoutNamesakes(view: VolumeView, homes: readonly VolumeHome[]): readonly VolumeHome[] {
+  const hasNamesake = ({ id, nodeId }: VolumeHome): boolean =>
+    homes.some((other) => shownName(other.id) === shownName(id) && other.nodeId !== nodeId);
+  return homes.filter((home) => !hasNamesake(home) || view.usersOf(home.id).length === 0);
 }
 
 /** True if a task that moves would leave a folder behind that it or another service writes. */
