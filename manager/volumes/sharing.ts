@@ -7,7 +7,7 @@
 import type { FoundVolumes } from "../../shared/domain/api/stack.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
-import type { Service } from "../../shared/domain/objects.ts";
+import type { MountRecord, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isHeldForMigration } from "../../shared/domain/specs/migration-stage.ts";
 import { hasOneTask, mostReplicas, mostTasks } from "../../shared/domain/specs/replica-range.ts";
@@ -20,17 +20,22 @@ import {
   sharesHome,
   withSharedHome,
 } from "../../shared/domain/volumes/shared-home.ts";
-import { type Described, type Storage, storagesOf } from "../../shared/domain/volumes/storage.ts";
+import {
+  type Described,
+  type Storage,
+  storagesOf,
+  writtenBy,
+} from "../../shared/domain/volumes/storage.ts";
 import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { mountersOfNames } from "../store/mounters.ts";
 import type { ReadTx } from "../store/types.ts";
-import { binds, isAt } from "./home.ts";
+import { binds, isAt, isTiedVolume } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
 import { NO_LISTS, type VolumeLists } from "./mounts/lists.ts";
-import { hasRunAway } from "./mounts/records.ts";
-import { hadOneWriter } from "./mounts/replica-writers.ts";
+import { hasRunAway, hasSeveralWriters, isUntied, tellsWriters } from "./mounts/records.ts";
+import { hadOneWriter, volumeHomeOf } from "./mounts/replica-writers.ts";
 import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
 
 /** What is known of a volume that several replicas mount. */
@@ -126,14 +131,11 @@ function mountersIn(tx: ReadTx, service: Described): readonly Mounter[] {
 
 /** The local volumes that have the same name in every replica. */
 export function sharableVolumes(tx: ReadTx, service: Described): readonly Storage[] {
-  return storagesOf(service).filter(
-    ({ local, origin, name }) =>
-      local !== undefined &&
-      !local.folder &&
-      !local.perSlot &&
-      origin === undefined &&
-      tx.get("volumeHome", name)?.identity !== EXTERNAL,
-  );
+  return storagesOf(service).filter(({ local, origin, name }) => {
+    if (local === undefined || local.folder || local.perSlot || origin !== undefined) return false;
+    const home = tx.get("volumeHome", name);
+    return home?.identity !== EXTERNAL || isTiedVolume(home);
+  });
 }
 
 function shouldShare(scene: Scene, spec: ServiceSpec, stored: Service | undefined): boolean {
@@ -143,20 +145,30 @@ function shouldShare(scene: Scene, spec: ServiceSpec, stored: Service | undefine
   if (stored && isHeldForMigration(stored)) return false;
   const service = { id: stored?.id ?? NEW_ID, spec };
   const volumes = sharableVolumes(tx, service);
-  if (volumes.length === 0 || labelOf(spec, VOLUME_LABEL) === "anywhere") return false;
+  if (labelOf(spec, VOLUME_LABEL) === "anywhere") return false;
   const hasShared = stored !== undefined && sharesHome(stored.spec);
   // A deploy that changes nothing must not run a job again.
   if (stored && isSameSpec(stored.spec, withSharedHome(spec, hasShared))) return hasShared;
+  // Without replicas, the mark says that several may come back.
+  if (volumes.length === 0) return isIdle && hadCommonFolder(tx, stored);
   const hasDataFolder = volumes.some(({ name }) => isFolderVolume(name));
   if (!hasShared && !hasDataFolder && !waitsForHome(spec, clusterWaits(tx))) return false;
   if (!hasShared && hasSlotsOnSeveralNodes(tx, service)) return false;
-  // Without replicas, the mark says that several may come back.
-  if (isIdle && volumes.some((volume) => hadOneWriter(tx, stored, service, volume))) return false;
+  const wasAlone = (volume: Storage): boolean =>
+    hadOneWriter(tx, stored, service, volume, volumeHomeOf(tx, volume));
+  if (isIdle && volumes.some(wasAlone)) return false;
   return decideSharing({
     standings: volumes.map((volume) => standingOf(scene, service, stored, volume)),
     isLikeCompose: scene.compose !== undefined,
     asksToSpread: asksToSpread(spec) || hasOwnFolders(stored),
   });
+}
+
+function hadCommonFolder(tx: ReadTx, stored: Service | undefined): boolean {
+  if (stored === undefined || !hasSeveralWriters(stored.spec)) return false;
+  return writtenBy(stored).some(
+    (one) => one.device?.startsWith("/") && !one.local?.perSlot && !isUntied(tx, one),
+  );
 }
 
 function standingOf(
@@ -182,7 +194,8 @@ function standingOf(
     const isTogether = binds(home) && !hasRunAway(tx, had, home) && !whyNotOnOneNode(spec);
     return isTogether ? "homed" : "own-on-each-node";
   }
-  if (binds(home) || isFolderVolume(name)) return "homed";
+  if (binds(home) && !had && maySplitUnnoted(tx, name, records)) return "own-on-each-node";
+  if (binds(home) || isTiedVolume(home) || isFolderVolume(name)) return "homed";
   const others = mountersOf(name).filter((one) => one.spec.Name !== spec.Name);
   if (others.some((one) => one.storage.local && needsHome(one.spec, one.storage.local)))
     return "homed";
@@ -195,6 +208,15 @@ function standingOf(
   const adopter = found?.Names.includes(name) ? found.NodeID : undefined;
   const isListed = [...tx.all("node")].some(({ id }) => id !== adopter && lists.has(id, name));
   return isListed ? "on-some-nodes" : "new";
+}
+
+/** 0.6.0 noted no split when it removed a service, so only the other nodes' volumes tell of one. */
+function maySplitUnnoted(tx: ReadTx, name: string, records: readonly MountRecord[]): boolean {
+  const kept = records.filter(({ state }) => state === "kept");
+  if (kept.length === 0 || kept.some(tellsWriters)) return false;
+  return tx
+    .by("volumeCopy", "volume", name)
+    .some(({ role, transferId, size }) => role === "other" && !transferId && size?.files !== 0);
 }
 
 /** True if volumes with `{{.Task.Slot}}` have homes that keep the replicas apart. */

@@ -4,7 +4,9 @@ import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
+import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import {
   BACKUP_LABEL_NAME,
   needsNoBackup,
@@ -24,6 +26,7 @@ import { nameKey } from "../../store/schema.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf, secretsOfLabels, secretsOfService } from "../../volumes/repository-access.ts";
+import { sharableVolumes } from "../../volumes/sharing.ts";
 import { parseCron } from "../cron/cron-times.ts";
 import { scheduleOf } from "./due.ts";
 import { type BackupJob, jobsOf, volumesToBackUp } from "./jobs.ts";
@@ -36,6 +39,8 @@ import { whyNoPlace } from "./place.ts";
 const FIELD = `Labels[${show(BACKUP_LABEL_NAME)}]`;
 const WITH_HOME =
   "a volume with a home that it may write: a local named volume of one replica or of replicas that share it, or one with {{.Task.Slot}} in its name";
+const TO_SHARE =
+  "To let the replicas share a volume, first run one replica that has all files. Then add the others with the label skep.volume=shared";
 const BACK_UP = cmd`skep volume backup`;
 const NOW_MANUAL = advising`its backups now run only when you ask for one with ${BACK_UP}`;
 const UNCHECKED_PIPE =
@@ -64,7 +69,9 @@ export function checkBackups(
   const [first] = names;
   if (first === undefined) {
     const lacking = leftOut.map((mount) => `. A backup would leave out ${mount}`).join("");
-    if (before === undefined) refuse(FIELD, `expected a service with ${WITH_HOME}${lacking}`);
+    const isSplit = mostReplicas(spec) > 1 && !isPerNode(spec) && sharableVolumes(tx, service)[0];
+    const way = isSplit && !sharesHome(spec) ? `. ${TO_SHARE}` : "";
+    if (before === undefined) refuse(FIELD, `expected a service with ${WITH_HOME}${lacking}${way}`);
     if (stopped.length > 0) return stopped;
     return [`${spec.Name}: nothing is backed up, because the service lacks ${WITH_HOME}${lacking}`];
   }

@@ -60,16 +60,22 @@ export function imageVolumesOf({ spec, imageVolumes }: Service): MountRecord["im
   return imageVolumes?.find(({ image }) => image === imageOf(spec));
 }
 
-/** A mark among a record's `otherNames`, which 0.6.0 can store. No storage has such a name. */
+/** Marks among a record's `otherNames`, which 0.6.0 can store. No storage has such a name. */
 const SEVERAL_WRITERS = "(several writers)";
+const ONE_WRITER = "(one writer)";
 
-/** True if replicas write the service's volumes side by side, or did until it was scaled to 0. */
+/** True if replicas write the service's data side by side, or did until it was scaled to 0. */
 export function hasSeveralWriters(spec: ServiceSpec): boolean {
   return sharesHome(spec) || !(hasOneTask(spec) || isPerNode(spec));
 }
 
 export function isOfSeveralWriters({ otherNames = [] }: MountRecord): boolean {
   return otherNames.includes(SEVERAL_WRITERS);
+}
+
+/** False for a record of 0.6.0, which does not say how many replicas its service had. */
+export function tellsWriters(record: MountRecord): boolean {
+  return isOfSeveralWriters(record) || record.otherNames?.includes(ONE_WRITER) === true;
 }
 
 export function newRecord(
@@ -82,7 +88,7 @@ export function newRecord(
   const imageVolumes = imageVolumesOf(service);
   const otherNames = [
     ...storagesOf(service).flatMap((one) => (one.name === name ? [] : one.name)),
-    ...(hasSeveralWriters(spec) ? [SEVERAL_WRITERS] : []),
+    hasSeveralWriters(spec) ? SEVERAL_WRITERS : ONE_WRITER,
   ];
   const innerTargets = storagesOf(service).flatMap((one) =>
     one.target.startsWith(`${target}/`) ? one.target : [],
@@ -102,7 +108,7 @@ export function newRecord(
     subpath,
     ...(origin !== undefined && { origin }),
     ...(innerTargets.length > 0 && { innerTargets }),
-    ...(otherNames.length > 0 && { otherNames }),
+    otherNames,
     ...(imageVolumes && { imageVolumes }),
     ...(owner !== undefined && { owner }),
     ...fields,

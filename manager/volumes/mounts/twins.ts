@@ -31,6 +31,10 @@ export function isTwinOf(own: Writer, other: Writer): boolean {
   );
 }
 
+export function isDatabase(spec: ServiceSpec): boolean {
+  return databaseOf(spec) !== undefined;
+}
+
 /** A server's flags and its image's publisher often change along with its name. */
 function databaseOf(spec: ServiceSpec): object | undefined {
   const [command = "-"] = commandOf(spec);

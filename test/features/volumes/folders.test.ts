@@ -49,7 +49,11 @@ describe("a service that writes a folder", () => {
     const changes = [
       () => cluster.restart("db"),
       () => cluster.machine(home).endAll(1),
-      () => cluster.scale("db", 3).then(() => cluster.run().then(() => cluster.scale("db", 1))),
+      async () => {
+        await cluster.update("db", { ...replicas(3), ...labelled("shared") });
+        await cluster.run();
+        await cluster.update("db", { ...replicas(1), Labels: {} });
+      },
       () => cluster.remove("db").then(() => cluster.create("db", mounting([made("/srv/pg/")]))),
     ];
     cluster.machine(home).folders.set("/srv/pg/", "filled:1");

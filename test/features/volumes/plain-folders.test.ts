@@ -7,6 +7,7 @@ import { convertProject } from "../../../cli/project/testing.ts";
 import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { startTies } from "../../../manager/features/volumes/ties-loop.ts";
+import { withSharing } from "../../../manager/volumes/sharing.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { FIRST_DATA } from "../../../shared/domain/volumes/first-data-topic.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
@@ -151,6 +152,11 @@ describe.for([
     expect(cluster.tasks("db")).toHaveLength(2);
   });
 
+  test("refuses a second writer", async () => {
+    const { cluster } = await withData({ mount });
+    await expect(cluster.scale("db", 2)).rejects.toThrow(/folder \/srv\/pg .*volume=shared/);
+  });
+
   test("takes further replicas to its node", async () => {
     const { cluster, first } = await withData({ mount, spec: labelled("shared") });
     await cluster.scale("db", 3);
@@ -291,6 +297,19 @@ test("a volume that was made by hand to bind a folder ties once that holds data"
   await cluster.create("db", mounting(["pg"]));
   await cluster.run();
   expect(cluster.nodeOf("db")).toBe(home);
+  const update = (change: ServiceSpec) => {
+    const spec = cluster.store.view((tx) => {
+      const [db] = tx.by("service", "name", "db");
+      return withSharing(tx, { ...db.spec, ...change }, db);
+    });
+    return cluster.update("db", spec);
+  };
+  await expect(update(replicas(2))).rejects.toThrow("add the label skep.volume=shared");
+  await update({ ...labelled("shared"), ...replicas(2) });
+  await cluster.run();
+  expect(cluster.nodesOf("db")).toEqual([home, home]);
+  await update({ Labels: {}, ...replicas(1) });
+  await cluster.run();
   await cluster.powerOff(home);
   expect(cluster.reasonOf("db")).toContain(`waits for volume pg on host-${home}`);
   await cluster.forget("pg");

@@ -7,9 +7,10 @@ import { splitVolumeNotices } from "../../../manager/features/problems/split-vol
 import { changedService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { NO_VIEWS } from "../../../manager/topics/duty-views.ts";
+import { newCopy } from "../../../manager/volumes/copies.ts";
 import { folderVolumeName } from "../../../shared/domain/volumes/folder-volumes.ts";
 import { sentenceText } from "../../../shared/util/sentence.ts";
-import { app, mount, openShop } from "./shop.ts";
+import { app, mount, nfs, openShop } from "./shop.ts";
 
 const SHARED = { "skep.volume": "shared" };
 const ONE_WRITER = /replicas would write the volume up on host-.*add the label skep.volume=shared/;
@@ -219,8 +220,9 @@ describe("a second writer", () => {
   });
 
   test.each([
-    ["that follows a folder", "/srv/up:/up"],
+    ["with a folder of its own", "/srv/up-{{.Task.Slot}}:/up"],
     ["with a volume of its own", "up-{{.Task.Slot}}:/up"],
+    ["on a share", mount("up:/up", nfs(":/up"))],
   ])("%s needs no label", async (_name, one) => {
     const shop = await open();
     await shop.up(web(1, { mounts: [one] }));
@@ -240,6 +242,63 @@ describe("a second writer", () => {
     expect(shop.nodes()).toEqual(shop.atHome(3));
     await expect(shop.pin(4)).rejects.toThrow("max_replicas_per_node is 3");
   });
+});
+
+describe.each([
+  ["that the node makes", {}],
+  ["of the project", { "skep.paths": '{"/srv/pg":{"Node":"b"}}' }],
+  ["that the deploy has found", { "skep.paths": '{"/srv/pg":{"Node":"b","Found":true}}' }],
+])("a folder %s", (_name, notes) => {
+  const REFUSAL = /2 replicas would write the folder \/srv\/pg on host-.*skep.volume=shared[^=]*$/;
+  const db = (replicas, labels = {}) =>
+    web(replicas, { mounts: ["/srv/pg:/db"], Labels: { ...notes, ...labels } });
+
+  test("gets a second writer only with the label shared", async () => {
+    const shop = await open();
+    await shop.up(db(1));
+    const [home] = shop.nodes();
+    await expect(shop.scale(2)).rejects.toThrow(REFUSAL);
+    expect(await shop.up(db(2), { guard: "accept" })).toMatch(REFUSAL);
+    await shop.scale(0);
+    expect(await shop.up(db(2))).toMatch(REFUSAL);
+    await shop.down();
+    expect(await shop.up(db(2))).toMatch(REFUSAL);
+    expect([await shop.up(db(2, SHARED)), shop.nodes()]).toEqual(["", [home, home]]);
+  });
+
+  test("takes replicas while it has no data, and after that as many as it had", async () => {
+    const shop = await open();
+    await shop.up(db(1));
+    shop.contents.set("/srv/pg", { kind: "none" });
+    expect(await shop.up(db(2))).toBe("");
+    shop.contents.clear();
+    await shop.scale(0);
+    await shop.up(db(0, { other: "label" }));
+    await shop.scale(3);
+    await shop.scale(0);
+    await shop.down();
+    expect([await shop.up(db(2)), shop.nodes().length]).toEqual(["", 2]);
+  });
+
+  test("keeps the replicas of its first deploy through a time without any", async () => {
+    const shop = await open();
+    await shop.up(db(2));
+    await shop.scale(0);
+    await shop.scale(2);
+    await shop.down();
+    expect([await shop.up(db(2)), shop.nodes().length]).toEqual(["", 2]);
+  });
+});
+
+test("a share gets a second server of a known database only with the label shared", async () => {
+  const shop = await open();
+  const db = (replicas, Labels?) =>
+    web(replicas, { mounts: [mount("up:/db", nfs(":/db"))], Image: "postgres:17", Labels });
+  await shop.up(db(1));
+  await expect(shop.scale(2)).rejects.toThrow("2 replicas would write the volume up, which has");
+  await shop.down();
+  expect(await shop.up(db(2))).toContain("skep.volume=shared");
+  expect(await shop.up(db(2, SHARED))).toBe("");
 });
 
 describe("replicas that share", () => {
@@ -324,6 +383,13 @@ describe("replicas with a volume on each node", () => {
     expect(shop.cluster.homes()).toEqual({});
   });
 
+  test("are told how to share it when they ask for a backup", async () => {
+    const shop = await open();
+    await shop.stackDeploy(web(2));
+    const refusal = await shop.up(web(2, { Labels: { "skep.backup": "manual" } }));
+    expect(refusal).toMatch(/first run one replica.*skep.volume=shared/);
+  });
+
   test("are refused once another service has written the volume alone", async () => {
     const shop = await open();
     await shop.stackDeploy(web(2));
@@ -400,6 +466,39 @@ describe("a volume that an earlier release has split", () => {
     await shop.scale(1);
     expect(await shop.up(web(2, { Labels: SHARED }))).toBe("");
     expect([shop.nodes(), shop.notices(), shop.problems()]).toEqual([[nodeId, nodeId], [], []]);
+  });
+
+  /** Removes the stack, and records the other node's volume as that node's list does. */
+  async function remove(shop, isByEarlierRelease) {
+    const nodeId = ["a", "b"].find((id) => id !== shop.atHome(1)[0]);
+    await shop.down();
+    await shop.cluster.store.update((tx) => {
+      const copy = { id: "copy", volume: "up", name: "up", role: "other", nodeId, hostname: "h" };
+      tx.create(
+        "volumeCopy",
+        newCopy(copy, (id) => tx.get("node", id)),
+      );
+      if (!isByEarlierRelease) return;
+      for (const record of [...tx.all("mountRecord")]) {
+        if (record.state === "split") tx.remove("mountRecord", record.id);
+        else tx.update("mountRecord", { ...record, otherNames: [] });
+      }
+    });
+  }
+
+  test("and removed is not reduced to the home's data", async () => {
+    const shop = await split();
+    await remove(shop, true);
+    expect(await shop.up(web(3, { Labels: SHARED }))).toMatch(/split the data.*volume=anywhere/);
+    expect(await shop.up(web(3), { guard: "accept" })).toBe("");
+    expect(shop.nodes()).toEqual(["a", "b", "c"]);
+  });
+
+  test("is shared after a merge and a removal, although its copies stay", async () => {
+    const shop = await split();
+    await shop.scale(1);
+    await remove(shop, false);
+    expect([await shop.up(web(2, { Labels: SHARED })), shop.nodes()]).toEqual(["", shop.atHome(2)]);
   });
 
   test("is shared from the next change on if no replica has left the home", async () => {

@@ -235,7 +235,8 @@ export class DataCluster extends VolumeCluster {
         }
         const other = writers.get(volume);
         const detail = `${volume} is written on ${other} and on ${name}`;
-        if (other) this.ledger.violate("starts", "a volume has two writers", detail);
+        const isAllowed = this.ledger.allowsWriters && other === name;
+        if (other && !isAllowed) this.ledger.violate("starts", "a volume has two writers", detail);
         writers.set(volume, name);
         if (this.hasClients || folder.writes.size === 0) this.ledger.write(volume, folder);
       }

@@ -71,6 +71,8 @@ export class Ledger {
   readonly copies = new Set<Copy>();
   /** The volumes whose service asks to start anywhere. */
   readonly failingOver = new Set<string>();
+  /** True if the service has `skep.volume=shared`, so that its replicas may write one copy. */
+  allowsWriters = false;
   /** The service's `skep.backup.restore` and `skep.failover`, if it has that label. */
   restoreOnLoss: { readonly maxAgeMs: number; waitMs: number } | undefined;
   /** Counts the volumes that were restored automatically. */
