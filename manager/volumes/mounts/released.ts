@@ -6,16 +6,20 @@ import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { impliedRecords, withId, writeRecords } from "./records.ts";
 
 /**
- * Stores a record for each service that has the storage, also for a removed one. The check of
- * mounts ends those of a service with its next change, whether or not that leaves the storage.
+ * Returns a record for each service that has the storage, also for a removed one.
  * @param name a volume's name, a folder's path, or the name of a folder's home
  */
-export function release(tx: WriteTx, name: string): readonly MountRecord[] {
+export function releasesOf(tx: ReadTx, name: string): readonly MountRecord[] {
   const implied = [...tx.all("service")].flatMap((service) => impliedRecords(tx, service));
   const stored = [...tx.all("mountRecord")].filter(({ state }) => ["kept", "left"].includes(state));
-  const records = [...implied, ...stored]
+  return [...implied, ...stored]
     .filter((record) => record.name === name || shownName(record.name) === name)
     .map((record) => withId({ ...record, state: "released" }));
+}
+
+/** The check of mounts ends a service's records with its next change, whatever that leaves. */
+export function release(tx: WriteTx, name: string): readonly MountRecord[] {
+  const records = releasesOf(tx, name);
   writeRecords(tx, [], records);
   return records;
 }

@@ -22,6 +22,7 @@ import { lookUp } from "../../../api/lookup.ts";
 import { FILE_KINDS } from "../../../control/file-versions.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import type { IdOf } from "../../../store/types.ts";
+import { releasesOf } from "../../../volumes/mounts/released.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
 import { parseDeploy } from "../../stacks/parse-deploy.ts";
 import { findJob } from "../../volume-backups/jobs.ts";
@@ -122,6 +123,23 @@ const ofHomes: Check = (guard, asked) => {
   requireWritable(guard.tx, guard.rights, names);
 };
 
+/** Leaving gives no folder another home, so a team may leave its own service's. */
+const ofLeft: Check = (guard, asked) => {
+  const { tx, rights } = guard;
+  const { Names = [] } = argumentsOf(asked, object({ Names: list(string) }));
+  for (const name of Names.filter(meansFolder)) {
+    if (parseFolderName(name) === undefined)
+      deny(
+        `a path stands for the folders of all stacks: write yours as ${show(`SERVICE:${name}`)}`,
+      );
+    const records = releasesOf(tx, name);
+    if (records.length === 0 || !records.every(({ owner }) => owns(rights, owner)))
+      deny(`the folder ${show(name)} is in no stack of ${rights.name}`);
+  }
+  const volumes = Names.flatMap((name) => (meansFolder(name) ? [] : ownVolume(guard, name)));
+  requireWritable(tx, rights, volumes);
+};
+
 const RESTORED = object({ Volumes: list(object({ Name: string, From: string })) });
 
 const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
@@ -158,7 +176,7 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   },
   "use-copies": ofHomes,
   "forget-volumes": ofHomes,
-  "leave-volumes": ofHomes,
+  "leave-volumes": ofLeft,
   "move-volume": ofNamedVolume,
   "cancel-volume-move": (guard, { subject }) => {
     const { volumes = [{ name: subject }] } = guard.tx.get("volumeMove", subject) ?? {};

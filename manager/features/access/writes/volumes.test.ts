@@ -7,7 +7,7 @@ import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { homeAt } from "../../../volumes/home.ts";
 import { bindOwner, volumeOwnerOn } from "../../../volumes/owner.ts";
 import { foreignServersOf } from "../../autoscale/reporter.ts";
-import { app, denied, ok, teamsForTest, volume } from "./testing.ts";
+import { app, bind, denied, ok, teamsForTest, volume } from "./testing.ts";
 
 const declared = (stack, name) =>
   volume(name, { VolumeOptions: { Labels: { [STACK_LABEL]: stack } } });
@@ -46,6 +46,21 @@ test("a claim gets only what Skep makes for the team, and what a node of 0.4.0 m
   };
   expect(sent("shop_db")).toEqual({ stack: "shop", owner: "owner1", identities: ["task:none"] });
   expect(sent("logs_db")).toEqual({ stack: "shop", owner: "owner1", identities: [""] });
+});
+
+test("a team may leave its own service's folder, and no other", async () => {
+  const { jane, admin, settle } = await start(["path=/srv/pg", "path=/srv/new"]);
+  const leave = (name) => jane.post("/skep/v1/volumes/leave", { Names: [name] });
+  await ok(jane.create(db("shop", bind("/srv/pg"))));
+  await ok(admin.create(db("logs", bind("/srv/pg"))));
+  for (const name of ["shop_db", "logs_db"]) await settle(`${name}:/srv/pg`, "filled:1");
+  const moved = db("shop", bind("/srv/new"));
+  expect((await jane.update(moved)).message).toContain("skep volume leave /srv/pg");
+  expect(await denied(leave("/srv/pg"))).toContain("SERVICE:/srv/pg");
+  for (const name of ["logs_db:/srv/pg", "absent:/srv/pg"])
+    expect(await denied(leave(name))).toContain("is in no stack of jane");
+  await ok(leave("shop_db:/srv/pg"));
+  await ok(jane.update(moved));
 });
 
 test("a hand-over gives the home's volume, and the others of its name when it names them", async () => {
