@@ -70,10 +70,13 @@ function prunes(engine: EngineName): Sequence {
       await ok(stage.skep("scale", "zero=0"));
       // The CLI of Docker 20.10 has no `--all`, and means that without it.
       const prune = ["volume", "prune", engine === "docker-20" ? "-f" : "-af"];
+      // `docker system prune` fails with Podman, which has no build cache to prune.
+      const cleanUp =
+        engine === "podman" ? ["container", "prune", "-f"] : ["system", "prune", "-f", "--volumes"];
       for (const [host, name] of pairs) {
         await host.engine("volume", "create", "unused");
         await eventually("no container has the volume", SOON_MS, async () => {
-          await host.dockerOk("system", "prune", "-f", "--volumes");
+          await host.dockerOk(...cleanUp);
           return (await host.engine("ps", "-aq")) === "";
         });
         await host.dockerOk(...prune);
