@@ -221,6 +221,36 @@ describe("a tied folder", () => {
   });
 });
 
+describe("a path at which other services have data", () => {
+  test("does not take a task away from its own home", async () => {
+    const { cluster, first } = await withData();
+    const other = NODES.find((id) => id !== first);
+    const mounts = ["own", { ...bind(), Target: "/backups" }];
+    await cluster.create("app", mounting(mounts, { ...on(other), ...labelled("shared") }));
+    await cluster.run();
+    await cluster.update("app", { TaskTemplate: { Placement: {} } });
+    await cluster.run();
+    cluster.machine(other).endAll(1);
+    await cluster.run();
+    expect(cluster.nodesOf("app")).toEqual([other]);
+  });
+
+  test("on several nodes holds up no new service, which still follows a removed one", async () => {
+    const { cluster, first } = await withData({ spec: labelled("shared") });
+    const other = NODES.find((id) => id !== first);
+    await cluster.create("app", mounting([bind()], { ...on(other), ...labelled("shared") }));
+    cluster.fill(other);
+    await cluster.run();
+    await cluster.create("third", mounting([bind()]));
+    await cluster.run();
+    expect(cluster.nodesOf("third")).toHaveLength(1);
+    await cluster.remove("db");
+    await cluster.create("renamed", mounting([bind()], labelled("shared")));
+    await cluster.run();
+    expect(cluster.nodesOf("renamed")).toEqual([first]);
+  });
+});
+
 describe("the check of mounts", () => {
   test("refuses a second writer and another path only once the folder has held data", async () => {
     const { cluster, first } = await withDb();
