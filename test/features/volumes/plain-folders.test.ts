@@ -268,6 +268,15 @@ describe("the check of mounts", () => {
     await expect(cluster.update("db", other)).rejects.toThrow(`folder ${PATH} on host-${first}`);
   });
 
+  test("lets a bind mount share a bound volume's folder until that holds data", async () => {
+    const { cluster, first } = await withDb({ mount: boundVolume() });
+    await cluster.create("twin", mounting([bind()]));
+    await cluster.remove("twin");
+    cluster.fill(first);
+    await cluster.run(1);
+    await expect(cluster.create("twin", mounting([bind()]))).rejects.toThrow("Two writers");
+  });
+
   test("lets an unused folder go", async () => {
     const { cluster } = await withDb();
     expect(await cluster.update("db", mounting([bind("/srv/other")]))).toEqual([]);
