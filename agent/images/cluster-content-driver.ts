@@ -22,7 +22,8 @@ export interface ClusterContentOptions {
 }
 
 /** Only a manager without power, or under heavy load, needs long to say whether it has something. */
-const HAS_TIMEOUT_MS = 60_000;
+const PATIENT_TIMEOUT_MS = 60_000;
+const BRIEF_TIMEOUT_MS = 5_000;
 /** A busy manager lets transfers wait. */
 const TRANSFER_TIMEOUT_MS = 5 * 60_000;
 
@@ -41,10 +42,25 @@ export class ClusterContent {
     this.#options = options;
   }
 
-  /** @throws UNAVAILABLE if only a manager that has not answered may have the image */
+  /** Passes over a silent manager, since deploys and backups must go on while one is off. */
   async has(digest: Digest, signal: AbortSignal): Promise<boolean> {
     const path = { kind: "manifests", digest } as const;
-    const { holder, silent } = await this.#search(path, this.#others(), signal);
+    const { holder } = await this.#search(path, this.#others(), BRIEF_TIMEOUT_MS, signal);
+    return holder !== undefined;
+  }
+
+  /**
+   * Like `has`, but waits for each manager that is not down.
+   * @throws UNAVAILABLE if only one that has not answered may have the image
+   */
+  async askPatiently(
+    digest: Digest,
+    down: readonly NodeId[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const path = { kind: "manifests", digest } as const;
+    const managers = this.#others(down);
+    const { holder, silent } = await this.#search(path, managers, PATIENT_TIMEOUT_MS, signal);
     if (holder !== undefined || silent.length === 0) return holder !== undefined;
     throw new ClusterError("UNAVAILABLE", `the manager at ${silent.join(", ")} does not answer`);
   }
@@ -54,7 +70,7 @@ export class ClusterContent {
     const question = { method: "GET", path, from, timeoutMs: TRANSFER_TIMEOUT_MS } as const;
     let others = this.#others();
     for (;;) {
-      const { holder } = await this.#search(path, others, signal);
+      const { holder } = await this.#search(path, others, PATIENT_TIMEOUT_MS, signal);
       if (holder === undefined) return undefined;
       const answer = await this.#ask(holder, question, signal);
       if (typeof answer !== "string") return contentOf(answer, from);
@@ -63,9 +79,10 @@ export class ClusterContent {
   }
 
   /** In any order, so that many nodes share the work. */
-  #others(): readonly string[] {
+  #others(down: readonly NodeId[] = []): readonly string[] {
     const { nodeId, managers, rng } = this.#options;
-    const others = managers().filter((manager) => manager.nodeId !== nodeId && manager.addr !== "");
+    const unasked = [nodeId, ...down];
+    const others = managers().filter((one) => !unasked.includes(one.nodeId) && one.addr !== "");
     const shuffled = others.map(({ addr }) => ({ addr, order: rng.fraction() }));
     return shuffled.sort((a, b) => a.order - b.order).map(({ addr }) => addr);
   }
@@ -74,9 +91,10 @@ export class ClusterContent {
   async #search(
     path: ContentPath,
     managers: readonly string[],
+    timeoutMs: number,
     signal: AbortSignal,
   ): Promise<{ readonly holder: string | undefined; readonly silent: readonly string[] }> {
-    const question = { method: "HEAD", path, from: 0, timeoutMs: HAS_TIMEOUT_MS } as const;
+    const question = { method: "HEAD", path, from: 0, timeoutMs } as const;
     const silent: string[] = [];
     const ask = async (addr: string, during: AbortSignal): Promise<string> => {
       const found = await this.#ask(addr, question, during);

@@ -78,7 +78,17 @@ test("a manifest is found without reading it", async () => {
 
 test("a manager that does not answer is not taken for one that lacks the image", async () => {
   const cluster = clusterOf({ a: await storeWith() }, "b");
-  await expect(cluster.has(digestOf("any"), signal)).rejects.toThrow(
+  await expect(cluster.askPatiently(digestOf("any"), [], signal)).rejects.toThrow(
     "manager at b does not answer",
   );
 });
+
+test("a task does not wait for a manager that is down", async () => {
+  const cluster = clusterOf({ a: await storeWith() }, "silent");
+  expect(await cluster.askPatiently(digestOf("any"), ["m1" as NodeId], signal)).toBe(false);
+});
+
+test("deploys and backups take an image for a registry's while managers are off", async () => {
+  const cluster = clusterOf({ a: await storeWith() }, "refusing", "silent");
+  expect(await cluster.has(digestOf("any"), signal)).toBe(false);
+}, 20_000);

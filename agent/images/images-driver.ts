@@ -13,7 +13,7 @@ import {
 import { Slots } from "../../shared/node/slots.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import type { Digest } from "../../shared/util/ids.ts";
+import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { gauge, type MetricFamily } from "../../shared/util/metrics.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
@@ -236,6 +236,17 @@ export class Images implements ClusterImageSource {
     const digest = parseDigest(parseImageReference(image).digest ?? "");
     if (digest === undefined) return false;
     return this.#kept.has(digest) || (await this.#cluster?.has(digest, signal)) === true;
+  }
+
+  async askPatiently(
+    image: string,
+    down: readonly NodeId[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
+    const digest = parseDigest(parseImageReference(image).digest ?? "");
+    if (digest === undefined) return false;
+    if (this.#kept.has(digest)) return true;
+    return (await this.#cluster?.askPatiently(digest, down, signal)) === true;
   }
 
   copyOf(image: string): CopyUnderway | undefined {

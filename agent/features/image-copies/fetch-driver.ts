@@ -72,20 +72,22 @@ export class ImageFetcher {
     const timeoutMs = own === undefined ? ANSWER_TIMEOUT_MS : BRIEF_ANSWER_TIMEOUT_MS;
     let why = NO_HOLDER;
     let hasSlowHolder = false;
-    const failure = (isIncomplete = false): Fallback => {
+    const failure = ({ isIncomplete, downManagers = [] }: ImageAnswer = {}): Fallback => {
       if (hasSlowHolder) return { kind: "unanswered", why };
-      return isIncomplete ? { kind: "unanswered", why: INCOMPLETE } : { kind: "failed", why };
+      if (isIncomplete) return { kind: "unanswered", why: INCOMPLETE };
+      return { kind: "failed", why, downManagers };
     };
     const follow = async (
-      { held, source, isIncomplete }: ImageAnswer,
+      answer: ImageAnswer,
       during: AbortSignal,
     ): Promise<Fallback | undefined> => {
+      const { held, source, isIncomplete, downManagers = [] } = answer;
       if (held === undefined) {
         const isSettled = tried.length === 0 && (own !== undefined || !isIncomplete);
-        return isSettled ? { kind: "none" } : failure(isIncomplete);
+        return isSettled ? { kind: "none", downManagers } : failure(answer);
       }
       if (own && (isSameImage(own, held) || own.namedMs >= held.namedMs)) return { kind: "none" };
-      if (source === undefined) return failure(isIncomplete);
+      if (source === undefined) return failure(answer);
       try {
         return { kind: "found", name: await this.#take(image, { held, source }, during) };
       } catch (error) {

@@ -47,7 +47,7 @@ async function fetchWith({ answerTo, delayMs = 0, connected = true, receive = un
     await new Promise(setImmediate);
     await clock.advance(1_000);
   }
-  return (await outcome).kind;
+  return outcome;
 }
 
 const held = { id: ID, via: [] };
@@ -64,5 +64,10 @@ test.each([
   ["the holder sends another image", "failed", { receive: failWith(new Error("wrong id")) }],
   ["no node has the image", "none", { answerTo: () => ({}) }],
 ])("%s: %s", async (_, kind, how) => {
-  expect(await fetchWith({ answerTo: fromA, ...how })).toBe(kind);
+  expect(await fetchWith({ answerTo: fromA, ...how })).toMatchObject({ kind });
+});
+
+test.each([{}, { held }])("passes on which managers are down, with %j", async (answer) => {
+  const down = { downManagers: ["m"] };
+  expect(await fetchWith({ answerTo: () => ({ ...answer, ...down }) })).toMatchObject(down);
 });

@@ -248,7 +248,7 @@ test("fills the empty options of a new volume, leaves others, and starts the eng
 test("notes and flushes the pull that reads an image's volumes", async () => {
   const { root, client, skepd } = await machineWithTag();
   const none = () => undefined;
-  const source = { nameOf: none, copyOf: none, has: async () => false, credentials: "" };
+  const source = { nameOf: none, copyOf: none, askPatiently: async () => false, credentials: "" };
   const declared = new DeclaredVolumes({ ...source, store: new ContentStore(root) });
   declared.follow(client, Date.now, await skepd("a"));
   await declared.read("shop", { credentials: "" }, signal);

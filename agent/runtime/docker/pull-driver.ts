@@ -11,6 +11,7 @@ import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import {
   type EngineClient,
   EngineError,
@@ -56,8 +57,8 @@ export interface ClusterImageSource {
    * other nodes can't give this one
    */
   nameOf(image: string): string | undefined;
-  /** Rejects if only a manager that has not answered may have the image. */
-  has(image: string, signal: AbortSignal): Promise<boolean>;
+  /** Rejects if only a manager that is not down and has not answered may have the image. */
+  askPatiently(image: string, down: readonly NodeId[], signal: AbortSignal): Promise<boolean>;
   /** Undefined unless this node, a manager, is just getting its own copy of the image. */
   copyOf(image: string): CopyUnderway | undefined;
   /** The value of X-Registry-Auth. */
@@ -79,11 +80,11 @@ export interface ImageHolders {
 export type Fallback =
   | { readonly kind: "found"; readonly name: string }
   /** An image that the engine has under the name is older than the one that ran last. */
-  | { readonly kind: "failed"; readonly why: string }
+  | { readonly kind: "failed"; readonly why: string; readonly downManagers?: readonly NodeId[] }
   /** The leader or a node that may have the image has not answered in time. */
   | { readonly kind: "unanswered"; readonly why: string }
   /** No node has a better image than this one. */
-  | { readonly kind: "none" };
+  | { readonly kind: "none"; readonly downManagers?: readonly NodeId[] };
 
 interface RateLimit {
   readonly error: unknown;
@@ -140,8 +141,12 @@ class GuardFailed extends ClusterError {}
 
 /** The registry has not given the image, and a node that may have it has not answered. */
 class Unanswered extends ClusterError {
-  constructor(image: string, why: string, cause: unknown) {
+  /** The next round does not wait for these. */
+  readonly downManagers: readonly NodeId[];
+
+  constructor(image: string, why: string, cause: unknown, downManagers: readonly NodeId[] = []) {
     super("UNAVAILABLE", `cannot get ${image}: ${why}; its pull has failed: ${messageOf(cause)}`);
+    this.downManagers = downManagers;
   }
 }
 
@@ -200,19 +205,22 @@ export class ImagePuller {
   /** @returns the name under which the engine has the image now */
   async ensure(request: ImageRequest, signal: AbortSignal): Promise<string> {
     const deadline = this.#now() + SLOW_CLUSTER_MS;
+    let before: Unanswered | undefined;
     for (let round = 1; ; round++) {
       try {
-        return await this.#fromAnywhere(request, round === 1, signal);
+        return await this.#fromAnywhere(request, before, signal);
       } catch (error) {
         if (!(error instanceof Unanswered) || this.#now() >= deadline) throw error;
+        before = error;
       }
       await pause(backoffMs(ASK_AGAIN, round), undefined, { signal });
     }
   }
 
+  /** @param before how the previous round has ended */
   async #fromAnywhere(
     request: ImageRequest,
-    isFirst: boolean,
+    before: Unanswered | undefined,
     signal: AbortSignal,
   ): Promise<string> {
     const { image, registryAuth, onProgress } = request;
@@ -222,7 +230,7 @@ export class ImagePuller {
     if (present && this.#failedLately(image))
       return this.#fallBack(image, true, "its pull has just failed", signal);
     if (isImageId(image)) throw new TaskRejected(taskError({ kind: "no-image", image }));
-    const { name, silence } = present ? {} : await this.#fromCluster(request, isFirst, signal);
+    const { name, silence } = present ? {} : await this.#fromCluster(request, before, signal);
     if (name !== undefined) return name;
     const credentials = registryAuth && encodeAuth(registryAuth);
     try {
@@ -291,7 +299,7 @@ export class ImagePuller {
     if (isPresent && fallback?.kind !== "failed") return image;
     // The engine is away, so a retry may help.
     if (cause instanceof ClusterError && !(cause instanceof EngineError)) throw cause;
-    if (silence !== undefined) throw new Unanswered(image, silence, cause);
+    if (silence !== undefined) throw new Unanswered(image, silence, cause, fallback?.downManagers);
     const detail = messageOf(cause) + (fallback?.kind === "failed" ? `; ${fallback.why}` : "");
     throw new TaskRejected(taskError({ kind: "no-image", image, detail }), { cause });
   }
@@ -317,7 +325,7 @@ export class ImagePuller {
   /** Comes before the registry, which does not know such names, or means other images by them. */
   async #fromCluster(
     { image, onProgress }: ImageRequest,
-    isFirst: boolean,
+    before: Unanswered | undefined,
     signal: AbortSignal,
   ): Promise<{ readonly name?: string; readonly silence?: string }> {
     const cluster = this.#cluster;
@@ -327,9 +335,9 @@ export class ImagePuller {
     // Otherwise the same layers would cross the network twice, for the copy and for the engine.
     const copy = cluster.copyOf(image);
     if (copy !== undefined) await awaitCopy(copy, onProgress, signal);
-    const bound = isFirst ? withTimeout(signal, FIRST_ANSWER_MS) : signal;
+    const bound = before === undefined ? withTimeout(signal, FIRST_ANSWER_MS) : signal;
     try {
-      if (!(await cluster.has(image, bound))) return {};
+      if (!(await cluster.askPatiently(image, before?.downManagers ?? [], bound))) return {};
     } catch (error) {
       signal.throwIfAborted();
       return { silence: bound.aborted ? "a manager does not answer" : messageOf(error) };

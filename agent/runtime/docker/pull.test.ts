@@ -111,14 +111,19 @@ function pullBuild({ has = async () => false, fallback = async () => ({ kind: "n
     const error = query.fromImage.endsWith("kept") ? undefined : "pull access denied";
     return Object.assign([Buffer.from(JSON.stringify({ error }))], { socket: { setTimeout() {} } });
   };
-  const cluster = { nameOf: () => "kept", copyOf: () => undefined, has, holders: { fallback } };
+  const cluster = {
+    nameOf: () => "kept",
+    copyOf: () => undefined,
+    askPatiently: has,
+    holders: { fallback },
+  };
   const client = { call: async () => undefined, stream };
   const puller = new ImagePuller(client, () => nowMs, cluster, undefined);
   return puller.ensure({ image: BUILD }, new AbortController().signal);
 }
 
 test("waits for a manager that needs six seconds for each answer", async () => {
-  const has = (_image, signal) => setTimeout(6_000, true, { signal });
+  const has = (_image, _down, signal) => setTimeout(6_000, true, { signal });
   expect(await pullBuild({ has })).toBe("kept");
 });
 
@@ -137,4 +142,10 @@ test("calls an image missing only if every manager has answered", async () => {
     code: "UNAVAILABLE",
     message: `cannot get ${BUILD}: the manager at a does not answer; its pull has failed: pull access denied`,
   });
+});
+
+test("calls an image missing once the leader says that the silent manager is down", async () => {
+  const has = async (_image, down) => !down.includes("a") && Promise.reject(new Error("silent"));
+  const fallback = async () => ({ kind: "none", downManagers: ["a"] });
+  await expect(pullBuild({ has, fallback })).rejects.toThrow(/^No such image/);
 });

@@ -43,16 +43,23 @@ function usersOf(tx: ReadTx, { node, image, copy }: Asked): readonly ImageUser[]
   return [...tx.all("service")].filter((one) => keyOfUser(one) === image && couldRun(one, node));
 }
 
+/** Tells a node that gets no source whether it should wait for others. */
+function absenceIn(tx: ReadTx, view: CopiesView): ImageAnswer {
+  const nodes = [...tx.all("node")];
+  // A node whose join has failed has no description and no image, and may never count as down.
+  const isAwaited = (node: Node): boolean =>
+    node.description !== undefined && isReachable(node) && !view.isConnected(node.id);
+  if (nodes.some(isAwaited)) return { isIncomplete: true };
+  const down = nodes.filter(({ role, status }) => role === "manager" && status.state === "down");
+  return down.length > 0 ? { downManagers: down.map(({ id }) => id) } : {};
+}
+
 export function answerQuestion(tx: ReadTx, view: CopiesView, asked: Asked): ImageAnswer {
   const { node, tried, before } = asked;
   const users = usersOf(tx, asked);
   const holders = users[0] === undefined ? [] : holdersOf(tx, view, users[0]);
   const [newest] = holders;
-  const withoutSource = (answer: ImageAnswer): ImageAnswer => {
-    const isAwaited = (other: Node): boolean => isReachable(other) && !view.isConnected(other.id);
-    return [...tx.all("node")].some(isAwaited) ? { ...answer, isIncomplete: true } : answer;
-  };
-  if (newest === undefined) return withoutSource({});
+  if (newest === undefined) return absenceIn(tx, view);
   const untried = holders.filter(({ node: { id } }) => view.isConnected(id) && !tried.includes(id));
   const sourcesOf = (isLastResort: boolean): readonly Holder[] =>
     untried.flatMap((holder) => {
@@ -69,7 +76,7 @@ export function answerQuestion(tx: ReadTx, view: CopiesView, asked: Asked): Imag
   if (before && earlier && earlier.held.id === before.held?.id) return before;
   const own = sources.find((holder) => holder.node.id === node.id);
   const source = own ?? sources.find((holder) => isTrusted(holder.node)) ?? sources[0];
-  if (source === undefined) return withoutSource({ held: newest.held });
+  if (source === undefined) return { held: newest.held, ...absenceIn(tx, view) };
   const accepted = new Set([...users.map(({ id }) => id), ...(own?.held.services ?? [])]);
   const services = [...accepted].slice(0, MAX_LIST_ITEMS);
   return {

@@ -163,6 +163,20 @@ test("a leader calls no image missing while a node that is not down has yet to r
   expect(await ask("a")).toEqual({});
 });
 
+test("a leader waits for no node whose join has failed, and names the managers that are down", async () => {
+  const { change, away, ask } = await open({ isHeld: false });
+  away.add("b").add("c");
+  await change("node", "b", () => ({
+    description: undefined,
+    status: { state: "unknown", message: "" },
+  }));
+  await change("node", "c", ({ status }) => ({
+    role: "manager",
+    status: { ...status, state: "down" },
+  }));
+  expect(await ask("a")).toEqual({ downManagers: ["c"] });
+});
+
 test("a service with access to its host gets an image only from a trusted node", async () => {
   const { change, hold, ask } = await open({ Mounts: [SOCKET] });
   expect((await ask("b")).source).toBeUndefined();

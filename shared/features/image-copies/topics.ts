@@ -48,6 +48,8 @@ export interface ImageAnswer {
   readonly source?: { readonly nodeId: NodeId; readonly transferId: string };
   /** Without a source: a node that is not down has no session, and may have the image. */
   readonly isIncomplete?: true;
+  /** Without a source: the node need not wait for these to say whether they keep the image. */
+  readonly downManagers?: readonly NodeId[];
 }
 
 export interface CopyOrder {
