@@ -65,12 +65,23 @@ export class ClusterContent {
     throw new ClusterError("UNAVAILABLE", `the manager at ${silent.join(", ")} does not answer`);
   }
 
+  /** For a copy of a whole image, whose index may list many platforms that nobody has. */
+  read(path: ContentPath, signal: AbortSignal): Promise<Content | undefined> {
+    const searchMs = path.kind === "manifests" ? BRIEF_TIMEOUT_MS : PATIENT_TIMEOUT_MS;
+    return this.open(path, 0, signal, searchMs);
+  }
+
   /** @param from bytes to skip */
-  async open(path: ContentPath, from: number, signal: AbortSignal): Promise<Content | undefined> {
+  async open(
+    path: ContentPath,
+    from: number,
+    signal: AbortSignal,
+    searchMs: number = PATIENT_TIMEOUT_MS,
+  ): Promise<Content | undefined> {
     const question = { method: "GET", path, from, timeoutMs: TRANSFER_TIMEOUT_MS } as const;
     let others = this.#others();
     for (;;) {
-      const { holder } = await this.#search(path, others, PATIENT_TIMEOUT_MS, signal);
+      const { holder } = await this.#search(path, others, searchMs, signal);
       if (holder === undefined) return undefined;
       const answer = await this.#ask(holder, question, signal);
       if (typeof answer !== "string") return contentOf(answer, from);

@@ -88,7 +88,9 @@ test("a task does not wait for a manager that is down", async () => {
   expect(await cluster.askPatiently(digestOf("any"), ["m1" as NodeId], signal)).toBe(false);
 });
 
-test("deploys and backups take an image for a registry's while managers are off", async () => {
+test("deploys and backups wait only briefly for managers that are off", async () => {
   const cluster = clusterOf({ a: await storeWith() }, "refusing", "silent");
-  expect(await cluster.has(digestOf("any"), signal)).toBe(false);
+  const digest = digestOf("any");
+  const asked = [cluster.has(digest, signal), cluster.read({ kind: "manifests", digest }, signal)];
+  expect(await Promise.all(asked)).toEqual([false, undefined]);
 }, 20_000);

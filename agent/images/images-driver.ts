@@ -347,7 +347,7 @@ export class Images implements ClusterImageSource {
   async keep(
     image: Omit<KeptImage, "keptMs">,
     signal: AbortSignal,
-    read: Read = async (path) => this.#cluster?.open(path, 0, signal),
+    read: Read = async (path) => this.#cluster?.read(path, signal),
   ): Promise<KeptImage> {
     const source = { name: image.name, read, signal };
     const whole = this.#contents.complete(image.digest, source);
@@ -371,7 +371,7 @@ export class Images implements ClusterImageSource {
     { digest, name }: Pick<KeptImage, "digest" | "name">,
     signal: AbortSignal,
   ): Promise<ReadonlyMap<Digest, number>> {
-    const read: Read = async (path) => this.#cluster?.open(path, 0, signal);
+    const read: Read = async (path) => this.#cluster?.read(path, signal);
     await this.#contents.complete(digest, { name, read, signal });
     const sizes = new Map<Digest, number>();
     for (const part of (await this.#contents.contentsOf(digest)).keys()) {
