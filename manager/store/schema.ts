@@ -83,7 +83,7 @@ import type { Shape } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { storageKeys } from "./mounters.ts";
 import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
-import { sourceKeys } from "./volume-patterns.ts";
+import { sourceKey, sourceKeys } from "./volume-patterns.ts";
 
 export interface IndexRule<T> {
   readonly keys: (object: T) => readonly string[];
@@ -357,7 +357,7 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     noun: "the volume of a removed service",
     encode: encodeLastingVolume,
     decode: decodeLastingVolume,
-    indexes: {},
+    indexes: { source: single(({ name }) => sourceKey(name)) },
     events: false,
   },
   backupRepository: {
@@ -365,7 +365,10 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     noun: "a repository of backups",
     encode: encodeBackupRepository,
     decode: decodeBackupRepository,
-    indexes: { place: single((repository) => repository.place) },
+    indexes: {
+      place: single((repository) => repository.place),
+      volume: single((repository) => repository.volume),
+    },
     events: false,
   },
   clusterBackup: {

@@ -78,7 +78,7 @@ export interface Indexes {
   /**
    * `port`: PORT/PROTOCOL, from the spec or the allocator. `address`: from `skep.address`.
    * `httpPlace`: HOST or HOST/PATH, from `skep.http` and its redirects.
-   * `source`, of revisions too: read it through volume-patterns.ts.
+   * `source`, of other tables too: read it through volume-patterns.ts.
    * `storage`: read it through mounters.ts.
    */
   readonly service:
@@ -108,8 +108,8 @@ export interface Indexes {
   readonly receiver: never;
   readonly backupDrill: never;
   readonly stackOrigin: never;
-  readonly lastingVolume: never;
-  readonly backupRepository: "place";
+  readonly lastingVolume: "source";
+  readonly backupRepository: "place" | "volume";
   readonly clusterBackup: never;
   readonly access: "name";
   readonly ownedStack: "owner";

@@ -1,8 +1,10 @@
 /** Finds a team's volume. A name with a template stands for many volumes, and has one record. */
 
-import type { OwnedVolume } from "../../shared/domain/objects.ts";
+import type { OwnedVolume, StackVersion } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
+import { cached } from "../../shared/util/cached.ts";
+import { groupBy } from "../../shared/util/group-by.ts";
 import type { ReadTx, Tables } from "./types.ts";
 
 const FIRST_SLOT = /^\{\{if eq \.Task\.Slot "1"\}\}([^{}]*)\{\{end\}\}$/;
@@ -100,25 +102,49 @@ export function recordOfVolume(
   return tx.by("ownedVolume", "form", "pattern").find(({ id }) => matches(id, name));
 }
 
+export function isPlainName(name: string): boolean {
+  return PLAIN_NAME.test(name);
+}
+
+/** The key of a name or a pattern in the indexes `source`. */
+export function sourceKey(name: string): string {
+  return isPlainName(name) ? name : ANY_TEMPLATE;
+}
+
 /** The keys of a spec in the indexes `source`. */
 export function sourceKeys(spec: ServiceSpec): readonly string[] {
   return mountsOf(spec).flatMap(({ Type, Source }) => {
     if (Type !== "volume" || !Source) return [];
-    const name = patternOf(Source, spec.Name) ?? "";
-    return PLAIN_NAME.test(name) ? name : ANY_TEMPLATE;
+    return sourceKey(patternOf(Source, spec.Name) ?? "");
   });
 }
 
 /**
- * Returns the services or the revisions that may mount one of these names or patterns, and perhaps
- * others. A service counts with its present and its previous spec.
+ * Returns the rows that may mount one of these names or patterns, and perhaps others.
+ * A service counts with its present and its previous spec.
  */
-export function mayMount<T extends "service" | "specRevision">(
+export function mayMount<T extends "service" | "specRevision" | "lastingVolume">(
   tx: Pick<ReadTx, "all" | "by">,
   table: T,
   names: readonly string[],
 ): readonly Tables[T][] {
-  if (!names.every((name) => PLAIN_NAME.test(name))) return [...tx.all(table)];
+  if (!names.every(isPlainName)) return [...tx.all(table)];
   const found = [...names, ANY_TEMPLATE].flatMap((key) => tx.by(table, "source", key));
   return [...new Map(found.map((row) => [row.id, row])).values()];
+}
+
+const specsBySource = new WeakMap<
+  StackVersion,
+  ReadonlyMap<string, readonly { spec: ServiceSpec }[]>
+>();
+
+/** Like `mayMount`, for one plain name and the specs of a stack's version. */
+export function specsNear(version: StackVersion, name: string): readonly ServiceSpec[] {
+  const index = cached(specsBySource, version, () => {
+    const mounts = version.services.flatMap(({ spec }) =>
+      sourceKeys(spec).map((key) => ({ key, spec })),
+    );
+    return groupBy(mounts, ({ key }) => key);
+  });
+  return [name, ANY_TEMPLATE].flatMap((key) => index.get(key) ?? []).map(({ spec }) => spec);
 }

@@ -6,6 +6,7 @@ import { BACKUP_SECRETS, largeStack } from "../../../test/lib/large-stack.ts";
 import { NODE_ID } from "../../gateway/testing/gateway.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { WriteTx } from "../../store/types.ts";
+import { app, ok as passed, teamsForTest } from "../access/writes/testing.ts";
 import { shopForTest } from "./testing.ts";
 
 const [FEW, MANY] = [20, 200];
@@ -41,9 +42,7 @@ function giveHomes(tx: WriteTx): void {
   }
 }
 
-async function rowsOfWrites(services: number): Promise<Map<string, Rows>> {
-  const { store, ok, rollBack } = await shopForTest();
-  for (const body of BACKUP_SECRETS) await ok("POST", "/secrets/create", body);
+function measuring(store) {
   const update = store.update.bind(store);
   const writes = new Map<string, Rows>();
   const measure = async (name: string, write: () => Promise<unknown>): Promise<void> => {
@@ -52,6 +51,29 @@ async function rowsOfWrites(services: number): Promise<Map<string, Rows>> {
     await write();
     writes.set(name, rows);
   };
+  return { update, writes, measure };
+}
+
+async function rowsOfTeam(services: number): Promise<Map<string, Rows>> {
+  const { store, jane } = await teamsForTest();
+  const { update, writes, measure } = measuring(store);
+  const deploy = (Image: string) => () => {
+    const Services = largeStack("shop", services).Spec.Services.map(({ Name, TaskTemplate }) => {
+      const Mounts = TaskTemplate.ContainerSpec.Mounts?.filter(({ Type }) => Type === "volume");
+      return app(Name.replace("shop_", ""), { Image, Mounts });
+    });
+    return passed(jane.deploy({ Services }));
+  };
+  await measure("a first deploy", deploy("app:1"));
+  await update(giveHomes);
+  await measure("an update", deploy("app:2"));
+  return writes;
+}
+
+async function rowsOfAdmin(services: number): Promise<Map<string, Rows>> {
+  const { store, ok, rollBack } = await shopForTest();
+  for (const body of BACKUP_SECRETS) await ok("POST", "/secrets/create", body);
+  const { update, writes, measure } = measuring(store);
   const deploy = (request: object) => () =>
     ok("POST", "/skep/v1/stacks/shop/deploy?guard=accept", request);
   const replaced = (request: object, from: RegExp, to: string): object =>
@@ -68,14 +90,21 @@ async function rowsOfWrites(services: number): Promise<Map<string, Rows>> {
   return writes;
 }
 
-test("ten times the services make a stack's writes read at most twelve times the rows", async () => {
-  const [few, many] = [await rowsOfWrites(FEW), await rowsOfWrites(MANY)];
-  const faults = [...many].flatMap(([write, rows]) =>
-    [...rows].flatMap(([reader, count]) => {
-      const before = few.get(write).get(reader) ?? 0;
-      const isLinear = count <= MANY || count <= 12 * before;
-      return isLinear ? [] : `${write}: ${before}, then ${count} rows of ${reader}`;
-    }),
-  );
-  expect(faults).toEqual([]);
-}, 120_000);
+test.each([
+  ["an admin", rowsOfAdmin],
+  ["a team", rowsOfTeam],
+])(
+  "ten times the services make the writes of %s read at most twelve times the rows",
+  async (_, rowsOfWrites) => {
+    const [few, many] = [await rowsOfWrites(FEW), await rowsOfWrites(MANY)];
+    const faults = [...many].flatMap(([write, rows]) =>
+      [...rows].flatMap(([reader, count]) => {
+        const before = few.get(write).get(reader) ?? 0;
+        const isLinear = count <= MANY || count <= 12 * before;
+        return isLinear ? [] : `${write}: ${before}, then ${count} rows of ${reader}`;
+      }),
+    );
+    expect(faults).toEqual([]);
+  },
+  120_000,
+);

@@ -8,13 +8,15 @@ import { originalName } from "../../../../shared/domain/volumes/substitutes.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
-import type { ReadTx, Tables } from "../../../store/types.ts";
+import type { IdOf, ReadTx, Tables } from "../../../store/types.ts";
 import {
   coverOf,
+  isPlainName,
   mayBeSame,
   mayMount,
   patternOf,
   recordOfVolume,
+  specsNear,
 } from "../../../store/volume-patterns.ts";
 import { isNameOfStack } from "./names.ts";
 import type { Scene } from "./rules.ts";
@@ -45,38 +47,59 @@ export function hasOptions({ VolumeOptions }: Mount): boolean {
   return (Name || "local") !== "local" || Object.keys(Options).length > 0;
 }
 
+/** Returns the records of a table by volume that may concern this name or pattern. */
+function recordsNear<T extends "ownedVolume" | "volumeHome" | "volumeBackup">(
+  tx: ReadTx,
+  table: T,
+  name: string | undefined,
+): readonly Tables[T][] {
+  if (name === undefined || !isPlainName(name)) return [...tx.all(table)];
+  const exact = tx.get(table, name as IdOf<T>);
+  const patterns = table === "ownedVolume" ? tx.by("ownedVolume", "form", "pattern") : [];
+  return [...(exact === undefined ? [] : [exact]), ...(patterns as readonly Tables[T][])];
+}
+
 /** An engine ignores a plain mount's lack of options if it has the volume already. */
 export function hadOptions(tx: ReadTx, name: string): boolean {
-  const ids: string[] = [];
-  tx.each("ownedVolume", (record) => record.hasOptions && ids.push(record.id));
-  tx.each("volumeHome", ({ id, identity, former }) => {
-    if (identity === EXTERNAL || former?.identity === EXTERNAL) ids.push(id);
-  });
-  return ids.some((id) => mayBeSame(id, name));
+  const records = recordsNear(tx, "ownedVolume", name).filter((record) => record.hasOptions);
+  const homes = recordsNear(tx, "volumeHome", name).filter(
+    ({ identity, former }) => identity === EXTERNAL || former?.identity === EXTERNAL,
+  );
+  return [...records, ...homes].some(({ id }) => mayBeSame(id, name));
 }
 
 /**
  * Returns every name of a volume that a record has or a kept spec may mount. The specs in effect
  * are not enough: an earlier one has left its data on the nodes, and a rollback mounts that again.
- * @param near allows leaving out the names that can't be one of these volumes
+ * @param near a plain name. It allows leaving out the names that can't be this volume
  */
-export function knownVolumes(tx: ReadTx, near?: readonly string[]): ReadonlySet<string> {
-  const rowsOf = <T extends "service" | "specRevision">(table: T): readonly Tables[T][] =>
-    near === undefined ? [...tx.all(table)] : mayMount(tx, table, near);
+export function knownVolumes(tx: ReadTx, near?: string): ReadonlySet<string> {
+  const rowsOf = <T extends "service" | "specRevision" | "lastingVolume">(
+    table: T,
+  ): readonly Tables[T][] =>
+    near === undefined ? [...tx.all(table)] : mayMount(tx, table, [near]);
+  const ofVolume = <T extends "volumeMove" | "volumeCopy" | "backupRepository">(
+    table: T,
+  ): readonly Tables[T][] =>
+    near === undefined ? [...tx.all(table)] : tx.by(table, "volume", near);
   const specs = [
     ...rowsOf("service").flatMap(({ spec, previousSpec = {} }) => [spec, previousSpec]),
     ...rowsOf("specRevision").map(({ spec }) => spec),
-    ...[...tx.all("stackVersion")].flatMap(({ services }) => services.map(({ spec }) => spec)),
+    ...[...tx.all("stackVersion")].flatMap((version) =>
+      near === undefined ? version.services.map(({ spec }) => spec) : specsNear(version, near),
+    ),
   ];
-  const moved = [...tx.all("volumeMove")].flatMap(({ volumes }) => volumes);
+  const moved = ofVolume("volumeMove").flatMap(({ volumes }) => volumes);
   const awaited = theCluster(tx)?.awaitedVolumes ?? [];
-  const named = [...moved, ...awaited, ...tx.all("lastingVolume")];
-  const byId = [...tx.all("ownedVolume"), ...tx.all("volumeHome"), ...tx.all("volumeBackup")];
+  const named = [...moved, ...awaited, ...rowsOf("lastingVolume")];
+  const byId = (["ownedVolume", "volumeHome", "volumeBackup"] as const).flatMap((table) =>
+    recordsNear(tx, table, near).map(({ id }) => id),
+  );
   return new Set([
     ...specs.flatMap((spec) => reachedVolumes(tx, spec)),
     ...named.map(({ name }) => name),
-    ...byId.map(({ id }) => id),
-    ...[...tx.all("volumeCopy"), ...tx.all("backupRepository")].map(({ volume }) => volume),
+    ...byId,
+    ...[...ofVolume("volumeCopy"), ...ofVolume("backupRepository")].map(({ volume }) => volume),
   ]);
 }
 
@@ -89,9 +112,8 @@ export function isOwnVolume({ tx, isOwn }: Pick<Scene, "tx" | "isOwn">, name: st
 const TAKEN = new WeakMap<Scene, readonly string[]>();
 
 function takenNear(scene: Scene, name: string): readonly string[] {
-  const names = volumesOf(scene.spec).map((volume) => volume.name);
-  if (!names.includes(name)) return [...knownVolumes(scene.tx, [name])];
-  return cached(TAKEN, scene, () => [...knownVolumes(scene.tx, names)]);
+  if (isPlainName(name)) return [...knownVolumes(scene.tx, name)];
+  return cached(TAKEN, scene, () => [...knownVolumes(scene.tx)]);
 }
 
 /** Nobody can guess an engine's name of an anonymous volume, so that one needs no prefix. */
