@@ -7,9 +7,9 @@ import type { OptionSchema, OptionValue, TextForm } from "./config-schema.ts";
 
 export class ConfigRefusal extends Error {}
 
-/** @param where the flag, the variable, or the file and its key */
 const MAX_SHOWN_CHARACTERS = 300;
 
+/** @param where the flag, the variable, or the file and its key */
 export function refusal(where: string, value: unknown, expected: string): ConfigRefusal {
   // A URL may hold a password.
   const shown = JSON.stringify(value).replace(/^("\w+:\/\/).*@/, "$1…@");

@@ -1,9 +1,10 @@
 /** The certificate of this node's web page: the operator's files, or skepd's own. */
 import { X509Certificate } from "node:crypto";
-import { mkdir, readFile } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
 import { createSecureContext } from "node:tls";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
+import { readInputBytes } from "../../shared/node/input-file.ts";
 import { createServerCertificate } from "../../shared/node/pki.ts";
 import type { KeyPair } from "../../shared/node/tls.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -28,8 +29,8 @@ export async function loadCertificate(source: CertificateSource, now: Instant): 
   if (certFile === "") return ownCertificate(source, now);
   try {
     const [certPem, keyPem] = await Promise.all([
-      readFile(certFile).then(pemOf),
-      readFile(keyFile).then(pemOf),
+      readInputBytes(certFile).then(pemOf),
+      readInputBytes(keyFile).then(pemOf),
     ]);
     // Fails while another program has replaced only one of the two.
     createSecureContext({ cert: certPem, key: keyPem });

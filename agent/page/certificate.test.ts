@@ -41,4 +41,6 @@ test("reads the operator's files again each time, and names a missing file", asy
   const other = await loadCertificate(sourceFor(), NOW);
   writeFileSync(key, other.keyPem.slice(other.certPem.indexOf("-----BEGIN PRIVATE")));
   await expect(loadCertificate(sourceFor(cert, key), NOW)).rejects.toThrow("key values mismatch");
+  writeFileSync(key, Buffer.alloc(5 << 20));
+  await expect(loadCertificate(sourceFor(cert, key), NOW)).rejects.toThrow("at most 4 MiB");
 });

@@ -1,7 +1,7 @@
 /** Bounds the time and the memory in which Compose reads a project, and says when it has passed them. */
 
 import { existsSync, readFileSync } from "node:fs";
-import { availableParallelism } from "node:os";
+import { cpus } from "node:os";
 import { findCommand } from "../../shared/node/programs/find.ts";
 
 const MIB = 1024 * 1024;
@@ -9,7 +9,8 @@ const MIB = 1024 * 1024;
 const CPU_SECONDS = 30;
 const MEMORY_MIB = 1024;
 /** The stacks of Go's threads count too, although they stay almost empty. */
-const STACK_MIB_PER_PROCESSOR = 16;
+const STACK_MIB = 8;
+const THREADS_PER_PROCESSOR = 2;
 /** Long enough to fetch a file that the project includes from git. */
 export const READ_TIMEOUT_MS = 120_000;
 export const OVERDUE: string =
@@ -30,13 +31,21 @@ const NEXT =
 export function boundingWords(): readonly string[] {
   const prlimit = findCommand("prlimit");
   if (prlimit === undefined || !existsSync(OWN_LIMITS)) return [];
-  const own = readFileSync(OWN_LIMITS, "utf8");
+  return [prlimit, ...boundingFlags(readFileSync(OWN_LIMITS, "utf8")), "--"];
+}
+
+/** @param own the limits of this process, as the kernel lists them */
+export function boundingFlags(own: string): readonly string[] {
   // The user's own limit stays, since only root could raise it.
   const unlessSet = (name: string, flag: string): readonly string[] =>
     new RegExp(`^Max ${name} +unlimited`, "m").test(own) ? [flag] : [];
-  const bytes = (MEMORY_MIB + STACK_MIB_PER_PROCESSOR * availableParallelism()) * MIB;
+  // Go may start threads for all processors, also in a container with a quota.
+  const bytes = (MEMORY_MIB + STACK_MIB * THREADS_PER_PROCESSOR * cpus().length) * MIB;
+  // Each thread's stack is as large as `ulimit -s` says.
+  const hasLargeStacks = Number(/^Max stack size +(\d+)/m.exec(own)?.[1]) > STACK_MIB * MIB;
+  const stack = hasLargeStacks ? [`--stack=${STACK_MIB * MIB}:`] : [];
   const cpu = unlessSet("cpu time", `--cpu=${CPU_SECONDS}`);
-  return [prlimit, ...cpu, ...unlessSet("data size", `--data=${bytes}`), "--"];
+  return [...cpu, ...stack, ...unlessSet("data size", `--data=${bytes}`)];
 }
 
 /**

@@ -38,8 +38,8 @@ export function readInputFile(path: string): Buffer {
   }
 }
 
-/** Like `readInputFile`, but it lets other work go on while it waits. Decodes UTF-8. */
-export async function readInputText(path: string): Promise<string> {
+/** Like `readInputFile`, but it lets other work go on while it waits. */
+export async function readInputBytes(path: string): Promise<Buffer> {
   const parts: Buffer[] = [];
   let size = 0;
   for await (const part of path === STDIN ? process.stdin : createReadStream(path)) {
@@ -47,5 +47,10 @@ export async function readInputText(path: string): Promise<string> {
     if (size > MAX_INPUT_BYTES) throw new FileTooLarge(path);
     parts.push(part);
   }
-  return new TextDecoder().decode(Buffer.concat(parts));
+  return Buffer.concat(parts);
+}
+
+/** Decodes UTF-8. */
+export async function readInputText(path: string): Promise<string> {
+  return new TextDecoder().decode(await readInputBytes(path));
 }

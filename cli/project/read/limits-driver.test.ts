@@ -18,6 +18,9 @@ function bomb(first: string, around: (aliases: string) => string): string {
 }
 
 const ALIAS_BOMB = bomb("[x]", (aliases) => `[${aliases}]`);
+const envBomb = (quote = ""): string =>
+  `A0=x\n${lines(12, (at) => `A${at + 1}=${quote}${`\${A${at}}`.repeat(9)}${quote}`)}`;
+const EXPANDED = "has more than 32,000,000 characters once its variables are expanded";
 const services = (count: number, prefix = "app"): string =>
   `services:\n${lines(count, (at) => `  ${prefix}-${at}: {image: nginx}`)}`;
 
@@ -67,6 +70,13 @@ test.each([
     "a.yaml has more",
   ],
   ["the project's .env", WEB, { ".env": HUGE }, ".env: it is too large"],
+  ["the variables of .env", WEB, { ".env": envBomb() }, `.env ${EXPANDED}`],
+  [
+    "the variables of a service's env file",
+    `${WEB}    env_file: a.env`,
+    { "a.env": envBomb('"') },
+    `a.env ${EXPANDED}`,
+  ],
   [
     "an included file's .env",
     "include: [db/a.yaml]",
@@ -106,6 +116,15 @@ test("accepts 500 services that share 200 variables, and a range of 16,000 ports
   const apps = lines(500, (at) => `  app-${at}:\n    image: app\n    environment: {<<: *env}`);
   const turn = '  turn: {ports: ["49152-65535:49152-65535/udp"]}';
   expect(() => check(`${shared}services:\n${apps}${turn}`)).not.toThrow();
+});
+
+test.each([
+  ["dollars in single quotes", envBomb("'")],
+  ["doubled dollars", envBomb().replaceAll("$", () => "$$")],
+  ["a path that grows", lines(500, (at) => `PATH=$PATH:/opt/${at}`)],
+  ["a long value without its closing quote", `A="${"a\n".repeat(2e6)}`],
+])("accepts an env file with %s", (_, text) => {
+  expect(() => check(WEB, { ".env": text })).not.toThrow();
 });
 
 test.each([

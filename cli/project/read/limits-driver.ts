@@ -9,6 +9,7 @@ import { dirname, join, relative, resolve } from "node:path";
 import { FileTooLarge, MAX_INPUT_BYTES, readInputFile } from "../../../shared/node/input-file.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { checkPortCount } from "../port-count.ts";
+import { measureEnvFile } from "./env-limits.ts";
 import {
   type Extent,
   type Measured,
@@ -35,8 +36,8 @@ export function checkLimits(
 ): void {
   const folder = resolve(dirname(files.find((path) => path !== STDIN) ?? STDIN));
   const usual = envFiles.length > 0 ? envFiles : [".env", join(folder, ".env")];
-  for (const path of usual) checkSize(resolve(path));
   const project = new ProjectFiles(input);
+  for (const path of usual) project.addEnvFile(resolve(path));
   for (const path of files) project.add(path === STDIN ? path : resolve(path), folder, []);
 }
 
@@ -45,6 +46,8 @@ class ProjectFiles {
   readonly #measured = new Map<string, Measured>();
   readonly #extents: Extent[] = [];
   readonly #services = new Set<string>();
+  readonly #envFiles = new Set<string>();
+  readonly #variableLengths = new Map<string, number>();
   #tokens = 0;
 
   constructor(input: string) {
@@ -70,9 +73,15 @@ class ProjectFiles {
       const { path: named = entry, project_directory, env_file } = fieldsOf(entry);
       const paths = pathsOf(named, folder);
       const [own = dirname(paths[0] ?? folder)] = pathsOf(project_directory, folder);
-      for (const one of pathsOf(env_file ?? join(own, ".env"), folder)) checkSize(one);
+      for (const one of pathsOf(env_file ?? join(own, ".env"), folder)) this.addEnvFile(one);
       for (const one of paths) this.add(one, own, [...outer, path]);
     }
+  }
+
+  addEnvFile(path: string): void {
+    if (this.#envFiles.has(path) || !checkSize(path)) return;
+    this.#envFiles.add(path);
+    naming(path, "", () => measureEnvFile(readInputFile(path).toString(), this.#variableLengths));
   }
 
   #measure(path: string): Measured {
@@ -92,7 +101,7 @@ class ProjectFiles {
   #addService(name: string, service: Fields, folder: string): void {
     const named = [...listOf(service["env_file"]), ...listOf(service["label_file"])];
     const envFiles = named.map((one) => fieldsOf(one)["path"] ?? one);
-    for (const path of pathsOf(envFiles, folder)) checkSize(path);
+    for (const path of pathsOf(envFiles, folder)) this.addEnvFile(path);
     // Compose takes seconds to list the ports of a large range.
     checkPortCount(
       name,
