@@ -38,10 +38,9 @@ test("the engine prunes by itself with --all, and on a node without kept volumes
 });
 
 describe("on a node of a cluster", () => {
-  const MARKED = { "skep.created-for": "t" };
   const ALL = [
-    { Name: "db", Labels: MARKED },
-    { Name: "stray", Labels: MARKED },
+    { Name: "db" },
+    { Name: "stray" },
     { Name: "unused" },
     { Name: "share", Driver: "local", Options: { type: "nfs" } },
     { Name: "db.old.1", Labels: { "skep.old-copy-of": "db" } },
@@ -111,7 +110,8 @@ describe("on a node of a cluster", () => {
     ["unused", true, 204],
     ["db", false, 503],
     [KEPT, false, 503],
-    ["unused", false, 204],
+    ["unused", false, 503],
+    [LOOSE, false, 204],
   ])("the removal of %s, with a manager: %s, gives %i", async ([name, answers, status]) => {
     const deleted = status === 204 ? [name] : [];
     expect(await send("DELETE", `/v1.51/volumes/${name}`, { answers })).toEqual({

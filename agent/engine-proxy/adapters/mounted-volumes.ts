@@ -2,12 +2,10 @@
  * Keeps Docker's removals from deleting a volume that a service mounts. The engine spares only what
  * a container has, and a stopped service may have none.
  */
-import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { anonymousVolumesIn, isEngineName } from "../../../shared/domain/volumes/image-volumes.ts";
 import { isLocalDriver } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { MountedVolume } from "../../../shared/domain/volumes/mounters-topic.ts";
-import { CREATOR_LABEL } from "../../../shared/domain/volumes/volume-identity.ts";
 import { booleanOf } from "../../../shared/node/docker-query.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Upstream } from "../../http/upstream-driver.ts";
@@ -33,8 +31,12 @@ export async function sparedAmong(
   const mounted = await mountedAmong(parts, names, signal);
   if (mounted !== undefined) return mounted.map(({ volume }) => volume);
   parts.logger.warn({}, "no manager says which volumes are mounted, so all named ones are spared");
-  const kept = parts.keptVolumes?.() ?? [];
-  return names.filter((name) => !isEngineName(name) || kept.includes(name));
+  return names.filter((name) => mayBeMounted(parts, name));
+}
+
+/** No label tells, because a service may mount a volume that somebody else has made. */
+function mayBeMounted({ keptVolumes }: ProxyParts, name: string): boolean {
+  return !isEngineName(name) || keptVolumes?.().includes(name) === true;
 }
 
 /** Refuses `docker volume rm` as the engine does for a stopped container's volume, also with `--force`. */
@@ -46,15 +48,15 @@ export async function refuseMountedVolume(
   if (incoming.method !== "DELETE" || !target.path.startsWith("/volumes/")) return;
   const found = await inspect(engine, target.path, signal);
   if (found === undefined) return;
-  const { Name: name = "", Driver, Options, Labels } = found;
+  const { Name: name = "", Driver, Options } = found;
   // The removal of a share's or a folder's volume deletes no data, and lets new options apply.
   if (Driver === "local" && !isLocalDriver(Driver, Options ?? undefined)) return;
   const mounted = await mountedAmong(parts, [name], signal);
   if (mounted === undefined) {
-    const isMarked = [CREATOR_LABEL, STACK_LABEL].some((label) => label in (Labels ?? {}));
-    if (!isMarked && !parts.keptVolumes?.().includes(name)) return;
-    const why = "a service has had this volume, and no manager says whether one still mounts it";
-    throw new ClusterError("UNAVAILABLE", `remove ${name}: ${why}. Try again when one answers`);
+    if (!mayBeMounted(parts, name)) return;
+    const why = "no manager says whether a service mounts this volume";
+    const ahead = "Try again when one answers, or remove it at the engine's own socket";
+    throw new ClusterError("UNAVAILABLE", `remove ${name}: ${why}. ${ahead}`);
   }
   const [user] = mounted;
   if (user === undefined || user.isNamesake) return;
@@ -81,7 +83,6 @@ interface Inspected {
   readonly Name?: string;
   readonly Driver?: string;
   readonly Options?: object | null;
-  readonly Labels?: object | null;
   readonly Mounts?: unknown;
   readonly Config?: { readonly Labels?: object | null };
 }
