@@ -58,7 +58,7 @@ export async function mistakenStackDoubts(
   const project: Project = {
     stack,
     source: sourceOf(resolved, options),
-    hasFileFlags: (options.composeFile ?? []).length > 0,
+    hasFileFlags: (options.composeFile ?? []).length > 0 || Boolean(process.env["COMPOSE_FILE"]),
     hasFile: (path) => existsSync(path) && !isLinkInto(folder, dirname(path)),
   };
   const isSameProject = async ({ Source, Repository: theirs }: Namesake): Promise<boolean> => {

@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { hasLostItsFolder, otherFilesDoubt } from "./mistaken-stack.ts";
+import { mistakenStackDoubts } from "./mistaken-stack-driver.ts";
 
 const SOURCE = { Folder: "/srv/shop", ComposeFiles: ["compose.yaml"], EnvFiles: [".env"] };
 const project = ({ hasFileFlags = false, files = [], ...source } = {}) => ({
@@ -31,11 +32,36 @@ test.each([
   expect(otherFilesDoubt(project(now), { ...SOURCE, ...last })).toBeUndefined();
 });
 
+test.each([
+  ["the shell", "compose.yaml:staging.yaml", 1],
+  ["the project's .env", undefined, 0],
+])("one more file in the COMPOSE_FILE of %s", async (_where, value, count) => {
+  vi.stubEnv("COMPOSE_FILE", value);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const resolved = {
+    folder: SOURCE.Folder,
+    project: { name: "shop" },
+    sources: [{ name: "/srv/shop/compose.yaml" }, { name: "/srv/shop/staging.yaml" }],
+    hasAllSources: true,
+    namesItself: async () => false,
+  };
+  const doubts = await mistakenStackDoubts(resolved, {}, undefined, { LastSource: SOURCE });
+  expect(doubts).toHaveLength(count);
+});
+
 const from = (Folder: string, more = {}) => ({ Source: { ...SOURCE, Folder, ...more } });
 
 test.each([
   ["is gone", true, from("/opt/Store"), []],
   ["is still a checkout", false, from("/opt/store"), ["/opt/store/compose.yaml"]],
+  [
+    "is beside this one, in another checkout",
+    false,
+    from("/ci/store"),
+    ["/srv/store/compose.yaml"],
+  ],
+  ["is further away in it", false, from("/ci/apps/store"), ["/apps/store/compose.yaml"]],
+  ["is inside this one", false, from("/ci/shop/store"), ["/srv/shop/store/compose.yaml"]],
   ["has not named the stack", false, from("/opt/work"), []],
   ["had another file", false, from("/opt/store", { ComposeFiles: ["tools.yaml"] }), []],
   ["is known by its name, and gone", true, { Files: ["store/compose.yaml"] }, []],
@@ -48,4 +74,11 @@ test.each([
 ])("the folder of another stack %s, so it may be this one: %s", (_what, isLost, known, files) => {
   const other = { Stack: "store", Service: "store_db", Files: [], ...known };
   expect(hasLostItsFolder(project({ files }), other)).toBe(isLost);
+});
+
+test("a renamed folder is lost, although another one has its old name", () => {
+  const Source = { ...SOURCE, Folder: "/srv/store", FolderID: "7" };
+  const other = { Stack: "store", Service: "store_db", Files: [], Source };
+  const renamed = project({ FolderID: "7", files: ["/store/compose.yaml"] });
+  expect(hasLostItsFolder(renamed, other)).toBe(true);
 });

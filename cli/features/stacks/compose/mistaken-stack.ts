@@ -8,7 +8,7 @@ import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.t
 export interface Project {
   readonly stack: string;
   readonly source: ProjectSource;
-  /** True if flags have chosen the Compose files. */
+  /** True if flags or the shell's `COMPOSE_FILE` have chosen the Compose files. */
   readonly hasFileFlags: boolean;
   /** Says whether this machine has the file, other than as a link into the project. */
   readonly hasFile: (path: string) => boolean;
@@ -27,7 +27,7 @@ export function otherFilesDoubt(project: Project, last: ProjectSource): string |
   const dropped = before.filter((path) => !now.includes(path));
   // A file that is gone was renamed or deleted. A pipe has no name to compare.
   if (before.length === 0 || now.length === 0 || !dropped.every(hasFile)) return undefined;
-  // A new override file, or one more in COMPOSE_FILE, is an edit of the project.
+  // A new override file, or one more in the COMPOSE_FILE of `.env`, is an edit of the project.
   const isAdded = hasFileFlags && now.some((path) => !before.includes(path));
   return dropped.length > 0 || isAdded ? doubt("ComposeFiles") : undefined;
 }
@@ -42,7 +42,20 @@ export function hasLostItsFolder({ source, hasFile }: Project, other: Namesake):
   const folder = other.Source?.Folder ?? join(dirname(source.Folder), dirname(first));
   const [main = basename(first)] = other.Source?.ComposeFiles ?? [];
   const isNamedByFolder = stackNameOf(folder) === other.Stack;
-  return isNamedByFolder && main === source.ComposeFiles[0] && !hasFile(join(folder, main));
+  if (!isNamedByFolder || main !== source.ComposeFiles[0]) return false;
+  const isThisFolder = source.FolderID !== undefined && source.FolderID === other.Source?.FolderID;
+  const places = isThisFolder ? [folder] : placesAround(source.Folder, folder);
+  return !places.some((place) => hasFile(join(place, main)));
+}
+
+/**
+ * A repository may have several projects. Returns where a folder of another checkout may be in this
+ * one: each end of its path, below `here` and each folder above it.
+ */
+function placesAround(here: string, folder: string): readonly string[] {
+  const names = folder.split("/").filter(Boolean);
+  const places = names.map((_, at) => join(here, ...names.slice(at)));
+  return here === dirname(here) ? places : [...places, ...placesAround(dirname(here), folder)];
 }
 
 export function renamedFolderDoubt(stack: string, { Stack, Service }: Namesake): Sentence {
