@@ -62,6 +62,9 @@ export async function staleFileDoubts(
     const path = declared.has(key) ? declared.get(key) : mounted;
     return path !== undefined && !(await wasReplaced(context, use, path, change.ID));
   };
+  // Without these flags, the deploy would go to the stack that the folder names.
+  const { projectName = [], file = [], envFile = [] } = choice;
+  const deploy = cmd`skep up --project-name ${projectName} --file ${file} --env-file ${envFile}`;
   const doubts: Sentence[] = [];
   for (const { Spec: stored } of own) {
     const { Name = "" } = stored;
@@ -71,7 +74,7 @@ export async function staleFileDoubts(
     if (targets.length === 0) continue;
     const harm = `${Name} would ${verb} with the deployed content of ${[...new Set(targets)].join(", ")}, which differs from the project's`;
     const keep = `To keep the old one, ${verb} ${Name} from outside the project's folder`;
-    doubts.push(advising`${harm}. ${cmd`skep up`} deploys the new content. ${keep}`);
+    doubts.push(advising`${harm}. ${deploy} deploys the new content. ${keep}`);
   }
   return doubts;
 }
