@@ -46,13 +46,17 @@ export interface ExecConfig {
   readonly WorkingDir?: string;
 }
 
-type Command = StartedProgram<["pipe", "pipe", "pipe"]>;
+export type Command = StartedProgram<["pipe", "pipe", "pipe"]>;
 
 export interface ExecSession {
   readonly id: string;
   readonly taskId: TaskId;
   readonly config: ExecConfig;
-  child: Command | undefined;
+  /**
+   * Undefined until the start, and 0 if that fails. A session outlives its command, so it does not
+   * hold the child, whose listeners hold the client's connection and its buffers.
+   */
+  pid: number | undefined;
   exitCode: number | null;
 }
 
@@ -73,7 +77,7 @@ export class ExecSessions {
       throw new ClusterError("RESOURCE_EXHAUSTED", `more than ${MAX_SESSIONS} exec sessions`);
     }
     const id = randomBytes(32).toString("hex");
-    const session: ExecSession = { id, taskId, config, child: undefined, exitCode: null };
+    const session: ExecSession = { id, taskId, config, pid: undefined, exitCode: null };
     this.#sessions.set(id, session);
     this.#forgetLater(session);
     return session;
@@ -87,11 +91,11 @@ export class ExecSessions {
 
   /** Resolves when the command runs. Its shell reports a command that does not exist. */
   async start(session: ExecSession, task: RunningTask): Promise<Command> {
-    if (session.child !== undefined) {
+    if (session.pid !== undefined) {
       throw new ClusterError("ALREADY_EXISTS", `exec ${session.id} has already been started`);
     }
     const child = spawnBeside(task, session.config);
-    session.child = child;
+    session.pid = child.pid ?? 0;
     child.once("close", (code, signal) => {
       session.exitCode = code ?? (signal === null ? -1 : SIGNALLED + constants.signals[signal]);
       this.#forgetLater(session);
@@ -112,7 +116,7 @@ export class ExecSessions {
 
   #forgetLater(session: ExecSession): void {
     const forget = (): void => {
-      const isRunning = session.child !== undefined && session.exitCode === null;
+      const isRunning = session.pid !== undefined && session.exitCode === null;
       if (!isRunning) this.#sessions.delete(session.id);
     };
     setTimeout(forget, KEEP_MS).unref();
@@ -153,11 +157,11 @@ export function spawnBeside(
 
 /** Sets the size of the terminal that script(1) has opened. */
 export async function resizeTerminal(
-  { child }: ExecSession,
+  session: ExecSession,
   rows: number,
   columns: number,
 ): Promise<void> {
-  const pid = child?.pid === undefined ? undefined : processWithTerminal(child.pid);
+  const pid = session.pid ? processWithTerminal(session.pid) : undefined;
   if (pid === undefined) {
     throw new ClusterError("FAILED_PRECONDITION", "the command has no terminal yet");
   }

@@ -3,12 +3,17 @@ import { once } from "node:events";
 import { type IncomingMessage, request } from "node:http";
 import { type Duplex, duplexPair } from "node:stream";
 import { text } from "node:stream/consumers";
-import { expect, test } from "vitest";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
+import { expect, test, vi } from "vitest";
 import type { TaskId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
 import type { RunningTask } from "../runtime/process/probe-driver.ts";
 import type { ProcessRuntime } from "../runtime/process/process-driver.ts";
 import { ProcessApi } from "./process-api-server.ts";
+
+setFlagsFromString("--expose-gc");
+const collectGarbage: () => void = runInNewContext("gc");
 
 const task = {
   launch: { env: { PATH: "/usr/bin:/bin" }, dir: "/", user: null, root: null },
@@ -61,6 +66,35 @@ test("a command's input ends when the client's connection breaks off", async () 
   expect(await exitCodeOf(exec)).toBeNull();
   node.destroy(new Error("lost"));
   await expect.poll(() => exitCodeOf(exec)).toBe(0);
+});
+
+test("a command's input ends if the client has left while the command started", async () => {
+  const exec = await createExec("cat");
+  const { node, call } = send("POST", `${exec}/start`, { connection: "Upgrade", upgrade: "tcp" });
+  vi.spyOn(runtime, "running").mockImplementationOnce(async () => {
+    await once(node.destroy(), "close");
+    return task;
+  });
+  call.on("error", () => {}).end();
+  await expect.poll(() => exitCodeOf(exec)).toBe(0);
+});
+
+test("a command that has ended keeps its exit code, but not its client's connection", async () => {
+  const exec = await createExec("true");
+  const run = async (): Promise<WeakRef<Duplex>> => {
+    const { node, call } = send("POST", `${exec}/start`, { connection: "Upgrade", upgrade: "tcp" });
+    const [, client] = await once(call.end(), "upgrade");
+    client.resume().end();
+    await once(node, "close");
+    return new WeakRef(node);
+  };
+  const connection = await run();
+  expect(await exitCodeOf(exec)).toBe(0);
+  const isKept = (): boolean => {
+    collectGarbage();
+    return connection.deref() !== undefined;
+  };
+  await expect.poll(isKept).toBe(false);
 });
 
 test("the connection closes after a command that did not read its input", async () => {

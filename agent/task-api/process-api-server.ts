@@ -10,6 +10,7 @@ import { isBefore, splitTarget, type VersionedPath } from "../../shared/domain/a
 import { encodeFrame, encodeLine } from "../../shared/node/docker-frames.ts";
 import { booleanOf, logRangeOf, refuse } from "../../shared/node/docker-query.ts";
 import { createServer } from "../../shared/node/owned/http.ts";
+import { whenClosed } from "../../shared/node/owned/when-closed.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -30,7 +31,7 @@ import type { ServedTask } from "../session/task-streams.ts";
 import { readFiles, statPath, writeFiles } from "./container-files.ts";
 import { describeProcess } from "./describe-process.ts";
 import { DetachKeys } from "./detach-keys.ts";
-import { type ExecSession, ExecSessions, resizeTerminal } from "./exec-driver.ts";
+import { type Command, type ExecSession, ExecSessions, resizeTerminal } from "./exec-driver.ts";
 import { processList } from "./process-list-driver.ts";
 import { statsOf } from "./stats-driver.ts";
 
@@ -46,7 +47,7 @@ interface Call {
 }
 
 interface StartedExec {
-  readonly child: NonNullable<ExecSession["child"]>;
+  readonly child: Command;
   readonly keys: DetachKeys;
   readonly tty: boolean;
 }
@@ -294,7 +295,7 @@ function connectExec(socket: Duplex, { child, keys, tty }: StartedExec): void {
       socket.once("drain", () => child[stream].resume());
     });
   }
-  socket.once("close", () => {
+  whenClosed(socket, () => {
     // A connection that breaks off has no "end".
     endInput();
     child.stdout.resume();
@@ -349,11 +350,11 @@ function sizeOf(query: URLSearchParams, name: string): number {
   return refuse(name, `${query.get(name)}: expected a number of characters below 65536`);
 }
 
-function describeExec({ id, config, child, exitCode, taskId }: ExecSession): object {
+function describeExec({ id, config, pid, exitCode, taskId }: ExecSession): object {
   const [entrypoint = "", ...args] = config.Cmd ?? [];
   return {
     ID: id,
-    Running: child !== undefined && exitCode === null,
+    Running: pid !== undefined && exitCode === null,
     ExitCode: exitCode,
     ProcessConfig: { tty: config.Tty ?? false, entrypoint, arguments: args, privileged: false },
     OpenStdin: true,
@@ -361,7 +362,7 @@ function describeExec({ id, config, child, exitCode, taskId }: ExecSession): obj
     OpenStderr: true,
     CanRemove: false,
     ContainerID: `process-${taskId}`,
-    Pid: child?.pid ?? 0,
+    Pid: pid ?? 0,
   };
 }
 
