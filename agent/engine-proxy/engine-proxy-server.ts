@@ -424,6 +424,7 @@ async function withoutUpgrade(
   const response = new ServerResponse(incoming);
   response.shouldKeepAlive = false;
   response.assignSocket(socket as Parameters<ServerResponse["assignSocket"]>[0]);
-  response.once("finish", () => socket.end());
+  // Unread input would hide the client's end.
+  response.once("finish", () => socket.resume().end());
   await handle(api, incoming, response, () => api);
 }

@@ -1,4 +1,5 @@
 /** Versions of Node hand over the body of a request for an upgrade in different ways. */
+import { once } from "node:events";
 import { connect } from "node:net";
 import { text } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
@@ -12,6 +13,10 @@ beforeEach(async () => {
   proxy = await proxyForTest({
     engine,
     onUpgrade: (request, socket, head) => {
+      if (request.url?.includes("/absent/")) {
+        socket.resume().end("HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\n{}");
+        return;
+      }
       readUpgradeBody(request, socket, head).then(
         ({ body, rest }) => {
           socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
@@ -88,4 +93,16 @@ test.each([
     expect(answer).toMatch(/^HTTP\/1\.1 200 /);
     expect(answer).toContain(`"body":${JSON.stringify(BODY)}`);
   }
+});
+
+test.each([
+  ["the engine refuses the upgrade", "/exec/absent/start", 404],
+  ["the call takes no upgrade", "/containers/c/exec", 200],
+])("closes the connection of a client that has sent input, if %s", async (_why, path, status) => {
+  const socket = connect({ path: proxy.socket, allowHalfOpen: true });
+  socket.write(headWith("Content-Length: 12").replace("/exec/e/start", path) + BODY);
+  const [answer] = await once(socket, "data");
+  expect(String(answer)).toContain(`HTTP/1.1 ${status} `);
+  await once(socket.resume().end("ls\r\n"), "close");
+  await expect.poll(() => proxy.connections).toBe(0);
 });

@@ -7,6 +7,7 @@ import type { Duplex } from "node:stream";
 import { DirectStream } from "../../shared/node/direct-streams/direct-stream.ts";
 import { pipeBytes } from "../../shared/node/direct-streams/pipe-bytes.ts";
 import { ByteStream } from "../../shared/node/grpc/byte-stream.ts";
+import { whenClosed } from "../../shared/node/owned/when-closed.ts";
 import { endToEnd } from "./forward-driver.ts";
 import { readUpgradeBody } from "./upgrade-body-driver.ts";
 import type { Upstream } from "./upstream-driver.ts";
@@ -21,7 +22,7 @@ export async function forwardUpgrade(
 ): Promise<void> {
   const { body, rest } = await readUpgradeBody(incoming, socket, head);
   const gone = new AbortController();
-  socket.once("close", () => gone.abort());
+  whenClosed(socket, () => gone.abort());
   const { answer, socket: engine } = await upstream.upgrade({
     method: incoming.method ?? "POST",
     target,
@@ -62,6 +63,8 @@ export function join(client: Duplex, engine: Duplex, fromClient: Buffer, mayRese
 }
 
 async function passRefusalOn(answer: IncomingMessage, socket: Duplex): Promise<void> {
+  // Unread input would hide the client's end, and the socket would stay open for ever.
+  socket.resume();
   socket.write(headOf(answer, ["Connection", "close"]));
   for await (const part of answer) socket.write(part);
   socket.end();
