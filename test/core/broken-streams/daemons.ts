@@ -1,50 +1,33 @@
 /** Measures a host's daemons from outside, and kills their children. */
-import { readdirSync, readFileSync, readlinkSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, readdirSync, readFileSync, readlinkSync, rmSync } from "node:fs";
 import { basename } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Rng } from "../../../shared/util/rng.ts";
 import type { Host } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
 
-/**
- * At SIGUSR2, a daemon closes the idle connections of its pools, which would hide a leak or look like
- * one. Then it collects its garbage, and writes down the bytes that are left.
- */
-const HOOK = `const { prototype } = require("node:http").Agent;
-const { keepSocketAlive } = prototype;
-const pools = new Set();
-prototype.keepSocketAlive = function (socket) {
-  pools.add(this);
-  return keepSocketAlive.call(this, socket);
-};
-if (require("node:worker_threads").isMainThread) process.on("SIGUSR2", async () => {
-  for (const pool of pools) for (const idle of Object.values(pool.freeSockets).flat()) idle.destroy();
-  pools.clear();
-  const session = new (require("node:inspector/promises").Session)();
-  session.connect();
-  for (let round = 0; round < 2; round++) {
-    await session.post("HeapProfiler.collectGarbage");
-    await new Promise(setImmediate);
-  }
-  session.disconnect();
-  const { heapUsed, arrayBuffers } = process.memoryUsage();
-  require("node:fs").writeFileSync(__filename + "." + process.pid, String(heapUsed + arrayBuffers));
-});`;
 const hookOf = (host: Host): string => `${host.folder}-hook.cjs`;
 
 /** Call it before the host starts. */
 export function installHook(host: Host): void {
-  writeFileSync(hookOf(host), HOOK);
+  copyFileSync(new URL("hook.cjs", import.meta.url), hookOf(host));
   host.environment = [`NODE_OPTIONS=--require=${hookOf(host)}`];
 }
 
-/** Returns the bytes that the daemon still uses. */
-export async function tidyUp(host: Host, pid: number): Promise<number> {
+interface Report {
+  /** What the daemon still uses after a garbage collection. */
+  readonly bytes: number;
+  /** The last call, the peer and the state of its sockets, by their descriptors' numbers. */
+  readonly sockets: Readonly<Record<string, string>>;
+}
+
+/** Has the daemon close its idle connections and collect its garbage. */
+export async function tidyUp(host: Host, pid: number): Promise<Report> {
   const ownPid = /^NSpid:.*\s(\d+)$/m.exec(textOf(pid, "status"))?.[1];
   const file = `${hookOf(host)}.${ownPid}`;
   rmSync(file, { force: true });
   process.kill(pid, "SIGUSR2");
-  const read = () => Number(readFileSync(file, "utf8")) || undefined;
+  const read = () => JSON.parse(readFileSync(file, "utf8"));
   return eventually(`${host.name} reports its memory`, 10_000, read);
 }
 
@@ -93,14 +76,22 @@ function socketsOf(pid: number): Map<string, string> {
   return new Map([...tcp, ...unix]);
 }
 
-/** Returns what each descriptor leads to, such as `tcp at 2377` or a file's path. */
-export function descriptorsOf(pid: number): string[] {
+export interface Descriptor {
+  readonly number: string;
+  /** Tells it from a later descriptor with the same number. */
+  readonly link: string;
+  /** Such as `tcp at 2377` or a file's path. A socket of another network is just `socket`. */
+  readonly kind: string;
+}
+
+export function descriptorsOf(pid: number): Descriptor[] {
   const sockets = socketsOf(pid);
-  return listOf(pid, "fd")
-    .flatMap((fd) => unlessGone(() => [readlinkSync(`/proc/${pid}/fd/${fd}`)], []))
-    .map((link) =>
-      link.replace(/^(\w+):\[(\d+)\]$/, (_, kind, inode) => sockets.get(inode) ?? kind),
-    );
+  const kindOf = (link: string): string =>
+    link.replace(/^(\w+):\[(\d+)\]$/, (_, kind, inode) => sockets.get(inode) ?? kind);
+  return listOf(pid, "fd").flatMap((number) => {
+    const link = unlessGone(() => readlinkSync(`/proc/${pid}/fd/${number}`), undefined);
+    return link === undefined ? [] : { number, link, kind: kindOf(link) };
+  });
 }
 
 const LOOK_MS = 20;

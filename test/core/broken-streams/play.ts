@@ -6,7 +6,14 @@ import type { Host } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
 import { allCalls, type Call } from "./calls.ts";
 import { disturb, drawMishap, rehearse } from "./clients.ts";
-import { commandOf, descendantsOf, descriptorsOf, killChildren, tidyUp } from "./daemons.ts";
+import {
+  commandOf,
+  type Descriptor,
+  descendantsOf,
+  descriptorsOf,
+  killChildren,
+  tidyUp,
+} from "./daemons.ts";
 import type { Stage } from "./stage.ts";
 
 const CLIENTS = 12;
@@ -23,7 +30,7 @@ interface Daemon {
 }
 
 interface Use {
-  readonly descriptors: readonly string[];
+  readonly descriptors: readonly (Descriptor & { readonly use: string })[];
   readonly children: readonly string[];
   readonly bytes: number;
 }
@@ -65,23 +72,34 @@ function surplus(before: readonly string[], now: readonly string[]): string[] {
 
 /** Leaves out what comes and goes within half a second, such as a call to the engine. */
 async function lastingUseOf({ host, pid }: Daemon): Promise<Use> {
-  const bytes = await tidyUp(host, pid);
-  const look = (): string[][] => [descriptorsOf(pid), descendantsOf(pid).map(commandOf)];
-  const first = look();
+  const [links, pids] = [descriptorsOf(pid).map(({ link }) => link), descendantsOf(pid)];
   await pause(500);
-  const [descriptors, children] = look().map((now, at) => surplus(surplus(first[at], now), now));
-  return { descriptors, children, bytes };
+  // This comes between the looks, so that no idle connection of a pool is in both.
+  const { bytes, sockets } = await tidyUp(host, pid);
+  const descriptors = descriptorsOf(pid)
+    .filter(({ link }) => links.includes(link))
+    .map((one) => ({ ...one, use: sockets[one.number] ?? "its use is unknown" }));
+  const children = descendantsOf(pid).filter((child) => pids.includes(child));
+  return { descriptors, children: children.map(commandOf), bytes };
+}
+
+/** A daemon may replace a descriptor, so this counts each kind. It then shows the new ones. */
+function requireNoMoreDescriptors(before: Use, now: Use): void {
+  const kindsOf = ({ descriptors }: Use): string[] => descriptors.map(({ kind }) => kind);
+  const kinds = surplus(kindsOf(before), kindsOf(now));
+  const lines = now.descriptors
+    .filter(({ kind }) => kinds.includes(kind))
+    .filter(({ link }) => !before.descriptors.some((old) => old.link === link))
+    .map(({ number, kind, use }) => `\n  ${number}, ${kind}: ${use}`);
+  assert(kinds.length === 0, `it keeps more descriptors (${kinds.join(", ")}):${lines.join("")}`);
 }
 
 /** Skep's helpers and idle connections end by themselves, so this waits. */
 async function requireReturn(daemon: Daemon, before: Use): Promise<number> {
   return eventually(`${daemon.name} holds no more than before`, SETTLE_MS, async () => {
     const now = await lastingUseOf(daemon);
-    const left = {
-      children: surplus(before.children, now.children),
-      descriptors: surplus(before.descriptors, now.descriptors),
-    };
-    assert.deepEqual(left, { children: [], descriptors: [] });
+    assert.deepEqual(surplus(before.children, now.children), []);
+    requireNoMoreDescriptors(before, now);
     const growth = now.bytes - before.bytes;
     assert(growth <= SPARE_BYTES, `it keeps ${growth} bytes more than before`);
     return growth;
@@ -137,9 +155,14 @@ export async function play(
     note(`round ${round}: ${plan.length} calls were broken, and ${killed.length} children killed`);
   }
 
-  const growths = await Promise.all(
-    daemons.map((daemon, at) => requireReturn(daemon, { ...idle[at], bytes: warm[at] })),
-  ).finally(() => requireAlive(stage, daemons));
-  for (const [at, { name }] of daemons.entries())
-    note(`${name} is as before, and its memory has changed by ${growths[at] >> 10} KiB`);
+  const faults: string[] = [];
+  const check = (daemon: Daemon, at: number): Promise<unknown> =>
+    requireReturn(daemon, { ...idle[at], bytes: warm[at].bytes }).then(
+      (growth) =>
+        note(`${daemon.name} is as before, and its memory has changed by ${growth >> 10} KiB`),
+      (error) => faults.push(error.message),
+    );
+  await Promise.all(daemons.map(check));
+  requireAlive(stage, daemons);
+  assert(faults.length === 0, faults.join("\n"));
 }
