@@ -74,7 +74,9 @@ function surplus(before: readonly string[], now: readonly string[]): string[] {
 async function lastingUseOf({ host, pid }: Daemon): Promise<Use> {
   const [links, pids] = [descriptorsOf(pid).map(({ link }) => link), descendantsOf(pid)];
   await pause(500);
-  // This comes between the looks, so that no idle connection of a pool is in both.
+  // This comes between the looks, so that no idle connection of a pool is in both. A manager holds
+  // the far ends of its skepd's pools.
+  if (pid !== host.pid) await tidyUp(host, host.pid);
   const { bytes, sockets } = await tidyUp(host, pid);
   const descriptors = descriptorsOf(pid)
     .filter(({ link }) => links.includes(link))
