@@ -21,6 +21,7 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "agent/runtime/docker/volumes-driver.ts",
     "agent/runtime/pause/freeze-driver.ts",
     "shared/domain/task-reasons/engine-error.ts",
+    "shared/domain/volumes/mount-failure.ts",
     "shared/features/logs/engine-errors.ts",
   ],
   "a registry": [

@@ -37,9 +37,9 @@ test("refuses to fill a stack from itself", async () => {
   );
 });
 
-test("warns of a target that has neither a home nor a service", async () => {
+test("refuses a target that has neither a home nor a service", async () => {
   const fill = (name: string) => run("restore", "-d", name, "--from", "shop_data");
-  expect(await fill("mountd")).toContain("warning: volume mountd has no home");
+  await expect(fill("mountd")).rejects.toThrow("volume mountd has no home");
   for (const name of ["mounted", "homed"]) expect(await fill(name)).not.toContain("warning");
   expect(await run("restore", "-d", "on_a_new_cluster")).not.toContain("warning");
 });

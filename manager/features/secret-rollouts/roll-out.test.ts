@@ -8,10 +8,11 @@ import { createService, updateService } from "../../control/service-writes.ts";
 import { FEATURES } from "../../process/features.ts";
 import { storeForTest } from "../../store/testing.ts";
 import type { Store, WriteTx } from "../../store/types.ts";
+import { NO_VIEWS } from "../../topics/duty-views.ts";
 import { rollOut } from "./roll-out.ts";
 
 const NO_AUTH = new Uint8Array(0);
-const CONTEXT = { now: 0, features: FEATURES };
+const CONTEXT = { now: 0, features: FEATURES, views: NO_VIEWS };
 const LATER = 1_000_000;
 let store: Store;
 

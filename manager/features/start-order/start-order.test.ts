@@ -10,10 +10,11 @@ import { updateRequest } from "../../api/requests.ts";
 import { createService, updateService } from "../../control/service-writes.ts";
 import { FEATURES } from "../../process/features.ts";
 import { storeForTest } from "../../store/testing.ts";
+import { NO_VIEWS } from "../../topics/duty-views.ts";
 import { releaseWaitingServices } from "./start-order-loop.ts";
 
 const NO_AUTH = new Uint8Array();
-const CONTEXT = { now: 0, features: FEATURES };
+const CONTEXT = { now: 0, features: FEATURES, views: NO_VIEWS };
 const specAfter = (Name: string, waits: string, Labels = {}): ServiceSpec => ({
   Name,
   Labels: { "skep.after": waits, ...Labels },

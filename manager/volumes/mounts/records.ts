@@ -61,8 +61,8 @@ export function imageVolumesOf({ spec, imageVolumes }: Service): MountRecord["im
 }
 
 /** Marks among a record's `otherNames`, which 0.6.0 can store. No storage has such a name. */
-const SEVERAL_WRITERS = "(several writers)";
-const ONE_WRITER = "(one writer)";
+const SEVERAL_WRITERS = "(several-writers)";
+const ONE_WRITER = "(one-writer)";
 
 /** True if replicas write the service's data side by side, or did until it was scaled to 0. */
 export function hasSeveralWriters(spec: ServiceSpec): boolean {
