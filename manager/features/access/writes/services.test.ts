@@ -135,6 +135,17 @@ test("new code fills no new volume that a rollback would give to the admin's spe
   await ok(jane.update(app("web", { Mounts: [volume("shop_fresh")] })));
 });
 
+test("new code fills no anonymous volume that a failed update would give to the admin's spec", async () => {
+  const { admin, jane } = await teamsForTest();
+  await ok(admin.deploy({ Services: [app("web", { Mounts: [SOCKET] })] }));
+  const goesBack = { UpdateConfig: { FailureAction: "rollback" } };
+  const newCode = (rest) => jane.update(app("web", { Command: ["sh"] }, rest));
+  expect(await denied(newCode(goesBack))).toContain("a rollback would");
+  await ok(jane.update(app("web", {}, goesBack)));
+  await ok(newCode({ ...goesBack, Labels: { "skep.image-volumes": "discard" } }));
+  await ok(newCode({}));
+});
+
 test("a traffic check is code, which must not share a volume with the admin's spec", async () => {
   const { admin, jane } = await teamsForTest();
   const data = volume("shop_data");

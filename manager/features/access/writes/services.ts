@@ -8,7 +8,10 @@ import type { Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isSameSpec } from "../../../../shared/domain/specs/same-spec.ts";
 import { asUpdateOf, imageOf, withReplicasOf } from "../../../../shared/domain/specs/spec-parts.ts";
-import { originOf as volumeOriginOf } from "../../../../shared/domain/volumes/image-volumes.ts";
+import {
+  keepsImageVolumes,
+  originOf as volumeOriginOf,
+} from "../../../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf, targetOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { sharesHome, withSharedHome } from "../../../../shared/domain/volumes/shared-home.ts";
 import { show } from "../../../../shared/util/document.ts";
@@ -100,13 +103,19 @@ function checkDrop(
   asked: ServiceSpec,
 ): void {
   const volumes = volumesOf(spec).map(({ name }) => name);
+  // The leader adopts an anonymous volume when the new code writes it, without asking anybody.
+  const mayCarryOver = spec.UpdateConfig?.FailureAction === "rollback" && keepsImageVolumes(spec);
   for (const earlier of specsInEffect(tx, original)) {
     const name = sharedVolume(tx, withPresentVolumes(earlier, spec), volumes);
-    if (name === undefined || runsSameCode(earlier, asked)) continue;
+    if ((name === undefined && !mayCarryOver) || runsSameCode(earlier, asked)) continue;
+    const harm =
+      name === undefined
+        ? "a rollback would give the old tasks any anonymous volume that the new ones write"
+        : `the new tasks would share the volume ${name} with the old ones`;
     refuseLacking(
       rights,
       lackedFor(tx, rights, earlier, original.owner).filter(isPower),
-      `the new tasks would share the volume ${name} with the old ones. Change nothing else until an update has dropped `,
+      `${harm}. Change nothing else until an update has dropped `,
     );
   }
 }
