@@ -3,6 +3,7 @@
  * that a crash could leave half done. The others help to tell later whether a storage holds data.
  */
 import { join } from "node:path";
+import type { VolumesByPath } from "../../shared/domain/volumes/image-volumes.ts";
 import type { VolumeSettings } from "../runtime/runtime-volumes.ts";
 import type { Disk, Seeding } from "./disk.ts";
 
@@ -44,6 +45,8 @@ interface Kinds {
   readonly kept: object;
   /** By the volume's name. */
   readonly seeded: Seeding;
+  /** The anonymous volumes that held data when a task ended, by the task's id. */
+  readonly written: VolumesByPath;
   /** By a hash of the path. */
   readonly folder: FolderNote;
 }

@@ -91,6 +91,15 @@ export function adoptInPlace(tx: WriteTx, stored: Service, task: Task, found: Fo
   return tx.get("service", stored.id) ?? stored;
 }
 
+/** Gives the service a volume back. Unlike an adoption, this replaces the task. */
+export function mountAgain(tx: WriteTx, stored: Service, task: Task, found: Found): void {
+  const spec = withFound(stored.spec, task, found, stored);
+  const specVersion = stored.specVersion + 1;
+  const history = isFinished(stored) ? withVersion(stored, specVersion) : historyOf(stored);
+  tx.update("service", { ...stored, spec, specVersion, history });
+  keepRevision(tx, revisionOf(stored, specVersion, spec, found));
+}
+
 /** @param service given unless a command of `skep` adopts the volumes */
 export function withFound(
   spec: ServiceSpec,

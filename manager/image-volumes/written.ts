@@ -22,7 +22,7 @@ import { ownerByLabel } from "../store/owners.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { recordOfVolume } from "../store/volume-patterns.ts";
 import { VOLUME_LABEL } from "../volumes/labels.ts";
-import { hasOwnData, newRecord, writeRecords } from "../volumes/mounts/records.ts";
+import { hasOwnData, newRecord, ownRecords, writeRecords } from "../volumes/mounts/records.ts";
 import { clusterWaits } from "../volumes/policy.ts";
 import { adoptInPlace, claimHomes, type Found, specOfTask, withFound } from "./adopt.ts";
 import { isHeir, noteLastingVolumes } from "./removal.ts";
@@ -95,6 +95,8 @@ function isAsked(tx: ReadTx, { spec, files }: Service): boolean {
 function noteLeft(tx: WriteTx, service: Service, task: Task, found: Found): void {
   const givesUp = labelOf(service.spec, VOLUME_LABEL) === "anywhere";
   if (givesUp || !keepsImageVolumes(specOfTask(tx, task) ?? {})) return;
+  // The node is only believed as far as an image could go.
+  if (ownRecords(tx, service).filter(({ state }) => state === "left").length >= MAX_PATHS) return;
   claimHomes(tx, task, found);
   const records = found.map(([target, name]) =>
     newRecord(service, { target, name, subpath: "", origin: "image" }, { state: "left" }),

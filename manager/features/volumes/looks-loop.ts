@@ -6,6 +6,7 @@ import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { newId, type ServiceId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
+import { takeBack } from "../../image-volumes/late-data-driver.ts";
 import { runDuty } from "../../store/duty.ts";
 import type { Change, ReadTx, WriteTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
@@ -37,6 +38,7 @@ interface Watch {
 
 export class LooksLoop implements StorageLooks {
   readonly #ports: ActingPorts;
+  readonly #signal: AbortSignal;
   readonly #nodes: NodeLooks;
   /** By the record's id. */
   #watches = new Map<string, Watch>();
@@ -47,6 +49,7 @@ export class LooksLoop implements StorageLooks {
 
   constructor(ports: ActingPorts, signal: AbortSignal) {
     this.#ports = ports;
+    this.#signal = signal;
     this.#nodes = new NodeLooks(ports, signal);
     ports.views.publish(STORAGE_LOOKS, this, signal);
     this.#wake = runDuty(ports, signal, {
@@ -104,12 +107,15 @@ export class LooksLoop implements StorageLooks {
     const looks = looksFor(tx, second ?? { service, record, isLeft: false });
     const answers = await Promise.all(looks.map((look) => this.ask(look)));
     const content = store.view((next) => contentFrom(next, record, answers));
+    const isLate = second !== undefined && content.kind === "data";
+    const back = isLate ? await takeBack(this.#ports, second, this.#signal) : undefined;
     const now = clock.now();
     watch.doubtSinceMs = content.kind === "unknown" ? (watch.doubtSinceMs ?? askedMs) : undefined;
     const counts = watch.doubtSinceMs === undefined || now - watch.doubtSinceMs >= DOUBT_MS;
-    if (counts) watch.content = content;
+    if (counts && back === undefined) watch.content = content;
     const found = counts ? content.kind : undefined;
-    const write = second && secondLookChange(second, found, shortCopyId(newId<string>(rng)));
+    const write =
+      back ?? (second && secondLookChange(second, found, shortCopyId(newId<string>(rng))));
     if (write !== undefined) this.#writes.push(write);
     const ageMs = now - (watch.doubtSinceMs ?? watch.sinceMs);
     watch.dueMs = now + Math.min(Math.max(MIN_PAUSE_MS, ageMs / 4), MAX_PAUSE_MS);

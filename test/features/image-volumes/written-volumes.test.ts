@@ -1,5 +1,7 @@
 /** Anonymous volumes through Docker's API, with the real managers' duties and agents on virtual time. */
 import { describe, expect, test } from "vitest";
+import { keepWritten } from "../../../manager/image-volumes/written.ts";
+import { MAX_PATHS } from "../../../shared/domain/volumes/image-volumes.ts";
 import { DataCluster } from "../volumes/data-model/data-cluster.ts";
 import { Terminal } from "../volumes/data-model/terminal.ts";
 
@@ -121,6 +123,22 @@ describe("a single replica that has written its anonymous volume", () => {
     expect(writes()).toEqual([1]);
   });
 
+  test("as it ended keeps it, although skepd restarts before the leader hears of that", async () => {
+    const { cluster, containers, remove, write, writes } = await running();
+    const [{ id, host }] = containers();
+    const notes = () => host.machine.disk.namesIn("/var/lib/skep/volume-transfers/written");
+    host.isCutOff = true;
+    write();
+    host.machine.end(id, 1);
+    await cluster.run(2);
+    await host.powerOff();
+    await host.startSkepd();
+    await cluster.run(30);
+    expect([writes(), notes()]).toEqual([[1], [id]]);
+    await remove();
+    expect(notes()).toEqual([]);
+  });
+
   test("while it was cut off gets it back with its node", async () => {
     const { cluster, containers, write, writes } = await running();
     const [{ host }] = containers();
@@ -174,6 +192,48 @@ describe("a single replica that has written its anonymous volume", () => {
     const Mounts = [{ Type: "volume", Source: "other", Target: "/data" }];
     await expect(update(db({ Mounts }))).rejects.toThrow("nothing was changed");
   });
+});
+
+describe("an empty volume that an update renews", () => {
+  const VolumeOptions = { Labels: { "skep.lasting": "image" } };
+  const Mounts = [{ Type: "volume", Source: "db_data", Target: "/data", VolumeOptions }];
+
+  /** The old task writes as it stops. `filesOf` says what an image has at /data. */
+  async function updated(filesOf) {
+    const db1 = await running(db({ ...START_FIRST, Mounts }));
+    for (const { machine } of db1.cluster.hosts) machine.filesOfImage = filesOf;
+    db1.writeAtStop();
+    await db1.update(db({ ...START_FIRST, Image: "db:2" }));
+    await db1.cluster.run(30);
+    const records = db1.cluster.store.view((tx) => [...tx.all("mountRecord")]);
+    return { ...db1, records };
+  }
+
+  test("is mounted again if the old task writes it as it stops", async () => {
+    const { containers, records, writes } = await updated(() => "none");
+    const [{ id, host }] = containers();
+    expect([writes(), host.machine.containers.get(id).image, records]).toEqual([[1], "db:2", []]);
+  });
+
+  test("is reported as left instead if it would hide the new image's files", async () => {
+    const { records, writes } = await updated((image) => ({ digest: image }));
+    expect(writes()).toEqual([0]);
+    expect(records).toMatchObject([{ state: "left", name: "db_data" }]);
+  });
+});
+
+test("a node can't make up any number of volumes that an ending task has left", async () => {
+  const { cluster, containers, service, write } = await running();
+  const [{ id }] = containers();
+  const { specVersion } = service();
+  write();
+  await cluster.run(3);
+  const left = await cluster.store.update((tx) => {
+    tx.update("task", { ...tx.get("task", id), specVersion, desiredState: "shutdown" });
+    for (let n = 0; n < 100; n++) keepWritten(tx, id, { "/data": String(n).padStart(64, "0") });
+    return [...tx.all("mountRecord")];
+  });
+  expect(left).toHaveLength(MAX_PATHS);
 });
 
 test.each([

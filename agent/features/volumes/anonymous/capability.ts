@@ -6,11 +6,12 @@ import { AnonymousWatch } from "./watch-loop.ts";
 
 export const anonymousVolumes: Capability = {
   name: "anonymous volumes",
-  start(node) {
+  async start(node) {
     const { volumes } = node.runtime;
     if (volumes === undefined) return undefined;
     const records = new Records(node.config.dataRoot, HOST_DISK);
     const watch = new AnonymousWatch({ ...node, volumes, disk: HOST_DISK, records });
+    await watch.restore();
     return { tasks: watch.hooks, run: async () => watch.start() };
   },
 };

@@ -8,6 +8,7 @@ import {
   keepsImageVolumes,
   mayKeepImageVolumes,
   unnamedAmong,
+  type VolumesByPath,
 } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { EXTERNAL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
@@ -31,7 +32,7 @@ export interface AnonymousPorts {
   readonly session: Pick<AgentSession, "reportWritten" | "keepsAnonymousVolumes">;
   readonly volumes: Pick<RuntimeVolumes, "root" | "find" | "remove">;
   readonly disk: Pick<Disk, "survey">;
-  readonly records: Pick<Records, "write" | "remove">;
+  readonly records: Pick<Records, "keys" | "read" | "write" | "remove">;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Aborts when the agent stops. */
@@ -66,6 +67,8 @@ const SEARCH_TIMEOUT_MS = 7_000;
 export class AnonymousWatch {
   readonly #ports: AnonymousPorts;
   readonly #watches = new Map<TaskId, Watch>();
+  /** The tasks that have a record `written`. */
+  readonly #ended = new Set<TaskId>();
 
   constructor(ports: AnonymousPorts) {
     this.#ports = ports;
@@ -75,8 +78,27 @@ export class AnonymousWatch {
     afterEnd: (id, observed) => this.#lookAtEnded(id, observed),
     beforeRemove: (id) => this.#spare(id),
     keepsVolumes: (id) => (this.#watches.get(id)?.spared?.size ?? 0) > 0,
-    remove: (id) => void this.#cleanUp(id),
+    remove: (id) => {
+      this.#forgetEnd(id);
+      void this.#cleanUp(id);
+    },
+    keepOnly: (isKnown) => {
+      for (const id of this.#ended) if (!isKnown(id)) this.#forgetEnd(id);
+    },
   };
+
+  /** Call it before the session starts. The leader may not have heard of an end before the restart. */
+  async restore(): Promise<void> {
+    const { session, records, logger } = this.#ports;
+    for (const id of records.keys("written") as readonly TaskId[]) {
+      this.#ended.add(id);
+      try {
+        session.reportWritten(id, (await records.read("written", id)) ?? {});
+      } catch (error) {
+        logger.warn({ task: id, err: messageOf(error) }, "cannot read which volumes a task wrote");
+      }
+    }
+  }
 
   /** Call it when the node has restored its tasks. */
   start(): void {
@@ -107,8 +129,8 @@ export class AnonymousWatch {
       const startMs = clock.now();
       if (watch.dueMs <= startMs || clockWentBack) {
         await this.#search(watch, observed);
-        const isWritten = this.#report(id, watch, ({ content }) => content === "data");
-        const least = isWritten ? REPEAT_MS : MIN_PAUSE_MS;
+        const written = this.#report(id, watch, ({ content }) => content === "data");
+        const least = written ? REPEAT_MS : MIN_PAUSE_MS;
         const pauseMs = Math.max(least, (clock.now() - startMs) * PAUSE_PER_SEARCH);
         watch.dueMs = clock.now() + Math.min(pauseMs, MAX_PAUSE_MS);
       }
@@ -170,13 +192,17 @@ export class AnonymousWatch {
     return isPartial || birth === undefined ? "doubt" : "none";
   }
 
-  /** Returns whether any volume counts. */
-  #report(id: TaskId, { volumes }: Watch, counts: (volume: Watched) => boolean): boolean {
-    const written = [...volumes].filter(([, volume]) => counts(volume));
-    if (written.length === 0) return false;
-    const names = written.map(([path, { name }]) => [path, name]);
-    this.#ports.session.reportWritten(id, Object.fromEntries(names));
-    return true;
+  /** Returns the volumes that count, if any do. */
+  #report(
+    id: TaskId,
+    { volumes }: Watch,
+    counts: (volume: Watched) => boolean,
+  ): VolumesByPath | undefined {
+    const counted = [...volumes].filter(([, volume]) => counts(volume));
+    if (counted.length === 0) return undefined;
+    const written = Object.fromEntries(counted.map(([path, { name }]) => [path, name]));
+    this.#ports.session.reportWritten(id, written);
+    return written;
   }
 
   /** A program may write its data only when it stops, as Redis does. */
@@ -184,7 +210,25 @@ export class AnonymousWatch {
     const watch = this.#watchOf(id, observed);
     if (watch === undefined) return;
     await this.#search(watch, observed);
-    this.#report(id, watch, mayHoldData);
+    const written = this.#report(id, watch, mayHoldData);
+    if (written === undefined) return;
+    const { records, logger } = this.#ports;
+    this.#ended.add(id);
+    await records.write("written", id, written).catch((error: unknown) => {
+      logger.warn({ task: id, err: messageOf(error) }, "cannot note which volumes a task wrote");
+    });
+  }
+
+  #forgetEnd(id: TaskId): void {
+    const { session, records, logger } = this.#ports;
+    if (!this.#ended.delete(id)) return;
+    session.reportWritten(id, {});
+    records.remove("written", id).catch((error: unknown) => {
+      logger.warn(
+        { task: id, err: messageOf(error) },
+        "cannot remove the note of a task's volumes",
+      );
+    });
   }
 
   async #spare(id: TaskId): Promise<void> {

@@ -50,6 +50,8 @@ export class DiskMachine extends VolumeMachine {
   readonly labels = new Map<TaskId, Readonly<Record<string, string>>>();
   /** Returns the paths of an image's `VOLUME`. */
   volumesOfImage: (image: string) => readonly string[] = () => [];
+  /** Returns what an image has at its `VOLUME`. */
+  filesOfImage: (image: string) => "none" | { readonly digest: string } = () => "none";
   /** The names of the volumes that the engine has made for each container. */
   readonly #anonymous = new Map<TaskId, readonly string[]>();
   readonly #folders = new Map<string, Folder>();

@@ -136,6 +136,7 @@ export class Host {
     followProbes({ topics, clock, finds: async (probe) => this.#ports.finds(this, probe) }, signal);
     followNeeds({ topics, runtime, clock }, signal);
     this.#skepd = { life, worker, side };
+    await anonymous.restore();
     await worker.start(signal);
     void session.run(signal);
     anonymous.start();

@@ -100,7 +100,8 @@ export function containersOf(hosts: readonly Host[]) {
       const { machine } = reached(hosts.find((one) => one.nodeId === nodeId));
       return anonymousVolumesIn(machine.containers.get(id)?.mounts.map(toMountPoint));
     },
-    filesOf: async () => "none",
+    filesOf: async ({ image }, nodeId) =>
+      hosts.find((one) => one.nodeId === nodeId)?.machine.filesOfImage(image) ?? "none",
     recognize: async () => false,
     pathsOf: async (image: string) => volumesOfImage(image),
   };
