@@ -23,6 +23,8 @@ test("a listing that began before a renewal cannot say that a volume is absent",
     await cluster.run(0.5);
   };
   await answer();
+  // A new leader waits this long for the first lists of the other nodes.
+  await cluster.run(5);
   cluster.store.view((tx) => views.read(COPIES_VIEW).refresh(tx, "data"));
   await cluster.run(0.5);
   const earlier = topic.orders.get("a");
