@@ -105,6 +105,12 @@ export function asCopy(facts: Facts, bind: Bind, given: BindPlacing, peers: Peer
   }
   const folder = facts.folders.get(source);
   if (folder === undefined) return { kind: "unread" };
+  if ("why" in folder && folder.isPrivate) {
+    const harm = `every role could read a copy of ${source}, but ${folder.why}`;
+    const ways =
+      "Name private files under secrets: or mount each by itself. If the folder is not private, move it into the project";
+    return { ...given, isMade: false, remark: { verdict: "refused", message: `${harm}. ${ways}` } };
+  }
   if ("why" in folder) {
     const isWhole = relative(facts.folder, source) === "";
     const command = importCommand(facts, bind, peers);

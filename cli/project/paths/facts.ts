@@ -27,11 +27,13 @@ export interface ProjectFile {
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
+  /** True for a private file from outside the project, which must not become a config. */
+  readonly isSecret?: boolean;
 }
 
 /** See shared/domain/volumes/packed-folders.ts. */
-export type PackedFolder = Omit<ProjectFile, "mode">;
-export type ProjectFolder = PackedFolder | { readonly why: string };
+export type PackedFolder = Omit<ProjectFile, "mode" | "isSecret">;
+export type ProjectFolder = PackedFolder | { readonly why: string; readonly isPrivate?: boolean };
 
 export interface PastTask {
   readonly service: string;

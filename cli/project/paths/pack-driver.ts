@@ -14,6 +14,7 @@ import type { CliContext } from "../../context/context.ts";
 import { bindsOf, writtenPaths } from "./binds.ts";
 import { isUnused, knownPaths } from "./data-folders.ts";
 import type { Facts, PackedFolder, ProjectFolder } from "./facts.ts";
+import { isPrivatePath } from "./privacy-driver.ts";
 import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
 import { storedParts } from "./travelling-folders.ts";
 
@@ -21,6 +22,8 @@ import { storedParts } from "./travelling-folders.ts";
 const LEFT_OUT = ".git";
 
 class Obstacle extends Error {}
+
+class PrivateFile extends Obstacle {}
 
 interface Archive extends Omit<PackedFolder, "data"> {
   readonly tar: Uint8Array;
@@ -57,11 +60,13 @@ async function pack(context: CliContext, facts: Facts, source: string): Promise<
     isInFolder(path, source),
   );
   try {
-    const { tar, ...owner } = await archiveOf(source, written);
+    const isOutside = facts.copiedSources?.has(source) === true;
+    const { tar, ...owner } = await archiveOf(source, written, isOutside);
     // Versions of Node.js compress differently, and other bytes would replace the tasks.
     const isSame = stored !== undefined && gunzipSync(stored.data).equals(tar);
     return { ...owner, data: isSame ? stored.data : gzipSync(tar) };
   } catch (error) {
+    if (error instanceof PrivateFile) return { why: error.message, isPrivate: true };
     if (error instanceof Obstacle) return { why: error.message };
     const { syscall, path } = error as NodeJS.ErrnoException;
     if (syscall === undefined) throw error;
@@ -89,8 +94,13 @@ async function readStored(
  * usual mode, whatever the umask. Other entries keep their mode, and give the folder their owner.
  *
  * @param written folders inside that are mounted over it, so that they stay empty
+ * @param isOutside true for a folder outside the project, which must hold no private file
  */
-async function archiveOf(source: string, written: readonly string[]): Promise<Archive> {
+async function archiveOf(
+  source: string,
+  written: readonly string[],
+  isOutside: boolean,
+): Promise<Archive> {
   const entries: TarEntry[] = [];
   let owner: Stats | undefined;
   let bytes = 0;
@@ -114,6 +124,9 @@ async function archiveOf(source: string, written: readonly string[]): Promise<Ar
       entries.push({ header: { ...header, type: "directory", mode } });
       if (!written.includes(path)) await addAll(path);
     } else if (stats.isFile()) {
+      if (isOutside && (await isPrivatePath(path))) {
+        throw new PrivateFile(`${path} is private, by its mode or that of a folder above it`);
+      }
       const body = await readFile(path);
       entries.push({ header: { ...header, type: "file", mode, size: body.length }, body });
     } else throw new Obstacle(`${path} is a socket or a device`);

@@ -23,7 +23,8 @@ import type { Facts, Project, ProjectFile } from "./facts.ts";
 import { sortOutsidePaths } from "./outside-paths.ts";
 import { packFolders } from "./pack-driver.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
-import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
+import { isPrivatePath } from "./privacy-driver.ts";
+import { MAX_TRAVELLING_BYTES, wasSecret } from "./travelling-files.ts";
 
 const LOOK_TIMEOUT_MS = 5_000;
 
@@ -46,7 +47,7 @@ export async function placePaths(context: CliContext, given: Project): Promise<P
     const path = scope === "outside" ? onNode.get(source) : undefined;
     paths.set(source, path ?? (await lookAtPath(source, context.signal)));
   }
-  const files = await readFiles(binds, paths);
+  const files = await readFiles(project, paths);
   const earlier = earlierSources(project, cluster, paths);
   const checkouts = {
     ...absolute,
@@ -210,17 +211,22 @@ async function askCluster(
 }
 
 async function readFiles(
-  binds: readonly Bind[],
+  project: Project,
   paths: ReadonlyMap<string, PathReport>,
 ): Promise<ReadonlyMap<string, ProjectFile>> {
   const files = new Map<string, ProjectFile>();
   let room = MAX_TRAVELLING_BYTES;
-  for (const { source, scope, mount } of binds) {
+  for (const { source, scope, mount } of bindsOf(project)) {
     const isFile = scope === "project" && paths.get(source)?.Kind === "file";
     if (!isFile || mount.ReadOnly !== true || files.has(source)) continue;
-    const file = await readIfSmaller(source, Math.min(room, MAX_FILE_BYTES.config));
+    // A checkout with other modes must not publish the file, nor replace the tasks.
+    const isSecret =
+      project.copiedSources?.has(source) === true &&
+      (wasSecret(project, source) || (await isPrivatePath(source)));
+    const limit = MAX_FILE_BYTES[isSecret ? "secret" : "config"];
+    const file = await readIfSmaller(source, Math.min(room, limit));
     if (file === undefined) continue;
-    files.set(source, file);
+    files.set(source, { ...file, isSecret });
     room -= file.data.length;
   }
   return files;

@@ -2,7 +2,12 @@
 
 import type { StackSpec } from "../../../shared/domain/api/stack.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
+import type {
+  Mount,
+  SecretReference,
+  SecretSpec,
+  ServiceSpec,
+} from "../../../shared/domain/spec.ts";
 import { PATHS_LABEL, type PathNote } from "../../../shared/domain/volumes/folders.ts";
 import { FOLDERS_LABEL } from "../../../shared/domain/volumes/packed-folders.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
@@ -31,6 +36,8 @@ export function planPaths(facts: Facts): PlacedPaths & { readonly unread: readon
   const all = placeAll(facts);
   const copies = all.flatMap((one) => copiesOf(facts, one));
   const configs = new Map(copies.map(({ config }) => [config.Name, config]));
+  const hidden = all.flatMap((one) => secretsOf(facts, one));
+  const secrets = new Map(hidden.map(({ secret }) => [secret.Name, secret]));
   const volumes = volumePaths(facts, all);
   const Services = facts.spec.Services.map((service) => {
     const own = all.filter(({ bind }) => bind.service === service);
@@ -47,8 +54,13 @@ export function planPaths(facts: Facts): PlacedPaths & { readonly unread: readon
     return [{ ...placing.remark, path: [...volumesOf(bind.service), bind.index] }];
   });
   const Configs = [...facts.spec.Configs, ...configs.values()];
+  const Secrets = [...facts.spec.Secrets, ...secrets.values()];
   const unread = all.flatMap(({ bind, placing }) => (placing.kind === "unread" ? bind.source : []));
-  return { spec: { ...facts.spec, Configs, Services }, remarks, unread: [...new Set(unread)] };
+  return {
+    spec: { ...facts.spec, Secrets, Configs, Services },
+    remarks,
+    unread: [...new Set(unread)],
+  };
 }
 
 function placeAll(facts: Facts): readonly Placed[] {
@@ -80,9 +92,19 @@ function volumePaths(facts: Facts, all: readonly Placed[]): readonly string[] {
 
 function copiesOf(facts: Facts, { bind, placing }: Placed): ReturnType<typeof partsOf> {
   if (placing.kind === "folder") return partsOf(facts, bind, placing.folder);
-  if (placing.kind !== "config") return [];
+  if (placing.kind !== "config" || placing.file.isSecret) return [];
   const config = configOf(facts, bind.source, placing.file);
   return [{ config, reference: referenceTo(config, bind, placing.file) }];
+}
+
+function secretsOf(
+  facts: Facts,
+  { bind, placing }: Placed,
+): readonly { readonly secret: SecretSpec; readonly reference: SecretReference }[] {
+  if (placing.kind !== "config" || !placing.file.isSecret) return [];
+  const secret = configOf(facts, bind.source, placing.file);
+  const { ConfigName: SecretName = "", File = {} } = referenceTo(secret, bind, placing.file);
+  return [{ secret, reference: { SecretName, File } }];
 }
 
 function withMounts(
@@ -106,16 +128,20 @@ function withMounts(
     }
   }
   const files = own.flatMap((one) => copiesOf(facts, one)).map(({ reference }) => reference);
+  const secrets = own.flatMap((one) => secretsOf(facts, one)).map(({ reference }) => reference);
   const { Mounts: _, ...container } = service.TaskTemplate?.ContainerSpec ?? {};
   // A bind mount hides a config at the same target, and the manager refuses two configs there.
-  const targets = files.map(({ File }) => plainPath(File?.Name ?? ""));
+  const targets = [...files, ...secrets].map(({ File }) => plainPath(File?.Name ?? ""));
   const shown = (container.Configs ?? []).filter(
     ({ File }) => !targets.includes(plainPath(File?.Name ?? "")),
   );
   const ContainerSpec = {
     ...container,
     ...(Mounts.length > 0 && { Mounts }),
-    ...(files.length > 0 && { Configs: [...shown, ...files] }),
+    ...((files.length > 0 || shown.length !== (container.Configs ?? []).length) && {
+      Configs: [...shown, ...files],
+    }),
+    ...(secrets.length > 0 && { Secrets: [...(container.Secrets ?? []), ...secrets] }),
   };
   return { ...service, TaskTemplate: { ...service.TaskTemplate, ContainerSpec } };
 }

@@ -1,4 +1,4 @@
-/** Turns the project's read-only files into configs. */
+/** Turns the project's read-only files into configs, and private ones from outside it into secrets. */
 
 import { createHash } from "node:crypto";
 import { basename, relative } from "node:path/posix";
@@ -44,12 +44,22 @@ export function configName({ stack, folder }: Project, source: string, variant: 
   return `${start.slice(0, MAX_NAME - HASH_LENGTH - 1)}-${hash}`;
 }
 
-/** True if a service has a config that was made from this path. */
+function namesOf(project: Project, source: string): readonly string[] {
+  return ["", EMPTY].map((variant) => configName(project, source, variant));
+}
+
+/** True if a service has a config or a secret that was made from this path. */
 export function wasFile(project: Project, source: string): boolean {
-  const names = ["", EMPTY].map((variant) => configName(project, source, variant));
-  return project.running
+  const wasConfig = project.running
     .flatMap(({ TaskTemplate }) => TaskTemplate?.ContainerSpec?.Configs ?? [])
-    .some(({ ConfigName = "" }) => names.includes(ConfigName));
+    .some(({ ConfigName = "" }) => namesOf(project, source).includes(ConfigName));
+  return wasConfig || wasSecret(project, source);
+}
+
+export function wasSecret(project: Project, source: string): boolean {
+  return project.running
+    .flatMap(({ TaskTemplate }) => TaskTemplate?.ContainerSpec?.Secrets ?? [])
+    .some(({ SecretName = "" }) => namesOf(project, source).includes(SecretName));
 }
 
 export function configOf(project: Project, source: string, file: ProjectFile): ConfigSpec {
