@@ -150,6 +150,12 @@ describe("a volume that a worker has before the first deploy", () => {
     expect(shop.cluster.homes()).toEqual({});
   });
 
+  test("is not left behind on a drained node", async () => {
+    const shop = await composedShop();
+    await shop.cluster.setAvailability("b", "drain");
+    expect((await shop.up([app("db", ["data:/db"])])).refused).toContain("volume use data host-b");
+  });
+
   test("is found when it returns, also if the task runs on another node that was down", async () => {
     const shop = await composedShop();
     const { cluster } = shop;
