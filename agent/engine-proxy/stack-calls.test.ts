@@ -13,7 +13,12 @@ const DEPLOY = {
 };
 
 /** The manager has the service `old`, and answers a deploy with what it has got. */
-async function deploy(root: string, given: object, localNetworks: readonly object[] = []) {
+async function deploy(
+  root: string,
+  given: object,
+  localNetworks: readonly object[] = [],
+  found = {},
+) {
   const writes: ServiceWrite[] = [];
   const sent: unknown[] = [];
   const lists = {
@@ -36,7 +41,8 @@ async function deploy(root: string, given: object, localNetworks: readonly objec
         answer: () => expect.fail(),
         settle: async (write) => {
           writes.push(write);
-          return { document: { Name: "pinned" }, warnings: ["built here"] };
+          if (JSON.stringify(write.document).includes("@")) return { warnings: [] };
+          return { document: { Name: "pinned" }, warnings: ["built here"], ...found };
         },
       },
     },
@@ -64,6 +70,14 @@ test.each(["", "/skep/v1/plans/p1/docker"])(
     expect(answer.Warnings[1]).toEqual({ Kind: "service", Name: "new", Message: "built here" });
   },
 );
+
+test.each([
+  ["gets the image that it keeps", {}, { TaskTemplate: { ContainerSpec: { Image: "app:1@a" } } }],
+  ["gets a build of the cluster all the same", { isBuilt: true }, { Name: "pinned" }],
+])("a service that returns %s", async (_, found, spec) => {
+  const { sent } = await deploy("", { ...DEPLOY, KeptImages: { new: "app:1@a" } }, [], found);
+  expect(sent).toMatchObject([{ Spec: { Services: [{ Name: "pinned" }, spec] } }]);
+});
 
 test("a check looks for no image", async () => {
   const { writes, sent } = await deploy("", { ...DEPLOY, Check: true });

@@ -1,18 +1,23 @@
 /** Guards a service with data against a new major version of its image, which nobody has asked for. */
 
 import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
+import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import {
   isDataServer,
   isPublicImage,
   namesMajorVersion,
 } from "../../shared/domain/images/image-tags.ts";
-import type { Service } from "../../shared/domain/objects.ts";
+import type { MountRecord, Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUnnamed, mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
-import { writtenBy } from "../../shared/domain/volumes/storage.ts";
+import { sharesData, writtenBy } from "../../shared/domain/volumes/storage.ts";
 import { advising, bareCmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
+import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
+import { NO_LISTS, VOLUME_LISTS } from "../volumes/mounts/lists.ts";
+import { exists, hasOwnData, mayKnow, ownRecords } from "../volumes/mounts/records.ts";
+import type { Guarding } from "./mount-writes.ts";
 
 export interface ImageChange {
   readonly stored: Service;
@@ -27,21 +32,69 @@ export function movedTagDoubts(
   change: ImageChange,
   guard: Guard | undefined,
 ): readonly Sentence[] {
-  const { stored, spec } = change;
+  const { stored, spec, login } = change;
   const { Name = "" } = spec;
   const [tag = "", digest] = imageOf(spec).split("@");
   const [oldTag, oldDigest] = imageOf(stored.spec).split("@");
   if (tag !== oldTag || !digest || !oldDigest || digest === oldDigest) return [];
   const hasData = writtenBy({ id: stored.id, spec }).length > 0 || mountsOf(spec).some(isUnnamed);
-  if (!hasData || namesMajorVersion(tag) || isTeamsOwn(tx, change)) return [];
-  const harm = `${Name} has data, and gets another image only because the tag ${tag} has moved, perhaps to a new major version`;
+  if (!hasData || namesMajorVersion(tag) || isTeamsOwn(tx, stored, imageOf(spec), login)) return [];
   const update = bareCmd`docker service update --image ${tag} ${Name}`;
-  return [
-    doubtFor(guard, harm, {
-      skep: "Keep its image with pull_policy: missing or --pull missing, or take the new one with pull_policy: always or --pull always",
-      docker: advising`Keep its image with --resolve-image changed, or take the new one by running first: ${update}`,
-    }),
-  ];
+  const docker = advising`Keep its image with --resolve-image changed, or take the new one by running first: ${update}`;
+  return [doubtOf(guard, Name, tag, docker)];
+}
+
+/** Like `movedTagDoubts`, for a service just created on the data that a removed one has left. */
+export function movedSinceRemovalDoubts(
+  tx: ReadTx,
+  service: Service,
+  { views = NO_VIEWS, guard }: Guarding,
+): readonly Sentence[] {
+  const image = imageOf(service.spec);
+  const [tag = "", digest] = image.split("@");
+  if (!digest || isTeamsOwn(tx, service, image, service.registryAuth)) return [];
+  const last = lastImageOf(tx, service, views);
+  if (last === undefined || last.endsWith(`@${digest}`)) return [];
+  const docker = `Keep its image with image: ${last}, or take the new one with image: ${image}`;
+  return [doubtOf(guard, service.spec.Name ?? "", tag, docker)];
+}
+
+/**
+ * Returns the image that last wrote a new service's data under the same tag, if that tag may move
+ * to a new major version. Call it before the check of mounts, which ends the records.
+ * @param isUnread true if nobody has read the image, so that the spec lacks its lasting mounts
+ */
+export function lastImageOf(
+  tx: ReadTx,
+  service: Service,
+  views: ViewReader,
+  isUnread = false,
+): string | undefined {
+  const tagOf = (image: string): string => taggedImage(image.split("@")[0] ?? "");
+  const tag = tagOf(imageOf(service.spec));
+  if (namesMajorVersion(tag) || !hasOwnData(service)) return undefined;
+  const written = writtenBy(service);
+  const isUsed = (record: MountRecord): boolean =>
+    record.state === "kept" &&
+    mayKnow(service, record) &&
+    (written.some((one) => sharesData(record, one)) || (isUnread && record.origin !== undefined));
+  const own = ownRecords(tx, service).filter(isUsed);
+  // The service may have had another name.
+  const others = written
+    .flatMap(({ name }) => tx.by("mountRecord", "storage", name))
+    .filter((record) => isUsed(record) && tx.by("service", "name", record.service).length === 0);
+  const last = (own.length > 0 ? own : others)
+    .filter(({ image }) => image.includes("@") && tagOf(image) === tag)
+    .sort((a, b) => b.sinceMs - a.sinceMs)
+    .find((record) => exists(tx, views.read(VOLUME_LISTS) ?? NO_LISTS, record));
+  return last && !isTeamsOwn(tx, service, last.image, undefined) ? last.image : undefined;
+}
+
+function doubtOf(guard: Guard | undefined, name: string, tag: string, docker: Sentence): Sentence {
+  const harm = `${name} has data, and gets another image only because the tag ${tag} has moved, perhaps to a new major version`;
+  const skep =
+    "Keep its image with pull_policy: missing or --pull missing, or take the new one with pull_policy: always or --pull always";
+  return doubtFor(guard, harm, { skep, docker });
 }
 
 /**
@@ -55,8 +108,12 @@ export function followsTagUnasked(spec: ServiceSpec): boolean {
   return !named.includes("@") && isDataServer(named);
 }
 
-function isTeamsOwn(tx: ReadTx, { stored: { owner }, spec, login }: ImageChange): boolean {
-  const image = imageOf(spec);
+function isTeamsOwn(
+  tx: ReadTx,
+  { owner }: Service,
+  image: string,
+  login: Uint8Array | undefined,
+): boolean {
   const uploads = owner === undefined ? [] : tx.by("uploadedImage", "owner", owner);
   if (uploads.some(({ digest }) => image.endsWith(`@${digest}`))) return true;
   return hasCredentials(login) && !isPublicImage(image);

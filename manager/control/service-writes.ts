@@ -37,7 +37,12 @@ import { emptiedCredentialDoubts } from "./emptied-credentials.ts";
 import { keepVersions } from "./file-versions.ts";
 import { find } from "./find.ts";
 import { type Guarding, settleMounts } from "./mount-writes.ts";
-import { followsTagUnasked, type ImageChange, movedTagDoubts } from "./moved-tag.ts";
+import {
+  followsTagUnasked,
+  type ImageChange,
+  movedSinceRemovalDoubts,
+  movedTagDoubts,
+} from "./moved-tag.ts";
 import { checkService } from "./service-checks.ts";
 import { checkNameIsFree, resolveNetworks } from "./service-references.ts";
 import { withoutUndeployed } from "./undeployed.ts";
@@ -76,7 +81,10 @@ export function createService(
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, askedBy(write.revision, client));
   const hidden = guardHiddenFiles(tx, renewal.comparisons, { ...context, request });
-  return [...warnings, ...hidden, ...settleMounts(tx, id, undefined, context)];
+  const isUnasked = followsTagUnasked(spec) && !context.isImport;
+  const doubts = isUnasked ? movedSinceRemovalDoubts(tx, find(tx, "service", id), context) : [];
+  const moved = passGuard(doubts, context.guard);
+  return [...warnings, ...moved, ...hidden, ...settleMounts(tx, id, undefined, context)];
 }
 
 /** @returns warnings for the client */

@@ -36,8 +36,8 @@ import { relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import { messageIn } from "../../http/upstream-driver.ts";
 import type { ClusterImages } from "../../images/cluster-images-loop.ts";
-import { imageOfSpec } from "../../images/service-image.ts";
-import type { ServiceWrite } from "../../images/service-images-driver.ts";
+import { imageOfSpec, withImage } from "../../images/service-image.ts";
+import type { ServiceWrite, SettledWrite } from "../../images/service-images-driver.ts";
 import { decodedName } from "../network-name.ts";
 import { notingRefusal } from "./audit-notes.ts";
 import { announce, askManager, type Exchange, type ProxyParts } from "./exchange.ts";
@@ -59,6 +59,7 @@ const DEPLOY = object({
   SeenVolumes: anything,
   Unbuilt: list(string),
   GuardedTags: list(string),
+  KeptImages: map(string),
 });
 type Deploy = TypeOf<typeof DEPLOY>;
 
@@ -228,13 +229,27 @@ async function settleServices(
   );
 }
 
+/** @param kept the image that a new service gets in place of the one that its tag has moved to */
+async function settleImage(
+  names: ClusterImages["names"],
+  write: ServiceWrite,
+  kept: string | undefined,
+): Promise<SettledWrite> {
+  const newest = await names.settle(write);
+  if (kept === undefined || newest.isBuilt || imageOfSpec(newest.document ?? {})?.image === kept)
+    return newest;
+  const document = withImage(write.document, { image: kept, platforms: [] });
+  return { document, ...(await names.settle({ ...write, document })) };
+}
+
 async function settle(
   { root, signal, caller }: Call,
   { names, volumes }: ClusterImages,
   write: ServiceWrite & { readonly document: object },
   { name, serviceId, deploy }: { name: string; serviceId: string | undefined; deploy: Deploy },
 ): Promise<Settled> {
-  const { document = write.document, failure, ...image } = await names.settle(write);
+  const kept = new Map(Object.entries(deploy.KeptImages ?? {})).get(name);
+  const { document = write.document, failure, ...image } = await settleImage(names, write, kept);
   const { warnings, allowed } = image;
   if (failure !== undefined && write.query.get(RESOLVE_IMAGE) === "always") {
     refuse("", failure, "FAILED_PRECONDITION");

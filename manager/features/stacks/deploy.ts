@@ -50,7 +50,7 @@ import {
   writeServices,
 } from "./service-writes.ts";
 import { earlierDeploys } from "./sources.ts";
-import { guardUnaskedChanges } from "./unasked-changes.ts";
+import { guardUnaskedChanges, lastImages } from "./unasked-changes.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack } from "./versions.ts";
 
@@ -106,6 +106,7 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   refuseOvertaken(write, later, (name) => listed.has(nameKey(name)));
   guardUnaskedChanges(write, wanted, deploy);
+  const images = deploy.isCheck && lastImages(write, wanted);
   guardHiddenFiles(write, deploy, comparisons);
   warnOfHiddenNames(write, hiddenBefore);
   adoptVolumes(tx, stack, deploy.found);
@@ -133,7 +134,7 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   const Started = startStopped(write, wanted);
   awaitSteps(write, attempts, deploy.endsSteps);
-  const result = { ...outcome.result(version), ...(Started.length > 0 && { Started }) };
+  const result = { ...outcome.result(version), ...images, ...(Started.length > 0 && { Started }) };
   const { began, prunes, kept, source } = deploy;
   if (began === undefined) return result;
   const objects = [...files, ...[...listed].map((name) => ({ kind: "service", name }))];

@@ -1,4 +1,6 @@
 import { describe, expect, test } from "vitest";
+import { NODE_ID } from "../../gateway/testing/gateway.ts";
+import { newMeta } from "../../store/new-meta.ts";
 import { app, shopForTest } from "./testing.ts";
 
 const pinned = (tag: string, digit: string): string => `${tag}@sha256:${digit.repeat(64)}`;
@@ -84,6 +86,62 @@ describe("a tag that has moved", () => {
       app("db", { Image: pinned(tag, digit), Mounts: [ROWS] }, { Labels, TaskTemplate });
     expect(await dockerUpdate(db("1"), db("2"))).toMatch(answer);
   });
+});
+
+describe("a tag that has moved since a removal", () => {
+  const LATEST = "postgres:latest";
+  const db = (
+    Image: string,
+    { name = "db", Mounts = [ROWS], written = Image.split("@")[0] } = {},
+  ) => app(name, { Image, Mounts }, { Labels: { "com.docker.stack.image": written } });
+
+  async function removed(tag = LATEST) {
+    const shop = await shopForTest();
+    await shop.deploy({ Services: [db(pinned(tag, "1"))] });
+    const home = { nodeId: NODE_ID, hostname: "m1", engine: "", identity: "", used: true };
+    await shop.store.update((tx) =>
+      tx.create("volumeHome", { id: "rows", meta: newMeta(), ...home }),
+    );
+    await shop.ok("DELETE", "/services/shop_db");
+    const up = (spec, rest = {}) =>
+      shop.deploy({ Services: [spec] }, { GuardedTags: [spec.Name], ...rest });
+    return { ...shop, up };
+  }
+
+  test.each(["db", "renamed"])("is refused for %s, until it keeps its image", async (name) => {
+    const shop = await removed();
+    const before = shop.index();
+    await expect(shop.up(db(pinned(LATEST, "2"), { name }))).rejects.toThrow(/has moved/);
+    expect(shop.index()).toBe(before);
+    const { LastImages } = await shop.up(db("postgres", { name }), { Check: true });
+    expect(LastImages).toEqual({ [`shop_${name}`]: pinned(LATEST, "1") });
+    await shop.up(db(LastImages[`shop_${name}`], { name }));
+    expect(shop.service(`shop_${name}`)).toBeDefined();
+  });
+
+  test.each([
+    ["the newest was asked for", LATEST, LATEST, { GuardedTags: [] }],
+    ["the tag names a major version", "postgres:17", "postgres:17", {}],
+    ["the file has another tag", LATEST, "postgres:alpine", {}],
+    ["the image is the team's own", "acme/db:latest", "acme/db:latest", LOGIN],
+  ])("simply deploys if %s", async (_, before, after, rest) => {
+    const shop = await removed(before);
+    await shop.up(db(pinned(after, "2")), rest);
+    expect(shop.service("shop_db")).toBeDefined();
+  });
+
+  test.each(["1", "2"])(
+    "is refused for the docker CLI, until its file names image %s",
+    async (digit) => {
+      const shop = await removed();
+      const { json } = await shop.ask("POST", "/services/create", db(pinned(LATEST, "2")));
+      const written = pinned(LATEST, digit);
+      expect(json.message).toContain(`with image: ${written}`);
+      expect(shop.service("shop_db")).toBeUndefined();
+      await shop.stockDeploy(db(written, { written }));
+      expect(shop.service("shop_db")).toBeDefined();
+    },
+  );
 });
 
 describe("a running credential", () => {

@@ -1,27 +1,51 @@
 /** Guards a stack's services against the changes that no edit of the file has asked for. */
 
+import type { StackResult } from "../../../shared/domain/api/stack.ts";
+import type { Sentence } from "../../../shared/util/sentence.ts";
 import { emptiedCredentialDoubts } from "../../control/emptied-credentials.ts";
-import { movedTagDoubts } from "../../control/moved-tag.ts";
+import { lastImageOf, movedSinceRemovalDoubts, movedTagDoubts } from "../../control/moved-tag.ts";
+import { nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 import type { Deploy } from "./parse-deploy.ts";
 import type { WantedService } from "./service-writes.ts";
 
 export function guardUnaskedChanges(
-  { tx, outcome, guard }: StackWrite,
+  write: StackWrite,
   wanted: readonly WantedService[],
   { guardedTags }: Deploy,
 ): void {
+  const { outcome, guard } = write;
   for (const { spec, stored, login } of wanted) {
     const { Name = "" } = spec;
-    if (stored === undefined) continue;
     const doubts = [
-      ...(guardedTags.has(Name) ? movedTagDoubts(tx, { stored, spec, login }, guard) : []),
+      ...(guardedTags.has(Name) ? tagDoubts(write, { spec, stored, login }) : []),
       // `skep` knows which variables are not set, and so tells a mistake from an empty value.
-      ...(guard === undefined ? emptiedCredentialDoubts(stored.spec, spec, guard) : []),
+      ...(stored && guard === undefined ? emptiedCredentialDoubts(stored.spec, spec, guard) : []),
     ];
     if (guard === "accept") outcome.warn("service", Name, doubts);
     else
       for (const Message of doubts)
         outcome.refusals.push({ Kind: "service", Name, Message, IsGuarded: true });
   }
+}
+
+function tagDoubts(write: StackWrite, { spec, stored, login }: WantedService): readonly Sentence[] {
+  const { tx, guard } = write;
+  if (stored !== undefined) return movedTagDoubts(tx, { stored, spec, login }, guard);
+  const [created] = tx.by("service", "name", spec.Name ?? "");
+  return created ? movedSinceRemovalDoubts(tx, created, write) : [];
+}
+
+/** Returns `LastImages` of a `Check`, whose services have been written. */
+export function lastImages(
+  { tx, views }: StackWrite,
+  wanted: readonly WantedService[],
+): Pick<StackResult, "LastImages"> {
+  const entries = wanted
+    .flatMap(({ spec, stored }) => (stored ? [] : tx.by("service", "name", spec.Name ?? "")))
+    .flatMap((service) => {
+      const image = lastImageOf(tx, service, views, true);
+      return image === undefined ? [] : [[nameOf(service), image] as const];
+    });
+  return entries.length > 0 ? { LastImages: Object.fromEntries(entries) } : {};
 }

@@ -77,6 +77,11 @@ export interface StackDeploy {
    */
   readonly GuardedTags?: readonly string[];
   /**
+   * By the name of a new service: the image of `LastImages` that it gets, unless its image's name
+   * means one that was built in the cluster.
+   */
+  readonly KeptImages?: Readonly<Record<string, string>>;
+  /**
    * The names of services for which nobody has asked for a time to start. Such a service keeps a
    * short time if it runs, and the deploy changes nothing else about it.
    */
@@ -188,6 +193,8 @@ export interface StackResult {
   readonly LastSource?: ProjectSource | undefined;
   /** Only for the `Check` of a new stack. */
   readonly Namesakes?: readonly Namesake[];
+  /** Only for a `Check`, by the name of a new service: the image that last wrote its data, if its tag is guarded. */
+  readonly LastImages?: Readonly<Record<string, string>>;
   readonly Changes: readonly StackChange[];
   /** What a wait must find running, by the service's id. Only for `Began` or `WithSpecs`. */
   readonly Specs?: Readonly<Record<string, ServiceSpec>>;

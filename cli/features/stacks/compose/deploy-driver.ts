@@ -39,6 +39,7 @@ import {
   buildImages,
   builtServices,
   type ImageOptions,
+  keptImages,
   nameImages,
   withPullFlag,
   yieldNames,
@@ -83,6 +84,7 @@ interface Prepared {
   readonly spec: StackSpec;
   /** The services that the CLI removes itself. */
   readonly removals: readonly string[];
+  readonly lastImages: StackResult["LastImages"];
   /** What does not depend on the images. */
   readonly request: Pruning &
     Pick<StackDeploy, "Checkout" | "Source" | "FoundVolumes" | "SharesVolumes">;
@@ -164,7 +166,7 @@ async function prepare(
     ...(!isPart && { Source: sourceOf(resolved, options) }),
     ...storage,
   };
-  return { cluster, spec, removals, request };
+  return { cluster, spec, removals, request, lastImages: checked?.earlier.LastImages };
 }
 
 async function buildAndDeploy(
@@ -178,7 +180,8 @@ async function buildAndDeploy(
   const { name: stack } = project;
   const { isPlan, began } = options;
   const reading = retry?.reading ?? readCheckout(folder);
-  const { cluster, spec, removals, request } = await prepare(context, resolved, options, reading);
+  const prepared = await prepare(context, resolved, options, reading);
+  const { cluster, spec, removals, request, lastImages = {} } = prepared;
   const builds = isPlan
     ? { built: builtServices(resolved, options) }
     : (retry?.builds ?? (await buildImages(context, resolved, cluster, options, holds)));
@@ -202,6 +205,7 @@ async function buildAndDeploy(
     ...request,
     RegistryAuth: logins,
     GuardedTags: guardedTags,
+    ...keptImages(project, named, lastImages),
     Untimed: options.timeoutMs === undefined ? untimedServices(project) : [],
     RerunJobs: options.rerunsJobs === true,
     ...(options.endSteps && { EndSteps: true }),
@@ -266,7 +270,7 @@ async function check(
   project: Project,
   Spec: StackSpec,
   request: Prepared["request"],
-): Promise<Conversion & { readonly earlier: EarlierDeploys }> {
+): Promise<Conversion & { readonly earlier: EarlierDeploys & Pick<StackResult, "LastImages"> }> {
   const { Refusals, ...earlier } = await sendStack(context, project.name, {
     Spec,
     ...request,

@@ -1,5 +1,6 @@
 /** Builds a project's images, and names each service's image so that skepd can pin it. */
 
+import type { StackDeploy } from "../../../../../shared/domain/api/stack.ts";
 import { taggedImage } from "../../../../../shared/domain/images/image-name.ts";
 import { IMAGE_ID_LABEL } from "../../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
@@ -11,6 +12,7 @@ import { CliError, EXIT } from "../../../../base/exit.ts";
 import type { CliContext } from "../../../../context/context.ts";
 import { type BuiltImage, buildOn, type Holds } from "../../../../project/build-driver.ts";
 import { IMAGE_LABEL } from "../../../../project/convert/convert.ts";
+import { withImagesOfOwners } from "../../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../../project/convert/scope.ts";
 import { imageOf } from "../../../../project/convert/scope.ts";
 import { loginFor } from "../../../../project/logins-driver.ts";
@@ -52,6 +54,8 @@ export interface NamedImages {
   readonly logins: Readonly<Record<string, string>>;
   /** As in `StackDeploy`. */
   readonly guardedTags: readonly string[];
+  /** The new services that keep the image which last wrote their data, as after `skep down`. */
+  readonly keepers: readonly string[];
 }
 
 export interface Builds {
@@ -235,6 +239,7 @@ export async function nameImages(
   const services: ServiceSpec[] = [];
   const logins: Record<string, string> = {};
   const guardedTags: string[] = [];
+  const keepers: string[] = [];
   const imageIn = (key: string): string =>
     taggedImage(imageOf(project, key, project.services?.[key] ?? {}));
   for (const spec of wanted) {
@@ -278,9 +283,26 @@ export async function nameImages(
     const pin = kept ?? shared ?? { image: taggedImage(image), platforms: [] };
     services.push(withImage(spec, pin, id));
     const isAskedFor = builder !== undefined || isRebuilt || asksForNewest(service);
-    if (isSame && !isAskedFor) guardedTags.push(name);
+    const isNewTag = stored === undefined && service.build === undefined && !image.includes("@");
+    if ((isSame || isNewTag) && !isAskedFor) guardedTags.push(name);
+    if (isNewTag && !isAskedFor && when === "changed") keepers.push(name);
   }
-  return { services, logins, guardedTags };
+  return { services, logins, guardedTags, keepers };
+}
+
+/** A step that has its service's image keeps it too. */
+export function keptImages(
+  project: Project,
+  { services, keepers }: NamedImages,
+  lastImages: Readonly<Record<string, string>>,
+): Pick<StackDeploy, "KeptImages"> {
+  const kept = new Map(Object.entries(lastImages).filter(([name]) => keepers.includes(name)));
+  if (kept.size === 0) return {};
+  const specs = services.map((spec) =>
+    withImage(spec, { image: kept.get(spec.Name ?? "") ?? "", platforms: [] }, undefined),
+  );
+  const entries = withImagesOfOwners(project, specs).map((one) => [one.Name, pinOf(one).image]);
+  return { KeptImages: Object.fromEntries(entries.filter(([, image]) => image !== "")) };
 }
 
 /** Another deploy may upload the same name meanwhile, so the digest says which build is meant. */

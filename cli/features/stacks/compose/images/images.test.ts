@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { makersFirst, nameImages, yieldNames } from "./images-driver.ts";
+import { stepName } from "../../../../../shared/domain/labels/step-label.ts";
+import { keptImages, makersFirst, nameImages, yieldNames } from "./images-driver.ts";
 
 const [NAME, PINNED] = ["shop:1", "shop:1@sha256:a"];
 const BUILD = { context: "." };
@@ -77,6 +78,31 @@ test.for([
     { Image: options.resolveImage ? "db:1@sha256:a" : "db:1", Labels: {} },
   ]);
   expect(named.guardedTags).toEqual(["app_db"]);
+});
+
+test.each([
+  ["is guarded by default", {}, {}, true, false],
+  ["keeps its last image with pull_policy: missing", { pull_policy: "missing" }, {}, true, true],
+  ["keeps it with --resolve-image changed", {}, { resolveImage: "changed" }, true, true],
+  ["takes the newest with pull_policy: always", { pull_policy: "always" }, {}, false, false],
+  ["takes the digest that it names", { image: PINNED, pull_policy: "never" }, {}, false, false],
+])("a removed service that returns %s", async (_, service, options, isGuarded, keeps) => {
+  const web = { image: NAME, ...service };
+  const project = { name: "app", services: { web } };
+  const specs = [specOf(web.image, undefined, web.image)];
+  const named = await nameImages({}, { project }, specs, { running: [] }, options, { built: [] });
+  const last = { app_web: PINNED };
+  expect(named.guardedTags).toEqual(isGuarded ? ["app_web"] : []);
+  expect(keptImages(project, named, last)).toEqual(keeps ? { KeptImages: last } : {});
+});
+
+test("a step keeps the last image of its service", () => {
+  const project = { name: "app", services: { web: { image: NAME, pre_start: [{}] } } };
+  const step = `app_${stepName("web", 1)}`;
+  const named = { services: [specOf(NAME), { ...specOf(NAME), Name: step }], keepers: ["app_web"] };
+  expect(keptImages(project, named, { app_web: PINNED })).toEqual({
+    KeptImages: { app_web: PINNED, [step]: PINNED },
+  });
 });
 
 test("an overtaken deploy gives its names back, unless a third upload has taken one", async () => {
