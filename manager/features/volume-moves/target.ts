@@ -1,7 +1,7 @@
 /** Says whether the sharers of a volume can run on a node, and chooses the best such node. */
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import type { Node } from "../../../shared/domain/objects.ts";
+import type { Node, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { countBranches } from "../../scheduler/explain-nodes.ts";
 import { choose } from "../../scheduler/generic-resources.ts";
@@ -11,7 +11,7 @@ import { refusalOf } from "../../scheduler/volume-choice.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
-import { type Sharer, sharersOf, standInFor } from "./group.ts";
+import { isActive, type Sharer, sharersOf, standInFor } from "./group.ts";
 import { namesOf } from "./transfers.ts";
 
 /** Says why the node can't work on its volumes now. */
@@ -34,7 +34,13 @@ export function arrivalsOf(
   view: SchedulerView,
   exceptId?: string,
 ): (node: Node) => readonly Sharer[] {
-  const moves = [...tx.all("volumeMove")].filter((one) => isUnderWay(one) && one.id !== exceptId);
+  const hasPlaced = (move: VolumeMove): boolean =>
+    namesOf(move)
+      .flatMap((name) => view.volumes.usesOf(name))
+      .some(({ task }) => task.nodeId === move.targetId && isActive(task));
+  const isArriving = (move: VolumeMove): boolean =>
+    isUnderWay(move) || (move.step === "starting" && !hasPlaced(move));
+  const moves = [...tx.all("volumeMove")].filter((one) => one.id !== exceptId && isArriving(one));
   return ({ id }) =>
     moves
       .filter(({ sourceId, targetId }) => targetId === id && sourceId !== id)
