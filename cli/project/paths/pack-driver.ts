@@ -60,8 +60,8 @@ async function pack(context: CliContext, facts: Facts, source: string): Promise<
     isInFolder(path, source),
   );
   try {
-    const isOutside = facts.copiedSources?.has(source) === true;
-    const { tar, ...owner } = await archiveOf(source, written, isOutside);
+    const beside = facts.copiedSources?.has(source) ? facts.folder : undefined;
+    const { tar, ...owner } = await archiveOf(source, written, beside);
     // Versions of Node.js compress differently, and other bytes would replace the tasks.
     const isSame = stored !== undefined && gunzipSync(stored.data).equals(tar);
     return { ...owner, data: isSame ? stored.data : gzipSync(tar) };
@@ -94,12 +94,12 @@ async function readStored(
  * usual mode, whatever the umask. Other entries keep their mode, and give the folder their owner.
  *
  * @param written folders inside that are mounted over it, so that they stay empty
- * @param isOutside true for a folder outside the project, which must hold no private file
+ * @param beside the project's folder, if the source is outside it and so must hold no private file
  */
 async function archiveOf(
   source: string,
   written: readonly string[],
-  isOutside: boolean,
+  beside: string | undefined,
 ): Promise<Archive> {
   const entries: TarEntry[] = [];
   let owner: Stats | undefined;
@@ -124,7 +124,7 @@ async function archiveOf(
       entries.push({ header: { ...header, type: "directory", mode } });
       if (!written.includes(path)) await addAll(path);
     } else if (stats.isFile()) {
-      if (isOutside && (await isPrivatePath(path))) {
+      if (beside !== undefined && (await isPrivatePath(path, beside))) {
         throw new PrivateFile(`${path} is private, by its mode or that of a folder above it`);
       }
       const body = await readFile(path);

@@ -53,6 +53,7 @@ test.each([
 test.each([
   ["a public file outside the project", "../tls/key.pem", {}],
   ["a public folder outside the project", "../tls", {}],
+  ["a folder beside the project, in a private home", "../tls", { ".": 0o750 }],
   ["the project's own file", "own", { "app/own": 0o600 }],
 ])("%s becomes a config", async (_, path, modes) => {
   const { spec } = await laptop(modes).place(path);
