@@ -11,7 +11,7 @@ import type { Host } from "../host.ts";
 import { Operator } from "../operator.ts";
 import { Checkouts } from "../project/checkouts.ts";
 import { type Client, deploy, sendsWholeStack, waysAhead } from "../project/clients.ts";
-import { STACK, volumesOfImage } from "../project/compose-file.ts";
+import { isNamed, STACK, volumesOfImage } from "../project/compose-file.ts";
 import { Skepd } from "../project/skepd.ts";
 import type { Outcome } from "../terminal.ts";
 import { type Container, type Possession, Whereabouts } from "../whereabouts.ts";
@@ -161,7 +161,8 @@ export class Editor extends Operator {
       ledger.violate("alarms", "a harmless edit causes a problem", this.#alarm);
     if (!isGuarded && foreseeable.some(isWritten))
       ledger.violate("consent", "an edit leaves data without a yes", describe(foreseeable));
-    const needsAlarm = !isGuarded && lacking.some(isWritten);
+    const needsAlarm =
+      !isGuarded && lacking.some((data) => isWritten(data) && !this.#isMovedPlainFolder(data));
     if (needsAlarm && !(await eventually(this, () => alarmOf(cluster) !== undefined)))
       ledger.violate("status", "an edit leaves data without a problem", describe(lacking));
     // A yes answers for the data that the guard could know.
@@ -169,6 +170,13 @@ export class Editor extends Operator {
     if (lacking.length > 0 && !isAnswered) await this.#resolve(this.answer, before);
     whereabouts.accept();
     await checkAlarm(this, whereabouts);
+  }
+
+  /** Nobody watches a plain folder that was empty when it got another target, and is still mounted. */
+  #isMovedPlainFolder({ program, source, folder }: Possession): boolean {
+    const own = this.whereabouts.containers.filter((one) => one.program === program);
+    const isMounted = own.some(({ mounts }) => mounts.some((mount) => mount.folder === folder));
+    return !sendsWholeStack(this.client) && !isNamed({ source }) && isMounted;
   }
 
   /** A client that sends its services one by one may be refused once for each. */
