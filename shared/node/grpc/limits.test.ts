@@ -1,8 +1,10 @@
 /** Tests the limits for each kind of caller. */
 import { connect as connectHttp2, type IncomingHttpHeaders } from "node:http2";
 import { connect, type TLSSocket } from "node:tls";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { afterEach, beforeAll, beforeEach, expect, test } from "vitest";
-import { controlService, dispatcherService } from "../../../proto/gen/services.ts";
+import { controlService, dispatcherService, logsService } from "../../../proto/gen/services.ts";
 import { ANONYMOUS, type Caller, SERVER_NAMES } from "../../domain/api/caller.ts";
 import type { NodeRole } from "../../domain/objects.ts";
 import { ClusterError } from "../../util/errors.ts";
@@ -223,4 +225,29 @@ test("ends a removed node's streams at once, with the reason", async () => {
   const error = await new Promise((resolve) => removed.onClose(resolve));
   expect(error).toMatchObject({ code: "PERMISSION_DENIED" });
   expect(other.signal.aborted).toBe(false);
+});
+
+test("keeps nothing of a call that fails while it is paused", async () => {
+  setFlagsFromString("--expose-gc");
+  const collectGarbage: () => void = runInNewContext("gc");
+  let served: WeakRef<object> | undefined;
+  server.clientStream(logsService.publish, (stream) => {
+    served = new WeakRef(stream);
+    return new Promise(() => {
+      stream.onMessage(() => {
+        stream.pause();
+        setTimeout(() => stream.fail(new ClusterError("CANCELLED", "the reader has left")), 100);
+      });
+    });
+  });
+  const stream = (await channelAs("m1", "manager")).open(logsService.publish);
+  stream.onMessage(() => {});
+  for (let sent = 0; sent < 500; sent++) stream.send({ subscriptionId: "x".repeat(900) });
+  await new Promise((resolve) => stream.onClose(resolve));
+  expect(served).toBeDefined();
+  const isKept = (): boolean => {
+    collectGarbage();
+    return served?.deref() !== undefined;
+  };
+  await expect.poll(isKept).toBe(false);
 });

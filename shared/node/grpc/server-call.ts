@@ -56,6 +56,8 @@ export class ServerCall<In, Out> extends StreamLife implements MessageStream<In,
     this.#timer = setTimeout(() => {
       this.#refuse(new ClusterError("DEADLINE_EXCEEDED", "no whole request within 10 s"));
     }, FIRST_MESSAGE_MS);
+    // Node keeps a stream with unread data, and what its listeners hold, until the connection ends.
+    this.onClose(() => http.resume());
     http.on("drain", () => this.wake());
     http.on("error", () => {}); // "close" follows
     http.on("wantTrailers", () => {
@@ -182,7 +184,7 @@ export class ServerCall<In, Out> extends StreamLife implements MessageStream<In,
   }
 
   pause(): void {
-    this.#http.pause();
+    if (!this.closed) this.#http.pause();
   }
 
   resume(): void {
