@@ -45,6 +45,7 @@ const specOf = (Name: string): ServiceSpec => ({
     RestartPolicy: { MaxAttempts: 1, Delay: 5e8 },
     ContainerSpec: {
       Image: "fake/slow-stop",
+      Args: [Name],
       StopGracePeriod: 1e9,
       Mounts: MOUNTS[Name]?.map((Source) => ({ Type: "volume", Source, Target: `/${Source}` })),
     },
