@@ -1,4 +1,5 @@
 /** Edits that are harmless or not, depending on what the tasks have written. */
+import { sendsWholeStack } from "../project/clients.ts";
 import { type ComposeMount, type ComposeService, isNamed } from "../project/compose-file.ts";
 import type { Turn } from "../steps.ts";
 import { ANSWERS, type Circumstance, type Editor } from "./editor.ts";
@@ -8,12 +9,15 @@ type EditTurn = Turn & { readonly operator: Editor };
 
 /** The `VOLUME` of web's image. */
 const TMP = "/tmp";
+/** A node reports the first data in an anonymous volume or a plain folder within this time. */
+const FIRST_REPORT_SECONDS = 2;
 
 export const EDIT_ACTIONS = {
-  write: ({ operator, pick }) => {
+  write: async ({ operator, pick }) => {
     const tmp = { service: operator.file.at(-1), mount: { target: TMP } };
     const { service, mount } = pick([...mountsIn(operator.file), tmp]);
     operator.write(operator.containersOf(service.service), mount.target);
+    if (!sendsWholeStack(operator.client)) await operator.sleep(FIRST_REPORT_SECONDS);
   },
 
   "add-mount": ({ operator, pick }) => {
