@@ -56,6 +56,7 @@ export function judgeMounts(
 
 /**
  * Call it after the write of one service, in the same transaction.
+ * @param read the `VOLUME` paths of images that the request has read. They are not stored
  * @returns warnings for the client
  */
 export function settleMounts(
@@ -63,9 +64,12 @@ export function settleMounts(
   id: ServiceId,
   before: Service | undefined,
   context: Guarding,
+  read: Service["imageVolumes"] = [],
 ): readonly Sentence[] {
-  const after = tx.get("service", id);
-  if (after === undefined || after.spec === before?.spec) return [];
+  const stored = tx.get("service", id);
+  if (stored === undefined || stored.spec === before?.spec) return [];
+  const imageVolumes = [...read, ...(stored.imageVolumes ?? [])];
+  const after = read.length === 0 ? stored : { ...stored, imageVolumes };
   const request = { changes: [{ before, after }], isOneByOne: context.guard === undefined };
   const { remarks, ...check } = judgeMounts(tx, request, context);
   const texts = (kind: MountRemark["kind"]): readonly Sentence[] =>

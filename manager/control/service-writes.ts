@@ -18,7 +18,11 @@ import {
   type ServiceWrite,
 } from "../api/feature.ts";
 import type { CreateRequest, UpdateRequest } from "../api/requests.ts";
-import { guardHiddenFiles, withLatestVolumes } from "../image-volumes/questions-driver.ts";
+import {
+  guardHiddenFiles,
+  readImageVolumes,
+  withLatestVolumes,
+} from "../image-volumes/questions-driver.ts";
 import { withInheritedVolumes } from "../image-volumes/removal.ts";
 import { renewVolumes } from "../image-volumes/renewal.ts";
 import { keepRevision, withRoomInHistory } from "../orchestrator/history.ts";
@@ -84,7 +88,8 @@ export function createService(
   const isUnasked = followsTagUnasked(spec) && !context.isImport;
   const doubts = isUnasked ? movedSinceRemovalDoubts(tx, find(tx, "service", id), context) : [];
   const moved = passGuard(doubts, context.guard);
-  return [...warnings, ...moved, ...hidden, ...settleMounts(tx, id, undefined, context)];
+  const read = readImageVolumes(tx, undefined, find(tx, "service", id), { ...context, request });
+  return [...warnings, ...moved, ...hidden, ...settleMounts(tx, id, undefined, context, read)];
 }
 
 /** @returns warnings for the client */
@@ -146,7 +151,8 @@ export function updateService(
   tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
   const hidden = guardHiddenFiles(tx, renewal.comparisons, asking);
-  return [...warnings, ...hidden, ...settleMounts(tx, service.id, service, context)];
+  const read = rollback ? [] : readImageVolumes(tx, service, next, asking);
+  return [...warnings, ...hidden, ...settleMounts(tx, service.id, service, context, read)];
 }
 
 /** Guards against what a client changes although nobody has edited its file. */

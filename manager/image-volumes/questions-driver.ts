@@ -14,6 +14,7 @@ import {
 } from "../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { cached } from "../../shared/util/cached.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
 import type { Sentence } from "../../shared/util/sentence.ts";
 import { AskFirst } from "../api/action.ts";
 import { deepEqual } from "../orchestrator/dirty.ts";
@@ -21,6 +22,7 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
 import { hasRun } from "../volumes/home.ts";
 import { ANSWERS, keyOf, type Look } from "../volumes/mounts/looks.ts";
+import { hasOwnData, impliedRecords, usedHomeOf } from "../volumes/mounts/records.ts";
 import { adoptInPlace, specOfTask } from "./adopt.ts";
 import { CONTAINERS, type ImageFiles } from "./containers-driver.ts";
 import type { Comparison } from "./renewal.ts";
@@ -77,6 +79,44 @@ export function withLatestVolumes(
       contents?.get(keyOf(lookAt(name)))?.kind === "data" && !covers(service.spec, path),
   );
   return found.length === 0 ? service : adoptInPlace(tx, service, task, found);
+}
+
+/**
+ * Reads the `VOLUME` paths of the image that wrote the service's data and of its next one, so that
+ * the check of mounts sees a `VOLUME` that has moved. Only if the earlier image has one, the node
+ * pulls the next.
+ */
+export function readImageVolumes(
+  tx: ReadTx,
+  before: Service | undefined,
+  after: Service,
+  asking: Asking,
+): NonNullable<Service["imageVolumes"]> {
+  const containers = asking.views.read(CONTAINERS);
+  const image = imageOf(after.spec);
+  if (!containers || !hasOwnData(after) || (before && imageOf(before.spec) === image)) return [];
+  const records = before
+    ? impliedRecords(tx, before)
+    : tx.by("mountRecord", "service", after.spec.Name ?? "");
+  const record = records.find(
+    (one) => one.state === "kept" && one.image !== image && usedHomeOf(tx, one),
+  );
+  const node = record && tx.get("node", usedHomeOf(tx, record)?.nodeId as NodeId);
+  if (!record || !node || isUnreachable(node)) return [];
+  const ask = async (signal: AbortSignal) => {
+    const pathsOf = (one: string) =>
+      containers.pathsOf(one, node.id, signal).catch(() => undefined);
+    const earlier = await pathsOf(record.image);
+    if (!earlier?.length) return [];
+    const place = { image, path: record.target, login: after.registryAuth };
+    const paths =
+      (await pathsOf(image)) ??
+      (await containers.filesOf(place, node.id, signal).then(() => pathsOf(image)));
+    const read = [{ image: record.image, paths: earlier }];
+    return paths === undefined ? [] : [...read, { image, paths }];
+  };
+  const key = JSON.stringify([record.image, image]);
+  return answersTo(asking, new Map([[key, ask]])).get(key) ?? [];
 }
 
 /**

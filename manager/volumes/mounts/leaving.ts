@@ -103,8 +103,9 @@ function hasMovedVolume(
   named: readonly string[],
   had: readonly string[],
 ): boolean {
-  const { target, imageVolumes } = record;
-  const [now, then] = [imageVolumesOf(service)?.paths, imageVolumes?.paths];
+  const { target, image } = record;
+  const earlier = record.imageVolumes ?? service.imageVolumes?.find((one) => one.image === image);
+  const [now, then] = [imageVolumesOf(service)?.paths, earlier?.paths];
   if (isAtVolume(service, record)) return false;
   if (then === undefined) return named.length > 0;
   const fresh = (now ?? named).filter((path) => !then.includes(path));

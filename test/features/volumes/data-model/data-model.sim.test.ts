@@ -110,6 +110,9 @@ test.each([
   // An image with its VOLUME elsewhere.
   "up-volume: image a 1",
   "up-laptop: image away 9",
+  "docker-volume: image a 1",
+  "docker-image: down, image a 1",
+  "service-path: image a 1",
   // A rename of a service whose data are in the image's VOLUME.
   "up-image: rename-service c 1",
   "up-image: stop, run away 0 1.5, rename-service",
