@@ -21,6 +21,7 @@ import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds, hasRun, isReachable } from "../../volumes/home.ts";
 import { needsHome } from "../../volumes/policy.ts";
+import { tiedFoldersOf, tieFactsOf } from "../../volumes/ties.ts";
 import type { Origin } from "./run-spec.ts";
 import { storedRuns } from "./stored-runs.ts";
 
@@ -58,6 +59,8 @@ export function runDataOf(tx: ReadTx, origin: Origin, request: RunRequest): RunD
     .map(({ name }) => tx.get("volumeHome", name))
     .filter(binds);
   const hasLocalData = volumes.length > 0 || mounts.some((one) => isBind(one) && holdsData(one));
+  const [tied] = tiedFoldersOf(origin, tieFactsOf(tx));
+  const dataNodeId = (tied && tx.get("volumeHome", tied.name)?.nodeId) ?? model?.nodeId;
   const notes = labelOf(spec, PATHS_LABEL);
   const moved = homes.flatMap(({ id: name, nodeId }) => {
     const path = parseFolderName(name)?.path;
@@ -69,7 +72,7 @@ export function runDataOf(tx: ReadTx, origin: Origin, request: RunRequest): RunD
     isSoleWriter: !mounts.some(isTaken) && mountsOf(spec).some(writesData),
     slot,
     isReplica: !hasOneTask(spec) && !sharesHome(spec),
-    nodeId: hasLocalData && homes.length === 0 ? model?.nodeId : undefined,
+    nodeId: hasLocalData && homes.length === 0 ? dataNodeId : undefined,
     paths: notes || moved.length > 0 ? { ...notes, ...Object.fromEntries(moved) } : undefined,
   };
 }

@@ -9,6 +9,7 @@ import { cached } from "../../../shared/util/cached.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { mountersNear } from "../../store/mounters.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { hasRun } from "../home.ts";
 import {
   finds,
   hasOwnData,
@@ -53,13 +54,21 @@ export function earlierRecordsIn(scene: Scene): (change: MountChange) => readonl
     return { stored, implied, ownerless: new Set([...stored, ...implied].filter(isOwnerless)) };
   };
   return ({ before, after }) => {
-    const own = ownRecords(tx, after);
-    if (before !== undefined) return [...own, ...impliedRecords(tx, before)];
+    const own = [...ownRecords(tx, after), ...(before ? impliedRecords(tx, before) : [])];
     const stack = after.spec.Labels?.[STACK_LABEL];
-    if (!stack) return own;
+    if (!stack || (before && !hasOnlyWaited(tx, before))) return own;
     const records = cached(stacks, stack, () => readStack(stack));
     return [...new Set([...own, ...recordsOfNew(tx, after, records, replaced)])];
   };
+}
+
+/** A renamed service that has waited for its predecessor has yet to take over that one's data. */
+function hasOnlyWaited(tx: ReadTx, service: Service): boolean {
+  const isAwaiting = ({ state }: MountRecord): boolean => state === "awaiting";
+  return (
+    tx.by("mountRecord", "service", service.spec.Name ?? "").some(isAwaiting) &&
+    !tx.by("task", "service", service.id).some(hasRun)
+  );
 }
 
 function recordsOfNew(
@@ -148,7 +157,9 @@ function inheritedAt(succession: Succession, path: string): readonly MountRecord
   const isHere = (record: MountRecord): boolean =>
     record.target === path || (overlap(record.target, path) && isMounted(record));
   const factsOf = (record: MountRecord): HeirFacts => ({
-    isOutdated: own.filter(isHere).some(({ sinceMs }) => sinceMs >= record.sinceMs),
+    isOutdated: own
+      .filter(isHere)
+      .some(({ state, sinceMs }) => state !== "awaiting" && sinceMs >= record.sinceMs),
     isTaken: isTaken(succession, record),
     isMounted: isMounted(record),
     isSameProgram: isSameProgram(record, heir),

@@ -64,7 +64,7 @@ export function looksFor(tx: ReadTx, inquiry: Inquiry): readonly Look[] {
   const own = looksAt(tx, inquiry);
   const { state, nodeIds } = inquiry.record;
   if (own.length === 0 || state === "split" || nodeIds !== undefined) return own;
-  const others = otherSlotsOf(tx, inquiry.record);
+  const others = hasPlainName(inquiry) ? [] : otherSlotsOf(tx, inquiry.record);
   return [...own, ...others.flatMap((record) => looksAt(tx, { ...inquiry, record }))];
 }
 
@@ -179,6 +179,15 @@ function mayBeElsewhere(tx: ReadTx, { name }: MountRecord, atHome: Content | und
     copies.some(({ role, size }) => role !== "other" && size?.files !== 0) ||
     tx.by("volumeMove", "volume", name).some(isUnderWay)
   );
+}
+
+/** True if the service's specs show that a 1 in the storage's name is no slot. */
+function hasPlainName({ service, record }: Inquiry): boolean {
+  const { id, spec, previousSpec = {} } = service;
+  const mounts = [spec, previousSpec]
+    .flatMap((one) => writtenBy({ id, spec: one }))
+    .filter(({ name }) => name === record.name);
+  return mounts.length > 0 && mounts.every(({ local }) => local?.perSlot === false);
 }
 
 /** A record has the name of the first slot's storage, and stands for those of all slots. */
