@@ -105,6 +105,7 @@ test.each([
   "up-laptop: election away 3 0, source home 2 8",
   "docker-volume: source home 1",
   "docker-path: source",
+  "docker-path: rename-service, rename-source",
   "docker-image: source c 1",
   "service-path: source",
   // An image with its VOLUME elsewhere.
@@ -136,6 +137,10 @@ test.each([
   expect(await playProject(text)).toEqual({ refusals: 0, problems: [] });
 });
 
+test("a run does not start on another node's folder while the home of a plain one is off", async () => {
+  await playProject("docker-path: down, off home 0 30, up, run");
+});
+
 test("the status tells of Compose's volume on a host that was off during the first deploy", async () => {
   const { problems } = await playProject("up-after-compose: off home, up, on c");
   expect(problems).toEqual(["left-data"]);
@@ -159,6 +164,11 @@ test.each([
   ["edit-volumes: with-last-write, with-new-leader, other-source a 2", "harmful"],
   // An image's VOLUME.
   ["edit-volumes: second-replica a 1, write a 3, second-replica a 1", "harmless harmless harmful"],
+  // The 1 in shop_uploads1 is no slot, so the data in shop_uploads2 are not its own.
+  [
+    "edit-volumes: rename-everywhere, other-source, write, drop-mount, drop-mount",
+    "harmless harmless harmful harmless",
+  ],
   // A mistyped target.
   ["edit-volumes: other-target a 2, write a 2, other-target a 2", "harmless harmful"],
   // The operator deletes a folder that is left.

@@ -47,6 +47,8 @@ export class Editor extends Operator {
   readonly #checkouts = new Checkouts();
   /** The first problem of left data since the last edit began. */
   #alarm: string | undefined;
+  /** What `skep volume leave` has named. That yes holds for each service that had the storage. */
+  readonly #left = new Set<string>();
 
   constructor(cluster: DataCluster, setup: EditSetup) {
     super(cluster, setup);
@@ -154,15 +156,16 @@ export class Editor extends Operator {
     whereabouts.handOver();
     const { lacking } = whereabouts;
     const foreseeable = lacking.filter(({ folder }) => filled.includes(folder as Folder));
+    const needsYes = (data: Possession): boolean => isWritten(data) && !this.#left.has(data.source);
     this.results.push(lacking.length === 0 ? "harmless" : "harmful");
     if (isGuarded && foreseeable.length === 0)
       ledger.violate("refusals", "a harmless edit is refused", first.text);
     if (lacking.length === 0 && this.#alarm !== undefined)
       ledger.violate("alarms", "a harmless edit causes a problem", this.#alarm);
-    if (!isGuarded && foreseeable.some(isWritten))
+    if (!isGuarded && foreseeable.some(needsYes))
       ledger.violate("consent", "an edit leaves data without a yes", describe(foreseeable));
     const needsAlarm =
-      !isGuarded && lacking.some((data) => isWritten(data) && !this.#isMovedPlainFolder(data));
+      !isGuarded && lacking.some((data) => needsYes(data) && !this.#isMovedPlainFolder(data));
     if (needsAlarm && !(await eventually(this, () => alarmOf(cluster) !== undefined)))
       ledger.violate("status", "an edit leaves data without a problem", describe(lacking));
     // A yes answers for the data that the guard could know.
@@ -186,7 +189,10 @@ export class Editor extends Operator {
       return this.#deploy(file, { ...options, yes: true });
     let outcome = refusal;
     for (let tries = sendsWholeStack(this.client) ? 1 : file.length; tries > 0; tries--) {
-      for (const line of waysAhead(outcome)) await this.type(line);
+      for (const line of waysAhead(outcome)) {
+        await this.type(line);
+        for (const source of line.split(" ").slice(3)) this.#left.add(source);
+      }
       outcome = await this.#deploy(file, options);
       if (outcome.exitCode === 0) break;
     }

@@ -79,7 +79,7 @@ async function sendEach(operator: Operator, request: Deploy): Promise<Outcome> {
     if (outcome.exitCode !== 0) break;
     const stored = await terminal.api.find<ApiService>(`/services/${spec.Name}`);
     outcome = await (request.client === "service"
-      ? terminal.skep([...serviceWords(spec, stored), ...(request.yes ? ["--yes"] : [])])
+      ? terminal.skep(serviceWords(spec, stored).toSpliced(2, 0, ...(request.yes ? ["--yes"] : [])))
       : terminal.run((context) => post(context, request, spec, stored)));
   }
   return outcome;

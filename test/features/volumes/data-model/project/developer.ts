@@ -126,6 +126,12 @@ export class Developer extends Operator {
     return [this.#source];
   }
 
+  /** True if the file mounts the storage that its program writes, so a renamed service has it too. */
+  get sharesStorage(): boolean {
+    const { source, target, image } = this.file;
+    return source !== "" && volumesOfImage(image).every((path) => path === target);
+  }
+
   override homeOf(): Host | undefined {
     const { cluster, application } = this;
     return cluster.hosts.find(({ machine }) =>

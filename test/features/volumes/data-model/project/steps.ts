@@ -28,7 +28,9 @@ export const PROJECT_ACTIONS = {
   },
   "rename-service": ({ operator, pick }) => {
     const service = pick(without(SERVICE_KEYS, operator.file.service));
-    return operator.up({ service }, pick([{}, { prune: true }]));
+    // Beside its old self, such a client's service with other storage is simply a second one.
+    const isSecond = !sendsWholeStack(operator.client) && !operator.sharesStorage;
+    return operator.up({ service }, isSecond ? { prune: true } : pick([{}, { prune: true }]));
   },
   "rename-source": ({ operator }) => {
     const { source } = operator.file;
