@@ -26,7 +26,11 @@ function contextWith(containers: readonly string[] = []) {
     if (path !== "/services") return {};
     return SERVICES.filter(({ Spec }) => query.filters.includes(`${STACK}=${Spec.Labels[STACK]}"`));
   };
-  return { api: () => ({ find, call, target: { address: { kind: "unix" } } }), note() {}, signal: new AbortController().signal };
+  return {
+    api: () => ({ find, call, target: { address: { kind: "unix" } } }),
+    note() {},
+    signal: new AbortController().signal,
+  };
 }
 
 const namesOf = async (typed: string) =>
