@@ -18,7 +18,6 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "agent/runtime/docker/rejection.ts",
     "agent/runtime/docker/start-probe-driver.ts",
     "agent/runtime/docker/task-containers-driver.ts",
-    "agent/runtime/docker/volumes-driver.ts",
     "agent/runtime/pause/freeze-driver.ts",
     "shared/domain/task-reasons/engine-error.ts",
     "shared/domain/volumes/mount-failure.ts",

@@ -12,11 +12,7 @@ import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 30_000;
 const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--name", "db"];
-const LABELS = {
-  "skep.http": "db.example.com:80",
-  "skep.http.auth": "secret:users",
-  "skep.http.auth.except": "192.0.5.0/24",
-};
+const LABELS = { "skep.backup": "none" };
 const LABELLED = [...CREATE, ...Object.entries(LABELS).map((pair) => `--label=${pair.join("=")}`)];
 const IDLE = ["--replicas=0", "busybox"];
 const NEEDS_NEW = "uses feature level 6";
