@@ -51,7 +51,7 @@ export async function teamsForTest() {
   const { signal } = new AbortController();
   const common = { clock: systemClock, logger: silentLogger, signal, life };
   const images = new Images({ ...common, dataRoot, hostname: "m1" });
-  await images.join({ has: async () => false, open: async () => undefined });
+  await images.join({ has: async () => false, read: async () => undefined });
   const { names, uploads } = new ClusterImages({ ...common, images });
   const nodes = new Nodes(common);
 

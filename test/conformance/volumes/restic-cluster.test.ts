@@ -41,7 +41,7 @@ async function openImages(name: string): Promise<void> {
   images?.close();
   mkdirSync(join(root, name));
   images = new Images({ dataRoot: join(root, name), hostname: "h", clock, logger });
-  await images.join({ has: async () => false, open: async () => undefined });
+  await images.join({ has: async () => false, read: async () => undefined });
 }
 
 async function build(name: string): Promise<{ image: string; layer: string }> {
