@@ -50,7 +50,7 @@ export class TaskFiles {
       throw error;
     });
     await this.#mounted;
-    if (task.configs.some(({ mode }) => (mode & 0o111) !== 0)) await this.#allowPrograms();
+    if (files.some(({ file }) => (file.mode & 0o111) !== 0)) await this.#allowPrograms();
     const folder = join(this.folder, task.task.id);
     await mkdir(folder, { recursive: true, mode: 0o700 });
     return Promise.all(

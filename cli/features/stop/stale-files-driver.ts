@@ -18,8 +18,8 @@ import { convert } from "../../project/convert/convert.ts";
 import { ownFiles } from "../../project/convert/files.ts";
 import { fullName } from "../../project/convert/scope.ts";
 import { mayHaveProject, type ProjectChoice } from "../../project/names/read-project-driver.ts";
+import { configFilesOf, secretNameOf } from "../../project/paths/declared-configs.ts";
 import { placePaths } from "../../project/paths/place-paths-driver.ts";
-import type { Project } from "../../project/read/model.ts";
 import { type ResolvedProject, resolveProject } from "../../project/read/project-driver.ts";
 
 interface FileUse {
@@ -50,7 +50,7 @@ export async function staleFileDoubts(
   const { Changes } = await postToStack(context, project.name, "deploy", check, {
     guard: "accept",
   });
-  const declared = declaredFiles(project);
+  const declared = declaredFiles(resolved);
   const isStale = async (service: string, use: FileUse): Promise<boolean> => {
     const wanted = usesOf(spec.Services.find(({ Name }) => Name === service) ?? {});
     const { kind, name } = wanted.find((one) => isAtSamePlace(one, use)) ?? {};
@@ -108,7 +108,9 @@ async function wantedSpec(context: CliContext, resolved: ResolvedProject): Promi
   const cluster = { level: FEATURE_LEVEL, nodes: undefined, running };
   const { spec } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
   const stack = project.name;
-  const placed = await placePaths(context, { stack, folder, spec, running, sources, isLimited });
+  const configFiles = configFilesOf(project);
+  const facts = { stack, folder, spec, running, sources, isLimited, configFiles };
+  const placed = await placePaths(context, facts);
   // This machine may lack a file, as CI lacks the secrets.
   const { Secrets, Configs } = placed.spec;
   return {
@@ -119,14 +121,20 @@ async function wantedSpec(context: CliContext, resolved: ResolvedProject): Promi
 }
 
 /** Maps the secrets and configs to their files. One from a variable or `content` has none. */
-function declaredFiles(project: Project): ReadonlyMap<string, string | undefined> {
-  return new Map(
-    (["secrets", "configs"] as const).flatMap((kind) =>
-      ownFiles(project, kind).map(
-        ([key, one]) => [`${kind} ${fullName(project, key, one)}`, one.file] as const,
-      ),
+function declaredFiles({
+  project,
+  folder,
+}: ResolvedProject): ReadonlyMap<string, string | undefined> {
+  const declared = (["secrets", "configs"] as const).flatMap((kind) =>
+    ownFiles(project, kind).map(
+      ([key, one]) => [`${kind} ${fullName(project, key, one)}`, one.file] as const,
     ),
   );
+  const ifPrivate = configFilesOf(project).map(
+    ({ name, path }) =>
+      [`secrets ${secretNameOf({ stack: project.name, folder }, name)}`, path] as const,
+  );
+  return new Map([...declared, ...ifPrivate]);
 }
 
 /**

@@ -106,9 +106,9 @@ export function asCopy(facts: Facts, bind: Bind, given: BindPlacing, peers: Peer
   const folder = facts.folders.get(source);
   if (folder === undefined) return { kind: "unread" };
   if ("why" in folder && folder.isPrivate) {
-    const harm = `every role could read a copy of ${source}, but ${folder.why}`;
+    const harm = `${source} can't be copied to the nodes: ${folder.why}`;
     const ways =
-      "Name private files under secrets: or mount each by itself. If the folder is not private, move it into the project";
+      "Let others read the files that are not private (chmod o+rX), or move the private ones into a volume";
     return { ...given, isMade: false, remark: { verdict: "refused", message: `${harm}. ${ways}` } };
   }
   if ("why" in folder) {

@@ -20,6 +20,15 @@ export interface Project {
   readonly isLimited?: boolean;
   /** The read-only paths outside the folder that count as the project's: see outside-paths.ts. */
   readonly copiedSources?: ReadonlySet<string>;
+  readonly configFiles?: readonly ConfigFile[];
+}
+
+/** An entry under `configs:` that has a `file:`. */
+export interface ConfigFile {
+  readonly key: string;
+  /** The config's name in the cluster. */
+  readonly name: string;
+  readonly path: string;
 }
 
 export interface ProjectFile {
@@ -27,12 +36,24 @@ export interface ProjectFile {
   readonly mode: number;
   readonly uid: number;
   readonly gid: number;
-  /** True for a private file from outside the project, which must not become a config. */
+  /** True for a private file, which must not become a config. */
   readonly isSecret?: boolean;
 }
 
+/** A private file of a copied folder. It is mounted over an empty file of the folder's archive. */
+export interface FolderSecret {
+  /** Relative to the folder. */
+  readonly path: string;
+  readonly mode: number;
+  /** Absent if the checkout lacks the folder, so that the stored secret stays. */
+  readonly data?: Uint8Array;
+}
+
 /** See shared/domain/volumes/packed-folders.ts. */
-export type PackedFolder = Omit<ProjectFile, "mode" | "isSecret">;
+export interface PackedFolder extends Omit<ProjectFile, "mode" | "isSecret"> {
+  readonly secrets?: readonly FolderSecret[];
+}
+
 export type ProjectFolder = PackedFolder | { readonly why: string; readonly isPrivate?: boolean };
 
 export interface PastTask {

@@ -42,7 +42,8 @@ test("packs modes and links, and leaves out .git and what a service writes", asy
   const folder = checkout({ key: 0o600, run: 0o705, "up/x": 0o644, ".git/HEAD": 0o644 });
   symlinkSync("/etc/passwd", join(folder, "html/link"));
   const mounts = ["up", "new/db"].map((path) => bind(`${folder}/html/${path}:/${path}`));
-  const { data, uid } = await pack(folder, { mounts });
+  const { data, uid, secrets } = await pack(folder, { mounts });
+  expect(secrets).toEqual([{ path: "key", mode: 0o600, data: Buffer.from("key") }]);
   const entries = (await unpackTar(gunzipSync(data))).map(
     ({ header }) =>
       `${header.name.replace(/\/$/, "")} ${header.linkname || header.mode.toString(8)}`,

@@ -4,6 +4,7 @@ import { lstat, readdir, readFile, readlink } from "node:fs/promises";
 import { join, relative } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { packTar, type TarEntry } from "modern-tar";
+import { MAX_FILE_BYTES } from "../../../shared/domain/spec.ts";
 import {
   MAX_FOLDER_BYTES,
   MAX_FOLDER_ENTRIES,
@@ -13,20 +14,22 @@ import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
 import { bindsOf, writtenPaths } from "./binds.ts";
 import { isUnused, knownPaths } from "./data-folders.ts";
-import type { Facts, PackedFolder, ProjectFolder } from "./facts.ts";
-import { isPrivatePath } from "./privacy-driver.ts";
-import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
-import { storedParts } from "./travelling-folders.ts";
+import type { Facts, FolderSecret, PackedFolder, ProjectFolder } from "./facts.ts";
+import { isPrivateByUmask, isPrivatePath } from "./privacy-driver.ts";
+import { MAX_TRAVELLING_BYTES, wasSecret } from "./travelling-files.ts";
+import { storedParts, storedSecretsIn } from "./travelling-folders.ts";
 
 /** Each git command changes these, and a change replaces the tasks. */
 const LEFT_OUT = ".git";
 
+/** Each is a mount of every task, and an object of the stack. */
+const MAX_SECRETS = 50;
+
 class Obstacle extends Error {}
 
-class PrivateFile extends Obstacle {}
-
-interface Archive extends Omit<PackedFolder, "data"> {
-  readonly tar: Uint8Array;
+interface Contents extends Pick<PackedFolder, "uid" | "gid"> {
+  readonly entries: readonly TarEntry[];
+  readonly secrets: readonly Required<FolderSecret>[];
 }
 
 /** @returns by source */
@@ -36,15 +39,19 @@ export async function packFolders(
   sources: readonly string[],
 ): Promise<ReadonlyMap<string, ProjectFolder>> {
   const folders = new Map<string, ProjectFolder>();
-  let used = [...facts.files.values()].reduce((sum, { data }) => sum + data.length, 0);
+  let used = sizeOf([...facts.files.values()]);
   for (const source of sources) {
     const folder = await pack(context, facts, source);
-    const bytes = used + ("data" in folder ? folder.data.length : 0);
+    const bytes = used + ("data" in folder ? sizeOf([folder, ...(folder.secrets ?? [])]) : 0);
     if (bytes <= MAX_TRAVELLING_BYTES) used = bytes;
     const why = `the stack's files would have ${megabytes(bytes)} when compressed, and the limit is ${megabytes(MAX_TRAVELLING_BYTES)}`;
     folders.set(source, bytes === used ? folder : { why });
   }
   return folders;
+}
+
+function sizeOf(files: readonly Pick<FolderSecret, "data">[]): number {
+  return files.reduce((sum, { data }) => sum + (data?.length ?? 0), 0);
 }
 
 function megabytes(bytes: number): string {
@@ -54,24 +61,50 @@ function megabytes(bytes: number): string {
 async function pack(context: CliContext, facts: Facts, source: string): Promise<ProjectFolder> {
   const stored = await readStored(context, facts, source);
   // A second checkout may lack what a build has made in the first.
-  if (isUnused(facts, { source }) && stored !== undefined) return stored;
+  if (isUnused(facts, { source }) && stored !== undefined) {
+    return { ...stored, secrets: storedSecretsIn(facts, source) };
+  }
   const volumes = knownPaths(facts).map((path) => join(facts.folder, path));
   const written = [...writtenPaths(facts, bindsOf(facts)), ...volumes].filter((path) =>
     isInFolder(path, source),
   );
   try {
-    const beside = facts.copiedSources?.has(source) ? facts.folder : undefined;
-    const { tar, ...owner } = await archiveOf(source, written, beside);
-    // Versions of Node.js compress differently, and other bytes would replace the tasks.
-    const isSame = stored !== undefined && gunzipSync(stored.data).equals(tar);
-    return { ...owner, data: isSame ? stored.data : gzipSync(tar) };
+    return await archiveOf(facts, source, await contentsOf(facts, source, written), stored);
   } catch (error) {
-    if (error instanceof PrivateFile) return { why: error.message, isPrivate: true };
     if (error instanceof Obstacle) return { why: error.message };
     const { syscall, path } = error as NodeJS.ErrnoException;
     if (syscall === undefined) throw error;
     return { why: `${path}: ${reasonOf(error as NodeJS.ErrnoException)}` };
   }
+}
+
+async function archiveOf(
+  facts: Facts,
+  source: string,
+  { entries, secrets, ...owner }: Contents,
+  stored: PackedFolder | undefined,
+): Promise<ProjectFolder> {
+  const storedTar = stored && gunzipSync(stored.data);
+  // Versions of Node.js compress differently, and other bytes would replace the tasks.
+  const compressed = (tar: Uint8Array): Uint8Array =>
+    stored !== undefined && storedTar?.equals(tar) ? stored.data : gzipSync(tar);
+  const whole = await packTar([...entries]);
+  const fits = secrets.length <= MAX_SECRETS && sizeOf(secrets) < MAX_FILE_BYTES.secret;
+  // Private files that run in configs stay there until the folder changes, as a single file does.
+  const needsNoSecrets = secrets.length === 0 || storedTar?.equals(whole);
+  if (needsNoSecrets || (!fits && (await isPrivateByUmask(facts, source)))) {
+    return { ...owner, data: compressed(whole) };
+  }
+  if (!fits) {
+    const most = `${MAX_SECRETS} files or ${MAX_FILE_BYTES.secret} bytes`;
+    const why = `its private files, such as ${secrets[0]?.path}, become secrets, and those may not pass ${most}`;
+    return { why, isPrivate: true };
+  }
+  const paths = new Set(secrets.map(({ path }) => path));
+  const open = entries.map((entry) =>
+    paths.has(entry.header.name) ? { header: { ...entry.header, size: 0 } } : entry,
+  );
+  return { ...owner, data: compressed(await packTar(open)), secrets };
 }
 
 async function readStored(
@@ -94,14 +127,14 @@ async function readStored(
  * usual mode, whatever the umask. Other entries keep their mode, and give the folder their owner.
  *
  * @param written folders inside that are mounted over it, so that they stay empty
- * @param beside the project's folder, if the source is outside it and so must hold no private file
  */
-async function archiveOf(
+async function contentsOf(
+  facts: Facts,
   source: string,
   written: readonly string[],
-  beside: string | undefined,
-): Promise<Archive> {
+): Promise<Contents> {
   const entries: TarEntry[] = [];
+  const secrets: Required<FolderSecret>[] = [];
   let owner: Stats | undefined;
   let bytes = 0;
   const add = async (path: string): Promise<void> => {
@@ -124,10 +157,9 @@ async function archiveOf(
       entries.push({ header: { ...header, type: "directory", mode } });
       if (!written.includes(path)) await addAll(path);
     } else if (stats.isFile()) {
-      if (beside !== undefined && (await isPrivatePath(path, beside))) {
-        throw new PrivateFile(`${path} is private, by its mode or that of a folder above it`);
-      }
       const body = await readFile(path);
+      const isSecret = wasSecret(facts, path) || (await isPrivatePath(path, facts.folder));
+      if (isSecret && body.length > 0) secrets.push({ path: header.name, mode, data: body });
       entries.push({ header: { ...header, type: "file", mode, size: body.length }, body });
     } else throw new Obstacle(`${path} is a socket or a device`);
   };
@@ -141,7 +173,7 @@ async function archiveOf(
     }
   };
   await addAll(source);
-  return { tar: await packTar(entries), uid: owner?.uid ?? 0, gid: owner?.gid ?? 0 };
+  return { entries, secrets, uid: owner?.uid ?? 0, gid: owner?.gid ?? 0 };
 
   /** Only a folder on the way to a written one may be missing. */
   function lstatIfThere(path: string): Promise<Stats | undefined> {

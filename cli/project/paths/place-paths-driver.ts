@@ -23,13 +23,17 @@ import type { Facts, Project, ProjectFile } from "./facts.ts";
 import { sortOutsidePaths } from "./outside-paths.ts";
 import { packFolders } from "./pack-driver.ts";
 import { type PlacedPaths, planPaths } from "./plan-paths.ts";
-import { isPrivatePath } from "./privacy-driver.ts";
-import { MAX_TRAVELLING_BYTES, wasSecret } from "./travelling-files.ts";
+import { isSecretSource, withPrivateConfigs } from "./privacy-driver.ts";
+import { MAX_TRAVELLING_BYTES } from "./travelling-files.ts";
 
 const LOOK_TIMEOUT_MS = 5_000;
 
 /** Changes nothing: the node that runs a task makes its folders. */
-export async function placePaths(context: CliContext, given: Project): Promise<PlacedPaths> {
+export async function placePaths(context: CliContext, project: Project): Promise<PlacedPaths> {
+  return withPrivateConfigs(context, project, await placeBinds(context, project));
+}
+
+async function placeBinds(context: CliContext, given: Project): Promise<PlacedPaths> {
   if (bindsOf(given).length === 0) return { spec: given.spec, remarks: [] };
   const [cluster, seen, own] = await Promise.all([
     askCluster(context, given),
@@ -47,7 +51,7 @@ export async function placePaths(context: CliContext, given: Project): Promise<P
     const path = scope === "outside" ? onNode.get(source) : undefined;
     paths.set(source, path ?? (await lookAtPath(source, context.signal)));
   }
-  const files = await readFiles(project, paths);
+  const files = await readFiles(context, project, paths);
   const earlier = earlierSources(project, cluster, paths);
   const checkouts = {
     ...absolute,
@@ -211,6 +215,7 @@ async function askCluster(
 }
 
 async function readFiles(
+  context: CliContext,
   project: Project,
   paths: ReadonlyMap<string, PathReport>,
 ): Promise<ReadonlyMap<string, ProjectFile>> {
@@ -219,13 +224,10 @@ async function readFiles(
   for (const { source, scope, mount } of bindsOf(project)) {
     const isFile = scope === "project" && paths.get(source)?.Kind === "file";
     if (!isFile || mount.ReadOnly !== true || files.has(source)) continue;
-    // A checkout with other modes must not publish the file, nor replace the tasks.
-    const isSecret =
-      project.copiedSources?.has(source) === true &&
-      (wasSecret(project, source) || (await isPrivatePath(source)));
-    const limit = MAX_FILE_BYTES[isSecret ? "secret" : "config"];
-    const file = await readIfSmaller(source, Math.min(room, limit));
+    const file = await readIfSmaller(source, Math.min(room, MAX_FILE_BYTES.config));
     if (file === undefined) continue;
+    const isSecret = await isSecretSource(context, project, source, file);
+    if (isSecret && file.data.length >= MAX_FILE_BYTES.secret) continue;
     files.set(source, { ...file, isSecret });
     room -= file.data.length;
   }

@@ -2,12 +2,7 @@
 
 import type { StackSpec } from "../../../shared/domain/api/stack.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import type {
-  Mount,
-  SecretReference,
-  SecretSpec,
-  ServiceSpec,
-} from "../../../shared/domain/spec.ts";
+import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { PATHS_LABEL, type PathNote } from "../../../shared/domain/volumes/folders.ts";
 import { FOLDERS_LABEL } from "../../../shared/domain/volumes/packed-folders.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
@@ -19,7 +14,7 @@ import type { Facts } from "./facts.ts";
 import { keptMount } from "./kept-mounts.ts";
 import { placeNewMount } from "./new-mounts.ts";
 import { configOf, referenceTo, travellingFile } from "./travelling-files.ts";
-import { partsOf } from "./travelling-folders.ts";
+import { type CopiedSecret, partsOf, secretsIn } from "./travelling-folders.ts";
 
 export interface PlacedPaths {
   readonly spec: StackSpec;
@@ -36,8 +31,8 @@ export function planPaths(facts: Facts): PlacedPaths & { readonly unread: readon
   const all = placeAll(facts);
   const copies = all.flatMap((one) => copiesOf(facts, one));
   const configs = new Map(copies.map(({ config }) => [config.Name, config]));
-  const hidden = all.flatMap((one) => secretsOf(facts, one));
-  const secrets = new Map(hidden.map(({ secret }) => [secret.Name, secret]));
+  const hidden = all.flatMap((one) => secretsOf(facts, one)).flatMap(({ secret }) => secret ?? []);
+  const secrets = new Map(hidden.map((secret) => [secret.Name, secret]));
   const volumes = volumePaths(facts, all);
   const Services = facts.spec.Services.map((service) => {
     const own = all.filter(({ bind }) => bind.service === service);
@@ -97,10 +92,8 @@ function copiesOf(facts: Facts, { bind, placing }: Placed): ReturnType<typeof pa
   return [{ config, reference: referenceTo(config, bind, placing.file) }];
 }
 
-function secretsOf(
-  facts: Facts,
-  { bind, placing }: Placed,
-): readonly { readonly secret: SecretSpec; readonly reference: SecretReference }[] {
+function secretsOf(facts: Facts, { bind, placing }: Placed): readonly CopiedSecret[] {
+  if (placing.kind === "folder") return secretsIn(facts, bind, placing.folder);
   if (placing.kind !== "config" || !placing.file.isSecret) return [];
   const secret = configOf(facts, bind.source, placing.file);
   const { ConfigName: SecretName = "", File = {} } = referenceTo(secret, bind, placing.file);

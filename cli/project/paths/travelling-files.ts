@@ -1,9 +1,9 @@
-/** Turns the project's read-only files into configs, and private ones from outside it into secrets. */
+/** Turns the project's read-only files into configs, and private ones into secrets. */
 
 import { createHash } from "node:crypto";
 import { basename, relative } from "node:path/posix";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
-import type { ConfigReference, ConfigSpec } from "../../../shared/domain/spec.ts";
+import type { ConfigReference, ConfigSpec, SecretReference } from "../../../shared/domain/spec.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import { EMPTY_FILE } from "../convert/files.ts";
@@ -37,7 +37,11 @@ export function digestOf(data: Uint8Array | string): string {
  * The name depends on neither the data nor the checkout, so new data are a new version of it.
  * @param variant tells the configs of one path apart
  */
-export function configName({ stack, folder }: Project, source: string, variant: string): string {
+export function configName(
+  { stack, folder }: Pick<Project, "stack" | "folder">,
+  source: string,
+  variant: string,
+): string {
   const path = relative(folder, source);
   const start = `${stack}_${basename(path)}`.replace(/[^\w.-]/g, "-");
   const hash = digestOf(`${stack}\0${path}${variant}`).slice(0, HASH_LENGTH);
@@ -48,18 +52,27 @@ function namesOf(project: Project, source: string): readonly string[] {
   return ["", EMPTY].map((variant) => configName(project, source, variant));
 }
 
+/** Returns the references of the stack's stored services. */
+export function storedConfigs({ running }: Project): readonly ConfigReference[] {
+  return running.flatMap(({ TaskTemplate }) => TaskTemplate?.ContainerSpec?.Configs ?? []);
+}
+
+export function storedSecrets({ running }: Project): readonly SecretReference[] {
+  return running.flatMap(({ TaskTemplate }) => TaskTemplate?.ContainerSpec?.Secrets ?? []);
+}
+
 /** True if a service has a config or a secret that was made from this path. */
 export function wasFile(project: Project, source: string): boolean {
-  const wasConfig = project.running
-    .flatMap(({ TaskTemplate }) => TaskTemplate?.ContainerSpec?.Configs ?? [])
-    .some(({ ConfigName = "" }) => namesOf(project, source).includes(ConfigName));
+  const names = namesOf(project, source);
+  const wasConfig = storedConfigs(project).some(({ ConfigName = "" }) =>
+    names.includes(ConfigName),
+  );
   return wasConfig || wasSecret(project, source);
 }
 
 export function wasSecret(project: Project, source: string): boolean {
-  return project.running
-    .flatMap(({ TaskTemplate }) => TaskTemplate?.ContainerSpec?.Secrets ?? [])
-    .some(({ SecretName = "" }) => namesOf(project, source).includes(SecretName));
+  const names = namesOf(project, source);
+  return storedSecrets(project).some(({ SecretName = "" }) => names.includes(SecretName));
 }
 
 export function configOf(project: Project, source: string, file: ProjectFile): ConfigSpec {

@@ -22,6 +22,7 @@ import { type Conversion, convert } from "../../../project/convert/convert.ts";
 import { untimedServices } from "../../../project/convert/lifecycle.ts";
 import { withImagesOfOwners, withSteps } from "../../../project/convert/pre-start.ts";
 import type { ClusterFacts } from "../../../project/convert/scope.ts";
+import { configFilesOf } from "../../../project/paths/declared-configs.ts";
 import { placePaths } from "../../../project/paths/place-paths-driver.ts";
 import { readCheckout } from "../../../project/read/git-driver.ts";
 import { withoutBuildSecrets } from "../../../project/read/label-secrets.ts";
@@ -126,6 +127,7 @@ async function prepare(
     running,
     sources,
     isLimited,
+    configFiles: configFilesOf(project),
   });
   const SharesVolumes = options.isLikeDocker !== true;
   const volumes = await findVolumes(context, project, paths.spec.Services, cluster, SharesVolumes);
