@@ -7,7 +7,7 @@ import { LONG } from "../../lib/later.ts";
 import { ips } from "../../lib/network-values.ts";
 import { ASKER, type Ports, ROUTED, type Tasks, WEB, WEB_ON_INGRESS } from "./cluster.ts";
 import { Container, type Machine } from "./machine.ts";
-import { ask, hold, serve, whileRule } from "./traffic.ts";
+import { type Asker, ask, hold, nobodyOn, serve, whileRule } from "./traffic.ts";
 
 export interface IngressWorld {
   readonly nft: string;
@@ -28,7 +28,7 @@ const v6 = (last: number): string => `fd53:6b65:7000::a00:${last.toString(16)}`;
 const macAt = (last: number): string => macOf(ips(v4(last)));
 
 /** Lists the ports that answer. TCP and UDP, and IPv4 and IPv6, each count by themselves. */
-async function reached(from: Station, last: number): Promise<readonly string[]> {
+async function reached(from: Asker, last: number): Promise<readonly string[]> {
   const tries = [v4(last), v6(last)].flatMap((address) =>
     [PUBLISHED, ROUTED, PRIVATE].flatMap((port) =>
       (["tcp", "udp"] as const).map(async (protocol) => {
@@ -171,7 +171,15 @@ export function closedIngress(world: () => IngressWorld): void {
     expect(await reached(other.station, 12)).toEqual(ONLY_PUBLISHED);
   });
 
-  test("a task's own node reaches every port", LONG, async () => {
+  test("a node's ordinary user reaches only the ports that a task serves", async () => {
+    const user = nobodyOn(world().host.station);
+    expect(await reached(user, 12)).toEqual(twice("80/tcp", "80/udp", "8000/tcp"));
+    expect(await ask(user, "tcp", "127.0.0.1", WEB.port, 3)).toHaveLength(3);
+    const proxy = nobodyOn(world().edge.station);
+    expect(await ask(proxy, "tcp", v4(12), ROUTED, 1)).toHaveLength(1);
+  });
+
+  test("root on a task's own node reaches every port", LONG, async () => {
     expect(await reached(world().host.station, 12)).toEqual(EVERY_PORT);
   });
 

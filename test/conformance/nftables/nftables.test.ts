@@ -26,7 +26,7 @@ import {
   WEB_ON_INGRESS,
 } from "./cluster.ts";
 import { Container, folderOf, Machine } from "./machine.ts";
-import { type Answer, ask, hold, serve, whileRule } from "./traffic.ts";
+import { type Answer, ask, hold, nobodyOn, serve, whileRule } from "./traffic.ts";
 
 /** nftables 1.0.6, 1.1.3 and (when written) 1.1.7. */
 const OF_DEBIAN = [BOOKWORM, TRIXIE, FORKY].map((release) => ({
@@ -77,6 +77,7 @@ function rules(command: () => Promise<string>): void {
       shared = ["ingress", "front"],
       ports = NO_PORTS,
       closed = true,
+      internal = false,
       change = (members) => members,
     } = {},
     only?: Machine,
@@ -91,7 +92,11 @@ function rules(command: () => Promise<string>): void {
       const node = nodes[at];
       if (only !== undefined && machine !== only) continue;
       const state = stateFor(node, nodes, tasks, shared, ports, closed);
-      await machine.apply({ ...state, members: change(state.members) });
+      const networks = state.networks.map((one) => ({
+        ...one,
+        internal: internal && !one.ingress,
+      }));
+      await machine.apply({ ...state, networks, members: change(state.members) });
     }
     await first.virtual(asker);
   };
@@ -403,6 +408,23 @@ function rules(command: () => Promise<string>): void {
       ...{ nft, sandbox, asker, edge: first, other: third, host: second, tasks: containers },
       tell: (options) => tell(options?.tasks ?? TASKS, options),
     })));
+
+  test("only root reaches the tasks of an internal network from a node", async () => {
+    const reached = (who) =>
+      Promise.all(
+        ["10.0.1.11", "10.0.1.12"].flatMap((address) =>
+          ["tcp", "udp"].map(async (kind) => (await ask(who, kind, address, 80, 1)).length),
+        ),
+      );
+    const user = nobodyOn(first.station);
+    expect(await reached(user)).toEqual([1, 1, 1, 1]);
+    await tell(TASKS, { internal: true });
+    onTestFinished(() => tell(TASKS));
+    expect(await reached(user)).toEqual([0, 0, 0, 0]);
+    expect(await reached(first.station)).toEqual([1, 1, 1, 1]);
+    expect(await reached(asker)).toEqual([1, 1, 1, 1]);
+    expect(await ask(user, "tcp", first.station.address, WEB.port, 3)).toHaveLength(3);
+  });
 
   test("traffic follows tasks that are added and removed", async () => {
     await tell(new Map([[12, "n2"]]));

@@ -66,6 +66,16 @@ function start({ enter }: Station, script: string, ...args: readonly (string | n
   return spawn(nsenter, words, { stdio: ["pipe", "pipe", "inherit", "ipc"] });
 }
 
+export type Asker = Pick<Station, "run">;
+
+/** The user `nobody` of a station. The client gives up root after its start, since Node may be root's own. */
+export function nobodyOn(station: Station): Asker {
+  return {
+    run: (node, flag, script, ...args) =>
+      station.run(node, flag, `process.setuid(65534); ${script}`, ...args),
+  };
+}
+
 /** @param folder marks the process as the sandbox's */
 export async function serve(
   station: Station,
@@ -105,7 +115,7 @@ export function hold(
 
 /** @param sourcePort of datagrams; any by default */
 export async function ask(
-  who: Station,
+  who: Asker,
   protocol: "tcp" | "udp",
   address: string,
   port: number,

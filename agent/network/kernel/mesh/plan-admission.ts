@@ -4,7 +4,7 @@
  *
  * The rules are in the host's table and drop whatever they don't know. So a task is closed before
  * its container exists, and no container needs a change. The host's own packets pass no forward
- * hook, so its edge and its probes reach its tasks.
+ * hook, so root reaches every port of its tasks. plan-local-users.ts limits the other users.
  */
 
 import { groupBy } from "../../../../shared/util/group-by.ts";
@@ -107,9 +107,11 @@ function commonChains({ bridge, mac }: OverlayPlan): ReadonlyMap<CommandText, Nf
     },
     // Only its own node can send a hardware address: see plan-guard.ts and plan-return-routes.ts.
     from_edge: {
-      rules: eachFamily(
-        ({ nft, suffix }) => cmd`ether saddr . ${nft} saddr @edges_${suffix} accept`,
-      ),
+      rules: [
+        ...eachFamily(({ nft, suffix }) => cmd`ether saddr . ${nft} saddr @edges_${suffix} accept`),
+        // Only this host's own packets have a user, such as those of its edge.
+        cmd`meta skuid != 0 accept`,
+      ],
     },
   });
 }

@@ -26,6 +26,7 @@ import {
   ZONE_ENTERING,
 } from "./plan-entry-zones.ts";
 import { keepClient, lookUpVirtual } from "./plan-ingress-virtual.ts";
+import { planLocalUsers } from "./plan-local-users.ts";
 
 /** Says which of the table's maps have elements. The rules skip the others. */
 export interface UsedMaps {
@@ -63,7 +64,8 @@ function filterHooks(
   const strangers = eachFamily(
     ({ nft, suffix }) => cmd`${nft} daddr @own_${suffix} iifname != "skb*" iifname != "lo" drop`,
   );
-  return named({
+  const users = planLocalUsers(overlays);
+  const hooks = named({
     zoning: {
       rules: [
         ...lookUpVirtual(ingress, "zoned"),
@@ -83,7 +85,10 @@ function filterHooks(
       ...checks,
       ...fromIngress(cmd`returning`),
     ]),
-    tracked_here: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, checks),
+    tracked_here: baseChain(cmd`filter hook output priority ${STALE_PRIORITY}`, [
+      ...checks,
+      ...users.checks,
+    ]),
     outsiders: { rules: [cmd`ct status dnat accept`, cmd`drop`] },
     here: baseChain(cmd`filter hook input priority -310`, [
       DROP_QUERIES,
@@ -93,6 +98,7 @@ function filterHooks(
     ]),
     forward: baseChain(cmd`filter hook forward priority 0`, forwarding(overlays)),
   });
+  return new Map([...hooks, ...users.chains]);
 }
 
 function natHooks(
