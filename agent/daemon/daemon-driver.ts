@@ -35,6 +35,7 @@ import { Images } from "../images/images-driver.ts";
 import { serveKeptImages } from "../images/node-images-server.ts";
 import { repairImages } from "../images/repair/repair-images-driver.ts";
 import type { LocalNodeStatus, RunningAgent, StartAgent } from "../membership/lifecycle.ts";
+import { findOverlayAbility } from "../network/support/overlay-ability-driver.ts";
 import { NetworkSupport } from "../network/support/support-driver.ts";
 import { NodeLifecycle } from "../node/node-loop.ts";
 import { findEnding } from "../node/stop-reason-driver.ts";
@@ -121,7 +122,7 @@ class Daemon {
     });
     this.#metrics.attach(images);
     const agent = this.#agentOptions();
-    this.#life = createLifecycle(machine, async (membership) => {
+    this.#life = createLifecycle(machine, this.#networkSupport, async (membership) => {
       this.#agent = await startAgent(agent, membership);
       return this.#agent;
     });
@@ -326,7 +327,11 @@ async function pickRuntime(
   });
 }
 
-function createLifecycle(machine: Machine, start: StartAgent): NodeLifecycle {
+function createLifecycle(
+  machine: Machine,
+  support: NetworkSupport,
+  start: StartAgent,
+): NodeLifecycle {
   const { config, host, runtime, logger } = machine;
   return new NodeLifecycle({
     stateDir: join(config.dataRoot, "swarm"),
@@ -337,6 +342,9 @@ function createLifecycle(machine: Machine, start: StartAgent): NodeLifecycle {
     interfaces: interfaceAddresses,
     routeTo,
     ...engineOptions(config, runtime),
+    ...(runtime.name === "docker" && {
+      findOverlays: () => findOverlayAbility(config.engine, support),
+    }),
     managerSettings: {
       raftPort: Number(config.raftPort),
       logLevel: logLevelOf(config),

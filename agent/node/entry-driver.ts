@@ -6,6 +6,7 @@ import {
   checkBesideSwarm,
   type DockerSwarm,
 } from "../../shared/domain/network/beside-swarm.ts";
+import type { OverlayAbility } from "../../shared/domain/network/public-links.ts";
 import { createServer } from "../../shared/node/owned/net.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { portOf } from "../../shared/util/host-port.ts";
@@ -38,6 +39,8 @@ export interface EntryOptions {
     readonly raftPort: number;
     readonly wireguardPort: number;
   };
+  /** Absent on a node without an engine, which has no overlay networks. */
+  readonly findOverlays?: () => Promise<OverlayAbility>;
 }
 
 export function addressContext(options: EntryOptions, routeAddress = ""): AddressContext {
@@ -79,6 +82,18 @@ export async function besideSwarm(
   const { raftPort, wireguardPort } = engine;
   const ports = { listenPort, raftPort, wireguardPort };
   return { swarm, listenHost, ...ports, ...(advertiseHost !== undefined && { advertiseHost }) };
+}
+
+/** Finds out what decides whether this machine may enter a cluster, and with which networks. */
+export async function surveyMachine(
+  options: EntryOptions,
+  request: AddressRequest,
+): Promise<{ readonly beside: BesideSwarm | undefined; readonly overlays: OverlayAbility }> {
+  const [beside, overlays] = await Promise.all([
+    besideSwarm(options, request),
+    options.findOverlays?.(),
+  ]);
+  return { beside, overlays: overlays ?? { kind: "none" } };
 }
 
 /** Throws what a restore at these addresses would, while the node is still at the present ones. */

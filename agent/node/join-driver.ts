@@ -1,6 +1,7 @@
 /** Joins a cluster with a token. */
 
 import { type BesideSwarm, checkBesideSwarm } from "../../shared/domain/network/beside-swarm.ts";
+import type { OverlayAbility } from "../../shared/domain/network/public-links.ts";
 import { type JoinToken, parseJoinToken } from "../../shared/domain/nodes/join-token.ts";
 import { type NodeCertificates, writeCertificates } from "../../shared/node/certificate-files.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -35,6 +36,7 @@ export interface JoinOptions {
   readonly addresses: OwnAddresses;
   /** Set if the engine is in a Docker Swarm. */
   readonly beside?: BesideSwarm | undefined;
+  readonly overlays: OverlayAbility;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -53,7 +55,7 @@ export function parseTokenIfAny(text: string): JoinToken | undefined {
 
 /** Retries until `signal` aborts or the error is permanent, such as a wrong token. */
 export async function joinCluster(options: JoinOptions, signal: AbortSignal): Promise<Joined> {
-  const { request, beside, log } = options;
+  const { request, beside, overlays, log } = options;
   const token = parseTokenIfAny(request.joinToken);
   const remotes = request.remoteAddrs.map((text) => formatHostPort(parseRemote(text)));
   // After a first answer, only a refusal ends the attempt.
@@ -67,6 +69,9 @@ export async function joinCluster(options: JoinOptions, signal: AbortSignal): Pr
         availability: request.availability,
         addr: (options.addresses.dataPath ?? options.addresses.advertise).host,
         hostname: options.hostname,
+        isBesideSwarm: beside !== undefined,
+        lacksOverlays: overlays.kind === "none",
+        whyNoWireguard: overlays.kind === "plain" ? overlays.why : "",
       };
       const credentials = anonymousCredentials(rootPem);
       // Before the certificate, with which the managers would count this node.

@@ -1,7 +1,6 @@
 /** Handles this machine's membership in a cluster, one request at a time. */
 import { mkdir, rm } from "node:fs/promises";
 import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
-import { checkBesideSwarm, dataPathOf } from "../../shared/domain/network/beside-swarm.ts";
 import { parseUnlockKey } from "../../shared/domain/nodes/join-token.ts";
 import type { ManagerStart } from "../../shared/domain/nodes/manager-ipc.ts";
 import { readCertificates } from "../../shared/node/certificate-files.ts";
@@ -49,8 +48,9 @@ import {
   type EntryOptions,
   joinAddresses,
   reconnect,
+  surveyMachine,
 } from "./entry-driver.ts";
-import { type AddressPools, foundCluster, initOf } from "./found-driver.ts";
+import { type AddressPools, fitToMachine, foundCluster, initOf } from "./found-driver.ts";
 import { type Joined, joinCluster, parseTokenIfAny } from "./join-driver.ts";
 import { LocalManager } from "./local-manager-driver.ts";
 import { ClusterMember, type ManagerAddresses, type MemberEnd } from "./member-driver.ts";
@@ -87,7 +87,7 @@ export interface NodeLifecycleOptions extends EntryOptions {
 
 type Phase = AnyPhase<ClusterMember>;
 type How = ManagerStart["how"];
-type Foundation = (signal: AbortSignal) => Promise<How>;
+type Foundation = (signal: AbortSignal, addresses: OwnAddresses) => Promise<How>;
 
 const REQUEST_TIMEOUT_MS = 20_000;
 /** A restore reads a large state twice. */
@@ -181,11 +181,9 @@ export class NodeLifecycle implements NodeLife {
       }
       this.#refuseInside();
       const how = initOf(request, this.#options.defaultPools);
-      return await this.#found(request, this.#timeoutMs, async () => {
-        const beside = await besideSwarm(this.#options, request);
-        if (beside !== undefined) checkBesideSwarm("init", beside, dataPathOf(how));
-        return how;
-      });
+      return await this.#found(request, this.#timeoutMs, (_signal, addresses) =>
+        fitToMachine(how, this.#options, request, addresses),
+      );
     });
   }
 
@@ -306,7 +304,7 @@ export class NodeLifecycle implements NodeLife {
     const signal = this.#beginAttempt(addresses);
     try {
       await removeState(stateDir, true);
-      return await this.#begin(addresses, await how(signal), timeoutMs);
+      return await this.#begin(addresses, await how(signal, addresses), timeoutMs);
     } catch (error) {
       await this.#manager.stop();
       await removeState(stateDir, true);
@@ -345,8 +343,8 @@ export class NodeLifecycle implements NodeLife {
     try {
       // After a restore that failed, the local backups may be all that is left of a cluster.
       await removeState(stateDir, true);
-      const beside = await besideSwarm(this.#options, request);
-      const options = { stateDir, hostname, request, addresses, beside, clock, log };
+      const machine = await surveyMachine(this.#options, request);
+      const options = { stateDir, hostname, request, addresses, ...machine, clock, log };
       const joined = await joinCluster(options, signal);
       signal.throwIfAborted();
       await removeRaftState(stateDir);

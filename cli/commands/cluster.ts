@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import type { NodeAddresses, SwarmInit } from "../../shared/contract/docker.ts";
 import type { ApiInfo, ApiSwarm, ApiVersions } from "../../shared/domain/api/api-types.ts";
+import { TRUSTED_LINKS_LABEL } from "../../shared/domain/network/trusted-links.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { readInputText } from "../../shared/node/input-file.ts";
 import { advising, cmd } from "../../shared/util/sentence.ts";
@@ -84,6 +85,7 @@ interface InitOptions extends AddressOptions {
   readonly dataPathPort?: number;
   readonly defaultAddrPool?: readonly string[];
   readonly defaultAddrPoolMaskLength?: number;
+  readonly trustedLinks?: string;
 }
 
 function registerInit(program: Command, context: CliContext): void {
@@ -98,6 +100,7 @@ function registerInit(program: Command, context: CliContext): void {
     .addOption(parsed("--data-path-port <port>", "UDP port for traffic between containers"))
     .option("--default-addr-pool <cidr>", "Address pool for networks; can be repeated", gather)
     .addOption(parsed("--default-addr-pool-mask-length <bits>", "Prefix length of each network"))
+    .option("--trusted-links <ranges>", "Public addresses that need no encryption, or all")
     .action(async (options: InitOptions) => {
       const nodeId = await context.api().call("/swarm/init", {
         method: "POST",
@@ -111,6 +114,7 @@ function registerInit(program: Command, context: CliContext): void {
 
 function initBody(options: InitOptions): SwarmInit {
   const AutoLockManagers = options.autolock === true;
+  const { trustedLinks } = options;
   return {
     ...addressesOf(options),
     ForceNewCluster: options.forceNewCluster === true,
@@ -120,6 +124,7 @@ function initBody(options: InitOptions): SwarmInit {
     SubnetSize: options.defaultAddrPoolMaskLength,
     // JSON drops undefined fields.
     Spec: {
+      ...(trustedLinks !== undefined && { Labels: { [TRUSTED_LINKS_LABEL]: trustedLinks } }),
       CAConfig: { NodeCertExpiry: options.certExpiry },
       Orchestration: { TaskHistoryRetentionLimit: options.taskHistoryLimit },
       Dispatcher: { HeartbeatPeriod: options.dispatcherHeartbeat },

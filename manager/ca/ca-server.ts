@@ -10,7 +10,9 @@ import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { decodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import { parseVersion } from "../../shared/domain/live-peers.ts";
 import { dataPathIn } from "../../shared/domain/network/beside-swarm.ts";
+import { type OverlayAbility, whyJoinIsRefused } from "../../shared/domain/network/public-links.ts";
 import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
+import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import type { Cluster, NodeDescription } from "../../shared/domain/objects.ts";
 import type { CallContext, GrpcServer } from "../../shared/node/grpc/server.ts";
 import {
@@ -25,14 +27,16 @@ import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { newId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { parseHostname } from "../../shared/util/plain-text.ts";
+import { parseHostname, plainLine } from "../../shared/util/plain-text.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import { sentenceText } from "../../shared/util/sentence.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Store, WriteTx } from "../store/types.ts";
 import { settleAddresses } from "./address-claim.ts";
 import type { AuthorizationFacts } from "./authorization.ts";
+import { clusterLinksIn } from "./cluster-links.ts";
 import {
   certificateLifeMs,
   decideIssuance,
@@ -63,6 +67,7 @@ interface Issuer extends NodeCaOptions {
 /** The node's first session names its network host, and settles its address again. */
 const JOINING = { node: undefined, networkHost: undefined };
 const MAX_CSR_BYTES = 8_192;
+const MAX_REASON_LENGTH = 200;
 const RENEWALS_AT_ONCE = 20;
 const RENEWALS_PER_SECOND = 0.1;
 
@@ -133,6 +138,7 @@ async function issue(
       const again = decide(tx, settleAddresses(tx, JOINING, claim, options.clock.now()).addresses);
       // The token was rotated, or the node removed, during the signing.
       if (again.kind === "refused") throw again.error;
+      if (again.kind === "new") checkLinks(tx, request, claim);
       write(tx, again, pem, { hostname, skepVersion });
       if (asked.hasSteppedDown) forgetFormerManager(tx, nodeId);
     },
@@ -145,6 +151,23 @@ async function issue(
     role,
     clusterId,
   };
+}
+
+/** Runs in the write that adds the node, so that it sees the nodes that join at the same time. */
+function checkLinks(
+  tx: ReadTx,
+  request: skep.v1.IssueNodeCertificateRequest.$Properties,
+  status: NodeAddresses,
+): void {
+  const why = plainLine(request.whyNoWireguard ?? "", MAX_REASON_LENGTH);
+  const ability: OverlayAbility = why === "" ? { kind: "encrypted" } : { kind: "plain", why };
+  const overlays: OverlayAbility = request.lacksOverlays ? { kind: "none" } : ability;
+  const isBesideSwarm = request.isBesideSwarm === true;
+  const newcomer = { address: dataAddressOf({ status }), overlays, isBesideSwarm };
+  const refusal = whyJoinIsRefused(newcomer, clusterLinksIn(tx));
+  if (refusal === undefined) return;
+  // The commands are for a manager, so the reader must not address them to the refused machine.
+  throw new ClusterError("FAILED_PRECONDITION", `this node may not join: ${sentenceText(refusal)}`);
 }
 
 async function readmit(

@@ -1,5 +1,6 @@
 /** Changes the cluster object: its spec, join tokens and unlock key. */
 import { checkIngressLabel } from "../../shared/domain/network/ingress-access.ts";
+import { checkTrustedLinks } from "../../shared/domain/network/trusted-links.ts";
 import type { Cluster, RootCa } from "../../shared/domain/objects.ts";
 import type { SwarmSpec } from "../../shared/domain/spec.ts";
 import { mergeSwarmSpec } from "../../shared/domain/swarm-spec.ts";
@@ -43,6 +44,7 @@ export function updateCluster(
   const cluster = find(tx, "cluster", change.id);
   const spec = mergeSwarmSpec(cluster.spec, change.spec);
   checkIngressLabel(spec, cluster.spec);
+  checkTrustedLinks(spec, cluster.spec);
   tx.update("cluster", {
     ...cluster,
     ...unlockKeyOf(cluster, spec, change.rotateManagerUnlockKey, fresh.unlockKey),

@@ -5985,6 +5985,12 @@ export namespace skep {
 
             hostname: string;
 
+            isBesideSwarm: boolean;
+
+            lacksOverlays: boolean;
+
+            whyNoWireguard: string;
+
             static encode(message: skep.v1.IssueNodeCertificateRequest.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.IssueNodeCertificateRequest & skep.v1.IssueNodeCertificateRequest.$Shape;
@@ -6003,6 +6009,12 @@ export namespace skep {
                 addr?: (string|null);
 
                 hostname?: (string|null);
+
+                isBesideSwarm?: (boolean|null);
+
+                lacksOverlays?: (boolean|null);
+
+                whyNoWireguard?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

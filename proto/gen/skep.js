@@ -17992,6 +17992,12 @@ export const skep = $root.skep = (() => {
 
             IssueNodeCertificateRequest.prototype.hostname = "";
 
+            IssueNodeCertificateRequest.prototype.isBesideSwarm = false;
+
+            IssueNodeCertificateRequest.prototype.lacksOverlays = false;
+
+            IssueNodeCertificateRequest.prototype.whyNoWireguard = "";
+
             IssueNodeCertificateRequest.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -18009,6 +18015,12 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.addr);
                 if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
                     writer.uint32(/* id 5, wireType 2 =*/42).string(message.hostname);
+                if (message.isBesideSwarm != null && $Object.hasOwnProperty.call(message, "isBesideSwarm") && message.isBesideSwarm !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.isBesideSwarm);
+                if (message.lacksOverlays != null && $Object.hasOwnProperty.call(message, "lacksOverlays") && message.lacksOverlays !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.lacksOverlays);
+                if (message.whyNoWireguard != null && $Object.hasOwnProperty.call(message, "whyNoWireguard") && message.whyNoWireguard !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.whyNoWireguard);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -18085,6 +18097,33 @@ export const skep = $root.skep = (() => {
                                 message.hostname = value;
                             else
                                 delete message.hostname;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isBesideSwarm = value;
+                            else
+                                delete message.isBesideSwarm;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.lacksOverlays = value;
+                            else
+                                delete message.lacksOverlays;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.whyNoWireguard = value;
+                            else
+                                delete message.whyNoWireguard;
                             continue;
                         }
                     }

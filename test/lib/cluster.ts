@@ -8,6 +8,8 @@ import { ApiClient, type CallOptions, targetFrom } from "../../cli/connection/ap
 import { type LocalNode, planLocal } from "../../cli/local/plan.ts";
 import { endProcesses, kill, type RunningNode, startNode } from "../../cli/local/processes.ts";
 import { endTasks } from "../../cli/local/take-down.ts";
+import { isPublicAddress } from "../../shared/domain/network/public-address.ts";
+import { TRUSTED_LINKS_LABEL } from "../../shared/domain/network/trusted-links.ts";
 import { CONTROL_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import { commandPid } from "./command-pid.ts";
 import { unmountBelow } from "./hosts/sandbox.ts";
@@ -238,11 +240,27 @@ export function leaderOf<T extends TestNode>(nodes: readonly T[]): Promise<T> {
   });
 }
 
+export interface SwarmOptions {
+  /** False: a cluster on public addresses gets the default, and so encrypts its networks. */
+  readonly trusted?: boolean;
+}
+
+/** Creates a swarm whose networks are not encrypted, and which any node may join. */
+export async function initTrusted(node: TestNode): Promise<void> {
+  const addresses = { AdvertiseAddr: node.controlAddr, ListenAddr: node.controlAddr };
+  const body = { ...addresses, Spec: { Labels: { [TRUSTED_LINKS_LABEL]: "all" } } };
+  await node.api("/swarm/init", { method: "POST", body, timeoutMs: COMMAND_TIMEOUT_MS });
+}
+
 /** The first node creates the swarm. */
-export async function formSwarm(nodes: readonly TestNode[]): Promise<void> {
+export async function formSwarm(
+  nodes: readonly TestNode[],
+  { trusted = true }: SwarmOptions = {},
+): Promise<void> {
   const [first, ...others] = nodes;
   if (first === undefined) return;
-  await first.dockerOk("swarm", "init", ...addressFlags(first));
+  if (trusted && isPublicAddress(first.plan.address)) await initTrusted(first);
+  else await first.dockerOk("swarm", "init", ...addressFlags(first));
   const join = async (node: TestNode): Promise<void> => {
     const token = await first.dockerOk("swarm", "join-token", "-q", node.plan.role);
     const flags = ["--token", token, ...addressFlags(node)];

@@ -1,7 +1,7 @@
 /**
  * Simulates hosts on one machine, each with its own network, engine and skepd. See hosts/README.md.
  */
-import { formSwarm, leaderOf } from "./cluster.ts";
+import { formSwarm, leaderOf, type SwarmOptions } from "./cluster.ts";
 import { buildTestImages } from "./engine.ts";
 import type { DiskLayout } from "./hosts/disk.ts";
 import type { EngineName } from "./hosts/engines.ts";
@@ -109,8 +109,9 @@ export class Hosts {
     }
   }
 
-  init(): Promise<void> {
-    return formSwarm(this.nodes);
+  /** The hosts' addresses are public. The swarm trusts their links unless `options` say otherwise. */
+  init(options?: SwarmOptions): Promise<void> {
+    return formSwarm(this.nodes, options);
   }
 
   stop(): void {

@@ -88,6 +88,9 @@ export interface FirstRequest {
   /** Without a port; empty: as the manager sees it. */
   readonly addr: string;
   readonly hostname: string;
+  readonly isBesideSwarm: boolean;
+  readonly lacksOverlays: boolean;
+  readonly whyNoWireguard: string;
 }
 
 export async function issueCertificate(

@@ -74,6 +74,7 @@ const EXAMPLES = {
   "image-copies": ["off", "2"],
   "metrics-port": ["on", "9323"],
   "network-encryption": ["on", "yes"],
+  "trusted-links": ["203.0.113.0/24,2001:db8::1", "on", "203.0.113.0/33", "all,203.0.113.1"],
   "network-ingress": ["open", "on"],
   "http-access-log": ["on", "ON"],
   autolock: ["on", "true"],

@@ -10,6 +10,12 @@ import {
   INGRESS_LABEL,
   ingressAccessOf,
 } from "../../../shared/domain/network/ingress-access.ts";
+import {
+  parseTrustedLinks,
+  TRUSTED_LINKS_LABEL,
+  TRUSTED_LINKS_RULE,
+  trustedLinksOf,
+} from "../../../shared/domain/network/trusted-links.ts";
 import type { SwarmSpec } from "../../../shared/domain/spec.ts";
 import {
   isLogFileCount,
@@ -150,6 +156,16 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     values: ON_OFF,
     read: fromSpec(({ NetworkDefaults }) => onOff(NetworkDefaults?.Encrypted)),
     write: (context, value) => setEncryption(context, value === "on"),
+  },
+  "trusted-links": {
+    about: "The public addresses of nodes to which containers' traffic may go unencrypted",
+    values: TRUSTED_LINKS_RULE,
+    read: fromSpec(trustedLinksOf),
+    write(context, value, name) {
+      if (parseTrustedLinks(value) === undefined) throw usageError(name, value, TRUSTED_LINKS_RULE);
+      const label = value === "none" ? undefined : value;
+      return changeSpec(context, withLabel(TRUSTED_LINKS_LABEL, label));
+    },
   },
   "network-ingress": {
     about: "Whether tasks on the ingress network reach all of each other's ports",
