@@ -1,6 +1,12 @@
 /** The problems and the verdicts at the shown moment, as signals. The managers decide what a problem is. */
 import { computed, type ReadonlySignal } from "@preact/signals";
-import { type Problem, SEVERITIES, type TwinWriters } from "../shared/domain/verdict/problem.ts";
+import {
+  type Notice,
+  type Problem,
+  plainNetworksNotice,
+  SEVERITIES,
+  type TwinWriters,
+} from "../shared/domain/verdict/problem.ts";
 import { moment } from "./address-client.ts";
 import { connection, hasLeader, nodes, past, problemList, services, shownAt } from "./cluster.ts";
 import type { ServiceRow } from "./service-state.ts";
@@ -35,6 +41,11 @@ export const twinWriters: ReadonlySignal<readonly TwinWriters[]> = computed(
   () => (moment.value === undefined && problemList.value?.twinWriters) || [],
 );
 
+/** The history does not record it. */
+export const plainNetworks: ReadonlySignal<Notice | undefined> = computed(() =>
+  moment.value === undefined ? plainNetworksNotice(problemList.value ?? {}) : undefined,
+);
+
 /** It follows the tasks only once a second, because rows and numbers that flicker can't be read. */
 export const serviceRows: ReadonlySignal<readonly ServiceRow[]> = computed(() => {
   shownAt.value;
@@ -50,7 +61,8 @@ function verdictWith(hasLeader: boolean): ClusterVerdict {
     : undefined;
   const facts = { problems: known.value, hasLeader, nodes: nodes.all.value, stacks };
   const hasTwinWriters = twinWriters.value.length > 0;
-  return clusterVerdict({ ...facts, services: verdicts, hasTwinWriters });
+  const hasPlainNetworks = plainNetworks.value !== undefined;
+  return clusterVerdict({ ...facts, services: verdicts, hasTwinWriters, hasPlainNetworks });
 }
 
 export const verdict: ReadonlySignal<ClusterVerdict> = computed(() => {

@@ -30,6 +30,11 @@ test.each([
   expect(clusterVerdict(facts)).toEqual({ kind, text });
 });
 
+test("plain networks between public addresses are not green", () => {
+  const facts = { problems: [], hasLeader: true, services: [], nodes: [], hasPlainNetworks: true };
+  expect(clusterVerdict(facts)).toEqual({ kind: "unsure", text: "Networks are not encrypted" });
+});
+
 test("two writers of one volume are not green", () => {
   const facts = { problems: [], hasLeader: true, services: [], nodes: [], hasTwinWriters: true };
   expect(clusterVerdict(facts).kind).toBe("unsure");

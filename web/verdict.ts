@@ -42,6 +42,8 @@ export interface ClusterFacts {
   /** The stacks of the shown services, if the visitor sees no others. */
   readonly stacks?: readonly string[] | undefined;
   readonly hasTwinWriters?: boolean;
+  /** Between public addresses. */
+  readonly hasPlainNetworks?: boolean;
 }
 
 export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
@@ -56,6 +58,7 @@ export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
   if (headline.kind !== "ok") return headline;
   if (nodes.some(isSilent)) return { kind: "unsure", text: "A node is not answering" };
   if (facts.hasTwinWriters) return { kind: "unsure", text: "Several services write the same data" };
+  if (facts.hasPlainNetworks) return { kind: "unsure", text: "Networks are not encrypted" };
   if (stacks === undefined) return headline;
   // Its stack may run, and not be handed over yet.
   if (services.length === 0) return { kind: "unknown", text: "No services to show" };

@@ -12,7 +12,14 @@ import { Stat, Stats } from "../parts/facts.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Meter } from "../parts/meter.tsx";
 import { ProblemCards } from "../parts/problem-card.tsx";
-import { isStale, problems, serviceRows, twinWriters, verdict } from "../problems.ts";
+import {
+  isStale,
+  plainNetworks,
+  problems,
+  serviceRows,
+  twinWriters,
+  verdict,
+} from "../problems.ts";
 import { type ServiceRow, type Tone, worstTone } from "../service-state.ts";
 import { VERDICT_TONES } from "../verdict.ts";
 import { useAnswer } from "./answer-client.ts";
@@ -50,6 +57,7 @@ export function OverviewView(): JSX.Element {
           remove the old service.
         </p>
       ))}
+      {plainNetworks.value && <p>{plainNetworks.value.text.replaceAll("`", "")}</p>}
       <ProblemCards problems={problems.value} />
       <UnwellCard rows={shown.services} />
       <Totals summary={shown} />
@@ -103,11 +111,13 @@ function OtherNotices(): JSX.Element | null {
   if (moment.value !== undefined || isStale.value) return null;
   return (
     <>
-      {notices.map(({ text }) => (
-        <p key={text} class="muted">
-          Notice: {text.replaceAll("`", "")}
-        </p>
-      ))}
+      {notices
+        .filter((one) => one !== plainNetworks.value)
+        .map(({ text }) => (
+          <p key={text} class="muted">
+            Notice: {text.replaceAll("`", "")}
+          </p>
+        ))}
     </>
   );
 }

@@ -2,7 +2,12 @@
 
 import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
-import { type ProblemList, SEVERITIES } from "../../../shared/domain/verdict/problem.ts";
+import { ENCRYPT_COMMAND } from "../../../shared/domain/network/public-links.ts";
+import {
+  type ProblemList,
+  plainNetworksNotice,
+  SEVERITIES,
+} from "../../../shared/domain/verdict/problem.ts";
 import {
   describeVerdict,
   headlineOf,
@@ -14,7 +19,13 @@ import {
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { COST_KINDS, type LossReport } from "../../../shared/features/plan/loss.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
+import {
+  advising,
+  cmd,
+  joinSentences,
+  type Sentence,
+  sentenceText,
+} from "../../../shared/util/sentence.ts";
 import { isJob } from "../../api/api-verdict.ts";
 import { capital } from "../../base/output.ts";
 import {
@@ -163,12 +174,8 @@ export function verdictLine({ list, summary }: ClusterStatus, style: Style): str
 }
 
 /** For a cluster without problems. */
-function calmLine(
-  name: string,
-  { services = [], twinWriters = [] }: ProblemList,
-  hasSilentNode: boolean,
-  style: Style,
-): string {
+function calmLine(name: string, list: ProblemList, hasSilentNode: boolean, style: Style): string {
+  const { services = [], twinWriters = [] } = list;
   const { kind, text } = headlineOf(services);
   if (hasSilentNode) {
     const more = kind === "ok" ? "" : `, and ${text}`;
@@ -177,9 +184,11 @@ function calmLine(
   if (kind === "unsure") return `? No problem so far in ${name}, but ${text}.`;
   if (kind === "ok" && twinWriters.length > 0)
     return `? No problem so far in ${name}, but several services write the same data.`;
-  return kind === "ok"
-    ? painted(style, "green", `✔ ${text} in ${name}.`)
-    : painted(style, "cyan", `… ${text} in ${name}.`);
+  if (kind === "busy") return painted(style, "cyan", `… ${text} in ${name}.`);
+  const plain = plainNetworksNotice(list)?.title;
+  if (plain === undefined) return painted(style, "green", `✔ ${text} in ${name}.`);
+  const command = (style.advise ?? sentenceText)(ENCRYPT_COMMAND);
+  return painted(style, "yellow", `! ${plainLine(plain)} in ${name}. Run ${command}.`);
 }
 
 function isSilentNode({ Spec, Status, ManagerStatus }: ApiNode): boolean {

@@ -293,6 +293,14 @@ test("a notice leaves the verdict green, and stands below the problems", () => {
   expect(linesOf([disk]).at(-1)).toBe("  Notice:   A B.");
 });
 
+test("plain networks between public addresses take the place of the green headline", () => {
+  const title = "The network ingress is not encrypted between public addresses";
+  const notices = [{ kind: "plain-networks", title, text: "More." }];
+  expect(statusLines({ list: { ...statusOf([]).list, notices } }, PIPE)[0]).toBe(
+    `! ${title} in cluster prod. Run \`skep settings set network-encryption on\`.`,
+  );
+});
+
 test("the evidence has one line for equal results, with the greatest age", () => {
   const path = { kind: "path", node: { id: "a", name: "a" }, state: "ok" };
   const text = evidenceTable([

@@ -52,6 +52,7 @@ import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
 import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
 import { oomKillNotices } from "./oom-kills.ts";
 import { Patience } from "./patience.ts";
+import { plainNetworkNotices } from "./plain-networks.ts";
 import { unreachableFindings, withMargins } from "./quorum.ts";
 import { nodesNeedingReboot, withReboots } from "./reboots.ts";
 import { receiverFindings } from "./receivers.ts";
@@ -205,6 +206,7 @@ export class Judge {
       ? {
           needReboot: nodesNeedingReboot(scene),
           ...recordNotices([
+            ...plainNetworkNotices(scene),
             ...observed.notices,
             ...restoreNotices(scene),
             ...oomKillNotices(scene),

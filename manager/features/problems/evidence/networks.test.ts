@@ -22,7 +22,7 @@ function start() {
       id,
       spec: { Labels: { "skep.edge": id === "a" ? "on" : "off" } },
       description: { hostname: id },
-      status: { state: "ready" },
+      status: { state: "ready", addr: "10.0.9.1" },
     })),
     network: [
       { id: "in", spec: { Name: "ingress", Ingress: true, Options: { encrypted: "" } } },
@@ -97,7 +97,22 @@ describe("broken paths", () => {
   test("that no service uses are a notice", () => {
     const { loses, wait } = start();
     loses("d", "abc");
-    expect(wait(25)).toMatchObject({ findings: [], notices: [{ nodes: named("d") }] });
+    expect(wait(25)).toMatchObject({
+      findings: [],
+      notices: [{ nodes: named("d"), text: expect.stringContaining("4790/udp") }],
+    });
+  });
+
+  test("through the tunnel to a public address are a problem that names the port, also unused", () => {
+    const { node, loses, wait } = start();
+    node("d").status.addr = "203.0.113.4";
+    node("d").description.wireguardPort = 7946;
+    for (const id of "abc") loses(id, "d", ["in"]);
+    const next = { text: expect.stringContaining("Open 7946/udp (WireGuard)") };
+    expect(wait(25)).toMatchObject({
+      findings: [{ severity: "warning", nodes: named("d"), services: [], next }],
+      notices: [],
+    });
   });
 
   test.each(["down", "unknown"])(

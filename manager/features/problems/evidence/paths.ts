@@ -2,6 +2,8 @@
 
 import { onSkepd } from "../../../../shared/domain/advice.ts";
 import { isEncrypted } from "../../../../shared/domain/network/encrypted.ts";
+import { isPublicAddress } from "../../../../shared/domain/network/public-address.ts";
+import { dataAddressOf } from "../../../../shared/domain/nodes/data-address.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Network, Node } from "../../../../shared/domain/objects.ts";
 import type { Notice, Subject } from "../../../../shared/domain/verdict/problem.ts";
@@ -51,9 +53,25 @@ export function checkPaths(scene: Scene, board: EvidenceBoard): Judgement {
   if (lasting.length === 0) return {};
   // Paths that have broken a little later count too, so that the first report names the right node.
   const harms = ({ services }: BrokenPath): boolean => services.length > 0;
-  return lasting.some(harms)
-    ? { findings: [findingOf(scene, board, broken.filter(harms), broken)] }
-    : { notices: broken.some(harms) ? [] : [noticeOf(lasting)] };
+  if (lasting.some(harms))
+    return { findings: [findingOf(scene, board, broken.filter(harms), broken)] };
+  if (lasting.some(isClosedTunnel)) {
+    const finding = findingOf(scene, board, broken.filter(isClosedTunnel), broken);
+    return { findings: [finding] };
+  }
+  return { notices: broken.some(harms) ? [] : [noticeOf(scene, lasting)] };
+}
+
+/**
+ * Such a path is a problem before a service needs it, because a firewall that was opened for Docker
+ * Swarm may lack the tunnel's port. Nodes behind different NATs never have a path.
+ */
+function isClosedTunnel({ cause, networks, from, to }: BrokenPath): boolean {
+  return (
+    cause === "dead" &&
+    networks.some(({ spec }) => isEncrypted(spec)) &&
+    [from, to].some((node) => isPublicAddress(dataAddressOf(node)))
+  );
 }
 
 /** False for a node that is down, or whose tasks are processes, since it has no bridges. */
@@ -142,17 +160,21 @@ function findingOf(
   const [worst, nodes] = [worstOf(used), nodesAtFault(used, all)];
   const services = distinct(used.flatMap((path) => path.services));
   const networks = namesOf(worst.networks.map(({ id, spec }) => spec.Name ?? id));
+  const consequence =
+    services.length > 0
+      ? `Connections of ${listed(services)} between these nodes fail or hang`
+      : "No service uses that path yet, but its connections between these nodes would fail";
   return {
     key: "network paths",
     aliases: [...new Set(used.map(({ key }) => key))],
     kind: "network",
     explainedBy: used.every((path) => hasCutOffEnd(board, path)) ? ["network"] : [],
-    severity: "critical",
+    severity: services.length > 0 ? "critical" : "warning",
     title: titleOf(worst, nodes),
     cause: advising`From ${hostnameOf(worst.from)} to ${hostnameOf(worst.to)}, on ${networks}: ${reasonText(worst.detail)}`,
     startedMs: scene.now - GRACE_MS,
     evidence: {},
-    consequences: [{ text: `Connections of ${listed(services)} between these nodes fail or hang` }],
+    consequences: [{ text: consequence }],
     next: {
       text: `${repairOf(scene, worst)} On ${nodes[0]?.name}, the doctor tries each path.`,
       ...onSkepd(nodes[0], sh`skep network doctor`),
@@ -176,8 +198,8 @@ function repairOf({ tx }: Scene, { cause, networks, to }: BrokenPath): string {
   return `Open ${namesOf([...new Set(ports)])} between the nodes, in their firewalls and in the hoster's, and check their routes.`;
 }
 
-function noticeOf(paths: readonly BrokenPath[]): Notice {
-  const nodes = nodesAtFault(paths, paths);
-  const text = `${titleOf(worstOf(paths), nodes)}. No service uses that path now. \`skep network doctor\` on ${nodes[0]?.name} says more.`;
+function noticeOf(scene: Scene, paths: readonly BrokenPath[]): Notice {
+  const [worst, nodes] = [worstOf(paths), nodesAtFault(paths, paths)];
+  const text = `${titleOf(worst, nodes)}. No service uses that path now. ${repairOf(scene, worst)} \`skep network doctor\` on ${nodes[0]?.name} says more.`;
   return { kind: "unused-path", text, services: [], nodes };
 }
