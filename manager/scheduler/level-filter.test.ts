@@ -30,3 +30,9 @@ test("a newer field keeps its task off older workers, and is named", () => {
     "the field ContainerSpec.User needs feature level 7, and it runs Skep 0.6.0 (level 6)",
   );
 });
+
+test("a task with a read-only socket stays off workers that would give it the whole API", () => {
+  const demand = filter.demand({}, { ...CONTEXT, monitors: true }) ?? expect.unreachable();
+  const refused = ["0.6.0", "0.7.0"].map((one) => filter.refuses(demand, worker(one)));
+  expect(refused).toEqual([true, false]);
+});

@@ -5,6 +5,7 @@ import type { Capability, CapabilityNode } from "../../capability/capability.ts"
 import { socketGroup } from "../../config/config-driver.ts";
 import { parseEngineAddress } from "../../engine/address.ts";
 import { ManagerReads } from "./manager-reads-driver.ts";
+import { createMonitorServer } from "./monitor-server.ts";
 import type { HostPaths } from "./plan-socket.ts";
 import { createReadServer } from "./read-server.ts";
 import { TaskSockets } from "./task-sockets-driver.ts";
@@ -23,8 +24,10 @@ export function taskSockets(createApi: () => Server): Capability {
       const sockets = new TaskSockets({
         host: hostPathsOf(node),
         owner: () => ({ uid: process.getuid?.() ?? 0, gid: socketGroup(config), mode: 0o660 }),
-        createServer: (kind) =>
-          kind === "full" ? createApi() : createReadServer({ nodeId, hostname, reads }),
+        createServer: (kind) => {
+          if (kind === "read") return createReadServer({ nodeId, hostname, reads });
+          return kind === "monitor" ? createMonitorServer(createApi()) : createApi();
+        },
         clock,
         logger,
       });

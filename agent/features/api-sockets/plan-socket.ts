@@ -33,7 +33,7 @@ export interface HostPaths {
 /** By the paths of `pathsToFind`. A path that does not exist is absent. */
 export type FoundFiles = ReadonlyMap<string, FoundFile>;
 
-export type SocketKind = "full" | "read";
+export type SocketKind = "full" | "monitor" | "read";
 
 export type PlannedMount =
   | { readonly kind: "other"; readonly mount: Mount }
@@ -92,7 +92,8 @@ export function planSocket(spec: ServiceSpec, host: HostPaths, found: FoundFiles
     if (meant === "engine") replaces = "engine";
     return socketMount(mount);
   });
-  return { mounts, socket: mounts.some(isSocketMount) ? "full" : undefined, replaces };
+  const kind = access === "monitor" ? "monitor" : "full";
+  return { mounts, socket: mounts.some(isSocketMount) ? kind : undefined, replaces };
 }
 
 /** Another engine's socket means neither, or its client would gain this node's rights. */

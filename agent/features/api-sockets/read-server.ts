@@ -14,9 +14,8 @@ import {
 } from "../../../shared/domain/api/docker-api.ts";
 import { readRefusal } from "../../../shared/domain/labels/api-access.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
-import { createServer } from "../../../shared/node/owned/http.ts";
-import { refusalOf } from "../../../shared/util/errors.ts";
-import { HTTP_LIMITS, sendJson, sendRefusal, sendText } from "../../http/messages-driver.ts";
+import { sendJson, sendText } from "../../http/messages-driver.ts";
+import { createLimitedServer, type TaskLimits } from "./limited-server.ts";
 import type { ManagerReads } from "./manager-reads-driver.ts";
 
 export interface ReadServerOptions {
@@ -25,47 +24,10 @@ export interface ReadServerOptions {
   readonly reads: Pick<ManagerReads, "get">;
 }
 
-/** The task is not trusted, so it must not use up skepd's memory or files. */
-const MAX_CONNECTIONS = 128;
-const MAX_HEAD_BYTES = 8_000;
-const MAX_OPEN_REQUESTS = 32;
-const TOO_MANY_REQUESTS = 429;
+const LIMITS: TaskLimits = { connections: 128, openRequests: 32 };
 
 export function createReadServer(options: ReadServerOptions): Server {
-  let open = 0;
-  const limits = { ...HTTP_LIMITS, maxHeaderSize: MAX_HEAD_BYTES };
-  const server = createServer(limits, (incoming, response) => {
-    response.setHeader("Api-Version", formatApiVersion(MAX_API_VERSION));
-    response.setHeader("Ostype", "linux");
-    if (open >= MAX_OPEN_REQUESTS) {
-      const message = `expected at most ${MAX_OPEN_REQUESTS} requests at a time`;
-      return sendJson(response, { message }, TOO_MANY_REQUESTS);
-    }
-    open++;
-    void serve(options, incoming, response).finally(() => open--);
-  });
-  server.maxConnections = MAX_CONNECTIONS;
-  return server;
-}
-
-async function serve(
-  options: ReadServerOptions,
-  incoming: IncomingMessage,
-  response: ServerResponse,
-): Promise<void> {
-  // Not the response's "close": a pipelined request's response has no connection yet.
-  const gone = new AbortController();
-  const abort = (): void => gone.abort();
-  const { socket } = incoming;
-  socket.setMaxListeners(0).once("close", abort);
-  try {
-    await answer(options, incoming, response, gone.signal);
-  } catch (error) {
-    if (response.headersSent || gone.signal.aborted) response.destroy();
-    else await sendRefusal(incoming, response, refusalOf(error));
-  } finally {
-    socket.off("close", abort);
-  }
+  return createLimitedServer(LIMITS, (...exchange) => answer(options, ...exchange));
 }
 
 async function answer(

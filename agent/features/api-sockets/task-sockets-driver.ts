@@ -61,7 +61,9 @@ export class TaskSockets implements TaskHooks {
   async restore(): Promise<void> {
     for (const name of this.#files.names()) {
       const [id, kind] = name.split(".") as [TaskId, string?];
-      const server = this.#options.createServer(kind === "full" ? "full" : "read");
+      const server = this.#options.createServer(
+        kind === "full" || kind === "monitor" ? kind : "read",
+      );
       this.#sockets.set(id, { name, server });
       this.#isShared ??= await this.#share();
       try {

@@ -26,6 +26,7 @@ import {
   type ServiceScope,
   stackLabels,
 } from "./scope.ts";
+import { withSocketLimit } from "./socket.ts";
 
 export interface Conversion {
   readonly spec: StackSpec;
@@ -115,7 +116,7 @@ function serviceSpecOf(scope: ServiceScope): ServiceSpec {
   const Image = imageOf(project, name, service);
   const container: ContainerSpec = Object.assign({ Image }, ...parts.map((part) => part.container));
   const task: TaskSpec = Object.assign({}, ...parts.map((part) => part.task));
-  return {
+  return withSocketLimit(scope, {
     Name: `${project.name}_${name}`,
     Labels: stackLabels(project, {
       ...fieldLabels(scope, parts),
@@ -127,7 +128,7 @@ function serviceSpecOf(scope: ServiceScope): ServiceSpec {
       ...task,
     },
     ...Object.assign({}, ...parts.map((part) => part.service)),
-  };
+  });
 }
 
 /** The labels that stand for fields. A label that the file sets itself wins over them. */

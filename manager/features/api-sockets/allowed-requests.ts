@@ -7,8 +7,6 @@
 
 import { formatApiVersion, splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { readRefusal } from "../../../shared/domain/labels/api-access.ts";
-import { filtersOf } from "../../../shared/node/docker-query.ts";
-import { refuse } from "../../../shared/util/document.ts";
 import {
   type Fields,
   HIDDEN_LABELS,
@@ -16,7 +14,9 @@ import {
   NODE_FIELDS,
   SERVICE_FIELDS,
   TASK_FIELDS,
-} from "./allowed-fields.ts";
+} from "../../../shared/features/api-sockets/allowed-fields.ts";
+import { filtersOf } from "../../../shared/node/docker-query.ts";
+import { refuse } from "../../../shared/util/document.ts";
 
 interface Resource {
   /** Absent for events, whose fields depend on their type. */

@@ -1,10 +1,14 @@
 /** Answers an allowed request with the gateway's handlers, and keeps only the allowed fields. */
 import { AS_SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import {
+  EVENT_FIELDS,
+  type Fields,
+  keepFields,
+} from "../../../shared/features/api-sockets/allowed-fields.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { SwarmEvent } from "../../api/event.ts";
 import type { EventSource, RouterPorts } from "../../api/ports.ts";
 import { createRouter } from "../../gateway/router.ts";
-import { EVENT_FIELDS, type Fields, keepFields } from "./allowed-fields.ts";
 import type { AllowedRequest } from "./allowed-requests.ts";
 
 export type ReadAnswer =

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import type { Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { keepFields, SERVICE_FIELDS } from "../../../shared/features/api-sockets/allowed-fields.ts";
 import type { ClusterError } from "../../../shared/util/errors.ts";
 import type { NetworkId, NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { HandClock, settle } from "../../../test/lib/hand-clock.ts";
@@ -8,7 +9,6 @@ import { META, node, revision, service, task } from "../../../test/lib/objects.t
 import type { SwarmEvent } from "../../api/event.ts";
 import type { EventSource } from "../../api/ports.ts";
 import { gatewayForTest } from "../../gateway/testing/gateway.ts";
-import { keepFields, SERVICE_FIELDS } from "./allowed-fields.ts";
 import { MAX_CALLS, ReadApi } from "./read-api-server.ts";
 
 const HIDDEN = "hunter2";

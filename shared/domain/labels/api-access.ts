@@ -4,13 +4,23 @@ import type { Mount, ServiceSpec } from "../spec.ts";
 import { labelOf } from "./label-values.ts";
 import { type Label, oneOf, withSynonyms } from "./service-labels.ts";
 
-/** "full" is skepd's own API, which a service without the label gets. */
-export type ApiAccess = "full" | "engine" | "read";
+/** "full" is skepd's own API, and "monitor" is its lists, events, stats and logs. */
+export type ApiAccess = "read" | "monitor" | "full" | "engine";
 
-export const API_LABEL: Label<"read" | "engine"> = {
+/** An older node gives a task with "monitor" the whole API. */
+export const MONITOR_LEVEL = 7;
+
+/**
+ * With the value `monitor`, a service without `skep.api` gets that API. `skep up` sets it for a
+ * socket with `:ro`. The name is outside `skep.*`, so that such a deploy raises no feature level.
+ */
+export const API_DEFAULT_LABEL = "io.skep.api-default";
+
+export const API_LABEL: Label<ApiAccess> = {
   name: "skep.api",
   level: 3,
-  ...withSynonyms(oneOf("read", "engine"), { readonly: "read", ro: "read" }),
+  laterValues: { monitor: MONITOR_LEVEL, full: MONITOR_LEVEL },
+  ...withSynonyms(oneOf("read", "monitor", "full", "engine"), { readonly: "read", ro: "read" }),
   about: "The tasks get this API at [`/var/run/docker.sock`](../guides/docker-socket.md).",
 };
 
@@ -23,7 +33,8 @@ export const USUAL_SOCKETS: readonly string[] = [DOCKER_SOCKET, PODMAN_SOCKET, S
 export function apiAccessOf(spec: ServiceSpec): ApiAccess {
   // Managers refuse the label in this place, but those of 0.2.0 store it.
   if (spec.TaskTemplate?.ContainerSpec?.Labels?.[API_LABEL.name] === "read") return "read";
-  return labelOf(spec, API_LABEL) ?? "full";
+  const byDefault = spec.Labels?.[API_DEFAULT_LABEL] === "monitor" ? "monitor" : "full";
+  return labelOf(spec, API_LABEL) ?? byDefault;
 }
 
 export function isBind({ Type = "bind", Source = "" }: Mount): boolean {
@@ -50,6 +61,7 @@ export function readRefusal(method: string, path: string): ClusterError {
   return new ClusterError(
     "PERMISSION_DENIED",
     `${method} ${path.slice(0, 100)}: ${API_LABEL.name}=read allows only GET of /_ping, /version, ` +
-      "/info, /services, /tasks, /nodes, /networks and /events",
+      "/info, /services, /tasks, /nodes, /networks and /events. For containers and logs, use the label " +
+      `${API_LABEL.name}=monitor`,
   );
 }

@@ -1,13 +1,13 @@
 /**
- * Lists what `skep.api=read` shows of each kind of object. A field that is not listed is hidden, so
- * a new field stays hidden until somebody adds it here.
+ * Lists what `skep.api=read` and `skep.api=monitor` show of the cluster's objects. A field that is
+ * not listed is hidden, so a new field stays hidden until somebody adds it here.
  *
  * INVARIANT: no free text is listed. The messages of tasks, updates and nodes may quote arguments,
  * variables and the output of health checks.
  */
 
-import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import { HOOK_LABEL_NAMES } from "../../../shared/domain/labels/service-labels.ts";
+import { LABELS } from "../../domain/gen/labels.ts";
+import { HOOK_LABEL_NAMES } from "../../domain/labels/service-labels.ts";
 
 /** These labels stand for hidden fields: commands, variables, mounts and devices. */
 export const HIDDEN_LABELS: readonly string[] = [
@@ -22,7 +22,7 @@ export interface Fields {
   readonly [name: string]: true | Fields;
 }
 
-const all = (...names: readonly string[]): Fields =>
+export const all = (...names: readonly string[]): Fields =>
   Object.fromEntries(names.map((name) => [name, true]));
 
 const META: Fields = { ...all("ID", "CreatedAt", "UpdatedAt"), Version: all("Index") };
@@ -126,7 +126,7 @@ export function keepFields(value: unknown, fields: Fields): unknown {
   return kept;
 }
 
-function shownLabels(labels: object): object {
+export function shownLabels(labels: object): object {
   return Object.fromEntries(
     Object.entries(labels).filter(([name]) => !HIDDEN_LABELS.includes(name)),
   );
