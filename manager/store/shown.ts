@@ -3,11 +3,10 @@
  * checks see the whole cluster, and may find an object of a stack that the client does not see.
  */
 import type { Task } from "../../shared/domain/objects.ts";
+import { HIDDEN } from "../../shared/domain/specs/private-fields.ts";
 import type { NamedTable, ReadTx } from "./types.ts";
 
 export type Viewer = Pick<ReadTx, "hides">;
-
-export const HIDDEN = "[hidden]";
 
 /** @param key the object's name or id */
 export function shown(viewer: Viewer, table: NamedTable, key = ""): string {

@@ -4,7 +4,11 @@
  */
 import { createHash } from "node:crypto";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import { STEP_LABEL, stepName } from "../../../shared/domain/labels/step-label.ts";
+import {
+  STEP_LABEL,
+  STEPS_DIGEST_LABEL,
+  stepName,
+} from "../../../shared/domain/labels/step-label.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Project, Service, Step } from "../read/model.ts";
 import type { Remark } from "../remark.ts";
@@ -21,9 +25,6 @@ const INHERITED = [
   ...["environment", "secrets", "configs", "network_mode", "extra_hosts", "dns", "dns_opt"],
   ...["dns_search", "logging", "platform", "depends_on"],
 ] as const;
-
-/** A label of the service's containers. With it, a changed step is an update of its service. */
-const STEPS_DIGEST = "skep.steps-digest";
 
 export function withSteps(project: Project): {
   readonly project: Project;
@@ -63,7 +64,7 @@ export function withSteps(project: Project): {
       remarks.push({ verdict: "notice", path: ["services", name, "pre_start"], message });
     }
     const digest = createHash("sha256").update(JSON.stringify(pre_start)).digest("hex");
-    const labels = { ...service.labels, [STEPS_DIGEST]: digest.slice(0, 16) };
+    const labels = { ...service.labels, [STEPS_DIGEST_LABEL]: digest.slice(0, 16) };
     const depends_on = { ...service.depends_on, [last]: COMPLETED };
     return [[name, { ...service, labels, depends_on }] as const, ...steps];
   });

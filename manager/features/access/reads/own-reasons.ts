@@ -4,11 +4,11 @@
  */
 
 import { quotedErrorIn } from "../../../../shared/domain/old-texts/service.ts";
+import { HIDDEN } from "../../../../shared/domain/specs/private-fields.ts";
 import { isKind, type TaskReason } from "../../../../shared/domain/task-reasons/reason.ts";
 import { errorOf } from "../../../../shared/domain/task-reasons/reason-of.ts";
 import { faultSentence } from "../../../../shared/domain/task-reasons/volumes.ts";
 import { type TaskError, wordsOf } from "../../../../shared/domain/task-reasons/words.ts";
-import { HIDDEN } from "../../../store/shown.ts";
 
 export interface Known {
   /** @param id a whole id, or its beginning */
