@@ -37,6 +37,8 @@ export async function formFirstCluster(hosts: Hosts): Promise<void> {
     const states = await hosts.first.dockerOk("node", "ls", "--format", "{{.Status}}");
     return states.split("\n").filter((state) => state === "Ready").length === hosts.nodes.length;
   });
+  const options = await hosts.first.dockerOk("network", "inspect", "-f", "{{.Options}}", "ingress");
+  expect(options, "the hosts' addresses are public").toContain("encrypted");
 }
 
 /** Runs every further block of the page, and the checklist's commands. Leaves no service. */

@@ -1,4 +1,5 @@
 /** Chooses and parses the address at which a login reaches a manager. */
+import { isPublicAddress } from "../../../shared/domain/network/public-address.ts";
 import {
   addressesOf,
   DEFAULT_ACCESS_PORT,
@@ -8,7 +9,6 @@ import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer
 import { parseIp } from "../../../shared/util/ip.ts";
 import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { usageError } from "../../base/units.ts";
-import { isPrivate } from "../setup/plan/network.ts";
 
 const ADDRESS = /^(?:(?:tcp|https):\/\/)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d+))?\/?$/i;
 
@@ -51,7 +51,7 @@ export function usualAddress(status: PortStatus, usedEndpoint: string): PeerAddr
 export function jobAddresses({ Managers }: PortStatus, usual: PeerAddress): readonly PeerAddress[] {
   const isInside = Managers.some(({ Address }) => Address === usual.host);
   const others = Managers.filter((one) => !addressesOf(one).includes(usual.host)).map((one) => ({
-    host: addressesOf(one).find((ip) => isInside || !isPrivate(ip)) ?? one.Address,
+    host: addressesOf(one).find((ip) => isInside || isPublicAddress(ip)) ?? one.Address,
     port: usual.port,
   }));
   return [usual, ...(Managers.length > 1 ? others : [])];

@@ -27,7 +27,7 @@ export interface Work {
   /** Called for one node at a time, as soon as it is ready. */
   readonly onNode: (login: string, node: ClusterNode) => Promise<void>;
   /** Runs on the manager before any machine joins. It has the terminal to itself. */
-  readonly recover?: ((job: Job) => Promise<void>) | undefined;
+  readonly recover?: ((job: Job, plan: Plan) => Promise<void>) | undefined;
   /** Runs when all machines have Skep. */
   readonly beforeJoin?: () => Promise<void>;
   /** The id of a node that is known to be lost, so that its silence is no finding. */
@@ -88,11 +88,11 @@ class Steps {
   }
 
   async recover(): Promise<void> {
-    const { jobs, manager, recover } = this.#work;
+    const { jobs, manager, recover, plan } = this.#work;
     const job = jobs.find(({ machine }) => machine.api === manager);
     if (recover === undefined || job === undefined) return;
     this.#progress.finish();
-    await recover(job);
+    await recover(job, plan);
     this.#progress = new MachineProgress(
       this.#context,
       jobs.map(({ own }) => own.login),

@@ -3,6 +3,7 @@
  */
 
 import type { Finding } from "../../../shared/domain/api/node-reports.ts";
+import { TRUSTED_LINKS_LABEL } from "../../../shared/domain/network/trusted-links.ts";
 import { CONTROL_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { poll } from "../../base/poll.ts";
@@ -29,12 +30,15 @@ export async function foundCluster(
   { signal }: CliContext,
   machine: Machine,
   own: MachinePlan,
-  { isEncrypted, pool }: Plan,
+  { isEncrypted, trustedLinks, pool }: Plan,
 ): Promise<void> {
   const body = {
     ...addressesOf(own),
     ...(pool !== undefined && { DefaultAddrPool: [pool] }),
-    Spec: isEncrypted ? { NetworkDefaults: { Encrypted: true } } : {},
+    Spec: {
+      ...(isEncrypted && { NetworkDefaults: { Encrypted: true } }),
+      ...(trustedLinks.length > 0 && { Labels: { [TRUSTED_LINKS_LABEL]: trustedLinks.join(",") } }),
+    },
   };
   await machine.api.call("/swarm/init", { method: "POST", body, signal });
 }

@@ -1,7 +1,9 @@
 /** `skep recover` with machines: the course of `skep setup`, with a recovery in place of a new cluster. */
 import type { Command } from "commander";
+import { exposedAmong } from "../../../shared/domain/network/public-links.ts";
 import { CliError, EXIT, UnreachableError } from "../../base/exit.ts";
 import { whyAbsent } from "../../base/system-errors.ts";
+import { SETTINGS } from "../../commands/settings/settings.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 import {
@@ -16,6 +18,7 @@ import { localContextOf } from "./context-driver.ts";
 import { addressesOf } from "./join-driver.ts";
 import { withMachines } from "./machines/login-driver.ts";
 import { setUp } from "./setup-driver.ts";
+import { readCluster } from "./survey/facts-driver.ts";
 import { surveyMachines } from "./survey/survey-driver.ts";
 
 const FOR_MACHINES = ["name", "managers", "network", "package", "sudoPasswordFile"];
@@ -85,14 +88,27 @@ async function recoverOnto(
         const first = plan.machines.filter(({ entry }) => entry !== "join");
         return localContextOf(context, { ...plan, machines: first }, options.name);
       },
-      recover: async ({ own, machine }) => {
+      recover: async ({ own, machine }, { machines: planned }) => {
         context.write(`\nThe recovery runs on ${own.login}, which it calls "this machine".\n`);
         context.adviseFor?.({ host: `ssh://${own.login}` });
         const { AdvertiseAddr: advertiseAddr, ListenAddr: listenAddr } = addressesOf(own);
         const placed = { ...options, advertiseAddr, listenAddr };
         conclude = await recover(at(machine.api), request, placed);
+        await encryptIfPublic(
+          at(machine.api),
+          planned.map(({ ip }) => ip),
+        );
       },
     });
     conclude?.();
   });
+}
+
+/** The backup may be of a plain cluster, which would refuse the other machines. */
+async function encryptIfPublic(context: CliContext, addresses: readonly string[]): Promise<void> {
+  const { encryptsByDefault, links } = await readCluster(context.api(), context.signal);
+  const isEncrypted = encryptsByDefault && links.plainNetworks.length === 0;
+  if (isEncrypted || exposedAmong(addresses, links.spec).length === 0) return;
+  context.write("The machines use public addresses, so the networks are encrypted now.\n");
+  await SETTINGS["network-encryption"]?.write(context, "on", "network-encryption");
 }

@@ -31,16 +31,23 @@ export const member = (NodeID, ControlAvailable = true, LocalNodeState = "active
   `skepd ${JSON.stringify({ Swarm: { NodeID, ControlAvailable, LocalNodeState } })}`;
 
 /** Each node is `[letter, isManager]`, and its id is its letter. */
-export function clusterOf(nodes, changes = {}, prefix = "203.0.113") {
+export function clusterOf(nodes, { links = {}, ...changes } = {}, prefix = "203.0.113") {
+  const listed = nodes.map(([name, isManager]) => {
+    const ip = `${prefix}.${name.charCodeAt(0) - 96}`;
+    return { id: name, name, ip, isManager, isReady: true, version: "0.6.0" };
+  });
   return {
-    nodes: nodes.map(([name, isManager]) => {
-      const ip = `${prefix}.${name.charCodeAt(0) - 96}`;
-      return { id: name, name, ip, isManager, isReady: true, version: "0.6.0" };
-    }),
+    nodes: listed,
     managerAddresses: [`${prefix}.1:2377`],
     encryptsByDefault: true,
     hasEncryptedNetwork: true,
-    plainNetworks: [],
+    links: {
+      spec: { NetworkDefaults: { Encrypted: true } },
+      plainNetworks: [],
+      addresses: listed.map(({ ip }) => ip),
+      formerAddresses: [],
+      ...links,
+    },
     dataPathPort: 4789,
     subnets: [],
     ...changes,

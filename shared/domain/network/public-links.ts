@@ -98,7 +98,7 @@ function plainRefusal({ spec, plainNetworks }: ClusterLinks, exposed: readonly s
 }
 
 /** The command keeps what the cluster trusts already. */
-export function trustCommand(spec: SwarmSpec, addresses: readonly string[]): Sentence {
+function trustCommand(spec: SwarmSpec, addresses: readonly string[]): Sentence {
   const ranges = [trustedLinksOf(spec), ...addresses].filter((range) => range !== "none");
   return cmd`skep settings set trusted-links ${ranges.join(",")}`;
 }

@@ -1,5 +1,7 @@
 /** Chooses the address with which each machine joins, and the pool for the cluster's subnets. */
+
 import { isSpecific } from "../../../../shared/domain/network/kernel-routes.ts";
+import { isPublicAddress } from "../../../../shared/domain/network/public-address.ts";
 import {
   contains,
   type IpNetwork,
@@ -9,9 +11,6 @@ import {
 } from "../../../../shared/util/ip.ts";
 import type { HostAddress } from "../survey/facts.ts";
 import type { Probe, Surveyed } from "../survey/survey.ts";
-
-/** 100.64.0.0/10 is what Tailscale uses, and some providers. */
-const PRIVATE = ["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7"];
 
 /**
  * Hosters number their private networks from the start of 10.0.0.0/8, and a user may attach one
@@ -26,10 +25,6 @@ const POOLS = [
 export function isWithin(network: IpNetwork | undefined, ip: string): boolean {
   const address = parseIp(ip);
   return network !== undefined && address !== undefined && contains(network, address);
-}
-
-export function isPrivate(ip: string): boolean {
-  return PRIVATE.some((cidr) => isWithin(parseCidr(cidr), ip));
 }
 
 /**
@@ -60,13 +55,13 @@ export function chooseAddresses(
     const chosen = machines.map(({ login, facts }) => {
       const ranks = (ip: string): readonly number[] => [
         Number(isIpv6(ip) === isIpv6(anchor)),
-        Number(isPrivate(ip) === isPrivate(anchor)),
+        Number(isPublicAddress(ip) === isPublicAddress(anchor)),
         reach(login, ip),
         commonBits(ip, anchor),
       ];
       return [login, best(preferred(facts.addresses, isTried), ranks) ?? ""] as const;
     });
-    const isAlike = chosen.every(([, ip]) => isPrivate(ip) === isPrivate(anchor));
+    const isAlike = chosen.every(([, ip]) => isPublicAddress(ip) === isPublicAddress(anchor));
     const answers = chosen.reduce((sum, [login, ip]) => sum + reach(login, ip), 0);
     return { chosen, ranks: [answers, Number(isAlike)] };
   });
@@ -79,9 +74,9 @@ export function chooseAddresses(
  */
 function preferred(addresses: readonly HostAddress[], isTried: boolean): readonly string[] {
   const isBesidePublic = (device: string): boolean =>
-    addresses.some((one) => one.device === device && !isIpv6(one.ip) && !isPrivate(one.ip));
+    addresses.some((one) => one.device === device && !isIpv6(one.ip) && isPublicAddress(one.ip));
   const rank = ({ ip, device }: HostAddress): number => {
-    if (!isPrivate(ip)) return 2;
+    if (isPublicAddress(ip)) return 2;
     if (device === "" || !isBesidePublic(device)) return 0;
     return isTried ? 1 : 3;
   };

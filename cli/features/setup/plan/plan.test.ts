@@ -51,9 +51,11 @@ describe("a new cluster", () => {
       ["init", "docker.io", "wireguard-tools", "wireguard-go"],
       ["join"],
     ]);
-    expect(planOf(bare("ab"), { encrypt: false }).warnings).toEqual([
-      expect.stringContaining("not encrypted"),
-    ]);
+    expect(plan.trustedLinks).toEqual([]);
+    expect(planOf(bare("ab"), { encrypt: false })).toMatchObject({
+      trustedLinks: ["203.0.113.1", "203.0.113.2"],
+      warnings: [expect.stringContaining("not encrypted")],
+    });
     expect(planOf(bare("a"), { version: "0.5.0" }).refusals.get("root@a")).toContain(
       "sets up Skep 0.6.0 or later",
     );
@@ -197,12 +199,20 @@ describe("an existing cluster", () => {
     });
   });
 
+  const PLAIN = { encryptsByDefault: false, links: { spec: {}, plainNetworks: ["ingress"] } };
+
+  test("that an upgrade has left plain on public addresses gets another machine", () => {
+    const { refusals, warnings } = planOf(bare("d"), { cluster: managers("abc", PLAIN) });
+    expect([refusals.size, warnings]).toEqual([0, [expect.stringContaining("not encrypted")]]);
+  });
+
   const closed = { ip: "203.0.113.2", port: "7947/udp", isOpen: false };
   test.each([
     [
-      { cluster: managers("a", { plainNetworks: ["ingress"] }, "10.0.0") },
-      "only public addresses, and the network ingress is not encrypted",
+      { cluster: managers("a", PLAIN, "10.0.0"), network: parseCidr("203.0.113.2/32") },
+      "traffic on ingress would go unencrypted to the public address 203.0.113.2",
     ],
+    [{ cluster: managers("a", PLAIN) }, "`skep settings set network-encryption on`"],
     [
       { cluster: managers("a", { subnets: [parseCidr("203.0.113.0/24")] }) },
       "a network of the cluster",

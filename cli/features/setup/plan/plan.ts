@@ -5,12 +5,15 @@
 
 import { PEER_LEVEL, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { isTooOld } from "../../../../shared/domain/live-peers.ts";
+import { isPublicAddress } from "../../../../shared/domain/network/public-address.ts";
+import { whyJoinIsRefused } from "../../../../shared/domain/network/public-links.ts";
+import { untrustedAmong } from "../../../../shared/domain/network/trusted-links.ts";
 import { formatCidr, type IpNetwork } from "../../../../shared/util/ip.ts";
 import { advising, cmd, isSentence, type Sentence } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Probe, type Surveyed } from "../survey/survey.ts";
-import { chooseAddresses, choosePool, isPrivate, isWithin } from "./network.ts";
+import { chooseAddresses, choosePool, isWithin } from "./network.ts";
 import { closedPorts, type Ports, portsOf } from "./ports.ts";
 
 export interface Wanted {
@@ -50,6 +53,8 @@ export interface Plan {
   readonly isPrivate: boolean;
   /** All networks are, and new ones will be. */
   readonly isEncrypted: boolean;
+  /** The public addresses of a new cluster that the operator wants without encryption. */
+  readonly trustedLinks: readonly string[];
   /** Of a new cluster, unless the default will do. */
   readonly pool: string | undefined;
   /** The machines that are left out, by login. */
@@ -106,10 +111,10 @@ function planAll(
   const addresses = chooseAddresses(newcomers, probes, near);
   const known = (cluster?.nodes ?? []).map(({ ip }) => ip).filter((ip) => ip !== "");
   const ips = [...new Set([...known, ...addresses.values()])];
-  const arePrivate = ips.every(isPrivate);
+  const arePrivate = !ips.some(isPublicAddress);
   // A backup may have encrypted networks, so its machines get WireGuard.
   const encryptsNew = cluster?.encryptsByDefault ?? wanted.encrypt ?? (recovers || !arePrivate);
-  const isEncrypted = encryptsNew && (cluster?.plainNetworks ?? []).length === 0;
+  const isEncrypted = encryptsNew && (cluster?.links.plainNetworks ?? []).length === 0;
   const needsWireguard = encryptsNew || cluster?.hasEncryptedNetwork === true;
   const managers = newManagers(newcomers.length, cluster, wanted);
   const founding = recovers ? "recover" : "init";
@@ -134,21 +139,23 @@ function planAll(
   });
   const joining = machines.filter(({ entry }) => entry !== "none");
   for (const machine of joining) {
-    const reason = joinFault(machine, cluster, isEncrypted, wanted);
+    const reason = joinFault(machine, cluster, wanted);
     if (reason !== undefined) refusals.set(machine.login, reason);
   }
   if (refusals.size === 0) {
     for (const [login, reason] of closedPorts(joining, probes)) refusals.set(login, reason);
   }
+  const exposed = isEncrypted ? [] : untrustedAmong(ips, cluster?.links.spec ?? {});
   return {
     machines,
     cluster,
     version,
     isPrivate: arePrivate,
     isEncrypted,
+    trustedLinks: cluster === undefined ? exposed : [],
     pool: cluster === undefined && !recovers ? choosePool(newcomers) : undefined,
     refusals,
-    warnings: cautions(joining, cluster, wanted, !arePrivate && !isEncrypted),
+    warnings: cautions(joining, cluster, wanted, exposed.length > 0),
     firewall: { ips, ports: [...new Set(machines.flatMap(({ ports }) => ports.all))] },
   };
 }
@@ -173,8 +180,7 @@ function packagesFor(facts: Facts, needsWireguard: boolean): readonly string[] {
 function joinFault(
   { ip, facts, installsSkep }: MachinePlan,
   cluster: ClusterFacts | undefined,
-  isEncrypted: boolean,
-  { version, network }: Wanted,
+  { version, recovers }: Wanted,
 ): Sentence | undefined {
   const { skepVersion = "" } = facts;
   if (skepVersion.localeCompare(version, "en", { numeric: true }) > 0) {
@@ -196,13 +202,15 @@ function joinFault(
   if (subnet !== undefined) {
     return `its address ${ip} is in ${formatCidr(subnet)}, which a network of the cluster uses. Give the machine another address`;
   }
-  const wasPrivate = cluster.nodes.every((node) => node.ip === "" || isPrivate(node.ip));
-  if (!wasPrivate || isEncrypted || isPrivate(ip) || network !== undefined) return undefined;
-  return `it has only public addresses, and ${plainNetworksText(cluster)} not encrypted. Connect the machine to the cluster's private network, or accept this with --network ${ip}/${ip.includes(":") ? 128 : 32}`;
+  // A recovery encrypts the networks before the machines join.
+  if (recovers === true) return undefined;
+  // The leader decides by the same rule. The machine gets WireGuard if the cluster needs it.
+  const newcomer = { address: ip, overlays: { kind: "encrypted" }, isBesideSwarm: false } as const;
+  return whyJoinIsRefused(newcomer, cluster.links);
 }
 
 function plainNetworksText(cluster: ClusterFacts | undefined): string {
-  const names = cluster?.plainNetworks ?? [];
+  const names = cluster?.links.plainNetworks ?? [];
   if (names.length === 0) return "new networks are";
   return names.length === 1 ? `the network ${names[0]} is` : `the networks ${names.join(", ")} are`;
 }

@@ -1,12 +1,12 @@
 /** Words the plan of a replacement. */
 
+import { isPublicAddress } from "../../../../shared/domain/network/public-address.ts";
 import { STAND_IN_PREFIX } from "../../../../shared/domain/nodes/stand-in.ts";
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { advising, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { isDown, isManager, nameOf } from "../nodes.ts";
-import { isPrivate } from "../plan/network.ts";
 import type { MachinePlan } from "../plan/plan.ts";
 import { type ClusterFacts, homesOn, isFolder } from "../retire/facts.ts";
 import type { LeftData } from "../retire/left-data.ts";
@@ -124,8 +124,8 @@ export function leftText(step: VolumeStep): readonly Sentence[] {
 function edgeText({ facts, machine }: Replacement): readonly string[] {
   const edge = facts.http.Edges.find(({ NodeID }) => NodeID === facts.node.ID);
   if (edge === undefined || edge.Addr === machine.ip || facts.http.Routes.length === 0) return [];
-  const change = isPrivate(edge.Addr)
-    ? `its public address with that of ${machine.name}`
-    : `${edge.Addr} with ${machine.ip}`;
+  const change = isPublicAddress(edge.Addr)
+    ? `${edge.Addr} with ${machine.ip}`
+    : `its public address with that of ${machine.name}`;
   return [`${nameOf(facts.node)} is an edge. In your sites' DNS records, replace ${change}.`];
 }

@@ -1,5 +1,6 @@
 /** Decides whether a node can be retired, and words the plan or the refusal. */
 
+import { isPublicAddress } from "../../../../shared/domain/network/public-address.ts";
 import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
@@ -13,7 +14,6 @@ import {
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { volumesText } from "../../volume-moves/move-progress.ts";
 import { isManager, nameOf } from "../nodes.ts";
-import { isPrivate } from "../plan/network.ts";
 import { runningJobs } from "./awaited.ts";
 import {
   type ClusterFacts,
@@ -106,7 +106,7 @@ export function planText(plan: Retirement, moves: readonly MoveReport[]): Senten
 }
 
 function edgeText(name: string, address: string): string {
-  const known = isPrivate(address) ? "its public address" : address;
+  const known = isPublicAddress(address) ? address : "its public address";
   return `${name} is an edge. Take ${known} out of your sites' DNS records first.`;
 }
 

@@ -1,8 +1,11 @@
 /** Asks a machine for its facts, and a manager for those of its cluster. */
+
 import { lookup } from "node:dns/promises";
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import { isEncrypted } from "../../../../shared/domain/network/encrypted.ts";
+import { plainNetworksAmong } from "../../../../shared/domain/network/public-links.ts";
+import { absenceIn } from "../../../../shared/domain/nodes/node-absence.ts";
 import { BRIEF, runProgram } from "../../../../shared/node/programs/run.ts";
 import { bareHost } from "../../../../shared/util/host-port.ts";
 import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
@@ -59,14 +62,25 @@ export async function readCluster(api: ApiClient, signal: AbortSignal): Promise<
     hasServices: services.length > 0,
     encryptsByDefault: swarm.Spec.NetworkDefaults?.Encrypted === true,
     hasEncryptedNetwork: networks.some(isEncrypted),
-    plainNetworks: networks
-      .filter(({ Driver, Options }) => Driver === "overlay" && Options?.["encrypted"] === undefined)
-      .map(({ Name = "" }) => plainLine(Name, 64)),
+    links: {
+      spec: swarm.Spec,
+      plainNetworks: plainNetworksAmong(networks).map((name) => plainLine(name, 64)),
+      addresses: ipsOf(nodes.filter((node) => !isGone(node))),
+      formerAddresses: ipsOf(nodes.filter(isGone)),
+    },
     dataPathPort: Number(swarm.DataPathPort) || DEFAULT_DATA_PATH.port,
     subnets: networks
       .flatMap(({ IPAM }) => IPAM?.Config ?? [])
       .flatMap(({ Subnet = "" }) => parseCidr(Subnet) ?? []),
   };
+}
+
+function isGone({ Status }: ApiNode): boolean {
+  return Status.State === "down" && absenceIn(Status.Message ?? "") === "gone";
+}
+
+function ipsOf(nodes: readonly ApiNode[]): readonly string[] {
+  return nodes.flatMap((node) => clusterNode(node).ip || []);
 }
 
 export function managerAddressesOf(nodes: readonly ApiNode[]): readonly string[] {

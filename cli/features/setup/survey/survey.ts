@@ -1,4 +1,5 @@
 /** All that is known of the machines and their cluster before anything changes. */
+import type { ClusterLinks } from "../../../../shared/domain/network/public-links.ts";
 import type { IpNetwork } from "../../../../shared/util/ip.ts";
 import type { Facts } from "./facts.ts";
 
@@ -27,8 +28,8 @@ export interface ClusterFacts {
   readonly hasServices: boolean;
   readonly encryptsByDefault: boolean;
   readonly hasEncryptedNetwork: boolean;
-  /** The names of the overlays that are not encrypted, and have not asked for that. */
-  readonly plainNetworks: readonly string[];
+  /** With the addresses that the API shows, which differ from those of `--data-path-addr`. */
+  readonly links: ClusterLinks;
   readonly dataPathPort: number;
   /** Of its overlay networks. */
   readonly subnets: readonly IpNetwork[];

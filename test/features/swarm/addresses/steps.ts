@@ -97,7 +97,7 @@ export async function formAnew(
 ): Promise<void> {
   await leaveAll(site);
   const { manager, worker, guarded } = site;
-  await manager.dockerOk("swarm", "init", ...flagsOf(manager));
+  await manager.skepOk("init", "--trusted-links", "all", ...flagsOf(manager));
   const token = await manager.dockerOk("swarm", "join-token", "-q", "worker");
   for (const host of [worker, guarded]) {
     await host.dockerOk("swarm", "join", "--token", token, ...flagsOf(host), manager.controlAddr);
