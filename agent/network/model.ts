@@ -24,6 +24,8 @@ export interface OverlayNetwork {
   /** Of the ingress network: its tasks accept only their published and routed ports. */
   readonly closed?: boolean;
   readonly encrypted: boolean;
+  /** The network was encrypted while containers were on it, and a container can't change its MTU. */
+  readonly keepsPlainMtu?: boolean;
   readonly options: Labels;
   readonly labels: Labels;
   readonly dataPathPort: number;

@@ -2,8 +2,13 @@
  * Works out the sizes of an overlay's packets from the MTU of the link between the nodes.
  *
  * A device below 1280 bytes has no IPv6, so an overlay keeps that MTU on a narrower link too. Its
- * largest packets then cross the link in two fragments: see kernel/overlay/plan-narrow-link.ts.
+ * largest packets then cross the link in two fragments: see kernel/overlay/plan-narrow-link.ts. So
+ * do those of a network that was encrypted in place.
  */
+import { mtuOptionOf } from "../../shared/domain/network/mtu-option.ts";
+import type { OverlayNetwork } from "./model.ts";
+
+type SizedNetwork = Pick<OverlayNetwork, "encrypted" | "keepsPlainMtu" | "options">;
 
 export interface Link {
   readonly mtu: number;
@@ -27,16 +32,31 @@ const VXLAN_BYTES = { v4: 50, v6: 70 };
 const WIREGUARD_BYTES = { v4: 60, v6: 80 };
 /** WireGuard pads a packet to a multiple of this size, but not beyond its device's MTU. */
 const WIREGUARD_BLOCK = 16;
+/** With WireGuard's headers and padding, a larger packet would not fit into a datagram. */
+const MAX_TUNNEL_MTU = 65_440;
 
 const familyOf = ({ address }: Link): "v4" | "v6" => (address.includes(":") ? "v6" : "v4");
 
-export function packetSizes(link: Link, isEncrypted: boolean): PacketSizes {
-  return isEncrypted ? encryptedSizes(link) : plainSizes(link);
+/** @param widest the largest MTU of the networks that share the tunnel */
+export function packetSizes(link: Link, isEncrypted: boolean, widest = 0): PacketSizes {
+  return isEncrypted ? encryptedSizes(link, widest) : plainSizes(link);
 }
 
-/** Returns the MTU of the WireGuard devices. */
-export function tunnelMtu(link: Link): number {
-  return encryptedSizes(link).mtu + VXLAN_BYTES.v6;
+export function overlayMtu(link: Link, network: SizedNetwork): number {
+  const hasTunnelSize = network.encrypted && network.keepsPlainMtu !== true;
+  return mtuOptionOf(network.options) ?? packetSizes(link, hasTunnelSize).mtu;
+}
+
+/** Returns the largest MTU of the encrypted networks, or 0 if there is none. */
+export function widestEncrypted(link: Link, networks: readonly SizedNetwork[]): number {
+  const encrypted = networks.filter((network) => network.encrypted);
+  return Math.max(0, ...encrypted.map((network) => overlayMtu(link, network)));
+}
+
+/** Returns the MTU of the WireGuard devices, which carry the packets of every encrypted network. */
+export function tunnelMtu(link: Link, widest = 0): number {
+  const carried = Math.max(encryptedSizes(link, widest).mtu, widest);
+  return Math.min(carried + VXLAN_BYTES.v6, MAX_TUNNEL_MTU);
 }
 
 function plainSizes(link: Link): PacketSizes {
@@ -46,12 +66,12 @@ function plainSizes(link: Link): PacketSizes {
   return { mtu: Math.max(IPV6_MIN_MTU, whole), whole, largest };
 }
 
-function encryptedSizes(link: Link): PacketSizes {
+function encryptedSizes(link: Link, widest: number): PacketSizes {
   const payload = link.mtu - WIREGUARD_BYTES[familyOf(link)];
   const fitting = payload - VXLAN_BYTES.v6;
   const mtu = Math.max(IPV6_MIN_MTU, fitting);
-  const padding = fitting < mtu ? payload % WIREGUARD_BLOCK : 0;
-  return { mtu, whole: fitting - padding, largest: mtu };
+  const padding = fitting < Math.max(mtu, widest) ? payload % WIREGUARD_BLOCK : 0;
+  return { mtu, whole: fitting - padding, largest: MAX_TUNNEL_MTU - VXLAN_BYTES.v6 };
 }
 
 /** Returns why the network's full-size packets can't cross the link, if they can't. */

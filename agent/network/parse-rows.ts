@@ -172,6 +172,7 @@ function parseNetwork(row: Unchecked<OverlayNetwork>): OverlayNetwork {
     ingress: row.ingress ?? false,
     ...(row.closed === true && { closed: true }),
     encrypted: row.encrypted ?? false,
+    ...(row.keepsPlainMtu === true && { keepsPlainMtu: true }),
     options: sorted(row.options),
     labels: sorted(row.labels),
     dataPathPort: parsePort(dataPathPort) ?? 0,

@@ -179,6 +179,7 @@ export function networkRow(
     ingress: spec.Ingress ?? false,
     ...(spec.Ingress === true && isIngressClosed && { closed: true }),
     encrypted: isEncrypted(spec),
+    ...(network.keepsPlainMtu === true && { keepsPlainMtu: true }),
     options: { ...spec.Options },
     labels: { ...spec.Labels },
     dataPathPort: dataPathPort || DEFAULT_DATA_PATH_PORT,

@@ -1834,6 +1834,8 @@ export namespace skep {
 
             pendingDelete: boolean;
 
+            keepsPlainMtu: boolean;
+
             owner: string;
 
             static encode(message: skep.v1.Network.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
@@ -1856,6 +1858,8 @@ export namespace skep {
                 ipamJson?: (Uint8Array|null);
 
                 pendingDelete?: (boolean|null);
+
+                keepsPlainMtu?: (boolean|null);
 
                 owner?: (string|null);
 
@@ -8657,6 +8661,8 @@ export namespace skep {
 
             closed: boolean;
 
+            keepsPlainMtu: boolean;
+
             static encode(message: skep.v1.OverlayNetwork.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OverlayNetwork & skep.v1.OverlayNetwork.$Shape;
@@ -8691,6 +8697,8 @@ export namespace skep {
                 furtherVnis?: (number[]|null);
 
                 closed?: (boolean|null);
+
+                keepsPlainMtu?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -5586,6 +5586,8 @@ export const skep = $root.skep = (() => {
 
             Network.prototype.pendingDelete = false;
 
+            Network.prototype.keepsPlainMtu = false;
+
             Network.prototype.owner = "";
 
             Network.encode = function (message, writer, _depth) {
@@ -5607,6 +5609,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.ipamJson);
                 if (message.pendingDelete != null && $Object.hasOwnProperty.call(message, "pendingDelete") && message.pendingDelete !== false)
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.pendingDelete);
+                if (message.keepsPlainMtu != null && $Object.hasOwnProperty.call(message, "keepsPlainMtu") && message.keepsPlainMtu !== false)
+                    writer.uint32(/* id 7, wireType 0 =*/56).bool(message.keepsPlainMtu);
                 if (message.owner != null && $Object.hasOwnProperty.call(message, "owner") && message.owner !== "")
                     writer.uint32(/* id 90, wireType 2 =*/722).string(message.owner);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -5691,6 +5695,15 @@ export const skep = $root.skep = (() => {
                                 message.pendingDelete = value;
                             else
                                 delete message.pendingDelete;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.keepsPlainMtu = value;
+                            else
+                                delete message.keepsPlainMtu;
                             continue;
                         }
                     case 90: {
@@ -25907,6 +25920,8 @@ export const skep = $root.skep = (() => {
 
             OverlayNetwork.prototype.closed = false;
 
+            OverlayNetwork.prototype.keepsPlainMtu = false;
+
             OverlayNetwork.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -25943,6 +25958,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 12, wireType 2 =*/98).uint32s(message.furtherVnis);
                 if (message.closed != null && $Object.hasOwnProperty.call(message, "closed") && message.closed !== false)
                     writer.uint32(/* id 13, wireType 0 =*/104).bool(message.closed);
+                if (message.keepsPlainMtu != null && $Object.hasOwnProperty.call(message, "keepsPlainMtu") && message.keepsPlainMtu !== false)
+                    writer.uint32(/* id 14, wireType 0 =*/112).bool(message.keepsPlainMtu);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -26149,6 +26166,15 @@ export const skep = $root.skep = (() => {
                                 message.closed = value;
                             else
                                 delete message.closed;
+                            continue;
+                        }
+                    case 14: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.keepsPlainMtu = value;
+                            else
+                                delete message.keepsPlainMtu;
                             continue;
                         }
                     }

@@ -40,6 +40,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
     {"name":"the field Task.hasPassed","level":5,"path":["hasPassed"]},
   ],
   network: [
+    {"name":"the field Network.keepsPlainMtu","level":7,"path":["keepsPlainMtu"]},
     {"name":"the field Network.owner","level":4,"path":["owner"]},
   ],
   cluster: [

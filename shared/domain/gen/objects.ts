@@ -328,6 +328,8 @@ export interface Network {
   readonly driverState?: NetworkDriverState;
   readonly ipam?: NetworkIpam;
   readonly pendingDelete: boolean;
+  /** it was encrypted while containers were on it */
+  readonly keepsPlainMtu?: boolean;
   /** OwnedStack.owner, if a team has its stack */
   readonly owner?: string;
 }
@@ -341,6 +343,7 @@ export function encodeNetwork(value: Network): skep.v1.Network.$Properties {
   };
   if (value.driverState !== undefined) wire.driverStateJson = jsonBytes(value.driverState);
   if (value.ipam !== undefined) wire.ipamJson = jsonBytes(value.ipam);
+  if (value.keepsPlainMtu !== undefined) wire.keepsPlainMtu = value.keepsPlainMtu;
   if (value.owner !== undefined) wire.owner = value.owner;
   return wire;
 }
@@ -354,6 +357,7 @@ export function decodeNetwork(wire: skep.v1.Network.$Properties): Network {
   };
   if (wire.driverStateJson?.length) value.driverState = parseJsonBytes<NetworkDriverState>(wire.driverStateJson, "driverState");
   if (wire.ipamJson?.length) value.ipam = parseJsonBytes<NetworkIpam>(wire.ipamJson, "ipam");
+  if (wire.keepsPlainMtu) value.keepsPlainMtu = wire.keepsPlainMtu;
   if (wire.owner) value.owner = wire.owner;
   return value;
 }

@@ -91,6 +91,7 @@ export class HostPlane {
     topology: Topology,
     signal: AbortSignal,
   ): Promise<HostFailures> {
+    await this.#removePlainDevices(topology, signal);
     this.#wanted = overlays;
     // The guard comes before the devices, so that strangers' frames never get in.
     await this.#guard.apply(overlays, topology, signal);
@@ -115,6 +116,15 @@ export class HostPlane {
       if (!overlays.some((overlay) => overlay.id === id)) this.#entries.delete(id);
     }
     return { overlays: failed, services: [...services, ...unnamed] };
+  }
+
+  /** A network that has just become encrypted sends nothing more in the clear, whatever fails later. */
+  async #removePlainDevices({ networks }: Topology, signal: AbortSignal): Promise<void> {
+    const encrypted = new Set(networks.filter((one) => one.encrypted).map(({ id }) => id));
+    const switched = this.#wanted.filter((one) => !one.encrypted && encrypted.has(one.id));
+    for (const { id } of switched) this.#entries.delete(id);
+    const lines = switched.map(({ vxlan }) => cmd`link del ${vxlan}`);
+    await this.#commands.ip(lines, signal);
   }
 
   /**

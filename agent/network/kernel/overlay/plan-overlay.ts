@@ -8,7 +8,7 @@ import { engineNetworkName } from "../../../../shared/domain/network/engine-name
 import { type MacAddress, macOfIpv4, macOfIpv6 } from "../../../../shared/domain/network/mac.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import type { NetworkSubnet } from "../../model.ts";
-import { packetSizes } from "../../packet-sizes.ts";
+import { overlayMtu, packetSizes, widestEncrypted } from "../../packet-sizes.ts";
 import type { Overlay } from "../../segments.ts";
 import { tunnelAddress } from "../../tunnel/tunnel-address.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
@@ -64,7 +64,6 @@ export interface Underlay {
 }
 
 const DEFAULT_PORT = 4789;
-const MTU_OPTION = "com.docker.network.driver.mtu";
 
 /** Returns null while this node has no address on the overlay. */
 export function planOverlay(
@@ -77,8 +76,7 @@ export function planOverlay(
   );
   if (subnets.length === 0 || overlay.vni === 0) return null;
   const { id, networkId, name, vni, internal, ingress, encrypted } = overlay;
-  const sizes = packetSizes(underlay, encrypted);
-  const askedMtu = Number(overlay.options[MTU_OPTION] ?? "");
+  const widest = encrypted ? widestEncrypted(underlay, topology.networks) : 0;
   return {
     ...{ id, networkId, name, vni, internal, ingress, encrypted, subnets },
     ...(overlay.closed === true && { closed: true }),
@@ -86,8 +84,8 @@ export function planOverlay(
     bridge: bridgeName(id),
     vxlan: vxlanName(id),
     port: overlay.dataPathPort || DEFAULT_PORT,
-    mtu: Number.isInteger(askedMtu) && askedMtu > 0 ? askedMtu : sizes.mtu,
-    wholeBytes: sizes.whole,
+    mtu: overlayMtu(underlay, overlay),
+    wholeBytes: packetSizes(underlay, encrypted, widest).whole,
     mac: macOf(subnets.map(({ gateway }) => gateway)),
     local: encrypted ? "" : underlay.address,
     entries: entriesOf(overlay, topology, underlay.networkHost),
