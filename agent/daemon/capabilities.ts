@@ -9,6 +9,7 @@ import { taskSockets } from "../features/api-sockets/capability.ts";
 import { loadSignals } from "../features/autoscale/capability.ts";
 import { clusterBackups } from "../features/cluster-backups/capability.ts";
 import { backupDrills } from "../features/cluster-backups/drill/capability.ts";
+import { tunnelTrials } from "../features/encryption/capability.ts";
 import { imageCopies } from "../features/image-copies/capability.ts";
 import { keptLogs } from "../features/logs/capability.ts";
 import type { SearchCalls } from "../features/logs/search-server.ts";
@@ -52,6 +53,7 @@ export function listCapabilities(
   return [
     nameServer,
     networkCheck,
+    tunnelTrials,
     taskSockets(() => proxy().createServer(chooseAdminApi)),
     imageExchange(images),
     imageCopies(images),

@@ -28,7 +28,8 @@ export interface ChosenNetwork {
 }
 
 /** What a capability can ask of the kernel's driver. */
-export interface KernelAccess extends Pick<KernelNetwork, "hints" | "lastPass" | "recheck"> {
+export interface KernelAccess
+  extends Pick<KernelNetwork, "hints" | "lastPass" | "recheck" | "tryTunnels"> {
   /** The engine's network namespace, which has the bridges. */
   readonly namespace: NetworkNamespace;
   /** Connects to a task from that namespace. */
@@ -81,6 +82,7 @@ async function kernelNetwork(choice: NetworkChoice): Promise<ChosenNetwork> {
     hints: network.hints,
     lastPass: network.lastPass,
     recheck: () => network.recheck(),
+    tryTunnels: (trial, lifeMs, signal) => network.tryTunnels(trial, lifeMs, signal),
     onOwned(listener) {
       listeners.add(listener);
       return { close: () => void listeners.delete(listener) };

@@ -39,6 +39,7 @@ import {
   warnedResult,
 } from "../api/requests.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
+import { EncryptionSwitch } from "../features/encryption/switch-driver.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
@@ -172,18 +173,23 @@ export class LeaderWrites {
     return warnedResult(await this.#write(request, asked, await this.#planUpdate(request), signal));
   }
 
-  async #planSwarmUpdate(request: UpdateRequest, spec: SwarmSpec): Promise<(tx: WriteTx) => void> {
+  async #planSwarmUpdate(request: UpdateRequest, spec: SwarmSpec): Promise<Write> {
     const { store, features, freshSecrets, prepareRotation } = this.#ports;
     const fresh = freshSecrets();
     const change = { ...request, id: request.id as ClusterId, spec };
     const before = store.view((tx) => tx.get("cluster", change.id));
     const wanted = before && wantedRoot(before, spec);
     const prepared = before && wanted && (await prepareRotation(before.rootCa, wanted));
-    return (tx) => {
+    const encryption = new EncryptionSwitch();
+    return (tx, { views = NO_VIEWS }) => {
       const stored = tx.get("cluster", change.id)?.spec ?? {};
       updateCluster(tx, change, fresh, prepared);
       const next = tx.get("cluster", change.id)?.spec ?? {};
       for (const { checkCluster } of features) checkCluster?.(tx, next, stored);
+      // Clients send the whole spec back, so only the change from off to on asks for the switch.
+      if (next.NetworkDefaults?.Encrypted && !stored.NetworkDefaults?.Encrypted) {
+        encryption.encryptAll(tx, views);
+      }
     };
   }
 

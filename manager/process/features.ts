@@ -17,6 +17,7 @@ import { CLUSTER_BACKUPS } from "../features/cluster-backups/feature.ts";
 import { RECOVERY } from "../features/cluster-backups/recover/feature.ts";
 import { CRON } from "../features/cron/feature.ts";
 import { DEVICES } from "../features/devices/feature.ts";
+import { ENCRYPTION } from "../features/encryption/feature.ts";
 import { IMAGE_COPIES } from "../features/image-copies/feature.ts";
 import { IMAGE_VOLUMES } from "../features/image-volumes/feature.ts";
 import { LOGS } from "../features/logs/feature.ts";
@@ -56,6 +57,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   ACCESS,
   LOGINS,
   ADDRESSES,
+  ENCRYPTION,
   SITES,
   CERTIFICATES,
   FLOATING_ADDRESSES,

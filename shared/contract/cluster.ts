@@ -59,7 +59,13 @@ export interface TargetGroup {
   readonly labels: Readonly<Record<string, string>>;
 }
 
+export interface EncryptedNetworks {
+  /** The names of the networks that were plain before the request. */
+  readonly Networks: readonly string[];
+}
+
 export interface ClusterRoutes {
+  "POST /skep/v1/network/encrypt": { answer: EncryptedNetworks };
   "GET /skep/v1/task-limit": { answer: TaskLimitReport };
   "POST /skep/v1/task-limit": {
     body: {

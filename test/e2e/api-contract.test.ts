@@ -226,6 +226,10 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     for (const path of [...paths, `/images/missing?node=${NodeID}`]) await get(path);
   });
 
+  test("encryption", async () => {
+    await post("/network/encrypt");
+  });
+
   test("sites", async () => {
     await post("/http/access-log", { Enabled: true });
     await post("/http/trust", { Networks: ["192.0.2.0/24"] });

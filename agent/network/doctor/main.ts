@@ -75,8 +75,8 @@ async function askNameServer(probe: Probe): Promise<boolean> {
 }
 
 async function ask(probe: Probe): Promise<boolean> {
-  const { to, address, from = "" } = probe;
-  if (to === "node") return (await knock(address, from, TRIES * TRY_MS)) === "answered";
+  const { to, address, from = "", port } = probe;
+  if (to === "node") return (await knock(address, from, TRIES * TRY_MS, port)) === "answered";
   if (to === "table") return (await askTable(address, TRIES * TRY_MS)) !== "unanswered";
   return askNameServer(probe);
 }

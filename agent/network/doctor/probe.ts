@@ -23,6 +23,8 @@ export interface Probe {
   readonly address: string;
   /** Who answers: a node's kernel by TCP, or our table by UDP. Absent: the name server. */
   readonly to?: "node" | "table";
+  /** With `to: "node"`. Absent: the port at which a node's bridges answer. */
+  readonly port?: number;
   /** Absent or empty: the kernel chooses. */
   readonly from?: string;
   /** A name that must exist in the cluster. Absent: a message that every server refuses. */

@@ -21,7 +21,7 @@ import type { NetworkDescription, NetworkDiagnosis, NodeNetwork } from "../netwo
 import { type NetworkHost, networkHostOf } from "../network-host-driver.ts";
 import { checksVirtualAddress } from "../own-service.ts";
 import { isOutdated, SegmentIndex } from "../segments.ts";
-import { Tunnels, type TunnelsOptions } from "../tunnel/tunnel-loop.ts";
+import { Tunnels, type TunnelsOptions, type TunnelTrial } from "../tunnel/tunnel-loop.ts";
 import { Withdrawals } from "../withdrawals-loop.ts";
 import { NetCommands } from "./commands/commands-driver.ts";
 import { watchContainers } from "./container/container-checks-loop.ts";
@@ -182,6 +182,15 @@ export class KernelNetwork implements NodeNetwork {
   /** Starts a pass that reads the host again, and restores its settings and devices. */
   recheck(): void {
     this.#reconciler.look("other");
+  }
+
+  /** Resolves with the tunnels' namespace after a pass has set them up. They last for `lifeMs`. */
+  async tryTunnels(trial: TunnelTrial, lifeMs: number, signal: AbortSignal): Promise<NetCommands> {
+    this.#options.clock.after(lifeMs, this.#tunnels.beginTrial(trial));
+    await this.#reconciler.next(signal);
+    const { lacking, failing } = this.#tunnels.status;
+    if (lacking || failing) throw new ClusterError("UNAVAILABLE", lacking || failing);
+    return this.#tunnels.space.commands;
   }
 
   readdress(): void {

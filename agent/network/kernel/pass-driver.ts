@@ -140,7 +140,7 @@ export class DataPlanePass {
       .filter(({ networkId, encrypted }) => !blocked.has(networkId) && (canEncrypt || !encrypted))
       .flatMap((network) => planOverlay(network, topology, underlay) ?? []);
     // A machine that never had an overlay is left alone.
-    if (wanted.length === 0 && this.#owner === undefined) {
+    if (wanted.length === 0 && !tunnels.hasTrial && this.#owner === undefined) {
       this.#refused = blocked;
       troubles.set(leftOut, [...blocked.values()]);
       return { isWhole: true, isSettled: false };

@@ -7,7 +7,7 @@ import type { WireguardKey } from "../../../shared/domain/network/values.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { IpAddress } from "../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../kernel/commands/command-text.ts";
-import { isIpv6, type Topology } from "../kernel/topology.ts";
+import { isIpv6, type Peer, type Topology } from "../kernel/topology.ts";
 import { tunnelAddress } from "./tunnel-address.ts";
 import { type Keyring, type KeySlot, keysOf, SESSION_MS } from "./wireguard-keys.ts";
 
@@ -34,7 +34,11 @@ export interface TunnelPeer {
   readonly keepaliveS: number;
 }
 
+export type TunnelEnd = Pick<Peer, "networkHost" | "addr" | "keys">;
+
 export interface DesiredTunnel {
+  /** These hosts get a tunnel although they may share no encrypted network with this one. */
+  readonly tried?: readonly TunnelEnd[];
   readonly ring: Keyring;
   readonly topology: Topology;
   readonly networkHost: string;
@@ -52,16 +56,18 @@ export const tunnelDevice = (networkHost: string, slot: KeySlot): CommandText =>
   identifier(`skw${inodeOf(networkHost)}${slot === 0 ? "a" : "b"}`);
 export const tunnelNamespace = (networkHost: string): string => `sk-${inodeOf(networkHost)}`;
 
-/** Null: no network is encrypted. */
+/** Null: no network is encrypted, and no tunnel is tried. */
 export function planTunnel({
   ring,
   topology,
   networkHost,
   port,
   mtu,
+  tried = [],
 }: DesiredTunnel): TunnelPlan | null {
-  if (!topology.networks.some(({ encrypted }) => encrypted)) return null;
-  const peers = peersOf(topology, networkHost);
+  if (tried.length === 0 && !topology.networks.some(({ encrypted }) => encrypted)) return null;
+  const ends = [...sharingEnds(topology), ...tried];
+  const peers = peersOf(ends.filter((end) => end.networkHost !== networkHost));
   const devices = keysOf(ring).map((key) => ({
     name: tunnelDevice(networkHost, key.slot),
     privateKey: key.privateKey,
@@ -78,21 +84,23 @@ export function planTunnel({
   };
 }
 
-/** All keys of all nodes that share an encrypted network with us. */
-function peersOf(topology: Topology, networkHost: string): readonly TunnelPeer[] {
+/** Lists the nodes that share an encrypted network with this one. */
+function sharingEnds(topology: Topology): readonly TunnelEnd[] {
   const encrypted = new Set(topology.networks.filter((one) => one.encrypted).map(({ id }) => id));
   const networkHosts = new Set(
     topology.peers
       .filter(({ gateways }) => gateways.some(({ overlayId }) => encrypted.has(overlayId)))
       .map((peer) => peer.networkHost),
   );
-  networkHosts.delete(networkHost);
-  const ends = topology.peers
-    .filter((peer) => networkHosts.has(peer.networkHost))
-    .flatMap(({ networkHost: host, addr, keys }) => {
-      const address = isIpv6(addr) ? cmd`[${addr}]` : addr;
-      return keys.map(({ key, port }) => ({ key, host, endpoint: cmd`${address}:${port}` }));
-    });
+  return topology.peers.filter((peer) => networkHosts.has(peer.networkHost));
+}
+
+/** Returns one peer for each key. */
+function peersOf(nodes: readonly TunnelEnd[]): readonly TunnelPeer[] {
+  const ends = nodes.flatMap(({ networkHost: host, addr, keys }) => {
+    const address = isIpv6(addr) ? cmd`[${addr}]` : addr;
+    return keys.map(({ key, port }) => ({ key, host, endpoint: cmd`${address}:${port}` }));
+  });
   return [...groupBy(ends, ({ key }) => key)].map(([key, all]) => {
     const firsts = all.filter((one) => all.find(({ host }) => host === one.host) === one);
     const endpoints = firsts.map(({ endpoint }) => endpoint);

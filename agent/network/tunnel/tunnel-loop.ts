@@ -14,10 +14,16 @@ import type { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { Underlay } from "../kernel/overlay/plan-overlay.ts";
 import type { Topology } from "../kernel/topology.ts";
 import type { EncryptionStatus, NetworkDescription } from "../network.ts";
-import { tunnelMtu } from "../packet-sizes.ts";
+import { tunnelMtu, widestEncrypted } from "../packet-sizes.ts";
 import { type TunnelAbility, tunnelAbility } from "./ability-driver.ts";
 import { KeyStore, newKeyPair } from "./key-store-driver.ts";
-import { answering, planTunnel, type TunnelPlan, tunnelDevice } from "./plan-tunnel.ts";
+import {
+  answering,
+  planTunnel,
+  type TunnelEnd,
+  type TunnelPlan,
+  tunnelDevice,
+} from "./plan-tunnel.ts";
 import { TunnelSpace } from "./space-driver.ts";
 import { Tunnel } from "./tunnel-driver.ts";
 import {
@@ -49,6 +55,13 @@ export interface TunnelWant {
   readonly verify: boolean;
 }
 
+/** Tunnels that carry only probes, so that a network is encrypted only if they work. */
+export interface TunnelTrial {
+  readonly ends: readonly TunnelEnd[];
+  /** The largest MTU of the networks that would be encrypted. */
+  readonly mtu: number;
+}
+
 const AGAIN_MS = 1_000;
 const SETTLE_MS = 100;
 /** A rotation that has begun ends, even if the agent stops. */
@@ -67,6 +80,7 @@ export class Tunnels {
   #want: TunnelWant | undefined;
   /** Passes and rotations would undo each other's work. */
   readonly #turns = new SerialQueue();
+  readonly #trials = new Set<TunnelTrial>();
   #inForce = "";
   #failing = "";
   /** Aborted to stop watching the devices. */
@@ -136,6 +150,19 @@ export class Tunnels {
     this.#rotation.wake();
   }
 
+  /** Each `apply` includes the trial's tunnels until the returned function is called. */
+  beginTrial(trial: TunnelTrial): () => void {
+    this.#trials.add(trial);
+    return () => {
+      this.#trials.delete(trial);
+      this.#options.onLook();
+    };
+  }
+
+  get hasTrial(): boolean {
+    return this.#trials.size > 0;
+  }
+
   /** `verify` repeats a failed check. */
   async canBe(verify: boolean, signal: AbortSignal): Promise<boolean> {
     if (verify && this.#ability.kind === "none") await this.open(signal);
@@ -150,7 +177,7 @@ export class Tunnels {
 
   /** Only the owner calls this. */
   async makeRoom({ networks }: Topology, verify: boolean, signal: AbortSignal): Promise<boolean> {
-    if (!networks.some(({ encrypted }) => encrypted)) return true;
+    if (!this.hasTrial && !networks.some(({ encrypted }) => encrypted)) return true;
     if (this.#inForce !== "" && !verify) return true;
     try {
       // Our monitor would keep the old namespace alive.
@@ -200,7 +227,11 @@ export class Tunnels {
     if (this.#ability.kind === "none") return null;
     const ring = after ?? this.#keys.ring;
     const { networkHost, port } = this.#options;
-    return planTunnel({ ring, topology, networkHost, port, mtu: tunnelMtu(underlay) });
+    const trials = [...this.#trials];
+    const inUse = widestEncrypted(underlay, topology.networks);
+    const mtu = tunnelMtu(underlay, Math.max(inUse, ...trials.map((trial) => trial.mtu)));
+    const tried = trials.flatMap(({ ends }) => ends);
+    return planTunnel({ ring, topology, networkHost, port, mtu, tried });
   }
 
   async #bring(plan: TunnelPlan, signal: AbortSignal): Promise<void> {
@@ -243,8 +274,10 @@ export class Tunnels {
     return this.#turns.run(() => this.#rotate());
   }
 
-  /** Undefined unless this agent owns tunnels that are in force. */
+  /** Undefined unless this agent owns tunnels that are in force, and may rotate their key. */
   get #ownTunnels(): TunnelWant | undefined {
+    // The other ends of a trial would not learn the next key.
+    if (this.hasTrial) return undefined;
     const isInForce = this.#inForce !== "" && !this.#end.signal.aborted;
     return isInForce && this.#want?.owned === true ? this.#want : undefined;
   }

@@ -5,7 +5,7 @@ import { programFor } from "../../program/program.ts";
 import { SETTINGS } from "./settings.ts";
 
 /** A manager's routes for settings, and a `skep` that talks to them. */
-function openCluster({ SkepVersion = "0.6.0" } = {}) {
+function openCluster({ SkepVersion = "0.6.0", networks = [] } = {}) {
   const state = {
     spec: {
       Labels: { own: "label" },
@@ -22,6 +22,8 @@ function openCluster({ SkepVersion = "0.6.0" } = {}) {
   const answers = {
     "/swarm": () => ({ Version: { Index: 1 }, Spec: state.spec }),
     "/swarm/unlockkey": () => ({ UnlockKey: "SWMKEY-1-key" }),
+    "/networks": () => networks,
+    "/skep/v1/network/encrypt": () => ({ Networks: networks.map(({ Name }) => Name) }),
     "/nodes": () => [
       {
         ID: "n1",
@@ -132,6 +134,15 @@ test.for(["settings set network-encryption on", "network encryption on"])(
     await expect(openCluster({ SkepVersion: "0.3.0" }).skep(line)).rejects.toThrow(/m1 .*0\.3\.0/);
   },
 );
+
+test("network-encryption encrypts the plain networks, also if it is on already", async () => {
+  const networks = [{ Name: "ingress", Driver: "overlay" }];
+  const line = "settings set network-encryption on";
+  const { skep, state } = openCluster({ SkepVersion: "0.7.0", networks });
+  state.spec.NetworkDefaults = { Encrypted: true };
+  expect((await skep(line)).stderr).toContain("Encrypted ingress");
+  await expect(openCluster({ networks }).skep(line)).rejects.toThrow("needs Skep 0.7.0");
+});
 
 const KEEP = "Containers that exist keep their settings.\n";
 

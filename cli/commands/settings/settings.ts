@@ -27,12 +27,13 @@ import {
 } from "../../../shared/domain/specs/log-limit.ts";
 import { CLUSTER_NAME } from "../../../shared/domain/swarm-spec.ts";
 import { formatGoDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
-import { requireLevel, requirePeers } from "../../api/node-versions.ts";
+import { requireLevel } from "../../api/node-versions.ts";
 import { parseCount, parseInteger, usageError } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { printUnlockKey } from "../cluster.ts";
 import { changeSpec, type Get, logLimitText, withLabel, withLogLimit } from "./cluster-spec.ts";
 import { setMetricsPort, unscrapedNotes } from "./metrics-port.ts";
+import { setEncryption } from "./network-encryption.ts";
 import { TASK_LIMIT_PATH, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
 
 export interface Reading {
@@ -152,7 +153,7 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
     write: (context, value) => setMetricsPort(context, value === "on"),
   },
   "network-encryption": {
-    about: "Whether new overlay networks are encrypted by default",
+    about: "Whether overlay networks are encrypted. Turning it on also encrypts those that exist",
     values: ON_OFF,
     read: fromSpec(({ NetworkDefaults }) => onOff(NetworkDefaults?.Encrypted)),
     write: (context, value) => setEncryption(context, value === "on"),
@@ -249,15 +250,6 @@ function parseLogLimit(text: string, name: string): LogLimitSetting | "default" 
   if (isLogFileCount(MaxFiles) && isLogSize(MaxSize)) return { MaxSize, MaxFiles };
   const parts = `FILES is ${LOG_FILES_RULE}, and SIZE ${LOG_SIZE_RULE}`;
   throw usageError(name, text, `off, default, or FILESxSIZE like 3x100m. ${parts}`);
-}
-
-async function setEncryption(context: CliContext, Encrypted: boolean): Promise<void> {
-  const { Spec } = await context.api().call("/swarm");
-  // An older leader would store the setting, and encrypt nothing.
-  await requirePeers(context);
-  if (Encrypted === (Spec.NetworkDefaults?.Encrypted === true)) return;
-  await changeSpec(context, () => ({ NetworkDefaults: { Encrypted } }));
-  context.note("Networks that exist, such as ingress, stay as they are.\n");
 }
 
 async function setCareful(context: CliContext, Careful: boolean): Promise<void> {

@@ -1,6 +1,8 @@
 /** Converts networks, a service's place on them, and the names that lead to it. */
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import { ENCRYPTED_OPTION } from "../../../shared/domain/network/encrypted.ts";
+import { MTU_OPTION } from "../../../shared/domain/network/mtu-option.ts";
 import type {
   ContainerSpec,
   IpamPool,
@@ -26,7 +28,6 @@ import {
 /** Every engine has these networks, and they take no aliases. */
 export const PREDEFINED: readonly string[] = ["host", "none", "bridge"];
 export const PORTS_ADDRESS_OPTION = "com.docker.network.bridge.host_binding_ipv4";
-const MTU_OPTION = "com.docker.network.driver.mtu";
 
 /** Options of a bridge that keep packets from going somewhere, and what does that on an overlay. */
 const BARRIERS: Readonly<Record<string, string>> = {
@@ -83,7 +84,7 @@ function ipv4Of({ enable_ipv4: enabled }: Network, say: Say): true | undefined {
 function overlayOptions({ driver, driver_opts = {} }: Network, say: Say): NetworkSpec["Options"] {
   const kept = Object.entries(driver_opts).filter(([name, value]) => {
     const isForBridge = driver === "bridge" || name.startsWith("com.docker.network.bridge.");
-    if (!isForBridge || name === MTU_OPTION) return true;
+    if (!isForBridge || name === MTU_OPTION || name === ENCRYPTED_OPTION) return true;
     const instead = /^(?:0|f|false)$/i.test(value) ? BARRIERS[name] : undefined;
     const why = "the network is an overlay, and this option is a bridge's";
     if (instead !== undefined) say("lost", ["driver_opts", name], `${why}. ${instead}`);

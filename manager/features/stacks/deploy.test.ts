@@ -212,16 +212,6 @@ describe("a later deploy", () => {
     expect(changesOf(await shop.deploy(smaller, { Prune: true }))).toEqual(["remove shop_db"]);
   });
 
-  test("keeps a network that differs, with a warning", async () => {
-    const shop = await shopForTest();
-    await shop.deploy(SHOP);
-    const same = { ...NETWORK, Driver: "overlay", EnableIPv4: true, IPAM: { Driver: "default" } };
-    expect((await shop.deploy({ ...SHOP, Networks: [same] })).Warnings).toEqual([]);
-    const result = await shop.deploy({ ...SHOP, Networks: [{ ...NETWORK, Internal: true }] });
-    expect(changesOf(result)).toEqual([]);
-    expect(result.Warnings[0].Message).toContain("differs in Internal");
-  });
-
   test("refuses another mode, and says what to do", async () => {
     const shop = await shopForTest();
     await shop.deploy({ Services: [app("web")] });

@@ -18,7 +18,6 @@ import { completeSpec, labelsOf, overruleSpec } from "../../api/feature.ts";
 import { timestamp } from "../../api/json.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
 import { parseFile } from "../../control/file-writes.ts";
-import { parseNetworkSpec } from "../../control/network-rules.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { parseServiceSpec } from "../../control/service-spec.ts";
 import { hiddenFiles } from "../../image-volumes/questions-driver.ts";
@@ -27,6 +26,7 @@ import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
 import { nameKey } from "../../store/schema.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { type Sharing, sharingIn } from "../../volumes/sharing.ts";
+import { EncryptionSwitch } from "../encryption/switch-driver.ts";
 import { keepVolumes, unusedVolumes, withBorrowedVolumes } from "../image-volumes/deploy.ts";
 import { failingIn } from "./failing.ts";
 import { ensureFile } from "./file-writes.ts";
@@ -34,7 +34,7 @@ import { adoptVolumes } from "./found-volumes.ts";
 import { hiddenNames, warnOfHiddenNames } from "./hidden-names.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
 import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
-import { ensureNetwork } from "./network-writes.ts";
+import { deployNetworks } from "./network-writes.ts";
 import { laterCommands, noteCommand, refuseOvertaken, refuseStaleRead, spares } from "./order.ts";
 import { noteOrigin } from "./origin.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
@@ -60,9 +60,12 @@ export function deployStack(
   document: unknown,
 ): ClusterAct<{ answer: WithSentences<StackResult> & { IsCheck: boolean } }> {
   const deploy = parseDeploy(document);
+  const encryption = new EncryptionSwitch();
   return (tx, now, context) => {
     checkStackName(context.subject);
-    const result = allOrNothing(tx, context, deploy.isCheck, (write) => apply(write, deploy));
+    const result = allOrNothing(tx, context, deploy.isCheck, (write) =>
+      apply(write, deploy, encryption),
+    );
     const earlier = deploy.isCheck && earlierDeploys(tx, context.subject, deploy);
     return {
       answer: { ...result, ...earlier, DeployedAt: timestamp(now), IsCheck: deploy.isCheck },
@@ -70,7 +73,11 @@ export function deployStack(
   };
 }
 
-function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
+function apply(
+  write: StackWrite,
+  deploy: Deploy,
+  encryption: EncryptionSwitch,
+): WithSentences<StackResult> {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
   refuseStaleRead(tx, deploy);
@@ -81,7 +88,7 @@ function apply(write: StackWrite, deploy: Deploy): WithSentences<StackResult> {
     isUnlisted(one) && !deploy.kept.has(nameKey(nameOf(one))) && !spares(write, later, one);
   const attempts = attemptsOf(write);
   const removed = deploy.prunes ? removeServices(write, attempts, isPruned) : [];
-  forEachObject(write, deploy, "network", (one) => ensureNetwork(write, parseNetworkSpec(one)));
+  deployNetworks(write, deploy, encryption);
   const files = FILE_KINDS.flatMap((kind) =>
     forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
   );

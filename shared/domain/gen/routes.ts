@@ -101,6 +101,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "POST", path: "/skep/v1/migration/services", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/migration/stages", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/network/doctor", answeredBy: "node", access: "admin" },
+  { method: "POST", path: "/skep/v1/network/encrypt", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/nodes/:id/evidence", answeredBy: "manager", access: "read", page: "read-only" },
   { method: "GET", path: "/skep/v1/nodes/:id/loss", answeredBy: "manager", access: "read" },
   { method: "GET", path: "/skep/v1/page/:file", answeredBy: "live", access: "read" },

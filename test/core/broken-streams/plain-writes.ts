@@ -27,6 +27,7 @@ export const PLAIN_WRITES: readonly string[] = [
     POST /http/access-log, DELETE /http/acme, POST /http/acme, POST /http/addresses
     DELETE /http/addresses/:id, POST /http/ca, POST /http/trust
     * /live/*, * /page/*, POST /migration/services, POST /migration/stages
+    POST /network/encrypt
     POST /plans, DELETE /plans/:id
     DELETE /plans/:id/docker/*, POST /plans/:id/docker/*, PUT /plans/:id/docker/*
     POST /raft/repair, POST /raft/resume, POST /reconnect, POST /recovery/nodes

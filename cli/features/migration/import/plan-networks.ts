@@ -5,7 +5,13 @@ import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
 import type { Sentence } from "../../../../shared/util/sentence.ts";
 import { usageError } from "../../../base/units.ts";
-import { networkSpecOf, poolsOf, subnetCaution, subnetsOf } from "../swarm/network-spec.ts";
+import {
+  networkSpecOf,
+  poolsOf,
+  subnetCaution,
+  subnetsOf,
+  withSwarmSubnets,
+} from "../swarm/network-spec.ts";
 import { networkObstacle, type Remark } from "../swarm/obstacles.ts";
 import { isPredefined, type SwarmSnapshot } from "../swarm/snapshot.ts";
 import { freeing, joined, type Plan, type Sides, type Step } from "./plan.ts";
@@ -32,7 +38,7 @@ function planNetwork(sides: Sides, network: ApiNetwork, spec: NetworkSpec): Part
   const create: Step = {
     ...about(subnets === "" ? "created" : `created with the subnet ${subnets}`),
     path: "/networks/create",
-    request: { method: "POST", body: spec },
+    request: { method: "POST", body: withSwarmSubnets(swarm, network, spec) },
   };
   const ours = skep.networks.find(({ Name }) => Name === network.Name);
   const caution = sides.subnets.has(network.Name) ? undefined : subnetCaution(swarm, network);

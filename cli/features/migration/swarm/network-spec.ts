@@ -2,6 +2,7 @@
 
 import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
+import { SWARM_SUBNETS_LABEL } from "../../../../shared/domain/network/swarm-subnets.ts";
 import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { contains, parseCidr } from "../../../../shared/util/ip.ts";
 import { cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
@@ -58,6 +59,17 @@ function fixedSubnetsOf(swarm: SwarmSnapshot, network: ApiNetwork): readonly str
     const subnet = parseCidr(text);
     return subnet?.prefix !== size || !pools.some((pool) => contains(pool, subnet));
   });
+}
+
+/** Notes the subnets that the network gives up, so that a file that names them still deploys. */
+export function withSwarmSubnets(
+  swarm: SwarmSnapshot,
+  network: ApiNetwork,
+  spec: NetworkSpec,
+): NetworkSpec {
+  const lost = fixedSubnetsOf(swarm, network).filter((one) => !subnetsOf(spec).includes(one));
+  if (lost.length === 0 || network.ConfigFrom?.Network) return spec;
+  return { ...spec, Labels: { ...spec.Labels, [SWARM_SUBNETS_LABEL]: lost.join(",") } };
 }
 
 export function subnetsOf({ IPAM }: NetworkSpec): readonly string[] {

@@ -1,6 +1,7 @@
 /** Lists what the spec of a service, a network, a secret or a config needs. */
 
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
+import { SWARM_SUBNETS_LABEL } from "../../../../shared/domain/network/swarm-subnets.ts";
 import {
   DEFAULTS,
   type Driver,
@@ -140,9 +141,9 @@ export const SERVICE_RULES: Rules<ServiceSpec> = {
   },
 };
 
-/** Clients send back the label that `skep migrate` has given to a secret or a config. */
+/** Clients send back the labels that `skep migrate` has given to a secret, a config or a network. */
 const OBJECT_LABELS = new Rule<Pick<SecretSpec, "Labels">>("--label", ({ Labels }, scene) =>
-  otherLabels(Labels, scene, [STACK_LABEL, "skep.migrate.source"]),
+  otherLabels(Labels, scene, [STACK_LABEL, "skep.migrate.source", SWARM_SUBNETS_LABEL]),
 );
 const OVERLAY_OPTIONS = ["encrypted", "com.docker.network.driver.mtu"];
 

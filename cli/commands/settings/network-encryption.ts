@@ -1,0 +1,28 @@
+/** The setting `network-encryption`. Turning it on also encrypts the networks that exist. */
+
+import { isPlainByDefault } from "../../../shared/domain/network/encrypted.ts";
+import { requireLevel, requirePeers } from "../../api/node-versions.ts";
+import type { CliContext } from "../../context/context.ts";
+import { changeSpec } from "./cluster-spec.ts";
+
+/** The managers of this level encrypt a network in place. */
+const SWITCH_LEVEL = 7;
+
+export async function setEncryption(context: CliContext, Encrypted: boolean): Promise<void> {
+  await requirePeers(context);
+  if (Encrypted && (await hasPlainNetworks(context))) return encryptNetworks(context);
+  const { Spec } = await context.api().call("/swarm");
+  if (Encrypted === (Spec.NetworkDefaults?.Encrypted === true)) return;
+  await changeSpec(context, () => ({ NetworkDefaults: { Encrypted } }));
+  if (!Encrypted) context.note("Networks that are encrypted stay so. New ones will be plain.\n");
+}
+
+async function hasPlainNetworks({ api }: CliContext): Promise<boolean> {
+  return (await api().call("/networks")).some(isPlainByDefault);
+}
+
+async function encryptNetworks(context: CliContext): Promise<void> {
+  await requireLevel(context, SWITCH_LEVEL, "encrypting the networks that exist");
+  const { Networks } = await context.api().call("/skep/v1/network/encrypt", { method: "POST" });
+  if (Networks.length > 0) context.note(`Encrypted ${Networks.join(", ")}. No task restarts.\n`);
+}

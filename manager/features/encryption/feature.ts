@@ -1,0 +1,36 @@
+/** Turns the encryption of networks on, also for those that exist. */
+import type { EncryptedNetworks } from "../../../shared/contract/cluster.ts";
+import type { AnsweringAction } from "../../api/action.ts";
+import { asking } from "../../api/ask-leader.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
+import { onlyCluster } from "../../store/the-cluster.ts";
+import { EncryptionSwitch } from "./switch-driver.ts";
+import { offerTrials } from "./trials-driver.ts";
+
+const encryptNetworks: AnsweringAction<EncryptedNetworks> = () => {
+  const encryption = new EncryptionSwitch();
+  return (tx, _now, { views }) => {
+    const Networks = encryption.encryptAll(tx, views);
+    const cluster = onlyCluster(tx);
+    if (cluster.spec.NetworkDefaults?.Encrypted !== true) {
+      const spec = { ...cluster.spec, NetworkDefaults: { Encrypted: true } };
+      tx.update("cluster", { ...cluster, spec });
+    }
+    return { answer: { Networks } };
+  };
+};
+
+export const ENCRYPTION: ManagerFeature = {
+  actingDuty: offerTrials,
+  clusterActions: { "encrypt-networks": encryptNetworks },
+  routes: [
+    {
+      method: "POST",
+      path: "/skep/v1/network/encrypt",
+      access: "admin",
+      handler: asking<EncryptedNetworks>("encrypt-networks"),
+      about:
+        "Encrypts all overlay networks without `encrypted=false`, and later ones (`skep settings set network-encryption on`).",
+    },
+  ],
+};
