@@ -1,9 +1,10 @@
 /** Encrypted networks on three real hosts, with all traffic captured. */
-import { type ChildProcess, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { Capture } from "../lib/capture.ts";
 import { type Flow, namespaceOf, serveDatagrams, startFlow } from "../lib/datagrams.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, type Station, startHosts } from "../lib/hosts.ts";
@@ -380,6 +381,26 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
     }
   });
 
+  test("the setting encrypts the plain network under its running containers", async () => {
+    const containers = () => Promise.all(hosts.nodes.map((host) => host.engine("ps", "-q")));
+    const before = await containers();
+    await hosts.first.skepOk("settings", "set", "network-encryption", "on");
+    const id = await containerOf(hosts.first, "plain-probe");
+    for (const host of hosts.nodes) {
+      await eventually(`both networks of ${host.name} use the tunnel`, BOUND_MS, async () => {
+        const devices = await host.runOk("ip", "link", "show", "type", "vxlan");
+        return devices.match(/link-netns/g)?.length === 2;
+      });
+    }
+    for (const other of hosts.nodes.slice(1)) {
+      const address = await addressOf(other, "plain-web");
+      const command = `timeout 20 wget -qO- http://${address}:8080/big?SWITCHED-WORDS | wc -c`;
+      expect(await hosts.first.engine("exec", id, "sh", "-c", command)).toBe(BIG);
+    }
+    for (const capture of captures) expect(capture.read().includes("SWITCHED-WORDS")).toBe(false);
+    expect(await containers()).toEqual(before);
+  });
+
   test("a host that leaves the swarm keeps no devices, files or processes", async () => {
     const host = hosts.node(2);
     const { space } = await tunnelOf(host);
@@ -395,47 +416,3 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
     });
   });
 });
-
-/** All frames on a host's link. */
-class Capture {
-  readonly #file: string;
-  readonly #child: ChildProcess;
-
-  private constructor(file: string, child: ChildProcess) {
-    this.#file = file;
-    this.#child = child;
-  }
-
-  static async start(host: Host): Promise<Capture> {
-    const file = join(host.folder, "capture");
-    const [nsenter = "", ...enter] = host.station.enter;
-    // Only the start of large frames, since secrets are in small ones.
-    const words = [
-      "-i",
-      "eth0",
-      "-U",
-      "-s",
-      "600",
-      "-Z",
-      "root",
-      "-w",
-      file,
-      "not",
-      "port",
-      "2377",
-    ];
-    const child = spawn(nsenter, [...enter, findCommand("tcpdump") ?? "", ...words], {
-      stdio: ["ignore", "ignore", "pipe"],
-    });
-    await once(child.stderr, "data");
-    return new Capture(file, child);
-  }
-
-  read(): Buffer {
-    return readFileSync(this.#file);
-  }
-
-  stop(): void {
-    this.#child.kill("SIGKILL");
-  }
-}

@@ -64,6 +64,12 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     paths: ["shared/domain/devices/"],
     tests: e2e("modern-engine"),
   },
+  encryption: {
+    onHosts: '"network-encryption", "on"',
+    scenarios: ["encrypt-in-place"],
+    tests: e2e("encrypted-networks"),
+    paths: ["agent/network/tunnel/", "agent/network/packet-sizes.ts"],
+  },
   "image-copies": {
     onHosts: "fetches the image from a holder",
     scenarios: ["hoster"],

@@ -234,6 +234,11 @@ export class Host extends TestNode {
     if (!oneWay) this.#lan.block({ from: other.station, to: this.station });
   }
 
+  /** Acts as a hoster's firewall, which the host can't see. `only` is a match of nftables. */
+  dropIncoming(only: string): void {
+    this.#lan.block({ to: this.station, only });
+  }
+
   /** With `other`, only cuts between the two. */
   heal(other?: Host): void {
     this.#lan.unblock(this.station, other?.station);
