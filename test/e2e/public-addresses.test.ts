@@ -62,11 +62,10 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("public addres
     expect(await ingressOptions()).toContain("encrypted");
     expect((await withoutWireguard(b, joinB)).stderr).toContain("wg (wireguard-tools) is not");
 
-    const table = "table inet closed { chain in { type filter hook input priority 0;";
-    await b.runOk("nft", `${table} udp dport 7946-7947 drop; }; }`);
+    for (const host of [a, b]) host.dropIncoming("udp dport 7946-7947");
     expect(await joinB()).toMatchObject({ code: 0 });
     expect((await statusSays(/Open 794[67]\/udp \(WireGuard\)/)).code).toBe(5);
-    await b.runOk("nft", "delete table inet closed");
+    for (const host of [a, b]) host.heal();
     await statusSays(/^✔ All is well/);
   });
 

@@ -223,6 +223,7 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     scenarios: ["sim-churn", "plugs"],
     tests: [
       ...e2e("networks", "encrypted-networks", "names", "several-subnets", "traffic-check"),
+      ...e2e("public-addresses"),
       ...e2e("lost-tasks", "network-faults", "hoster-network"),
       ...conformance("nftables/nftables", "nftables/narrow-link"),
       ...security("overlay-networks"),

@@ -6,6 +6,7 @@
  */
 import { advising, cmd, type Sentence } from "../../util/sentence.ts";
 import type { NetworkSpec, SwarmSpec } from "../spec.ts";
+import { isPlainByDefault } from "./encrypted.ts";
 import { trustedLinksOf, untrustedAmong } from "./trusted-links.ts";
 
 /** What a machine can have. It finds that out before it founds or joins a cluster. */
@@ -38,9 +39,7 @@ export const ENCRYPT_COMMAND: Sentence = cmd`skep settings set network-encryptio
 export function plainNetworksAmong(
   networks: readonly Pick<NetworkSpec, "Name" | "Driver" | "Options">[],
 ): readonly string[] {
-  return networks
-    .filter(({ Driver, Options }) => Driver === "overlay" && Options?.["encrypted"] === undefined)
-    .map(({ Name = "" }) => Name);
+  return networks.filter(isPlainByDefault).map(({ Name = "" }) => Name);
 }
 
 /** Returns the untrusted public addresses that get traffic from another machine. */
