@@ -31,6 +31,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/api-sockets/scenario.ts",
       "uses the tasks' Docker sockets on every runtime, while daemons and leaders come and go",
     ],
+    "private-access": [
+      "features/api-sockets/private/scenario.ts",
+      "checks what a socket with :ro gives a task, and which tasks a node's ordinary user reaches",
+    ],
     sites: [
       "features/sites/scenario.ts",
       "deploys, restarts and kills under sites that must fail no request",

@@ -39,7 +39,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     tests: [...e2e("access-routes", "login-losses"), ...page("team")],
   },
   addresses: { onHosts: "skep.publish.address", tests: e2e("networks") },
-  "api-sockets": { onHosts: "skep.api", scenarios: ["api-sockets"] },
+  "api-sockets": { onHosts: "skep.api", scenarios: ["api-sockets", "private-access"] },
   audit: { onHosts: "skep audit", tests: e2e("teams") },
   autoscale: {
     onHosts: "skep.scale",

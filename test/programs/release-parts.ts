@@ -40,6 +40,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "encrypt-in-place": { args: [], minutes: 6 },
     monitoring: { args: ["--takeover"], minutes: 30 },
     "api-sockets": { args: [], minutes: 3 },
+    "private-access": { args: [], minutes: 6 },
     sites: { args: [], minutes: 12 },
     run: { args: [], minutes: 5 },
     stacks: { args: [], minutes: 8 },
