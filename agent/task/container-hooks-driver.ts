@@ -3,7 +3,8 @@
  * runs them once. If it restarts before the task's state has moved on, they run again.
  */
 
-import type { ContainerHook } from "../../shared/domain/spec.ts";
+import type { ContainerHook, ServiceSpec } from "../../shared/domain/spec.ts";
+import { hideValues } from "../../shared/domain/specs/quoted-values.ts";
 import { untilAborted } from "../../shared/node/until-aborted.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
@@ -26,12 +27,14 @@ const MAX_ERROR_CHARACTERS = 600;
 export class ContainerHooks {
   readonly #host: HooksHost;
   readonly #id: TaskId;
+  readonly #spec: ServiceSpec;
   #started: Promise<void> | undefined;
   #stopped: Promise<void> | undefined;
 
-  constructor(host: HooksHost, id: TaskId) {
+  constructor(host: HooksHost, id: TaskId, spec: ServiceSpec = {}) {
     this.#host = host;
     this.#id = id;
+    this.#spec = spec;
   }
 
   /** Rejects if a command fails. `signal` ends only the wait, which a later call takes up. */
@@ -58,7 +61,7 @@ export class ContainerHooks {
       if (outcome === undefined) return;
       if (outcome.exitCode === 0) continue;
       const message = `${name} hook ${hook.Cmd?.[0]} exited with ${outcome.exitCode}: ${outcome.output.trim()}`;
-      throw new TaskRejected(plainLine(message, MAX_ERROR_CHARACTERS));
+      throw new TaskRejected(plainLine(hideValues(message, this.#spec), MAX_ERROR_CHARACTERS));
     }
   }
 }

@@ -302,8 +302,7 @@ export class TaskSteps {
     const container = this.#host.attachable(this.#id)?.spec.TaskTemplate?.ContainerSpec;
     const hooks = container?.FromLabels?.PostStart;
     if (hooks !== undefined && this.#loop.status().state === "starting") {
-      this.#commands ??= new ContainerHooks(this.#host, this.#id);
-      await this.#commands.afterStart(hooks, signal);
+      await this.#containerHooks().afterStart(hooks, signal);
     }
     if (this.#loop.status().state === "starting") await this.#awaitListeners(signal);
     this.#networking = "connected";
@@ -327,8 +326,13 @@ export class TaskSteps {
   async #beforeStop(): Promise<void> {
     const { hooks, graceMs } = this.#host.stopOf(this.#id);
     if (hooks === undefined) return;
-    this.#commands ??= new ContainerHooks(this.#host, this.#id);
-    await this.#commands.beforeStop(hooks, graceMs);
+    await this.#containerHooks().beforeStop(hooks, graceMs);
+  }
+
+  #containerHooks(): ContainerHooks {
+    const { spec } = this.#host.attachable(this.#id) ?? {};
+    this.#commands ??= new ContainerHooks(this.#host, this.#id, spec);
+    return this.#commands;
   }
 
   #execute(step: SlottedStep, signal: AbortSignal): Promise<Observed | undefined> {

@@ -4,6 +4,7 @@ import { checkOf } from "../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
+import { hideValues } from "../../shared/domain/specs/quoted-values.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import {
@@ -216,7 +217,8 @@ export class TaskLoop {
   }
 
   #see(found: Observed | undefined): void {
-    const observed = found ?? this.#pruned;
+    const seen = found ?? this.#pruned;
+    const observed = seen?.error ? { ...seen, error: this.#withoutValues(seen.error) } : seen;
     this.#observed = observed;
     if (observed === undefined) return;
     this.#lastSeen = observed;
@@ -456,7 +458,7 @@ export class TaskLoop {
     // A network error must not fail a task that was already running.
     const connects = step.kind === "connect" && this.#status.state === "starting";
     const decisive = step.kind === "prepare" || step.kind === "start" || connects;
-    const err = messageOf(error);
+    const err = this.#withoutValues(messageOf(error));
     const isFinal = decisive
       ? error instanceof TaskRejected || this.#failures >= MAX_ATTEMPTS
       : this.#status.state === "assigned" && this.#failures >= MAX_FIRST_INSPECTIONS;
@@ -469,6 +471,11 @@ export class TaskLoop {
       this.#observed = this.#presumed;
     this.#steps.noteFailure(step, err);
     this.#retryAfter(backoffMs(RETRY, this.#failures, this.#host.rng));
+  }
+
+  /** The engine quotes commands and drivers' options, and every role reads a task's error. */
+  #withoutValues(text: string): string {
+    return hideValues(text, this.#host.attachable(this.id)?.spec ?? {});
   }
 
   #retryAfter(delayMs: number): void {

@@ -5,7 +5,8 @@ import type { ApiNode, ApiPort, ApiService, ApiTask } from "../../shared/domain/
 import { SERVE_LABEL } from "../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { servicePortTexts } from "../../shared/domain/network/port-bindings.ts";
-import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { type ServiceSpec, TASK_SPEC } from "../../shared/domain/spec.ts";
+import { withoutValues } from "../../shared/domain/specs/private-fields.ts";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import { shortened } from "../../shared/util/plain-text.ts";
 import { choicesOf, choiceText } from "../base/advice-text.ts";
@@ -14,7 +15,7 @@ import { capital, type OutputRow, renderRows } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
 import { withoutRoute } from "../connection/api-client.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
-import { filtersQuery, warn, withFilter, withOutput } from "../context/context.ts";
+import { filtersQuery, warn, withFilter, withOutput, withShowValues } from "../context/context.ts";
 
 const COLUMNS = {
   ID: "ID",
@@ -45,7 +46,7 @@ export function addTasks<Named>(
   context: CliContext,
   filtersOf: (named: Named) => Promise<readonly string[]>,
 ): Command {
-  return withFilter(withOutput(parent.command("ps")))
+  return withShowValues(withFilter(withOutput(parent.command("ps"))))
     .option("--no-trunc", "Do not truncate ids and errors")
     .action(async (named: Named, options: ListOptions & { readonly trunc: boolean }) => {
       const filters = filtersQuery([...(options.filter ?? []), ...(await filtersOf(named))]);
@@ -58,11 +59,16 @@ export function addTasks<Named>(
       const advise = (isTable && context.advise) || String;
       const { trunc } = options;
       const rows = taskRows(tasks, { nodes, services, now, trunc, isTable, advise });
-      context.write(renderRows(rows, COLUMNS, tasks, options));
+      const shown = options.json && !options.showValues ? tasks.map(taskWithoutValues) : tasks;
+      context.write(renderRows(rows, COLUMNS, shown, options));
       if (!isTable) return;
       await noteChoices(context, tasks, services);
       await noteOomKills(context, tasks);
     });
+}
+
+function taskWithoutValues(task: ApiTask): ApiTask {
+  return task.Spec === undefined ? task : { ...task, Spec: withoutValues(task.Spec, TASK_SPEC) };
 }
 
 /** A cell has no room for the commands that end a task's wait for its volume. */

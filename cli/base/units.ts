@@ -9,8 +9,11 @@ import { escapedLine } from "../../shared/util/plain-text.ts";
 import { parseSize } from "../../shared/util/size.ts";
 import { CliError, EXIT } from "./exit.ts";
 
+/** The value of a pair that has no name, and all from the first option of a driver on. */
+const PRIVATE_PART = /(?<=(?:^|-opt=[^=,]*)=).+/s;
+
 export function usageError(flag: string, value: string, expected: string): CliError {
-  const message = `${flag}: invalid value "${value}": expected ${expected}`;
+  const message = `${flag}: invalid value "${value.replace(PRIVATE_PART, "…")}": expected ${expected}`;
   return new CliError(EXIT.usage, escapedLine(message));
 }
 

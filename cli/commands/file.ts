@@ -2,7 +2,8 @@
 
 import type { Command } from "commander";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
-import { MAX_FILE_BYTES } from "../../shared/domain/spec.ts";
+import { MAX_FILE_BYTES, SECRET_SPEC } from "../../shared/domain/spec.ts";
+import { withoutValues } from "../../shared/domain/specs/private-fields.ts";
 import { FileTooLarge, readInputFile } from "../../shared/node/input-file.ts";
 import { matchOf } from "../api/find-named.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -39,6 +40,10 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
     description: `List ${kind}s`,
     list: (filters) => context.api().call(path, { query: { filters } }),
     columns: COLUMNS,
+    hide: (one) => ({
+      ...one,
+      Spec: { ...withoutValues(one.Spec, SECRET_SPEC), Name: one.Spec.Name },
+    }),
     rowsOf: (files) =>
       files.map(({ ID, Spec, CreatedAt, UpdatedAt }) => ({
         ID,

@@ -3,7 +3,7 @@ import type { Command } from "commander";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import { type OutputOptions, type OutputRow, renderObjects, renderRows } from "../base/output.ts";
 import type { CliContext, ListOptions } from "../context/context.ts";
-import { filtersQuery, withFilter, withOutput } from "../context/context.ts";
+import { filtersQuery, withFilter, withOutput, withShowValues } from "../context/context.ts";
 
 export interface ListedKind<Listed> {
   readonly description: string;
@@ -14,22 +14,25 @@ export interface ListedKind<Listed> {
     objects: readonly Listed[],
     options: ListOptions,
   ) => Promise<OutputRow[]> | OutputRow[];
+  /** For a kind whose spec has private values, which `--json` prints only with `--show-values`. */
+  readonly hide?: (object: Listed) => Listed;
 }
 
 export function addList<Listed>(
   parent: Command,
   context: CliContext,
-  { description, list, columns, rowsOf }: ListedKind<Listed>,
+  { description, list, columns, rowsOf, hide }: ListedKind<Listed>,
 ): void {
-  withFilter(withOutput(parent.command("ls").alias("list").description(description))).action(
-    async (options: ListOptions) => {
-      const objects = await list(filtersQuery(options.filter));
-      const rows = await rowsOf(objects, options);
-      const [, name = ""] = Object.keys(columns);
-      rows.sort((a, b) => compareNames(String(a[name]), String(b[name])));
-      context.write(renderRows(rows, columns, objects, options));
-    },
-  );
+  const ls = withFilter(withOutput(parent.command("ls").alias("list").description(description)));
+  if (hide !== undefined) withShowValues(ls);
+  ls.action(async (options: ListOptions) => {
+    const objects = await list(filtersQuery(options.filter));
+    const rows = await rowsOf(objects, options);
+    const [, name = ""] = Object.keys(columns);
+    rows.sort((a, b) => compareNames(String(a[name]), String(b[name])));
+    const shown = hide && options.json && !options.showValues ? objects.map(hide) : objects;
+    context.write(renderRows(rows, columns, shown, options));
+  });
 }
 
 export function addInspect(

@@ -98,6 +98,18 @@ export function withOutput(command: Command, quiet = true): Command {
   return quiet ? command.option("-q, --quiet", "Print only ids") : command;
 }
 
+export interface ValuesOption {
+  readonly showValues?: boolean;
+}
+
+/** For a command that hides the private values of specs, because the logs of CI keep its output. */
+export function withShowValues(command: Command): Command {
+  return command.option(
+    "--show-values",
+    "Show variables, commands and other values that may hold passwords",
+  );
+}
+
 export function withFilter(command: Command): Command {
   return command.option(
     "-f, --filter <key=value>",
@@ -117,7 +129,7 @@ export function gather(value: string, before: readonly string[] | undefined): re
   return [...(before ?? []), value];
 }
 
-export interface ListOptions extends OutputOptions {
+export interface ListOptions extends OutputOptions, ValuesOption {
   readonly filter?: readonly string[];
 }
 

@@ -8,7 +8,12 @@ const QUOTING = /\\([\s\S])|'([^']*)'|"((?:[^"\\]|\\[\s\S])*)"/g;
 export function parseWords(text: string, flag: string): readonly string[] {
   const tokens = [...text.matchAll(TOKEN)];
   if (tokens.map(([whole]) => whole).join("") !== text) {
-    throw usageError(flag, text, "a closing quote, and no backslash at the end");
+    // The arguments may hold a password.
+    throw usageError(
+      flag,
+      text.replace(/(?<=\s).+/s, "…"),
+      "a closing quote, and no backslash at the end",
+    );
   }
   return tokens.flatMap(([, word]) => (word === undefined ? [] : [unquoted(word)]));
 }

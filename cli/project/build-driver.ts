@@ -2,6 +2,7 @@
  * Builds services' images, and finds each by a tag that no other build has. The project's own name
  * for an image may mean another command's build by the time that Compose ends.
  */
+
 import { randomBytes } from "node:crypto";
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import { holdOf } from "../../shared/domain/images/own-builds.ts";
@@ -14,6 +15,7 @@ import { readDockerfile } from "./build-sources-driver.ts";
 import { imageOf } from "./convert/scope.ts";
 import { type Run, runDocker } from "./docker-driver.ts";
 import { needsNewerSyntax } from "./dockerfile.ts";
+import { buildArgumentNames } from "./quoted-input.ts";
 import type { ResolvedProject } from "./read/project-driver.ts";
 
 export interface EngineImage {
@@ -117,7 +119,8 @@ export async function buildOn(
   };
   const builds = await Promise.all(distinct.map(prepare));
   const entries = builds.map(({ key, fields }) => `  ${JSON.stringify(key)}: ${fields}\n`);
-  const run = { ...engine.run, env: { ...VARIABLES, ...engine.run.env }, shown: true };
+  const env = { ...VARIABLES, ...engine.run.env };
+  const run = { ...engine.run, env, shown: true, hidden: buildArgumentNames(project) };
   const beganMs = context.now();
   await compose(["build", ...flags, ...distinct], run, `services:\n${entries.join("")}`).catch(
     async (error: unknown) => {

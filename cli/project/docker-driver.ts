@@ -1,11 +1,14 @@
 /** Runs the docker CLI, whose compose plugin resolves a project and builds its images. */
 
+import type { Readable } from "node:stream";
 import { text as readText } from "node:stream/consumers";
+import { replaceValues } from "../../shared/domain/specs/quoted-values.ts";
 import { startProgram } from "../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { SKEPD_SOCKET } from "../connection/docker-context.ts";
 import type { CliContext } from "../context/context.ts";
 import { boundingWords, OVERDUE, READ_TIMEOUT_MS, whyStopped } from "./compose-bounds-driver.ts";
+import { withoutQuotedInput } from "./quoted-input.ts";
 
 export const MISSING: string =
   "this needs the docker CLI with its compose plugin: Docker Desktop, Docker's package " +
@@ -20,6 +23,8 @@ export interface Run {
   readonly env?: NodeJS.ProcessEnv;
   /** The user sees its output as it comes. */
   readonly shown?: boolean;
+  /** Values that the shown output must not have, each with the text that takes its place. */
+  readonly hidden?: ReadonlyMap<string, string>;
   /** The command talks to skepd. Others must work while the cluster can't be reached. */
   readonly usesEngine?: boolean;
   /** Instead of those that lead docker to skepd. */
@@ -43,7 +48,10 @@ export async function runDocker(
     process.stderr,
   ];
   // Docker gets only a terminal itself, because a pipe whose reader has left would end it.
-  const [out = "pipe", err = "pipe"] = shownOn.map((to) => (shown && to.isTTY ? to.fd : "pipe"));
+  // Some CI systems have a terminal, and keep all that it shows.
+  const { hidden = new Map<string, string>() } = run;
+  const isDirect = shown && (hidden.size === 0 || !process.env["CI"]);
+  const [out = "pipe", err = "pipe"] = shownOn.map((to) => (isDirect && to.isTTY ? to.fd : "pipe"));
   // Without a host, docker would use its current context, which may be broken or another cluster.
   const flags =
     run.flags ?? (usesEngine ? await context.dockerFlags() : [`--host=unix://${SKEPD_SOCKET}`]);
@@ -79,7 +87,10 @@ export async function runDocker(
   child.stdin.on("error", () => {}).end(input);
   const texts = [child.stdout, child.stderr].map((from, at) => {
     if (from !== null && !shown) return readText(from);
-    from?.on("data", (data: Buffer) => shownOn[at]?.write(data));
+    if (from === null) return "";
+    onWholeLines(from, (lines) =>
+      shownOn[at]?.write(withoutQuotedInput(replaceValues(lines, hidden))),
+    );
     return "";
   });
   const [code, printed = "", errors = ""] = await Promise.all([ended, ...texts]);
@@ -87,8 +98,19 @@ export async function runDocker(
     throw new CliError(EXIT.failed, MISSING, { kind: "docker-missing" });
   const stopped = reads && !signal.aborted ? whyStopped(code, errors) : undefined;
   if (stopped !== undefined) throw new CliError(EXIT.failed, stopped, { kind: "too-large" });
-  if (failure === undefined && errors !== "") context.note(errors);
+  if (failure === undefined && errors !== "") context.note(withoutQuotedInput(errors));
   // Without a failure of ours, docker has said why.
   if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep, { kind: "docker-failed" });
   return printed;
+}
+
+/** A chunk of a pipe may end inside a value that is to be hidden. */
+function onWholeLines(from: Readable, show: (lines: string) => void): void {
+  let rest = "";
+  from.setEncoding("utf8").on("data", (chunk: string) => {
+    const end = Math.max(chunk.lastIndexOf("\n"), chunk.lastIndexOf("\r")) + 1;
+    if (end > 0) show(rest + chunk.slice(0, end));
+    rest = end > 0 ? chunk.slice(end) : rest + chunk;
+  });
+  from.on("end", () => rest !== "" && show(rest));
 }

@@ -8,6 +8,7 @@ import {
   type StackVersionReport,
 } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { hideValues } from "../../shared/domain/specs/quoted-values.ts";
 import { isUnhealthy } from "../../shared/domain/verdict/task-words.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { systemClock } from "../../shared/node/clock.ts";
@@ -130,7 +131,7 @@ export async function readEvidence(
     bounded(systemClock, ANSWER_MS, context.signal, (signal) => readLog(context, task, signal)),
   );
   const health = isUnhealthy(taskFacts(task))
-    ? await attempt("The health check's output", readHealth(context, container))
+    ? await attempt("The health check's output", readHealth(context, task, container))
     : undefined;
   return { remarks, ...(log !== undefined && { log }), ...(health !== undefined && { health }) };
 }
@@ -155,11 +156,16 @@ interface InspectedContainer {
   readonly State?: { readonly Health?: { readonly Log?: readonly { Output?: string }[] | null } };
 }
 
-async function readHealth(context: CliContext, container: string): Promise<string | undefined> {
+async function readHealth(
+  context: CliContext,
+  task: ApiTask,
+  container: string,
+): Promise<string | undefined> {
   const path = `/containers/${encodeURIComponent(container)}/json` as const;
   const options = { signal: context.signal, timeoutMs: ANSWER_MS };
   const { State } = await context.api().call<InspectedContainer>(path, options);
-  return State?.Health?.Log?.at(-1)?.Output;
+  const output = State?.Health?.Log?.at(-1)?.Output;
+  return output && hideValues(output, { TaskTemplate: task.Spec ?? {} });
 }
 
 /** Returns a name or an address under which this machine reaches a node. */

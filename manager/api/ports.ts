@@ -72,7 +72,7 @@ export type PlanQuestion = {
       /** The nodes' volumes. They come with the plan's first write. */
       readonly lists?: CopiedLists;
     }
-  | { readonly kind: "report" }
+  | { readonly kind: "report"; readonly showsValues?: boolean }
   | { readonly kind: "why"; readonly name: string }
   | {
       readonly kind: "loss";

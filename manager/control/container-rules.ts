@@ -8,6 +8,7 @@ import type {
   SecretReference,
   Ulimit,
 } from "../../shared/domain/spec.ts";
+import { HIDDEN } from "../../shared/domain/specs/private-fields.ts";
 import { checkLabels, refuse, refusePart, show } from "../../shared/util/document.ts";
 import { parseIp } from "../../shared/util/ip.ts";
 import type { FileKind } from "./file-versions.ts";
@@ -38,7 +39,10 @@ export function checkContainer(spec: ContainerSpec): void {
   checkFiles("config", spec.Configs ?? []);
   for (const [i, env] of (spec.Env ?? []).entries()) {
     if (env === "" || env.startsWith("=") || env.includes("\0")) {
-      refuse(`${AT}.Env[${i}]`, `${show(env)}: invalid environment variable: expected NAME=VALUE`);
+      refuse(
+        `${AT}.Env[${i}]`,
+        `${showVariable(env)}: invalid environment variable: expected NAME=VALUE`,
+      );
     }
   }
   checkUlimits(spec.Ulimits ?? []);
@@ -48,6 +52,11 @@ export function checkContainer(spec: ContainerSpec): void {
     const field = `${AT}.Privileges.CredentialSpec`;
     refuse(field, "not supported, it is for Windows containers", "UNIMPLEMENTED");
   }
+}
+
+/** Quotes an entry of `Env` without its value. */
+export function showVariable(entry: string): string {
+  return show(entry.replace(/(?<==).+/s, HIDDEN));
 }
 
 function checkImage(image: string | undefined): void {
@@ -64,7 +73,11 @@ function checkHealth(health: HealthConfig | undefined): void {
   const [kind = ""] = health.Test ?? [];
   // Empty: the image's own check, with other times.
   if (!["", "NONE", "CMD", "CMD-SHELL"].includes(kind)) {
-    refuse(`${AT}.Healthcheck.Test[0]`, `${show(kind)}: expected NONE, CMD or CMD-SHELL`);
+    const [word] = kind.split(/\s/, 1);
+    refuse(
+      `${AT}.Healthcheck.Test[0]`,
+      `${show(word === kind ? kind : `${word} …`)}: expected NONE, CMD or CMD-SHELL`,
+    );
   }
   for (const field of ["Interval", "Timeout", "StartPeriod", "StartInterval"] as const) {
     const value = health[field] ?? 0;

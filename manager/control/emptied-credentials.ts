@@ -5,13 +5,8 @@
 
 import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { namesCredential } from "../../shared/domain/specs/credentials.ts";
+import { credentialsIn, namesCredential } from "../../shared/domain/specs/credentials.ts";
 import { advising, bareCmd, type Sentence } from "../../shared/util/sentence.ts";
-
-const URL_PASSWORD = /:\/\/[^\s/:@]*:([^\s@]{0,256})@/g;
-/** Like `--password=x` or `;Password=x`, and like `--requirepass x`. */
-const SETTING = /(?<![\w.-])([\w.-]+)=["']?([^\s;&"']*)/g;
-const OPTION = /(?<!\S)(--[\w-]+)(?=\s|$)\s*["']?(?!--)([^\s"']*)/g;
 
 /** The doubts quote no value. A variable that the spec no longer has was removed on purpose. */
 export function emptiedCredentialDoubts(
@@ -55,15 +50,4 @@ function commandOf({ TaskTemplate }: ServiceSpec): string {
 function emptiesPart(was: string, text: string): boolean {
   const before = credentialsIn(was);
   return [...credentialsIn(text)].some(([name, value]) => value === "" && before.get(name));
-}
-
-/** Returns the credentials inside a text, by the name of their option or the number of their URL. */
-function credentialsIn(text: string): ReadonlyMap<string, string> {
-  const named = [...text.matchAll(SETTING), ...text.matchAll(OPTION)].filter(([, name = ""]) =>
-    namesCredential(name),
-  );
-  return new Map([
-    ...named.map(([, name = "", value = ""]) => [name, value] as const),
-    ...[...text.matchAll(URL_PASSWORD)].map(([, value = ""], at) => [`URL ${at}`, value] as const),
-  ]);
 }

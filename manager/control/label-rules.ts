@@ -1,6 +1,6 @@
 /** Validates the `skep.*` labels that a request adds to a service or changes. */
 
-import { labelProblems } from "../../shared/domain/labels/label-values.ts";
+import { labelProblems, showLabel } from "../../shared/domain/labels/label-values.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import {
   isUnknownLabel,
@@ -8,7 +8,7 @@ import {
   unknownLabelWarning,
 } from "../../shared/domain/labels/unknown-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { refuse, show } from "../../shared/util/document.ts";
+import { refuse } from "../../shared/util/document.ts";
 import { bareText } from "../../shared/util/typed-text.ts";
 import { cleanValue, fieldOf } from "./respell-labels.ts";
 
@@ -53,7 +53,7 @@ function amongContainerLabels(
     const label = known.find((one) => one.name === name);
     if (label === undefined || spec.Labels?.[name] === cleanValue(label, value)) return [];
     const problem =
-      `${show(value)}: expected ${name} among the service's labels, not the container's: ` +
+      `${showLabel(name, value)}: expected ${name} among the service's labels, not the container's: ` +
       "use --label, or deploy.labels in a stack file";
     return [{ key, value, field: `TaskTemplate.ContainerSpec.${fieldOf(key)}`, problem }];
   });
@@ -93,6 +93,6 @@ function hintFor(name: string, value: string, known: readonly Label[]): string {
   const clean = label && cleanValue(label, value);
   const setsOthers = Object.keys(label?.implies?.(bareText(value)) ?? {}).length > 0;
   return typeof clean === "string" && clean !== value && !setsOthers
-    ? `. Set it to ${show(clean)}`
+    ? `. Set it to ${showLabel(name, clean)}`
     : "";
 }

@@ -3,6 +3,7 @@
  * what every release reads alike, and a value that an earlier release stored keeps its meaning.
  */
 
+import { showLabel } from "../../shared/domain/labels/label-values.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import { bareLabelName } from "../../shared/domain/labels/unknown-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -75,6 +76,6 @@ export function cleanValue(label: Label, typed: string): string | WithSentences<
 function respell(label: Label, typed: string): string {
   const clean = cleanValue(label, typed);
   if (typeof clean === "string") return clean;
-  const message = advising`${show(typed)}: expected ${label.expected}; ${clean.problem}`;
+  const message = advising`${showLabel(label.name, typed)}: expected ${label.expected}; ${clean.problem}`;
   refuse(fieldOf(label.name), message);
 }

@@ -81,7 +81,7 @@ const REFUSED: readonly (readonly [name: string, document: unknown, refusal: Reg
     }),
     /config references 'a' and 'b' have a conflicting target: 'f'/,
   ],
-  ["env", withContainer({ Env: ["=x"] }), /Env\[0\]: "=x": invalid environment variable/],
+  ["env", withContainer({ Env: ["=x"] }), /Env\[0\]: "=\[hidden\]": invalid environment variable/],
   ["template", withContainer({ Hostname: "{{.Nope.ID}}" }), /expanding ContainerSpec.Hostname/],
   ["health kind", withContainer({ Healthcheck: { Test: ["BAD"] } }), /Test\[0\]: "BAD": expected/],
   ["host", withContainer({ Hosts: ["web"] }), /Hosts\[0\]: "web": expected "ADDRESS NAME/],

@@ -3,6 +3,7 @@
 import { noRoute } from "../../shared/domain/api/refusals.ts";
 import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
 import type { AddressesReport } from "../../shared/features/sites/floating/address-report.ts";
+import { booleanOf } from "../../shared/node/docker-query.ts";
 import { sentenceText } from "../../shared/util/sentence.ts";
 import { askLeader } from "../api/ask-leader.ts";
 import type { GatewayPorts, PlanAnswers, PlanQuestion, Plans } from "../api/ports.ts";
@@ -22,7 +23,11 @@ const openPlan: HandlerOf<"POST /skep/v1/plans"> = async ({ signal, caller }, po
   json({ ID: await plansOf(ports).open(signal, caller) }, 201);
 
 const reportPlan: HandlerOf<"GET /skep/v1/plans/:id"> = (request, ports) =>
-  plansOf(ports).ask(idOf(request), { kind: "report", caller: request.caller });
+  plansOf(ports).ask(idOf(request), {
+    kind: "report",
+    caller: request.caller,
+    showsValues: booleanOf(request.query, "values"),
+  });
 
 const closePlan: HandlerOf<"DELETE /skep/v1/plans/:id"> = async (request, ports) => {
   await plansOf(ports).close(idOf(request), request.caller);
@@ -123,7 +128,8 @@ export const PLAN_ROUTES: readonly Route[] = [
     path: "/skep/v1/plans/:id",
     access: "deploy",
     handler: reportPlan,
-    about: "Reports what the plan's changes would do.",
+    about:
+      "Reports what the plan's changes would do. Private values are hidden, unless `values` is set.",
   },
   {
     method: "DELETE",

@@ -12,7 +12,13 @@ interface PlannedCall {
 
 export interface PlanRoutes {
   "POST /skep/v1/plans": { answer: Created; status: 201 };
-  "GET /skep/v1/plans/:id": { answer: PlanReport };
+  "GET /skep/v1/plans/:id": {
+    query: {
+      /** Shows the values of variables, commands and other fields that may hold a password. */
+      values?: boolean;
+    };
+    answer: PlanReport;
+  };
   "DELETE /skep/v1/plans/:id": { answer: Empty; status: 204 };
   "GET /skep/v1/plans/:id/docker/*": PlannedCall;
   "POST /skep/v1/plans/:id/docker/*": PlannedCall & { body: object };

@@ -130,7 +130,8 @@ export function parseJson(bytes: Uint8Array): unknown {
   try {
     document = JSON.parse(new TextDecoder("utf-8", { fatal: true }).decode(bytes));
   } catch (error) {
-    const message = `body: invalid JSON: ${messageOf(error)}`;
+    // V8 quotes the text around the fault, which may be a password.
+    const message = `body: invalid JSON: ${messageOf(error).replace(/, (?:\.\.\.)?".*/s, "")}`;
     throw new ClusterError("INVALID_ARGUMENT", message, { cause: error });
   }
   if (bytes.length > 2 * MAX_BODY_DEPTH && isDeeperThan(document, MAX_BODY_DEPTH)) {
@@ -180,7 +181,10 @@ function conformAt(value: unknown, shape: Shape, path: string, depth: number): u
 }
 
 function mismatch(path: string, value: unknown, expected: string): never {
-  return refuse(path === "" ? "body" : path, `${show(value)}: expected ${expected}`);
+  // In place of a list or an object, a text is often variables or a command, with their passwords.
+  const isWhole = typeof value === "string" && /[\s=]/.test(value) && /list|object/.test(expected);
+  const shown = isWhole ? "a string" : show(value);
+  return refuse(path === "" ? "body" : path, `${shown}: expected ${expected}`);
 }
 
 function conformBase64(value: unknown, path: string): string {

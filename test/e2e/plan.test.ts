@@ -82,10 +82,11 @@ describe.skipIf(unavailable("docker"))("plans", () => {
     expect(diff.stdout.split("\n")).toEqual([
       "~ service shop_web",
       "    Replicas  5 → 4",
-      "    Env.TAG   1 → 2",
+      "    Env.TAG   [hidden] → [hidden]",
       "",
     ]);
     expect(diff.code).toBe(2);
+    expect(await cluster.first.skepOk("diff", "--show-values", ...flags)).toContain("1 → 2");
   });
 
   test("no wrong command line looks like a change", async () => {

@@ -59,7 +59,8 @@ export async function answerRemoteCall(parts: ProxyParts, exchange: Exchange): P
   }
   const { bytes: body, document } = await readDocument(incoming);
   const { Cmd: command } = Object(document) as { readonly Cmd?: unknown };
-  logCall(parts, task, Array.isArray(command) ? command.join(" ") : undefined);
+  // The arguments may hold a password.
+  logCall(parts, task, Array.isArray(command) ? String(command[0]) : undefined);
   const headers = { ...endToEnd(incoming), "content-length": body.length };
   const answer = await upstream.json({ method: "POST", target, headers, body, signal });
   const { Id: id } = Object(answer.value) as { readonly Id?: unknown };

@@ -1,6 +1,7 @@
 /** Carries out one order for a backup: the command, the passes, the pause and the pruning. */
 
 import type { SizeDrop } from "../../../shared/domain/objects.ts";
+import { hideValues } from "../../../shared/domain/specs/quoted-values.ts";
 import { folderName } from "../../../shared/domain/volumes/folders.ts";
 import type {
   BackupOrder,
@@ -115,8 +116,9 @@ async function runCommand(
   const outcome = await exec(argv);
   signal.throwIfAborted();
   if (outcome?.exitCode === 0) return isChecked ? [] : [NO_PIPEFAIL];
+  const output = hideValues(outcome?.output.trim() ?? "", (id && worker.described(id)?.spec) || {});
   const how = outcome
-    ? `exited with ${outcome.exitCode}: ${outcome.output.trim().slice(-400) || "no output"}`
+    ? `exited with ${outcome.exitCode}: ${output.slice(-400) || "no output"}`
     : "can't run, because the task does not";
   throw new ClusterError("FAILED_PRECONDITION", `the command of skep.backup.command ${how}`);
 }

@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { CliError, EXIT, WouldChange } from "../../base/exit.ts";
-import { type CliContext, say } from "../../context/context.ts";
+import { type CliContext, say, type ValuesOption, withShowValues } from "../../context/context.ts";
 import { fullTaskName } from "../../project/names/find-task.ts";
 import { planOfCommand } from "../plan/plan-driver.ts";
 import { withSizes } from "../plan/sizes-driver.ts";
@@ -10,20 +10,21 @@ import { diffText, isService, planText, whyText } from "../plan/words.ts";
 import { withProjectOptions } from "../stacks/command.ts";
 import { type DiffOptions, diffOf } from "./diff-driver.ts";
 
-interface PlanOptions {
+interface PlanOptions extends ValuesOption {
   readonly json?: boolean;
   readonly exitCode?: boolean;
 }
 
 export function registerPlan(program: Command, context: CliContext): void {
-  withExitCode(program.command("plan"))
+  withPlanOptions(program.command("plan"))
     .description("Show what a command would change, and where tasks would run; change nothing")
     .argument("<command...>", "like: docker stack deploy -c shop.yml shop")
     .passThroughOptions()
     .action(async (command: readonly string[], options: PlanOptions) => {
       refuseBareCommand(program, command);
-      const report = await withSizes(context, await planOfCommand(context, command));
+      const report = await withSizes(context, await planOfCommand(context, command, options));
       context.write(options.json === true ? json(report) : planText(report, context));
+      tellHidden(context, report, options);
       const waits = report.Objects.filter(isService).filter(({ Waiting }) => Waiting.length > 0);
       if (waits.length > 0) {
         const names = waits.map(({ Name }) => Name).join(", ");
@@ -31,12 +32,13 @@ export function registerPlan(program: Command, context: CliContext): void {
       }
       tellChange(report, options);
     });
-  withExitCode(withProjectOptions(program.command("diff")))
+  withPlanOptions(withProjectOptions(program.command("diff")))
     .description("Show the fields in which a Compose file differs from what runs")
     .argument("[stack]", "Default: the project's name, as for docker compose")
     .action(async (stack: string | undefined, options: DiffOptions & PlanOptions) => {
       const report = await diffOf(context, stack, options);
       context.write(options.json === true ? json(fieldsOf(report.Objects)) : diffText(report));
+      tellHidden(context, report, options);
       tellChange(report, options);
     });
   program
@@ -61,10 +63,19 @@ function refuseBareCommand(program: Command, command: readonly string[]): void {
   throw new CliError(EXIT.failed, `a plan takes a whole command, with its program: ${whole}`);
 }
 
-function withExitCode(command: Command): Command {
-  return command
+function withPlanOptions(command: Command): Command {
+  return withShowValues(command)
     .option("--json", "Print one JSON object")
     .option("--exit-code", "Exit with 2 if something would change");
+}
+
+/** Only a person gets this hint, because the flag would put passwords into the log of a CI job. */
+function tellHidden(context: CliContext, { Objects }: PlanReport, options: PlanOptions): void {
+  if (!context.interactive || options.showValues) return;
+  const updates = Objects.filter(({ Action }) => Action === "update");
+  if (updates.some(({ Changes }) => Changes.some(({ IsPrivate }) => IsPrivate))) {
+    context.note("--show-values shows the hidden values.\n");
+  }
 }
 
 function tellChange({ Objects }: PlanReport, { exitCode }: PlanOptions): void {

@@ -6,7 +6,7 @@ import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import { joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
-import type { CliContext } from "../../context/context.ts";
+import type { CliContext, ValuesOption } from "../../context/context.ts";
 import {
   type ProjectOptions,
   type ResolvedProject,
@@ -16,9 +16,10 @@ import { clusterFacts } from "../stacks/compose/cluster-driver.ts";
 import { deployProject, unbuiltNote } from "../stacks/compose/deploy-driver.ts";
 import { builtServices, type ImageOptions } from "../stacks/compose/images/images-driver.ts";
 import { planOf, planOfCommand } from "./plan-driver.ts";
+import type { PlanSocket } from "./plan-socket-server.ts";
 import { diffText } from "./words.ts";
 
-export interface DiffOptions extends ProjectOptions, ImageOptions {}
+export interface DiffOptions extends ProjectOptions, ImageOptions, ValuesOption {}
 
 const DOCKERS_WAY =
   "This compares the file as `docker stack deploy` reads it. `skep stack deploy` would change:";
@@ -111,25 +112,28 @@ async function planOfSkep(
   resolved: ResolvedProject,
   options: DiffOptions & { readonly isNamed: boolean },
 ): Promise<PlanReport> {
-  return await planOf(context, ({ path }) => {
+  const deploy = ({ path }: PlanSocket): Promise<unknown> => {
     const api = new ApiClient(targetFrom(`unix://${path}`), { onAnswer: context.onAnswer });
     return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
       ...options,
       prune: true,
       isPlan: true,
     });
-  });
+  };
+  return await planOf(context, deploy, options);
 }
 
 function planOfDocker(
   context: CliContext,
   stack: string,
-  { composeFile = [], resolveImage }: DiffOptions,
+  options: DiffOptions,
 ): Promise<PlanReport> {
-  return planOfCommand(context, [
+  const { composeFile = [], resolveImage } = options;
+  const command = [
     ...["docker", "stack", "deploy", "--prune"],
     ...composeFile.flatMap((file) => ["--compose-file", file]),
     ...(resolveImage === undefined ? [] : ["--resolve-image", resolveImage]),
     stack,
-  ]);
+  ];
+  return planOfCommand(context, command, options);
 }

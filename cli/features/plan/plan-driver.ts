@@ -1,4 +1,5 @@
 /** Opens a plan on the manager, lets a client change it, and returns the report. */
+
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
@@ -9,7 +10,8 @@ import { startProgram } from "../../../shared/node/programs/start.ts";
 import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
-import type { CliContext } from "../../context/context.ts";
+import type { CliContext, ValuesOption } from "../../context/context.ts";
+import { withoutQuotedInput } from "../../project/quoted-input.ts";
 import { environmentFor, refuseOwnServer } from "./client-command.ts";
 import { openPlanSocket, type PlanSocket } from "./plan-socket-server.ts";
 
@@ -19,6 +21,7 @@ const DETACH_NOTICE = /--detach=false/;
 export async function planOf(
   context: CliContext,
   change: (socket: PlanSocket) => Promise<unknown>,
+  { showValues = false }: ValuesOption = {},
 ): Promise<PlanReport> {
   const api = context.api();
   const { signal } = context;
@@ -29,7 +32,10 @@ export async function planOf(
   try {
     const socket = await openPlanSocket(api, ID);
     await change(socket).finally(() => socket.close());
-    return await api.call(`/skep/v1/plans/${ID}`, { signal });
+    return await api.call(`/skep/v1/plans/${ID}`, {
+      query: showValues ? { values: true } : {},
+      signal,
+    });
   } finally {
     // The manager closes it after some minutes, too.
     await api.call(`/skep/v1/plans/${ID}`, { method: "DELETE" }).catch(() => {});
@@ -39,9 +45,10 @@ export async function planOf(
 export function planOfCommand(
   context: CliContext,
   command: readonly string[],
+  options?: ValuesOption,
 ): Promise<PlanReport> {
   refuseOwnServer(command);
-  return planOf(context, (socket) => runClient(context, command, socket));
+  return planOf(context, (socket) => runClient(context, command, socket), options);
 }
 
 /** If the PATH has no `skep`, that word means this very program. */
@@ -71,7 +78,7 @@ async function runClient(
   const errors = createInterface({ input: client.stderr });
   // The client knows only the plan's socket, so the commands in its messages have no flags yet.
   errors.on("line", (line) => {
-    if (!DETACH_NOTICE.test(line)) context.note(storedSentence(`${line}\n`));
+    if (!DETACH_NOTICE.test(line)) context.note(storedSentence(`${withoutQuotedInput(line)}\n`));
   });
   const code = await new Promise<number | null>((resolve, reject) => {
     client.on("error", (error) => {
@@ -88,5 +95,11 @@ async function runClient(
   context.note(storedSentence(String(await output)));
   const why =
     socket.refused.length > 0 ? "made a request that a plan does not support" : `failed (${code})`;
-  throw new CliError(EXIT.failed, `${command.join(" ")}: ${why}; nothing was changed`);
+  throw new CliError(EXIT.failed, `${nameOf(command)}: ${why}; nothing was changed`);
+}
+
+/** Returns the program and its subcommands, because the other words may hold passwords. */
+function nameOf([program = "", ...words]: readonly string[]): string {
+  const end = words.findIndex((word) => !/^[a-z]+$/.test(word));
+  return [program, ...words.slice(0, end < 0 ? words.length : end).slice(0, 2)].join(" ");
 }

@@ -1,6 +1,9 @@
 /** Compares two documents of the API, field by field. */
+
 import type { FieldChange } from "../../../shared/domain/api/plan-report.ts";
+import { HIDDEN, withoutValues } from "../../../shared/domain/specs/private-fields.ts";
 import { type Change, changesBetween } from "../../../shared/util/changes.ts";
+import type { Shape } from "../../../shared/util/document.ts";
 
 type Value = string | number | boolean;
 type Words = readonly string[];
@@ -21,6 +24,41 @@ export function fieldChanges(before: object, after: object): readonly FieldChang
       const [From, To] = [from, to].map((one) => (isAmbiguous ? JSON.stringify(one) : shown(one)));
       return { Field, ...(From !== undefined && { From }), ...(To !== undefined && { To }) };
     });
+}
+
+/**
+ * Compares the whole specs, and marks the fields that differ from their hidden form.
+ * @param showsValues false to return that form in place of such a field's values
+ */
+export function shownChanges<Spec extends object>(
+  before: Spec,
+  after: Spec,
+  shape: Shape<Spec>,
+  showsValues: boolean,
+): readonly FieldChange[] {
+  const [old, next] = [before, after].map((spec) => ({
+    whole: flatten(spec),
+    open: flatten(withoutValues(spec, shape)),
+  }));
+  return fieldChanges(before, after).map((change) => {
+    const { Field } = change;
+    const isOpen = [old, next].every(
+      (side) => JSON.stringify(side?.whole.get(Field)) === JSON.stringify(side?.open.get(Field)),
+    );
+    if (isOpen) return change;
+    if (showsValues) return { ...change, IsPrivate: true };
+    const [From, To] = [old, next].map((side) =>
+      side?.whole.has(Field) ? (shown(side.open.get(Field)) ?? HIDDEN) : undefined,
+    );
+    // An item of a list that has no name is named by its JSON, which has the values too.
+    const isNamed = old?.open.has(Field) || next?.open.has(Field);
+    return {
+      Field: isNamed ? Field : Field.replace(/\.\{.*/s, ""),
+      ...(From !== undefined && { From }),
+      ...(To !== undefined && { To }),
+      IsPrivate: true,
+    };
+  });
 }
 
 /** As in Go's encoder, a zero, false, and an empty string, list or object are the same as none. */

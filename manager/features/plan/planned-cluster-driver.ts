@@ -155,7 +155,13 @@ export class PlannedCluster {
     if (question.kind === "loss") return await this.#lose(question, now, jobs);
     if (question.kind === "report") {
       const Objects = this.#store.view((tx) =>
-        reportOn(tx, this.#log, now, rightsOf(tx, question.caller, now)),
+        reportOn(
+          tx,
+          this.#log,
+          now,
+          question.showsValues === true,
+          rightsOf(tx, question.caller, now),
+        ),
       );
       return withStoredTexts(json<PlanReport>({ Objects, Finished: this.#finished }));
     }

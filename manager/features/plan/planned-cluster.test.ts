@@ -146,7 +146,12 @@ describe("a plan", () => {
     expect(change).toMatchObject({ Action: "update", Replaced: 3, Started: 1, Stopped: 0 });
     expect(change?.Changes).toEqual([
       { Field: "Mode.Replicated.Replicas", From: 3, To: 4 },
-      { Field: "TaskTemplate.ContainerSpec.Env.MODE", From: "a", To: "b" },
+      {
+        Field: "TaskTemplate.ContainerSpec.Env.MODE",
+        From: "[hidden]",
+        To: "[hidden]",
+        IsPrivate: true,
+      },
       { Field: "TaskTemplate.ContainerSpec.Image", From: "app:1", To: "app:2" },
     ]);
     // The client's wait ends.

@@ -7,7 +7,7 @@ import type {
 } from "../../../shared/domain/api/plan-report.ts";
 import { updateDependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
+import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { rangeOf, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
@@ -26,7 +26,7 @@ import { newWarning } from "../../volumes/home.ts";
 import { tieFactsOf } from "../../volumes/ties.ts";
 import type { ChangeLog } from "./change-log.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
-import { fieldChanges } from "./field-changes.ts";
+import { shownChanges } from "./field-changes.ts";
 import { actionOf, type Pair } from "./pair.ts";
 import { stuckVolumes, usersOfChangedHomes, volumeMoves } from "./volume-changes.ts";
 import { isWaiting, waitingTasks, waitingUpdate } from "./waiting.ts";
@@ -37,6 +37,7 @@ export function serviceChanges(
   tx: ReadTx,
   log: ChangeLog,
   now: Instant,
+  showsValues: boolean,
 ): readonly PlannedService[] {
   const tasks = new Map<string, string[]>();
   for (const [id, before] of log.of("task")) {
@@ -63,7 +64,8 @@ export function serviceChanges(
       const pairs = (tasks.get(id) ?? []).map(
         (taskId): Pair<Task> => [log.of("task").get(taskId), tx.get("task", taskId as Task["id"])],
       );
-      return serviceChange(tx, log, [before, after], pairs, schedulerView, now);
+      const changes = specChanges(tx, log, [before, after], showsValues);
+      return serviceChange(tx, log, [before, after], changes, pairs, schedulerView, now);
     })
     .sort((a, b) => (a.Name < b.Name ? -1 : 1));
 }
@@ -72,6 +74,7 @@ function serviceChange(
   tx: ReadTx,
   log: ChangeLog,
   pair: Pair<Service>,
+  Changes: readonly FieldChange[],
   tasks: readonly Pair<Task>[],
   view: () => SchedulerView,
   now: Instant,
@@ -79,7 +82,6 @@ function serviceChange(
   const [before, after] = pair;
   const service = after ?? before;
   if (service === undefined) return [];
-  const Changes = specChanges(tx, log, pair);
   const Tasks = taskChanges(tx, log, tasks);
   const waiting = tasks.flatMap(([old, task]) =>
     task !== undefined && isWaiting(task) && !(old !== undefined && isWaiting(old)) ? [task] : [],
@@ -160,11 +162,12 @@ function specChanges(
   tx: ReadTx,
   log: ChangeLog,
   [before, after]: Pair<Service>,
+  showsValues: boolean,
 ): readonly FieldChange[] {
   if (after === undefined || before?.spec === after.spec) return [];
   const networkName = (id = ""): string =>
     (tx.get("network", id as NetworkId) ?? log.of("network").get(id))?.spec.Name ?? id;
-  const document = (spec: ServiceSpec): object => {
+  const document = (spec: ServiceSpec): ServiceSpec => {
     const full = withDefaults(spec);
     const Networks = full.TaskTemplate?.Networks?.map((network) => ({
       ...network,
@@ -173,12 +176,14 @@ function specChanges(
     const TaskTemplate = { ...full.TaskTemplate, ...(Networks !== undefined && { Networks }) };
     return renderServiceSpec({ ...full, TaskTemplate });
   };
-  const changes = fieldChanges(
+  const changes = shownChanges(
     document(before ? shownSpec(before) : {}),
     document(shownSpec(after)),
+    SERVICE_SPEC,
+    showsValues,
   );
   if (before !== undefined) return changes.map(withoutFileId);
-  return changes.flatMap(({ Field, To }) => (To === undefined ? [] : [{ Field, To }]));
+  return changes.flatMap(({ From: _, ...change }) => (change.To === undefined ? [] : change));
 }
 
 /** The ID of a secret or config says only whether its data is another one. */

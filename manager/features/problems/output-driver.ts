@@ -1,11 +1,12 @@
 /** Fetches what failed tasks and their health checks have printed. */
 
 import { setMaxListeners } from "node:events";
+import { hideValues } from "../../../shared/domain/specs/quoted-values.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import type { TaskId } from "../../../shared/util/ids.ts";
+import { specRevisionId, type TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { abridgedLine, plainLine, plainText } from "../../../shared/util/plain-text.ts";
 import { theCluster } from "../../store/the-cluster.ts";
@@ -137,7 +138,11 @@ export class TaskOutputs {
     );
     const last = records.at(-1);
     if (last?.status !== "unhealthy") return undefined;
-    const output = plainText(last.output.trim(), MAX_HEALTH_OUTPUT);
+    const spec = this.#ports.store.view((tx) => {
+      const task = tx.get("task", id);
+      return task && tx.get("specRevision", specRevisionId(task.serviceId, task.specVersion))?.spec;
+    });
+    const output = plainText(hideValues(last.output.trim(), spec ?? {}), MAX_HEALTH_OUTPUT);
     return output || `The check printed nothing, and exited with code ${last.exitCode}.`;
   }
 }

@@ -20,13 +20,13 @@ import {
   map,
   object,
   refuse,
-  show,
   string,
 } from "../../../shared/util/document.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { AnsweringAction, ClusterAction, ClusterActionContext } from "../../api/action.ts";
 import { labelsOf } from "../../api/feature.ts";
 import { lookUp } from "../../api/lookup.ts";
+import { showVariable } from "../../control/container-rules.ts";
 import { FILE_KINDS } from "../../control/file-versions.ts";
 import { parseFile } from "../../control/file-writes.ts";
 import { parseNetworkSpec } from "../../control/network-rules.ts";
@@ -76,7 +76,7 @@ const REQUEST = object({
 function parseRequest(document: unknown, path: string): RunRequest {
   const { End, ...request } = conform(document, REQUEST, path);
   const wrong = request.Env?.find((one) => !/^[^={]+=/.test(one));
-  if (wrong !== undefined) refuse("Env", `${show(wrong)}: expected NAME=VALUE`);
+  if (wrong !== undefined) refuse("Env", `${showVariable(wrong)}: expected NAME=VALUE`);
   return { ...request, End: End || refuse("End", `nothing: expected ${RUN_ENDS.join(" or ")}`) };
 }
 

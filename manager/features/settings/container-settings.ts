@@ -18,6 +18,7 @@ import {
   fieldsOf,
   group,
   LITERAL,
+  labelRows,
   PRIVATE,
   pairsOf,
   type Row,
@@ -59,10 +60,7 @@ export function containerSettings(container: ContainerSpec, names: Names): reado
     ...group("Secrets", byName(secrets)),
     ...group("Configs", byName(configs)),
     ...group("Health check", healthRows(Healthcheck)),
-    ...group(
-      "Container labels",
-      byName(Object.entries(Labels).map(([Name, Value]) => ({ Name, Value, ...LITERAL }))),
-    ),
+    ...group("Container labels", labelRows(Labels)),
   ];
 }
 

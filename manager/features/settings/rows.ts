@@ -5,6 +5,8 @@ import {
   type Setting,
   type SettingGroup,
 } from "../../../shared/domain/api/settings-report.ts";
+import type { Labels } from "../../../shared/domain/spec.ts";
+import { labelsWithoutValues } from "../../../shared/domain/specs/private-fields.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { formatExactDuration } from "../../../shared/util/duration.ts";
 import { formatTrimmedBytes } from "../../../shared/util/size.ts";
@@ -37,6 +39,16 @@ export function group(Group: SettingGroup, ...rows: (readonly Row[])[]): readonl
 
 export function byName(rows: readonly Row[]): readonly Row[] {
   return rows.toSorted((a, b) => compareNames(a.Name, b.Name));
+}
+
+export function labelRows(labels: Labels): readonly Row[] {
+  const open = labelsWithoutValues(labels);
+  const rows = Object.entries(labels).map(([Name, Value]) => ({
+    Name,
+    Value,
+    ...(open[Name] === Value ? LITERAL : PRIVATE),
+  }));
+  return byName(rows);
 }
 
 export function keyOf({ Group, Name }: Pick<Setting, "Group" | "Name">): string {

@@ -1,7 +1,6 @@
 /** Words a service's whole spec as rows of a group, a name and a value. */
 
 import type { Setting } from "../../../shared/domain/api/settings-report.ts";
-import { HOOK_LABEL_NAMES } from "../../../shared/domain/labels/service-labels.ts";
 import {
   DEFAULTS,
   type EndpointSpec,
@@ -16,18 +15,16 @@ import { containerSettings } from "./container-settings.ts";
 import type { Names } from "./names.ts";
 import {
   byGroup,
-  byName,
   durationText,
   group,
   LITERAL,
+  labelRows,
   PRIVATE,
   pairsOf,
   type Row,
   row,
   sizeText,
 } from "./rows.ts";
-
-const HOOK_LABELS: readonly string[] = Object.values(HOOK_LABEL_NAMES);
 
 export function settingsOf(spec: ServiceSpec, names: Names): readonly Setting[] {
   const { TaskTemplate: task = {}, Labels = {}, Mode = {}, EndpointSpec = {} } = spec;
@@ -39,11 +36,6 @@ export function settingsOf(spec: ServiceSpec, names: Names): readonly Setting[] 
     LogDriver,
   } = task;
   const networks = [...(task.Networks ?? []), ...(spec.Networks ?? [])];
-  const labels = Object.entries(Labels).map(([Name, Value]) => ({
-    Name,
-    Value,
-    ...(HOOK_LABELS.includes(Name) ? PRIVATE : LITERAL),
-  }));
   const [update, rollback] = [updateRows(spec, "UpdateConfig"), updateRows(spec, "RollbackConfig")];
   return [
     ...containerSettings(ContainerSpec, names),
@@ -58,7 +50,7 @@ export function settingsOf(spec: ServiceSpec, names: Names): readonly Setting[] 
     ...group("Restarts", restartRows(RestartPolicy)),
     ...group("Updates", update),
     ...group("Rollbacks", rollback),
-    ...group("Labels", byName(labels)),
+    ...group("Labels", labelRows(Labels)),
   ].sort(byGroup);
 }
 
@@ -76,8 +68,9 @@ function networkRows(
     const where = PublishMode === "host" ? " on the task's node" : "";
     return `${PublishedPort || "a free port"} → ${TargetPort}/${Protocol}${where}`;
   });
+  const hasOptions = networks.some(({ DriverOpts }) => pairsOf(DriverOpts).length > 0);
   return [
-    row("Attached to", attached.sort(), LITERAL),
+    row("Attached to", attached.sort(), hasOptions ? PRIVATE : LITERAL),
     row("Published ports", ports.sort(), LITERAL),
     row("Its name resolves to", Mode === "dnsrr" && "The addresses of its tasks"),
   ].flat();

@@ -10,6 +10,8 @@ export interface FieldChange {
   /** Absent: the field was not set, or its value is secret. */
   readonly From?: string | number | boolean;
   readonly To?: string | number | boolean;
+  /** The field may hold a password. Its values are `[hidden]`, unless the request asks for `values`. */
+  readonly IsPrivate?: true;
 }
 
 export interface PlannedObject {

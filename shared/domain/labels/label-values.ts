@@ -2,15 +2,20 @@
  * Reads the `skep.*` labels of a service. A release that did not know a label stored it with any
  * value, on any service. Such a value must change nothing, so read labels with `labelOf`.
  */
+
 import { cached } from "../../util/cached.ts";
 import { show } from "../../util/document.ts";
 import type { ServiceSpec } from "../spec.ts";
+import { HIDDEN, labelsWithoutValues } from "../specs/private-fields.ts";
 import type { Label } from "./service-labels.ts";
 
 interface Reading {
   readonly value?: unknown;
   readonly problem?: string;
 }
+
+/** Such a label takes the name of a secret, and a wrong value is often the secret's content. */
+const NAMES_SECRET = /\.(?:auth|tls|secret|password|credentials|repository|ssh-key)$/;
 
 const ABSENT: Reading = {};
 
@@ -36,13 +41,21 @@ export function labelProblems(
   return problems;
 }
 
+/** Quotes a label's value for a refusal, unless it is private, such as a hook or a password's hash. */
+export function showLabel(name: string, value: string): string {
+  const isOpen = !NAMES_SECRET.test(name) && labelsWithoutValues({ [name]: value })[name] === value;
+  return isOpen ? show(value) : HIDDEN;
+}
+
 function readingOf(spec: ServiceSpec, label: Label): Reading {
   const text = spec.Labels?.[label.name];
   if (text === undefined) return ABSENT;
   const ofSpec = cached(readings, spec, () => new Map<Label, Reading>());
   return cached(ofSpec, label, (): Reading => {
     const value = label.parse(text);
-    if (value === undefined) return { problem: `${show(text)}: expected ${label.expected}` };
+    if (value === undefined) {
+      return { problem: `${showLabel(label.name, text)}: expected ${label.expected}` };
+    }
     const problem = label.misplaced?.(spec);
     return problem === undefined ? { value } : { problem };
   });

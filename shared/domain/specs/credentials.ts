@@ -9,6 +9,11 @@ const SWITCH = /^(?:allow|random|use|enable|disable|skip|no)$/;
 const NO_CREDENTIAL =
   /(?:^|_)(?:(?:public|pub|site|cache|sort|primary|partition|routing|shard)_keys?|proxy_pass)$|^pwd$/;
 
+const URL_PASSWORD = /:\/\/[^\s/:@]*:([^\s@]{0,256})@/g;
+/** Like `--password=x` or `;Password=x`, and like `--requirepass x`. */
+const SETTING = /(?<![\w.-])([\w.-]+)=["']?([^\s;&"']*)/g;
+const OPTION = /(?<!\S)(--[\w-]+)(?=\s|$)\s*["']?(?!--)([^\s"']*)/g;
+
 /** Bounds the work on a client's text. Only its end tells. */
 const MAX_LENGTH = 200;
 
@@ -29,4 +34,15 @@ export function precedesCredential(text: string): boolean {
   const end = text.slice(-MAX_LENGTH);
   if (/:\/\/[^\s/:@]*:$/.test(end)) return true;
   return namesCredential(/([\w.-]+)["']?(?:\s*[=:]\s*|\s+)["']?$/.exec(end)?.[1] ?? "");
+}
+
+/** Returns the credentials inside a text, by the name of their option or the number of their URL. */
+export function credentialsIn(text: string): ReadonlyMap<string, string> {
+  const named = [...text.matchAll(SETTING), ...text.matchAll(OPTION)].filter(([, name = ""]) =>
+    namesCredential(name),
+  );
+  return new Map([
+    ...named.map(([, name = "", value = ""]) => [name, value] as const),
+    ...[...text.matchAll(URL_PASSWORD)].map(([, value = ""], at) => [`URL ${at}`, value] as const),
+  ]);
 }

@@ -2,9 +2,11 @@
  * Expands templates in the same fields of a service's spec as Swarm: hostname, environment values
  * and mounts.
  */
+
 import type { NodeId, TaskId } from "../../util/ids.ts";
 import type { Labels, Mount, ServiceSpec } from "../spec.ts";
 import { taskName } from "../tasks/task-name.ts";
+import { HIDDEN } from "./private-fields.ts";
 import {
   expandTemplate,
   TemplateError,
@@ -55,9 +57,16 @@ export function expandSpec(spec: ServiceSpec, context: TemplateContext): Service
       if (!(error instanceof TemplateError)) throw error;
       // A variable has its name after the path.
       const [path] = field.split(" ");
-      throw new TemplateError(`expanding ${field} ${JSON.stringify(text)}: ${error.message}`, path);
+      throw new TemplateError(`expanding ${field}${faultOf(field, text, error)}`, path);
     }
   });
+}
+
+/** A variable or an option may be a password that has `{{` by chance, and the error quotes its parts. */
+function faultOf(field: string, text: string, { message }: TemplateError): string {
+  if (!field.includes(" ")) return ` ${JSON.stringify(text)}: ${message}`;
+  const namesField = /\{\{[^}]*\B\.[A-Za-z]/.test(text);
+  return `: ${namesField ? message : message.replace(/".*/s, HIDDEN)}`;
 }
 
 /** @throws TemplateError */

@@ -96,7 +96,7 @@ test("Task.Slot is the node's id for a task without a slot", () => {
 test("an error names the field and the template", () => {
   const spec = { TaskTemplate: { ContainerSpec: { Env: ["A={{.Nope}}"] } } };
   expect(() => expandSpec(spec, context)).toThrow(
-    'expanding ContainerSpec.Env A "{{.Nope}}": template: map has no entry for key "Nope"',
+    'expanding ContainerSpec.Env A: template: map has no entry for key "Nope"',
   );
 });
 

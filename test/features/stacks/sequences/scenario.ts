@@ -4,6 +4,7 @@ import { FILES } from "./files.ts";
 import { IMAGES } from "./images.ts";
 import { ORDER } from "./order.ts";
 import { ORIGIN } from "./origin.ts";
+import { PRIVATE } from "./private.ts";
 import { REPORTS } from "./reports.ts";
 import { STEPS } from "./steps.ts";
 import { VALUES } from "./values.ts";
@@ -16,5 +17,6 @@ export const program = sequenceProgram({
   origin: ORIGIN,
   values: VALUES,
   files: FILES,
+  private: PRIVATE,
   reports: REPORTS,
 });
