@@ -3,7 +3,6 @@ import type { Command } from "commander";
 import { exposedAmong } from "../../../shared/domain/network/public-links.ts";
 import { CliError, EXIT, UnreachableError } from "../../base/exit.ts";
 import { whyAbsent } from "../../base/system-errors.ts";
-import { setEncryption } from "../../commands/settings/network-encryption.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 import {
@@ -110,5 +109,5 @@ async function encryptIfPublic(context: CliContext, addresses: readonly string[]
   const isEncrypted = encryptsByDefault && links.plainNetworks.length === 0;
   if (isEncrypted || exposedAmong(addresses, links.spec).length === 0) return;
   context.write("The machines use public addresses, so the networks are encrypted now.\n");
-  await setEncryption(context, true);
+  await context.api().call("/skep/v1/network/encrypt", { method: "POST", signal: context.signal });
 }
