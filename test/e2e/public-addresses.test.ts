@@ -3,14 +3,15 @@ import { renameSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { addressFlags } from "../lib/cluster.ts";
+import { WEB_IMAGE } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { eventually } from "../lib/wait.ts";
 
-const BOUND_MS = 90_000;
+const BOUND_MS = 45_000;
 const ENCRYPT = "skep settings set network-encryption on";
-const SUITE = { ...LONG, timeout: 3 * BOUND_MS };
+const SUITE = { ...LONG, timeout: 6 * BOUND_MS };
 
 describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("public addresses", SUITE, () => {
   let hosts: Hosts;
@@ -19,6 +20,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("public addres
   beforeAll(async () => {
     // Each host has a private address too.
     hosts = await startHosts({ count: 2, hoster: { mtu: 1450 } });
+    hosts.image();
     [a, b] = hosts.nodes;
   }, 600_000);
   afterAll(() => hosts?.stop());
@@ -64,13 +66,21 @@ describe.skipIf(unavailable(...HOSTS_NEED, "wireguard-go", "wg"))("public addres
 
     for (const host of [a, b]) host.dropIncoming("udp dport 7946-7947");
     expect(await joinB()).toMatchObject({ code: 0 });
+    const service = ["service", "create", "--detach", "--no-resolve-image", "--name", "web"];
+    await a.dockerOk(...service, "--publish", "8080:8080", "--stop-signal", "SIGKILL", WEB_IMAGE);
     expect((await statusSays(/Open 794[67]\/udp \(WireGuard\)/)).code).toBe(5);
     for (const host of [a, b]) host.heal();
+    for (const { address } of [a, b]) {
+      const url = `http://${address}:8080/cgi-bin/whoami`;
+      await eventually(`${address} answers`, BOUND_MS, () => hosts.outsider.curl(url));
+    }
     await statusSays(/^✔ All is well/);
   });
 
   test("a plain cluster refuses a second node, until its links are trusted or encrypted", async () => {
     await withoutWireguard(a, init);
+    await a.stop();
+    await a.start();
     expect(await ingressOptions()).not.toContain("encrypted");
     const { stderr } = await joinB();
     expect(stderr).toContain(ENCRYPT);

@@ -93,7 +93,7 @@ const INSTALL_WIREGUARD =
 
 function plainRefusal({ spec, plainNetworks }: ClusterLinks, exposed: readonly string[]): Sentence {
   const networks = plainNetworks.length === 0 ? "new networks" : plainNetworks.join(", ");
-  return advising`containers' traffic on ${networks} would go unencrypted to the public ${exposed.length === 1 ? "address" : "addresses"} ${exposed.join(" and ")}. Give every node WireGuard (the package wireguard-tools), run ${ENCRYPT_COMMAND} on a manager, and join again. If you trust the links between these machines, run ${trustCommand(spec, exposed)} instead`;
+  return advising`containers' traffic on ${networks} would go unencrypted to the public ${exposed.length === 1 ? "address" : "addresses"} ${exposed.join(" and ")}. Run ${ENCRYPT_COMMAND} on a manager, and join again. Every node needs WireGuard for that: install wireguard-tools, and restart skepd. If you trust the links between these machines, run ${trustCommand(spec, exposed)} instead`;
 }
 
 /** The command keeps what the cluster trusts already. */
