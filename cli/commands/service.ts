@@ -2,8 +2,12 @@
 
 import { type Command, Option } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
+import { OFF } from "../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { PROTECTION_LABELS } from "../../shared/domain/specs/protections.ts";
+import { withLabels } from "../../shared/domain/specs/spec-labels.ts";
 import { withNotedScratch } from "../../shared/domain/volumes/plain-folders.ts";
+import { managersLevel } from "../api/api-verdict.ts";
 import { withGuards } from "../api/guard-driver.ts";
 import { addTasks, imageText, portsText } from "../api/task-rows.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -173,10 +177,29 @@ function registerUpdate(service: Command, context: CliContext): void {
       warnOfDecimalModes(context, flags);
       return update(context, name, options, async (spec) => {
         const present = await withNetworkNames(context, spec, flags);
-        return withFileIds(context, withNotedScratch(changedServiceSpec(present, flags), present));
+        const changed = await withEndedProtections(
+          context,
+          changedServiceSpec(present, flags),
+          present,
+        );
+        return withFileIds(context, withNotedScratch(changed, present));
       });
     },
   );
+}
+
+/** `--label-rm` names the protection, so the leader hears that it ends on purpose. */
+async function withEndedProtections(
+  { api, signal }: CliContext,
+  spec: ServiceSpec,
+  present: ServiceSpec,
+): Promise<ServiceSpec> {
+  const ended = PROTECTION_LABELS.map(({ name }) => name).filter(
+    (name) => present.Labels?.[name] !== undefined && spec.Labels?.[name] === undefined,
+  );
+  // 0.6.0 refuses the value, and needs none.
+  if (ended.length === 0 || managersLevel(await api().call("/nodes", { signal })) < 7) return spec;
+  return withLabels(spec, Object.fromEntries(ended.map((name) => [name, OFF])));
 }
 
 /** A rollback would silently drop every flag that changes the spec. */

@@ -125,3 +125,20 @@ describe("update", () => {
     );
   });
 });
+
+test("an address in --publish becomes an entry of the label, and replaces that port's entry", () => {
+  const publish = [
+    "80:80",
+    "127.0.0.1:81:80",
+    "[::1]:81:80",
+    "0.0.0.0::53/udp",
+    "localhost:7-9:7-9",
+  ];
+  const spec = create({ publish });
+  const entriesOf = (one: ServiceSpec) => one.Labels["skep.publish.bind"].split(",").sort();
+  const others = ["0.0.0.0::53/udp", "127.0.0.1:7-9:7-9/tcp"];
+  expect(spec.EndpointSpec.Ports).toHaveLength(6);
+  expect(entriesOf(spec)).toEqual([...others, "127.0.0.1:81:80/tcp", "[::1]:81:80/tcp"]);
+  const opened = changedServiceSpec(spec, { "publish-add": ["0.0.0.0:81:80"] });
+  expect(entriesOf(opened)).toEqual(["0.0.0.0:81:80/tcp", ...others].sort());
+});

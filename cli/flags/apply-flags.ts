@@ -1,4 +1,5 @@
 /** Applies flags to a ServiceSpec. */
+
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import { LABEL_PREFIX } from "../../shared/domain/labels/service-labels.ts";
 import { bareLabelName } from "../../shared/domain/labels/unknown-labels.ts";
@@ -8,6 +9,7 @@ import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, parsePairs } from "../base/units.ts";
 import { changedCapabilities } from "./capabilities.ts";
 import { type Document, getAt, setAt } from "./document-path.ts";
+import { withPortAddresses } from "./publish.ts";
 import type { ListFlag } from "./service-flags.ts";
 import { LIST_FLAGS, SINGLE_FLAGS } from "./service-flags.ts";
 import { parseWords } from "./shell-words.ts";
@@ -40,7 +42,7 @@ export function newServiceSpec(input: NewServiceInput): ServiceSpec {
     setAt(spec, flag.path, flag.asMap ? Object.assign({}, ...entries) : entries);
   }
   applyCapabilities(spec, flags);
-  return spec as ServiceSpec;
+  return withPortAddresses(spec as ServiceSpec, textsOf(flags["publish"]), "--publish");
 }
 
 export function changedServiceSpec(present: ServiceSpec, flags: FlagValues): ServiceSpec {
@@ -55,7 +57,12 @@ export function changedServiceSpec(present: ServiceSpec, flags: FlagValues): Ser
     const count = Number(getAt(spec, "TaskTemplate.ForceUpdate") ?? 0);
     setAt(spec, "TaskTemplate.ForceUpdate", count + 1);
   }
-  const changed = applyChanges(spec, flags) as ServiceSpec;
+  const added = textsOf(flags["publish-add"]);
+  const changed = withPortAddresses(
+    applyChanges(spec, flags) as ServiceSpec,
+    added,
+    "--publish-add",
+  );
   const replicas = flags["replicas"];
   return typeof replicas === "string"
     ? scaledServiceSpec(changed, parseCount(replicas, "--replicas"))

@@ -134,7 +134,7 @@ describe("create", () => {
     [["--limit-cpu", "0.0000000001"], "expected a number of cores"],
     [["--update-delay", "1m 30s"], "write 1m30s"],
     [["--entrypoint", "sh 'a"], "expected a closing quote"],
-    [["-p", "127.0.0.1:8081:80"], "the label skep.publish.bind"],
+    [["-p", "127.0.0.300:8081:80"], "[address:][published:]target"],
     [["--mount", "type=volume, src=v, dst=/d"], "a key without spaces"],
     [["--mount", "src=v,dst=/d,ro=maybe"], "expected true or false"],
     [["--mount", "src,dst=/d"], "expected src=VALUE"],

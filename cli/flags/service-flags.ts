@@ -243,7 +243,7 @@ export const LIST_FLAGS: readonly ListFlag[] = [
     "--network <name>": ["Networks", "Network to join", parseNetwork, by("Target")],
   }),
   ...lists("EndpointSpec.", {
-    "-p, --publish <[published:]target[/protocol]>": [
+    "-p, --publish <[address:][published:]target[/protocol]>": [
       "Ports",
       "Publish a port (mode=host|ingress in the long form)",
       parsePorts,

@@ -4,7 +4,7 @@
  */
 
 import { showLabel } from "../../shared/domain/labels/label-values.ts";
-import type { Label } from "../../shared/domain/labels/service-labels.ts";
+import { type Label, OFF } from "../../shared/domain/labels/service-labels.ts";
 import { bareLabelName } from "../../shared/domain/labels/unknown-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { refuse, show } from "../../shared/util/document.ts";
@@ -67,6 +67,7 @@ function withCleanNames(given: Labels, known: readonly Label[], before: Labels):
 export function cleanValue(label: Label, typed: string): string | WithSentences<Unclear> {
   if (typed.length > MAX_CHARACTERS) return typed;
   const bare = bareText(typed);
+  if (label.isProtection && bare.toLowerCase() === OFF) return OFF;
   const clean = label.respell?.(bare) ?? bare;
   if (typeof clean !== "string") return clean;
   const isReadAsTyped = clean === typed.trim() && label.parse(typed) !== undefined;

@@ -5,6 +5,7 @@
 
 import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
+import { withFollowingEntries } from "../../shared/domain/network/limited-ports.ts";
 import {
   DEFAULTS,
   type EndpointSpec,
@@ -51,7 +52,7 @@ export function parseServiceSpec(
   const typed = conform(document, SERVICE_SPEC, "");
   checkDnsName(typed.Name, stackOrRunsStack(typed) ?? stackOrRunsStack(stored));
   checkLabels(typed.Labels, "Labels");
-  const spec = respellLabels(typed, labels, stored);
+  const spec = withFollowingEntries(respellLabels(typed, labels, stored), stored);
   checkServiceLabels(spec, labels, stored);
   checkMountCount(spec, stored);
   checkTask(spec.TaskTemplate);

@@ -33,6 +33,8 @@ import {
   type ServiceWithRevision,
 } from "../orchestrator/next-spec.ts";
 import { modeOf } from "../orchestrator/policy.ts";
+import { earlierIn } from "../protections/earlier.ts";
+import { passProtections, protectRollback, protectSpec } from "../protections/protect.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { withSharing } from "../volumes/sharing.ts";
@@ -72,14 +74,20 @@ export function createService(
   const { registryAuth, client = "" } = request;
   const auth = registryAuth.length > 0 ? registryAuth : undefined;
   checkNameIsFree(tx, given.Name ?? "");
-  const own = resolveNetworks(tx, completeSpec(features, given, undefined));
+  // A service from a Swarm publishes its ports already.
+  const guard = context.isImport ? undefined : context.guard;
+  const protection = protectSpec(earlierIn(tx), given, undefined, guard);
+  const own = resolveNetworks(tx, completeSpec(features, protection.spec, undefined));
   const heir = context.isImport ? own : withInheritedVolumes(tx, own);
   const renewal = renewVolumes(tx, [{ spec: heir, stored: undefined, login: auth }], context);
   const complete = renewal.changes[0]?.spec ?? heir;
   const spec = context.isImport
     ? withSharedHome(complete, false)
     : withSharing(tx, complete, undefined);
-  const warnings = checkService(tx, spec, undefined, features, now, views);
+  const warnings = [
+    ...checkService(tx, spec, undefined, features, now, views),
+    ...passProtections(protection, guard),
+  ];
   const write = newService(id, spec, auth, now);
   const asked = { service: write.service, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
@@ -115,9 +123,13 @@ export function updateService(
   const isOlder = request.versionIndex < (revision?.meta.versionIndex ?? 0);
   const given = isOlder ? keepVersions(tx, service.spec, spec) : spec;
   const overruled = overruleSpec(features, given, rollback ? undefined : service);
+  const guard = context.isImport ? undefined : context.guard;
+  const protection = rollback
+    ? protectRollback(earlierIn(tx), service.previousSpec ?? spec, service, guard)
+    : protectSpec(earlierIn(tx), overruled.spec, service, guard);
   const asked = rollback
-    ? withPresentVolumes(service.previousSpec ?? spec, service.spec)
-    : completeSpec(features, overruled.spec, service.spec);
+    ? withPresentVolumes(protection.spec, service.spec)
+    : completeSpec(features, protection.spec, service.spec);
   if (asked.Name !== service.spec.Name) {
     refuse("", "renaming services is not supported", "UNIMPLEMENTED");
   }
@@ -131,6 +143,7 @@ export function updateService(
   const warnings = [
     ...overruled.warnings,
     ...checkService(tx, wanted, service, features, now, views),
+    ...passProtections(protection, guard),
     ...(rollback ? [] : guardUnasked(tx, { stored: service, spec: wanted, login: auth }, context)),
     ...(isStopped(service) ? [stoppedText(service.spec.Name)] : []),
   ];

@@ -3,9 +3,9 @@
 import { describeDependencies } from "../../shared/domain/labels/after-labels.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
-import { withPresentRules } from "../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
@@ -15,6 +15,8 @@ import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";
 import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
 import { withStatus } from "../orchestrator/update-status.ts";
+import { earlierIn } from "../protections/earlier.ts";
+import { passProtections, protectRollback } from "../protections/protect.ts";
 import { shown } from "../store/shown.ts";
 import type { WriteTx } from "../store/types.ts";
 import { withSharing } from "../volumes/sharing.ts";
@@ -62,7 +64,7 @@ export function abortUpdate(
   service: Service,
   context: ActionContext,
 ): readonly Sentence[] {
-  const { now, client, features, views } = context;
+  const { now, client } = context;
   const state = stateOf(service);
   const isUnderWay = state === "updating" || state === "paused";
   if (!isUnderWay || service.previousSpec === undefined)
@@ -72,16 +74,8 @@ export function abortUpdate(
   // After a scaling or new secrets, the previous spec is one of this update too.
   const isOther = before !== specVersion && before !== previousSpecVersion;
   const other = isOther ? tx.get("specRevision", specRevisionId(id, before)) : undefined;
-  if (other !== undefined) {
-    const spec = withPresentRules(other.spec, service.spec);
-    return returnTo(tx, service, context, { ...other, spec });
-  }
-  const previousSpec = withSharing(
-    tx,
-    withPresentRules(service.previousSpec, service.spec),
-    service,
-  );
-  const warnings = checkService(tx, previousSpec, service, features, now, views);
+  if (other !== undefined) return returnTo(tx, service, context, other);
+  const { spec: previousSpec, warnings } = checkReturn(tx, service, context, service.previousSpec);
   const back = rolledBackService({ ...service, previousSpec }, service.previousRegistryAuth, now);
   writeSpec(tx, back, client);
   return [...warnings, ...settleMounts(tx, id, service, context)];
@@ -113,14 +107,26 @@ function returnTo(
   context: ActionContext,
   to: SpecRevision,
 ): readonly Sentence[] {
-  const { now, client, features, views } = context;
+  const { now, client } = context;
   const scaled = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
-  const spec = withSharing(tx, scaled, service);
-  const warnings = checkService(tx, spec, service, features, now, views);
+  const { spec, warnings } = checkReturn(tx, service, context, scaled);
   const message = `manually requested rollback to version ${to.specVersion}`;
   const target = { spec, specVersion: to.specVersion };
   writeSpec(tx, returnedService(service, target, service.registryAuth, now, message), client);
   return [...warnings, ...settleMounts(tx, service.id, service, context)];
+}
+
+/** Returns the spec that the service gets in place of an earlier one. */
+function checkReturn(
+  tx: WriteTx,
+  service: Service,
+  { now, features, views, guard }: ActionContext,
+  earlier: ServiceSpec,
+): { readonly spec: ServiceSpec; readonly warnings: readonly Sentence[] } {
+  const protection = protectRollback(earlierIn(tx), earlier, service, guard);
+  const spec = withSharing(tx, protection.spec, service);
+  const warnings = checkService(tx, spec, service, features, now, views);
+  return { spec, warnings: [...warnings, ...passProtections(protection, guard)] };
 }
 
 /** A new spec has no status until the orchestrator has seen it. */

@@ -8,9 +8,9 @@ import type { Draft } from "../../shared/domain/codec.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import { revisionOriginIn } from "../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { withPresentProtections } from "../../shared/domain/specs/protections.ts";
 import { isHeld, publishedSpec } from "../../shared/domain/specs/served-spec.ts";
 import { scaleAfter } from "../../shared/features/autoscale/count.ts";
-import { withPresentRules } from "../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { endpointOf } from "../allocator/allocation.ts";
@@ -144,7 +144,7 @@ export function automaticallyRolledBack(
   message: string,
 ): ServiceWithRevision {
   const { previousSpecVersion: specVersion = 0 } = service;
-  const spec = withPresentRules(service.previousSpec ?? service.spec, service.spec);
+  const spec = withPresentProtections(service.previousSpec ?? service.spec, service.spec);
   const registryAuth = service.previousRegistryAuth ?? service.registryAuth;
   const back = returnedService(service, { spec, specVersion }, registryAuth, now, message);
   const { previousSpec, previousSpecVersion, previousRegistryAuth, ...rest } = back.service;

@@ -43,6 +43,7 @@ import { VOLUME_MOVES } from "../features/volume-moves/feature.ts";
 import { VOLUMES } from "../features/volumes/feature.ts";
 import { noNodeWarnings } from "../orchestrator/global.ts";
 import { ORCHESTRATOR_LABELS } from "../orchestrator/labels.ts";
+import { PROTECTIONS } from "../protections/feature.ts";
 
 /** The labels that the orchestrator and the nodes' networks read. */
 const CORE: ManagerFeature = {
@@ -53,6 +54,7 @@ const CORE: ManagerFeature = {
 /** Checks run, and warnings appear, in this order. */
 export const FEATURES: readonly ManagerFeature[] = [
   CORE,
+  PROTECTIONS,
   AUDIT,
   ACCESS,
   LOGINS,

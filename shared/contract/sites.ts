@@ -37,6 +37,10 @@ interface NewAddress {
 export interface SiteRoutes {
   "GET /skep/v1/http": { answer: HttpReport };
   "POST /skep/v1/http/access-log": { body: { readonly Enabled: boolean }; answer: Warned };
+  "POST /skep/v1/http/claims/drop": {
+    body: { readonly Places: readonly string[] };
+    answer: Warned;
+  };
   "POST /skep/v1/http/trust": { body: ProxyTrustSettings; answer: Warned };
 
   "GET /skep/v1/http/acme": { answer: AcmeStatus };

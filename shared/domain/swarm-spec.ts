@@ -1,10 +1,14 @@
 /** Merges SwarmSpecs. As in Swarm, missing fields keep their value, except for plain switches. */
+
 import { checkLabels, conform, refuse, show } from "../util/document.ts";
 import { SWARM_SPEC, type SwarmSpec } from "./spec.ts";
 import { checkLogLimit } from "./specs/log-limit.ts";
+import { withLabels } from "./specs/spec-labels.ts";
 
 const HOUR_NS = 3_600_000_000_000;
 export const CLUSTER_NAME = "default";
+/** Only the leader writes this label: see manager/protections/claims.ts. */
+export const CLAIMS_LABEL = "skep.claims";
 
 export function parseSwarmSpec(document: unknown): SwarmSpec {
   const spec = conform(document, SWARM_SPEC, "");
@@ -66,6 +70,7 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
     MetricsPort: _metrics,
     ...rest
   } = { ...current, ...wanted };
+  const Labels = wanted.Labels ?? current.Labels ?? {};
   const isEncrypted = wanted.NetworkDefaults?.Encrypted ?? current.NetworkDefaults?.Encrypted;
   const areCopiesOff = wanted.ImageCopies?.Off ?? current.ImageCopies?.Off;
   const isPortOpen = wanted.MetricsPort?.Open ?? current.MetricsPort?.Open;
@@ -77,7 +82,7 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
     ...(isPortOpen === true && { MetricsPort: { Open: true } }),
     ...(isCareful === true && { ClientDefaults: { Careful: true } }),
     Name: CLUSTER_NAME,
-    Labels: wanted.Labels ?? current.Labels ?? {},
+    Labels: withLabels({ Labels }, { [CLAIMS_LABEL]: current.Labels?.[CLAIMS_LABEL] }).Labels,
     Orchestration: { ...current.Orchestration, ...wanted.Orchestration },
     Raft: { ...current.Raft, ...given(wanted.Raft) },
     Dispatcher: { ...current.Dispatcher, ...given(wanted.Dispatcher) },

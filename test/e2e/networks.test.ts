@@ -282,7 +282,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("networks", { timeout: 6 * BOUND_MS 
       await eventually(`${loopback} answers`, BOUND_MS, () => other.curl(url).then(Boolean));
     }
     await eventually("and no other address", BOUND_MS, () => refused(at(other)));
-    await change("--label-rm", "skep.publish.bind");
+    await change("--label-add", "skep.publish.bind=off");
     await change("--publish-add", "8011:8080", "--publish-rm", "8080");
     for (const host of hosts.nodes) {
       await answeredBy("the new port", all(), () => client.curl(`${at(host, 8011)}${WHO}`));

@@ -7,6 +7,7 @@ import { plainLine } from "../../../shared/util/plain-text.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { advisedRows, type CliContext, warn, withOutput } from "../../context/context.ts";
 import { registerCertificates } from "./certificates.ts";
+import { registerClaims } from "./claims.ts";
 import { registerAddresses } from "./floating/command.ts";
 import { registerPassword } from "./password.ts";
 import { registerTrust } from "./trust.ts";
@@ -50,6 +51,7 @@ export function registerHttp(program: Command, context: CliContext): void {
       context.write(renderRows(rows, EDGE_COLUMNS, Edges, options));
     },
   );
+  registerClaims(http, context);
   registerTrust(http, context);
   registerPassword(http, context);
   registerCertificates(http, context);

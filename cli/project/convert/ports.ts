@@ -1,7 +1,9 @@
 /** Converts published ports. No port answers on more addresses than the file gives it. */
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import type { EndpointSpec } from "../../../shared/domain/spec.ts";
+import { statedAddresses } from "../../../shared/domain/network/limited-ports.ts";
+import { entryOf, mappingOf } from "../../../shared/domain/network/port-bindings.ts";
+import type { EndpointSpec, ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Port, Project } from "../read/model.ts";
 import { networkKeysOf, PORTS_ADDRESS_OPTION } from "./networks.ts";
 import { defined, listLabel, type Part, type ServiceScope, someOf } from "./scope.ts";
@@ -38,7 +40,10 @@ export function portsOf(scope: ServiceScope): Part {
   });
   return {
     service: { EndpointSpec: EndpointSpec ?? {} },
-    labels: listLabel(LABELS.publishBind.name, [...byPort.values()].flatMap(bindsOf)),
+    labels: listLabel(
+      LABELS.publishBind.name,
+      [...byPort.values()].flatMap((group) => bindsOf(group, stored)),
+    ),
   };
 }
 
@@ -114,12 +119,19 @@ function chooseFromRanges({ services = {} }: Project): ReadonlyMap<Port, number>
   return chosen;
 }
 
-/** Returns no entry for a port that the file opens on all addresses of both families. */
-function bindsOf(group: readonly Published[]): readonly string[] {
+/**
+ * Returns no entry for a port without an address. One that names all addresses of both families
+ * needs none either if it is open already, and a new entry would replace a host-mode port's tasks.
+ */
+function bindsOf(group: readonly Published[], stored: ServiceSpec = {}): readonly string[] {
   const addresses = new Set(group.map(({ address }) => address));
-  if (addresses.has(undefined) || (addresses.has("0.0.0.0") && addresses.has("::"))) return [];
-  return group.map(({ address = "", port: { PublishedPort, TargetPort, Protocol } }) => {
-    const host = address.includes(":") ? `[${address}]` : address;
-    return `${host}:${PublishedPort || ""}:${TargetPort}/${Protocol}`;
-  });
+  if (addresses.has(undefined)) return [];
+  const isOpen = (port: PortConfig): boolean =>
+    (stored.EndpointSpec?.Ports ?? []).some(
+      (one) => keyOf(one) === keyOf(port) && statedAddresses(stored, one) === undefined,
+    );
+  const namesAll = addresses.has("0.0.0.0") && addresses.has("::");
+  return group.flatMap(({ address = "", port }) =>
+    namesAll && isOpen(port) ? [] : entryOf(address, mappingOf(port)),
+  );
 }

@@ -60,19 +60,10 @@ describe("skep.publish.bind", () => {
     });
   });
 
-  test("a port cannot change its number without its entry", async () => {
-    await create(LOCAL);
-    const moved = publishing("127.0.0.1:8081:8080", "80:80", "8082:8080");
-    await expect(update(moved)).rejects.toThrow("the service publishes no port 8081:8080/tcp");
-  });
-
   test("a request that opens a bound target to all gets a warning", async () => {
     await create(LOCAL);
     expect(await update(publishing("127.0.0.1:8081:8080", "8081:8080", "9000:8080"))).toEqual([
       expect.stringContaining("9000:8080/tcp will answer on all addresses"),
-    ]);
-    expect(await update(publishing("", "8081:8080", "9000:8080"))).toEqual([
-      expect.stringContaining(", 8081:8080/tcp will answer on all addresses"),
     ]);
   });
 
@@ -80,7 +71,7 @@ describe("skep.publish.bind", () => {
     await create(LOCAL);
     await update(publishing("127.0.0.1:8081:8080", ":8080", "8081:8080"));
     expect(stored().endpoint?.ports.map((port) => port.publishedPort)).toEqual([0, 8081]);
-    await update(publishing("", ":8080"));
+    await update(publishing("off", ":8080"));
     expect(stored().endpoint?.ports.map((port) => port.publishedPort)).toEqual([0]);
   });
 

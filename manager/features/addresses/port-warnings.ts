@@ -4,6 +4,11 @@ import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { type BindAddress, isWildcard } from "../../../shared/domain/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../../shared/domain/network/labels.ts";
 import {
+  limitedPortsOf,
+  statedAddresses,
+  targetOf,
+} from "../../../shared/domain/network/limited-ports.ts";
+import {
   BIND_LABEL,
   boundAddresses,
   mappingOf,
@@ -38,24 +43,17 @@ function listed(names: readonly string[]): string {
   return `${names.slice(0, MAX_LISTED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
-/** Finds the ports that this request opens to all, although their target port was bound. */
+/** Finds the ports that this request opens to all, although another port binds their target. */
 function openedPorts(spec: ServiceSpec, stored: ServiceSpec): readonly string[] {
-  if (labelOf(stored, BIND_LABEL) === undefined) return [];
-  const targetOf = (port: PortConfig): string => mappingOf({ ...port, PublishedPort: 0 });
-  const wasBound = (port: PortConfig): boolean => boundAddresses(stored, port) !== undefined;
-  const targets = new Set(portsOf(stored).filter(wasBound).map(targetOf));
-  const wasOpen = new Set(
-    portsOf(stored)
-      .filter((port) => !wasBound(port))
-      .map(mappingOf),
-  );
+  const targets = new Set([...limitedPortsOf(spec).keys()].map(targetOf));
+  if (targets.size === 0) return [];
+  const known = new Set(portsOf(stored).map(mappingOf));
   const opened = portsOf(spec)
-    .filter((port) => boundAddresses(spec, port) === undefined && targets.has(targetOf(port)))
+    .filter((port) => statedAddresses(spec, port) === undefined)
     .map(mappingOf)
-    .filter((mapping) => !wasOpen.has(mapping));
+    .filter((mapping) => known.size > 0 && !known.has(mapping) && targets.has(targetOf(mapping)));
   if (opened.length === 0) return [];
-  const where = spec.Labels?.[ADDRESS_LABEL.name] ?? "all addresses";
-  return [`without an entry in ${BIND_LABEL.name}, ${listed(opened)} will answer on ${where}`];
+  return [`without an entry in ${BIND_LABEL.name}, ${listed(opened)} will answer on all addresses`];
 }
 
 function unlimitedHostPorts(spec: ServiceSpec): readonly string[] {

@@ -1,11 +1,24 @@
 /** The leader's actions behind the routes below /skep/v1/http. */
 
 import type { HttpReport } from "../../../shared/features/sites/http-report.ts";
+import { parseRoutes, placeOf, respellRoutes } from "../../../shared/features/sites/route-text.ts";
 import { parseTrust } from "../../../shared/features/sites/trust.ts";
-import { boolean, conform, list, object, refuse, string } from "../../../shared/util/document.ts";
+import {
+  boolean,
+  conform,
+  list,
+  object,
+  refuse,
+  type Shape,
+  show,
+  string,
+} from "../../../shared/util/document.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
+import { advising, cmd } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
+import { claimsIn, storeClaims } from "../../protections/claims.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
+import { idleClaims } from "./closed-places.ts";
 import { reportHttp } from "./report.ts";
 import { trustedNodeWarnings } from "./rules/report.ts";
 
@@ -13,6 +26,39 @@ import { trustedNodeWarnings } from "./rules/report.ts";
 export const listRoutes: AnsweringAction<HttpReport> =
   () =>
   (tx, now, { views }) => ({ answer: reportHttp(tx, views, now) });
+
+export const CLAIMED_PLACES: Shape<{ readonly Places?: readonly string[] }> = object({
+  Places: list(string),
+});
+
+/** Takes a place as a browser shows it, too. */
+export function parseClaimedPlace(typed: string): string {
+  const clean = respellRoutes(typed);
+  const [entry, ...more] = (typeof clean === "string" && parseRoutes(clean)) || [];
+  return entry === undefined || more.length > 0 ? typed : placeOf(entry);
+}
+
+export const dropClaims: ClusterAction = (document) => {
+  const { Places = [] } = conform(document, CLAIMED_PLACES, "");
+  if (Places.length === 0) refuse("Places", "nothing: expected a host, or a host and a path");
+  const places = Places.map(parseClaimedPlace);
+  return (tx) => {
+    const idle = idleClaims(tx);
+    const unknown = places.find((place) => !idle.some((claim) => claim.place === place));
+    if (unknown !== undefined) refuseUnclaimed(unknown);
+    const claims = claimsIn(tx);
+    storeClaims(tx, {
+      ...claims,
+      routes: claims.routes.filter(({ place }) => !places.includes(place)),
+    });
+    return [];
+  };
+};
+
+export function refuseUnclaimed(place: string): never {
+  const expected = advising`expected a host or path that ${cmd`skep http claim ls`} lists`;
+  refuse("Places", advising`${show(place)}: ${expected}`, "NOT_FOUND");
+}
 
 const ACCESS_LOG = object({ Enabled: boolean });
 

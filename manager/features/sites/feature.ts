@@ -6,7 +6,7 @@ import { HTTP_LABELS, placesOf } from "../../../shared/features/sites/labels.ts"
 import { RULE_LABELS } from "../../../shared/features/sites/rule-labels.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
-import { listRoutes, setAccessLog, setTrust } from "./actions.ts";
+import { dropClaims, listRoutes, setAccessLog, setTrust } from "./actions.ts";
 import { grantPlaces } from "./claims.ts";
 import { HTTP_ROUTES } from "./routes.ts";
 import { checkIngressMayOpen, checkUsersSecret } from "./rules/checks.ts";
@@ -27,6 +27,7 @@ export const SITES: ManagerFeature = {
   routes: HTTP_ROUTES,
   clusterActions: {
     "list-http-routes": listRoutes,
+    "drop-http-claims": dropClaims,
     "set-access-log": setAccessLog,
     "set-http-trust": setTrust,
   },

@@ -26,6 +26,7 @@ import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { certificatesOf, type HostStatus } from "./certificates/status.ts";
 import { ownerOf } from "./claims.ts";
+import { closedWarnings, idleClaims, reportClaims } from "./closed-places.ts";
 import { portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { edgeWarnings, statusOfEdge } from "./edges.ts";
@@ -42,7 +43,9 @@ import { planSite } from "./site-order.ts";
 export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): WithSentences<HttpReport> {
   const reports = views.read(EDGE_REPORTS);
   const Trust = trustOf(tx);
-  const settings = { AccessLog: theCluster(tx)?.httpAccessLog === true, ...(Trust && { Trust }) };
+  const claims = idleClaims(tx);
+  const AccessLog = theCluster(tx)?.httpAccessLog === true;
+  const settings = { ...reportClaims(claims), AccessLog, ...(Trust && { Trust }) };
   const sites = sitesIn(tx);
   if (sites.length === 0) return { Routes: [], Edges: [], ...settings, Warnings: [] };
   const Edges = edgesIn(tx)
@@ -58,6 +61,7 @@ export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): WithSen
     ...portConflicts(tx),
     ...(sites.some((site) => isProtected(tx, site)) ? silentEdgeWarnings(Edges) : []),
     ...sites.flatMap((service) => ruleWarnings(tx, service)),
+    ...closedWarnings(tx, claims),
   ];
   return { Routes, Edges, ...settings, Warnings };
 }

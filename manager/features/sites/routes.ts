@@ -20,6 +20,13 @@ export const HTTP_ROUTES: readonly Route[] = [
   },
   {
     method: "POST",
+    path: "/skep/v1/http/claims/drop",
+    access: "deploy",
+    handler: acting("drop-http-claims"),
+    about: "Opens protected hosts and paths that no service has any more (`skep http claim rm`).",
+  },
+  {
+    method: "POST",
     path: "/skep/v1/http/trust",
     access: "admin",
     handler: acting("set-http-trust"),

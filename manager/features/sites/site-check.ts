@@ -10,6 +10,7 @@ import type { ServiceCheck, WrittenCheck } from "../../api/feature.ts";
 import { edgesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { checkClaims } from "./claims.ts";
+import { closedWarnings, idleClaims } from "./closed-places.ts";
 import { checkNewPorts, portConflicts } from "./edge-ports.ts";
 import { EDGE_REPORTS, type EdgeReports } from "./edge-reports.ts";
 import { edgeWarnings, statusOfEdge } from "./edges.ts";
@@ -58,6 +59,7 @@ export const checkSite: ServiceCheck = (tx, spec, stored, now, views) => {
   const reports = views.read(EDGE_REPORTS);
   if (isSet) {
     warnings.push(...tlsPortWarnings(spec), ...protocolWarnings(spec), ...ofEdges(tx, reports));
+    warnings.push(...closedWarnings(tx, idleClaims(tx), spec));
   }
   warnings.push(...exceptionWarnings(tx, spec));
   if (reports !== undefined && changesRules(spec, stored?.spec ?? {})) {

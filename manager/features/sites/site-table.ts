@@ -3,7 +3,7 @@
 import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
+import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import { placesOf } from "../../../shared/features/sites/labels.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
@@ -19,6 +19,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
+import { closedRows } from "./closed-places.ts";
 import { planSite } from "./site-order.ts";
 
 export interface SitesPlan {
@@ -85,6 +86,8 @@ export class SiteTable {
     const places = [...placesOf(service.spec), ...placesOf(servedSpec(service))];
     for (const place of places) this.#contested.add(place);
     if (places.length > 0) this.#dirty.add(service.id);
+    // The places that a held update waits for are closed.
+    if (places.length > 0 && isHeld(service)) this.#mustOrder = true;
     return places.length > 0;
   }
 
@@ -141,6 +144,7 @@ export class SiteTable {
       ...(cluster?.httpTrust && { trust: parseTrust(cluster.httpTrust) }),
     };
     const rows = new Map<string, SitesOrder>(this.#sites).set(SETTINGS_KEY, settings);
+    for (const row of closedRows(tx, [...this.#sites.values()])) rows.set(row.id, row);
     return new Map(edgesIn(tx).map(({ id }) => [id, rows]));
   }
 }

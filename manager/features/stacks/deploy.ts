@@ -23,6 +23,7 @@ import { parseServiceSpec } from "../../control/service-spec.ts";
 import { hiddenFiles } from "../../image-volumes/questions-driver.ts";
 import { type Comparison, renewVolumes } from "../../image-volumes/renewal.ts";
 import { isOneOffJob, modeOf } from "../../orchestrator/policy.ts";
+import { protectSpec } from "../../protections/protect.ts";
 import { nameKey } from "../../store/schema.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { type Sharing, sharingIn } from "../../volumes/sharing.ts";
@@ -50,7 +51,7 @@ import {
   writeServices,
 } from "./service-writes.ts";
 import { earlierDeploys } from "./sources.ts";
-import { guardUnaskedChanges, lastImages } from "./unasked-changes.ts";
+import { guardUnaskedChanges, lastImages, withProtections } from "./unasked-changes.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack } from "./versions.ts";
 
@@ -96,7 +97,11 @@ function apply(
   const asked = forEachObject(write, deploy, "service", (document, name) =>
     wantedService(write, deploy, document, name, unused),
   ).flat();
-  const { changes: given, comparisons } = renewVolumes(tx, asked, write);
+  const { changes: given, comparisons } = renewVolumes(
+    tx,
+    withProtections(write, asked, protectSpec),
+    write,
+  );
   const specs = [...given, ...membersOf(tx, "service", stack).filter(isUnlisted)].map(
     ({ spec }) => spec,
   );

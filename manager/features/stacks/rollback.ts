@@ -38,6 +38,7 @@ import type { ClusterAct, ClusterAction } from "../../api/action.ts";
 import type { FileId } from "../../control/file-versions.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
+import { protectRollback } from "../../protections/protect.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
@@ -61,6 +62,7 @@ import {
   type WantedService,
   writeServices,
 } from "./service-writes.ts";
+import { withProtections } from "./unasked-changes.ts";
 import { checkUndo } from "./undo.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
@@ -117,7 +119,7 @@ function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): 
     (file) => outcome.attempt(file.kind, file.name, () => fileAfter(write, history, file)) ?? [],
   );
   const sharing = sharingIn(tx, { specs: version.services.map(({ spec }) => spec) });
-  const wanted = version.services
+  const earlier = version.services
     .map((one) => withPresentUsers(write, history, one))
     .filter(({ spec }) => !filesOf(spec).some(({ kind, name }) => outcome.isRefused(kind, name)))
     .flatMap(
@@ -125,6 +127,7 @@ function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): 
         outcome.attempt("service", nameOf(one), () => wantedService(write, target, one)) ?? [],
     )
     .map((one) => ({ ...one, spec: sharing(one.spec, one.stored) }));
+  const wanted = withProtections(write, earlier, protectRollback);
   for (const { stored } of wanted.filter(isUnchanged)) {
     if (stored !== undefined) outcome.note("none", "service", nameOf(stored), stored.id);
   }

@@ -4,6 +4,8 @@ import type { StackResult } from "../../../shared/domain/api/stack.ts";
 import type { Sentence } from "../../../shared/util/sentence.ts";
 import { emptiedCredentialDoubts } from "../../control/emptied-credentials.ts";
 import { lastImageOf, movedSinceRemovalDoubts, movedTagDoubts } from "../../control/moved-tag.ts";
+import { earlierIn } from "../../protections/earlier.ts";
+import type { protectSpec } from "../../protections/protect.ts";
 import { nameOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 import type { Deploy } from "./parse-deploy.ts";
@@ -14,7 +16,7 @@ export function guardUnaskedChanges(
   wanted: readonly WantedService[],
   { guardedTags }: Deploy,
 ): void {
-  const { outcome, guard } = write;
+  const { guard } = write;
   for (const { spec, stored, login } of wanted) {
     const { Name = "" } = spec;
     const doubts = [
@@ -22,11 +24,30 @@ export function guardUnaskedChanges(
       // `skep` knows which variables are not set, and so tells a mistake from an empty value.
       ...(stored && guard === undefined ? emptiedCredentialDoubts(stored.spec, spec, guard) : []),
     ];
-    if (guard === "accept") outcome.warn("service", Name, doubts);
-    else
-      for (const Message of doubts)
-        outcome.refusals.push({ Kind: "service", Name, Message, IsGuarded: true });
+    raise(write, Name, doubts);
   }
+}
+
+/** Call it after the removals, and before any service has its new spec. */
+export function withProtections(
+  write: StackWrite,
+  wanted: readonly WantedService[],
+  protect: typeof protectSpec,
+): readonly WantedService[] {
+  const earlier = earlierIn(write.tx);
+  return wanted.map((one) => {
+    const { spec, doubts, notes } = protect(earlier, one.spec, one.stored, write.guard);
+    raise(write, nameOf(one), doubts);
+    write.outcome.warn("service", nameOf(one), notes);
+    return { ...one, spec };
+  });
+}
+
+function raise({ outcome, guard }: StackWrite, Name: string, doubts: readonly Sentence[]): void {
+  if (guard === "accept") outcome.warn("service", Name, doubts);
+  else
+    for (const Message of doubts)
+      outcome.refusals.push({ Kind: "service", Name, Message, IsGuarded: true });
 }
 
 function tagDoubts(write: StackWrite, { spec, stored, login }: WantedService): readonly Sentence[] {

@@ -7,7 +7,7 @@ import { cached } from "../../util/cached.ts";
 import { show } from "../../util/document.ts";
 import type { ServiceSpec } from "../spec.ts";
 import { HIDDEN, labelsWithoutValues } from "../specs/private-fields.ts";
-import type { Label } from "./service-labels.ts";
+import { type Label, OFF } from "./service-labels.ts";
 
 interface Reading {
   readonly value?: unknown;
@@ -49,7 +49,7 @@ export function showLabel(name: string, value: string): string {
 
 function readingOf(spec: ServiceSpec, label: Label): Reading {
   const text = spec.Labels?.[label.name];
-  if (text === undefined) return ABSENT;
+  if (text === undefined || (text === OFF && label.isProtection)) return ABSENT;
   const ofSpec = cached(readings, spec, () => new Map<Label, Reading>());
   return cached(ofSpec, label, (): Reading => {
     const value = label.parse(text);

@@ -11,6 +11,9 @@ import type { Labels, ServiceSpec } from "../spec.ts";
 
 export const LABEL_PREFIX = "skep.";
 
+/** Ends a protection on purpose. The leader then stores the spec without that label. */
+export const OFF = "off";
+
 /** `docker stack deploy` sets it on all that it creates, and puts its value before their names. */
 export const STACK_LABEL = "com.docker.stack.namespace";
 
@@ -70,6 +73,8 @@ export interface Label<Value = unknown> extends LabelValues<Value> {
   readonly misplaced?: (spec: ServiceSpec) => string | undefined;
   /** Returns the other labels that a typed value sets, as `CRON_TZ=` sets the time zone. */
   readonly implies?: (text: string) => Readonly<Record<string, string>>;
+  /** The label keeps strangers out, so a request ends it only with the value `OFF`. */
+  readonly isProtection?: true;
   /** What people type after `skep.` when they don't remember the name, in letters only. */
   readonly otherWords?: readonly string[];
 }

@@ -34,6 +34,7 @@ export const ADDRESS_LABEL: Label<IpNumber> = {
   examples: ["192.0.2.1"],
   parse: parseIp,
   respell: respellAddress,
+  isProtection: true,
   about: "Published ports answer only on this address of a host.",
 };
 

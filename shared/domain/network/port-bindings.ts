@@ -23,6 +23,7 @@ export const BIND_LABEL: Label<PortBindings> = {
   respell: (text) =>
     parseBindings(text) ? text : respellList(text).replace(/\blocalhost:/gi, "127.0.0.1:"),
   misplaced: whyUnbindable,
+  isProtection: true,
   about:
     "Each of these published ports answers [only on the given " +
     "addresses](../guides/networks.md#ports-on-one-address) of a node.",
@@ -84,6 +85,32 @@ export function withoutBoundHostPorts(spec: ServiceSpec, ports: readonly Port[])
 export function hostPortsOfTask(task: Task, spec: ServiceSpec): readonly BoundPort[] {
   const inHostMode = task.endpointPorts.filter(({ publishMode }) => publishMode === "host");
   return [...withoutBoundHostPorts(spec, inHostMode), ...boundHostPorts(spec)];
+}
+
+/** Writes one entry of the label, which is also a port of a Compose file or of `--publish`. */
+export function entryOf(address: string, mapping: string): string {
+  const host = address.includes(":") ? `[${address}]` : address;
+  return `${host}:${mapping.includes(":") ? "" : ":"}${mapping}`;
+}
+
+/** Writes the label's value. Consecutive ports become a range, which keeps the label short. */
+export function formatBindings(bindings: PortBindings): string {
+  const runs = new Map<string, { address: string; first: string; last: string }[]>();
+  for (const [mapping, addresses] of bindings) {
+    const previous = mapping.replace(/\d+/g, (number) => `${Number(number) - 1}`);
+    for (const address of addresses) {
+      const ofAddress = cached(runs, address, () => []);
+      const run = ofAddress.at(-1);
+      if (run?.last === previous) run.last = mapping;
+      else ofAddress.push({ address, first: mapping, last: mapping });
+    }
+  }
+  const entries = [...runs.values()].flat().map(({ address, first, last }) => {
+    const ends = last.match(/\d+/g) ?? [];
+    const range = first.replace(/\d+/g, (number) => `${number}-${ends.shift()}`);
+    return entryOf(address, first === last ? first : range);
+  });
+  return entries.join(",");
 }
 
 const ENTRY = /^(?:\[([^\]]+)\]|([^:]+)):([\d-]*):([\d-]+)(?:\/(\w+))?$/;

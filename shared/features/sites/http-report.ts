@@ -8,6 +8,8 @@ import type { TrustReport } from "./trust.ts";
 export interface HttpReport {
   /** Sorted by host and path. */
   readonly Routes: readonly RouteReport[];
+  /** The protected hosts and paths that no service has any more. Absent without any. */
+  readonly Claims?: readonly ClaimReport[];
   /** Empty while no service has routes. */
   readonly Edges: readonly EdgeStatus[];
   readonly AccessLog: boolean;
@@ -15,6 +17,15 @@ export interface HttpReport {
   readonly Trust?: TrustReport;
   /** What keeps edges from serving, whatever the route. */
   readonly Warnings: readonly string[];
+}
+
+export interface ClaimReport {
+  /** A host, or a host and a path. No other route gets its requests. */
+  readonly Place: string;
+  /** The last service that had it. */
+  readonly Service: string;
+  /** The labels that the next service needs for it, unless it sets them to `off`. */
+  readonly Rules: readonly string[];
 }
 
 export interface RouteReport {

@@ -90,6 +90,14 @@ export function placeOf(at: { readonly host: HostName; readonly path?: RoutePath
   return at.path === undefined || at.path === ROOT_PATH ? at.host : `${at.host}${at.path}`;
 }
 
+export const withWildcard = (place: string): string => place.replace(/^[^./]*/, "*");
+
+/** Lists the places that may get the requests of this one, in the order in which an edge tries them. */
+export function waysTo(place: string): readonly string[] {
+  const exact = place.split("/").map((_, at, parts) => parts.slice(0, parts.length - at).join("/"));
+  return [...exact, ...exact.map(withWildcard)];
+}
+
 export function parseRoutes(text: string): readonly RouteEntry[] | undefined {
   const entries = readList(text, readRoute);
   return isUnclear(entries) ? undefined : entries;

@@ -21,6 +21,7 @@ export const ALLOW_LABEL: Label<readonly Network[]> = {
   level: RULES_LEVEL,
   ...NETWORKS,
   misplaced,
+  isProtection: true,
   otherWords: ["httpallowlist", "httpwhitelist", "httpipallowlist", "httpips", "allowlist"],
   about: "Only visitors from [these networks](../guides/site-rules.md#an-allow-list) may enter.",
 };
@@ -34,6 +35,7 @@ export const AUTH_LABEL: Label<string> = {
   parse: TLS_LABEL.parse,
   respell: (text) => TLS_LABEL.respell?.(text) ?? text,
   misplaced,
+  isProtection: true,
   otherWords: ["basicauth", "httpbasicauth", "httppassword", "httpusers", "htpasswd"],
   about: "Visitors need [a password](../guides/site-rules.md#a-password) from that secret.",
 };
@@ -54,6 +56,7 @@ export const RATE_LABEL: Label<Rate> = {
   parse: parseRate,
   respell: respellRate,
   misplaced,
+  isProtection: true,
   otherWords: ["ratelimit", "httpratelimit", "httplimit", "httpthrottle"],
   about: "Each visitor may send [that many requests](../guides/site-rules.md#a-rate-limit).",
 };
@@ -79,10 +82,12 @@ export function hasRules(spec: ServiceSpec): boolean {
   return RULE_LABELS.some((label) => labelOf(spec, label) !== undefined);
 }
 
-/**
- * Returns the spec to which a failed or aborted update goes back. It keeps the present rules,
- * because nobody has asked to open the site. A password has only its present exceptions.
- */
+/** A rate limit alone lets everybody in. */
+export function isPrivateSite(spec: ServiceSpec): boolean {
+  return (labelOf(spec, ALLOW_LABEL) ?? labelOf(spec, AUTH_LABEL)) !== undefined;
+}
+
+/** Gives an earlier spec the present rules. A password has only its present exceptions. */
 export function withPresentRules(earlier: ServiceSpec, present: ServiceSpec): ServiceSpec {
   const kept = RULE_LABELS.filter((label) => labelOf(present, label) !== undefined);
   if (kept.length === 0 || !hasRoutes(earlier)) return earlier;

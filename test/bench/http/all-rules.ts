@@ -29,7 +29,7 @@ export async function removeRules(host: Host, name: string): Promise<void> {
   await update(
     host,
     `${name}:8080`,
-    Object.keys(LABELS).map((label) => `--label-rm=${label}`),
+    Object.keys(LABELS).map((label) => `--label-add=${label}=off`),
   );
   await host.skepOk("http", "trust", "--none");
 }

@@ -25,7 +25,7 @@ export const PLAIN_WRITES: readonly string[] = [
     DELETE /backup/schedule, POST /backup/schedule, POST /backup/sheet
     POST /configs/:id/update, POST /secrets/:id/update
     POST /http/access-log, DELETE /http/acme, POST /http/acme, POST /http/addresses
-    DELETE /http/addresses/:id, POST /http/ca, POST /http/trust
+    DELETE /http/addresses/:id, POST /http/ca, POST /http/claims/drop, POST /http/trust
     * /live/*, * /page/*, POST /migration/services, POST /migration/stages
     POST /network/encrypt
     POST /plans, DELETE /plans/:id

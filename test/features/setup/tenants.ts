@@ -26,7 +26,7 @@ function storeFile(home: Machine): object {
   };
   const db = {
     image: "pg",
-    ports: ["5432:5432"],
+    ports: ["0.0.0.0:5432:5432"],
     volumes: ["data:/var/lib/postgresql/data"],
     healthcheck: { test: ["CMD", "pg_isready", "-h", "127.0.0.1"], interval: "5s", retries: 20 },
     deploy: { labels, placement: { constraints: [`node.hostname==${home.name}`] } },

@@ -10,6 +10,7 @@ const RUNNING = { kind: "edge", state: "running", version: "3.2.0", problem: "" 
 
 describe("a site's rules", () => {
   const ALLOW = { Labels: { "skep.http.allow": "192.0.2.0/24" } };
+  const OPEN = { Labels: { "skep.http.allow": "off" } };
   const RULES = { allow: ["192.0.2.0/24"] };
 
   async function upgraded() {
@@ -24,7 +25,7 @@ describe("a site's rules", () => {
     await cluster.send(site(1, undefined, ALLOW));
     await cluster.run(20);
     const [old] = cluster.running("web");
-    await cluster.send(site(2));
+    await cluster.send(site(2, undefined, OPEN));
     await cluster.send(site(3));
     while (cluster.running("web").some(({ id }) => id === old.id)) {
       expect(orderOf().rules).toEqual(RULES);
@@ -57,9 +58,9 @@ describe("a site's rules", () => {
     await cluster.send(site(1, undefined, ALLOW));
     await cluster.run(20);
     const EndpointSpec = { Ports: [{ TargetPort: 80, PublishedPort: 8080 }] };
-    const published = site(2, undefined, { EndpointSpec });
+    const published = site(2, undefined, { EndpointSpec, ...OPEN });
     await expect(cluster.send(published)).rejects.toThrow(/skep.http.allow.*port 80 is published/);
-    await cluster.send(site(2));
+    await cluster.send(site(2, undefined, OPEN));
     await expect(cluster.send(published)).rejects.toThrow("the old tasks keep this rule");
     await cluster.run(30);
     await cluster.send(published);
@@ -67,7 +68,11 @@ describe("a site's rules", () => {
 
   test("end at once if no task is replaced, and do not return with the next deploy", async () => {
     const { cluster, orderOf } = await upgraded();
-    for (const [spec, rules] of [[site(1, undefined, ALLOW), RULES], [site(1)], [site(2)]]) {
+    for (const [spec, rules] of [
+      [site(1, undefined, ALLOW), RULES],
+      [site(1, undefined, OPEN)],
+      [site(2)],
+    ]) {
       await cluster.send(spec);
       await cluster.run(0.5);
       expect(orderOf().rules).toEqual(rules);

@@ -14,6 +14,7 @@ import { member } from "../../lib/order-cluster.ts";
 import { site, world } from "./scripted-edges.ts";
 
 const ALLOW = { "skep.http.allow": "192.0.2.0/24" };
+const OPEN = { "skep.http.allow": "off" };
 const CANARY = { "skep.update.canary": "1" };
 const UpdateConfig = { Parallelism: 1, FailureAction: "rollback", Order: "start-first" };
 const Mode = { Replicated: { Replicas: 2 } };
@@ -82,7 +83,7 @@ describe("a version that publishes the routed port", () => {
   });
 
   test("returns once the rule has been removed", async () => {
-    const all = await shop(web(1, {}, publishing()), web(2, ALLOW), web(2));
+    const all = await shop(web(1, {}, publishing()), web(2, ALLOW), web(2, OPEN));
     await all.returnTo(1);
     await all.cluster.run(30);
     expect(all.cluster.images("web")).toEqual(["web:1", "web:1"]);
@@ -135,7 +136,7 @@ test("no sequence of commands and failures publishes the routed port of a protec
   const spec = fc
     .tuple(
       fc.integer({ min: 1, max: 3 }),
-      fc.constantFrom([ALLOW, {}], [{}, {}], [{}, publishing()], [{}, publishing("host")]),
+      fc.constantFrom([ALLOW, {}], [OPEN, {}], [OPEN, publishing()], [OPEN, publishing("host")]),
       fc.constantFrom({}, {}, CANARY, { "skep.after": "db:healthy", "skep.after.updates": "on" }),
     )
     .map(([version, [rule, ports], Labels]) => web(version, { ...rule, ...Labels }, ports));

@@ -1,5 +1,7 @@
 /** The hosts, the CA and the visitor that all trials share, and the steps that most of them take. */
+
 import { readFileSync } from "node:fs";
+import type { HttpReport } from "../../../shared/features/sites/http-report.ts";
 import type { CommandResult } from "../../lib/cluster.ts";
 import { acmeArguments, type Internet, startInternet } from "../../lib/hosts/internet.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
@@ -170,6 +172,9 @@ export class World {
     const names = (await this.docker("service", "ls", "--format", "{{.Name}}")).split("\n");
     const others = names.filter((name) => name !== "chat");
     if (others.length > 0) await this.docker("service", "rm", ...others);
+    const { Claims = [] } = await this.manager.api<HttpReport>("/skep/v1/http");
+    const places = Claims.map(({ Place }) => Place);
+    if (places.length > 0) await this.manager.skepOk("http", "claim", "rm", ...places);
   }
 }
 

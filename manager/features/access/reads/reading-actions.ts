@@ -15,12 +15,13 @@ import type { WithSentences } from "../../../../shared/util/sentence.ts";
 import type { ClientWrite } from "../../../api/feature.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
+import { closedWarnings, idleClaims, reportClaims } from "../../sites/closed-places.ts";
 import { portConflicts } from "../../sites/edge-ports.ts";
 import { edgeWarnings } from "../../sites/edges.ts";
 import { takenBy } from "../../sites/report.ts";
 import { ruleWarnings } from "../../sites/rules/report.ts";
 import { keptFor } from "../../stacks/volumes.ts";
-import { type Rights, rightsOf } from "../rights.ts";
+import { type Rights, rightsOf, sees } from "../rights.ts";
 import { seesVolume, visibleTo } from "./visible.ts";
 
 interface Asked {
@@ -101,21 +102,24 @@ function listEvidence({ answerOn, visible }: Asked): EvidenceList {
   return { evidence: shown.map(({ detail: _, ...item }) => item) };
 }
 
-function listSites({ answerOn, whole, visible }: Asked): WithSentences<HttpReport> {
+function listSites({ answerOn, whole, visible, rights }: Asked): WithSentences<HttpReport> {
   const { Routes: all, Edges, AccessLog } = answerOn(whole) as HttpReport;
   const own = all.filter(({ ServiceID }) => visible.get("service", ServiceID as ServiceId));
-  if (own.length === 0) return { Routes: [], Edges: [], AccessLog, Warnings: [] };
+  const claims = idleClaims(whole).filter(({ owner }) => sees(rights, owner));
+  const settings = { ...reportClaims(claims), AccessLog };
+  if (own.length === 0) return { Routes: [], Edges: [], ...settings, Warnings: [] };
   const taken = "a service publishes port 80 or 443, so it gets the requests of all sites there";
   return {
     Routes: own.map((route) => ownRoute(visible, route)),
     Edges,
-    AccessLog,
+    ...settings,
     Warnings: [
       ...edgeWarnings(Edges),
       ...(portConflicts(whole).length > 0 ? [taken] : []),
       ...sitesIn(whole)
         .filter(({ id }) => own.some(({ ServiceID }) => ServiceID === id))
         .flatMap((site) => ruleWarnings(whole, site)),
+      ...closedWarnings(whole, claims),
     ],
   };
 }

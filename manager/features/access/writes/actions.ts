@@ -20,9 +20,11 @@ import {
 import type { ClientWrite } from "../../../api/feature.ts";
 import { lookUp } from "../../../api/lookup.ts";
 import { FILE_KINDS } from "../../../control/file-versions.ts";
+import { claimsIn } from "../../../protections/claims.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import type { IdOf } from "../../../store/types.ts";
 import { releasesOf } from "../../../volumes/mounts/released.ts";
+import { CLAIMED_PLACES, parseClaimedPlace, refuseUnclaimed } from "../../sites/actions.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
 import { parseDeploy } from "../../stacks/parse-deploy.ts";
 import { findJob } from "../../volume-backups/jobs.ts";
@@ -140,6 +142,14 @@ const ofLeft: Check = (guard, asked) => {
   requireWritable(tx, rights, volumes);
 };
 
+/** Another stack's claim gets the same answer as one that does not exist. */
+const ofClaims: Check = ({ tx, rights }, asked) => {
+  const own = claimsIn(tx).routes.filter(({ owner }) => owns(rights, owner));
+  for (const place of (argumentsOf(asked, CLAIMED_PLACES).Places ?? []).map(parseClaimedPlace)) {
+    if (!own.some((claim) => claim.place === place)) refuseUnclaimed(place);
+  }
+};
+
 const RESTORED = object({ Volumes: list(object({ Name: string, From: string })) });
 
 const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
@@ -147,6 +157,7 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   "roll-back-stack": ofStack,
   "check-stack-rollback": ofStack,
   "announce-stack-removal": ofStack,
+  "drop-http-claims": ofClaims,
   "record-upload": ofStack,
   "remove-upload": ofStack,
   "stop-services": ofServices,

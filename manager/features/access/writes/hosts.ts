@@ -2,6 +2,7 @@
  * Keeps a limited caller's new routes off the hosts of other stacks. A browser sends a host's
  * password and cookies to each of its paths, whichever service gets them.
  */
+
 import type { Service } from "../../../../shared/domain/objects.ts";
 import {
   HTTP_LABEL,
@@ -9,6 +10,7 @@ import {
   REDIRECT_LABEL,
   redirectsOf,
 } from "../../../../shared/features/sites/labels.ts";
+import { waysTo, withWildcard } from "../../../../shared/features/sites/route-text.ts";
 import { show } from "../../../../shared/util/document.ts";
 import { specsInEffect } from "../needs/entry.ts";
 import { labelField } from "../needs/labels.ts";
@@ -17,13 +19,6 @@ import { grantsFor } from "../rights.ts";
 import type { Guard } from "./guard.ts";
 
 const hostOf = (place: string): string => place.replace(/\/.*/, "");
-const withWildcard = (place: string): string => place.replace(/^[^./]*/, "*");
-
-/** Lists the places that may get the requests of this one, in the order in which an edge tries them. */
-function waysTo(place: string): readonly string[] {
-  const exact = place.split("/").map((_, at, parts) => parts.slice(0, parts.length - at).join("/"));
-  return [...exact, ...exact.map(withWildcard)];
-}
 
 export function checkHosts(
   { tx, rights, originals }: Guard,

@@ -1,9 +1,12 @@
 /** Says which stored objects a limited caller's write may create, change or remove. */
+
 import { foreignText, isForeign } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId, ServiceId } from "../../../../shared/util/ids.ts";
 import { advising, cmd } from "../../../../shared/util/sentence.ts";
+import { differsInClaimsOnly } from "../../../protections/claims.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { KINDS } from "../../../store/schema.ts";
+import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { TableName, Tables } from "../../../store/types.ts";
 import { volumeOwnerOn } from "../../../volumes/owner.ts";
 import { deny, owns } from "../needs/lacking.ts";
@@ -73,8 +76,9 @@ const MAY_WRITE: {
   mountRecord: () => true,
   // The request's stack was checked. Its command may push the oldest one of any stack out.
   stackCommand: () => true,
+  // The request to drop a claim was checked.
+  cluster: (cluster, { tx }) => differsInClaimsOnly(cluster, onlyCluster(tx)),
   node: never,
-  cluster: never,
   volume: never,
   hostCertificate: never,
   receiver: never,

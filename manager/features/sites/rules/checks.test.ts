@@ -34,7 +34,7 @@ test("labels are stored in one spelling, and a bad value changes nothing", async
     [RATE, "5 / 10 seconds", "5/10s"],
   ];
   for (const [name, typed, stored] of spellings) {
-    await stockDeploy(site({ [name]: typed }));
+    await stockDeploy(site({ [ALLOW]: "off", [name]: typed }));
     expect(Object.values((await list()).Routes[0].Rules)).toEqual([stored]);
   }
   const before = index();
@@ -183,7 +183,7 @@ describe("a stack's rollback gives back no password", () => {
 
   test.for([
     ["was removed", [{ Services: [other] }]],
-    ["was open", [{ Services: [other, site({})] }]],
+    ["was open", [{ Services: [other, site({ [AUTH]: "off" })] }]],
     ["had another mode", [{ Services: [other] }, { Services: [other, locked("users", GLOBAL)] }]],
   ])("to a site that %s meanwhile", async ([, later]) => {
     const { rollBack, users } = await without(changed, ...later);
@@ -200,7 +200,7 @@ describe("a stack's rollback gives back no password", () => {
 
   test.for([
     ["removed", { Services: [other] }],
-    ["opened", { Services: [other, site({})] }],
+    ["opened", { Services: [other, site({ [AUTH]: "off" })] }],
   ])("of a secret that the site had left before it was %s", async ([, later]) => {
     const renamed = { Services: [other, locked("staff")], Secrets: [file("staff", "ada:x")] };
     const { rollBack, users } = await without(renamed, later);

@@ -42,7 +42,7 @@ const SHOP = {
     },
     db: {
       image: "pg",
-      ports: ["5432:5432"],
+      ports: ["0.0.0.0:5432:5432"],
       volumes: ["data:/var/lib/postgresql/data"],
       healthcheck: { test: ["CMD", "pg_isready", "-h", "127.0.0.1"], interval: "3s", retries: 20 },
       // A drain would move this volume. A reboot must not.
@@ -223,7 +223,7 @@ async function startCluster(run: Run, isSingle: boolean): Promise<Machines> {
       .then(() => laptop.runOk("skep", "http", "address", "add", `${ADDRESS}/24`)),
   ];
   if (!isSingle) {
-    const published = { services: { db: { ports: ["5433:5432"] } } };
+    const published = { services: { db: { ports: ["0.0.0.0:5433:5432"] } } };
     writeFileSync(join(project, "compose.override.yaml"), JSON.stringify(published));
     deploys.push(up(project, "--no-build", "--resolve-image", "never"));
   }

@@ -5,6 +5,7 @@ import { IMAGES } from "./images.ts";
 import { ORDER } from "./order.ts";
 import { ORIGIN } from "./origin.ts";
 import { PRIVATE } from "./private.ts";
+import { PROTECTIONS } from "./protections.ts";
 import { REPORTS } from "./reports.ts";
 import { STEPS } from "./steps.ts";
 import { VALUES } from "./values.ts";
@@ -19,4 +20,5 @@ export const program = sequenceProgram({
   files: FILES,
   private: PRIVATE,
   reports: REPORTS,
+  protections: PROTECTIONS,
 });

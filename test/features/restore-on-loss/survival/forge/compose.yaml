@@ -26,7 +26,7 @@ services:
 
   db:
     image: mariadb
-    ports: ["3306:3306"]
+    ports: ["0.0.0.0:3306:3306"]
     volumes: ["db:/var/lib/mysql"]
     healthcheck:
       test: [CMD, mariadb, -h, 127.0.0.1, -u, app, -e, SELECT 1]

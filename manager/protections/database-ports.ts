@@ -1,0 +1,84 @@
+/** Guards against publishing a database to the internet with a line that was meant for a laptop. */
+
+import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
+import { isHostImage } from "../../shared/domain/images/host-image.ts";
+import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
+import { statedAddresses } from "../../shared/domain/network/limited-ports.ts";
+import { BIND_LABEL, entryOf, mappingOf } from "../../shared/domain/network/port-bindings.ts";
+import { isPublicAddress } from "../../shared/domain/network/public-address.ts";
+import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
+import type { Node } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { turnsOff } from "../../shared/domain/specs/protections.ts";
+import { type PortConfig, portKey, portOf } from "../../shared/domain/specs/published-ports.ts";
+import { imageOf, networksOf } from "../../shared/domain/specs/spec-parts.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
+import { bareAddress } from "../api/json.ts";
+import type { Earlier } from "./earlier.ts";
+
+/** By the port inside the container. Ports that web applications use too, such as 8123, are missing. */
+const DATABASES: ReadonlyMap<string, string> = new Map([
+  ["1433/tcp", "SQL Server"],
+  ["1521/tcp", "Oracle"],
+  ["2379/tcp", "etcd"],
+  ["3306/tcp", "MySQL"],
+  ["5432/tcp", "PostgreSQL"],
+  ["5984/tcp", "CouchDB"],
+  ["6379/tcp", "Redis"],
+  ["6432/tcp", "PgBouncer"],
+  ["7687/tcp", "Neo4j"],
+  ["8086/tcp", "InfluxDB"],
+  ["8529/tcp", "ArangoDB"],
+  ["9042/tcp", "Cassandra"],
+  ["9200/tcp", "Elasticsearch"],
+  ["9300/tcp", "Elasticsearch"],
+  ["11211/tcp", "Memcached"],
+  ["11211/udp", "Memcached"],
+  ["26257/tcp", "CockroachDB"],
+  ["26379/tcp", "Redis Sentinel"],
+  ["27017/tcp", "MongoDB"],
+  ["28015/tcp", "RethinkDB"],
+]);
+/** A range of media or FTP ports includes such a number by chance. */
+const MIN_RANGE_PORTS = 100;
+
+const portsOf = (spec: ServiceSpec): readonly PortConfig[] => spec.EndpointSpec?.Ports ?? [];
+
+/** The docker CLI can't name an address, and publishes as it does in a Swarm. */
+export function databasePortDoubts(
+  earlier: Earlier,
+  spec: ServiceSpec,
+  before: ServiceSpec,
+  guard: Guard | undefined,
+): readonly Sentence[] {
+  const isOnPurpose = turnsOff(spec, BIND_LABEL) || turnsOff(spec, ADDRESS_LABEL);
+  const listensItself = isHostImage(imageOf(spec)) || networksOf(spec).includes("host");
+  if (guard === undefined || isOnPurpose || listensItself) return [];
+  if (portsOf(spec).length >= MIN_RANGE_PORTS) return [];
+  return portsOf(spec).flatMap((port) => {
+    const { targetPort, protocol } = portOf(port);
+    const database = DATABASES.get(portKey(targetPort, protocol));
+    if (database === undefined || statedAddresses(spec, port) !== undefined) return [];
+    if (isPublished(earlier, port, before) || ![...earlier.tx.all("node")].some(isPublic))
+      return [];
+    const mapping = mappingOf(port);
+    const harm = `${spec.Name} would publish ${mapping}, the port of ${database}, on the nodes' public addresses, where a host's firewall does not protect it`;
+    const local = `Other services reach it without a published port. For the nodes themselves, publish it as ${entryOf("127.0.0.1", mapping)}`;
+    return doubtFor(guard, harm, `${local}. For everybody, as ${entryOf("0.0.0.0", mapping)}`);
+  });
+}
+
+/** Also if the port moves here from another service. */
+function isPublished({ tx, removed }: Earlier, port: PortConfig, before: ServiceSpec): boolean {
+  const { publishedPort, protocol } = portOf(port);
+  const others = [...removed, ...tx.by("service", "port", portKey(publishedPort, protocol))];
+  return [before, ...others.map(({ spec }) => spec)].some((spec) =>
+    portsOf(spec).some((one) => mappingOf(one) === mappingOf(port)),
+  );
+}
+
+/** A published port answers on every interface, not only on the one that the cluster uses. */
+function isPublic(node: Node): boolean {
+  const subnets = (node.description?.hostNetworks ?? []).map((one) => one.replace(/\/.*/, ""));
+  return [bareAddress(node.status.addr), dataAddressOf(node), ...subnets].some(isPublicAddress);
+}

@@ -1,0 +1,164 @@
+/** The addresses of published ports, through the API. */
+import { describe, expect, test } from "vitest";
+import { app } from "../features/stacks/testing.ts";
+import { clientsForTest, ROLLBACKS } from "./testing.ts";
+
+const [BIND, ADDRESS] = ["skep.publish.bind", "skep.publish.address"];
+
+/** @param ports such as `8081:8080`, `:53` or `80:80:host` */
+function publishing(name: string, Labels: object, ...ports: readonly string[]) {
+  const Ports = ports.map((text) => {
+    const [published, target, PublishMode = "ingress"] = text.split(":");
+    return { PublishedPort: Number(published), TargetPort: Number(target), PublishMode };
+  });
+  return app(name, {}, { Labels, EndpointSpec: { Ports } });
+}
+const db = (bind: string, ...ports: string[]) =>
+  publishing("db", bind === "" ? {} : { [BIND]: bind }, ...ports);
+const LOCAL = db("127.0.0.1:5432:5432", "5432:5432");
+
+describe("docker stack deploy, which drops addresses,", () => {
+  test.each([
+    ["the same port", ["5432:5432"], "127.0.0.1:5432:5432"],
+    ["another number", ["5433:5432"], "127.0.0.1:5433:5432/tcp"],
+    ["another target", ["5432:5433"], "127.0.0.1:5432:5433/tcp"],
+    ["no number", [":5432"], "127.0.0.1::5432/tcp"],
+    ["host mode", ["5432:5432:host"], "127.0.0.1:5432:5432"],
+    ["a second port", ["80:80", "5432:5432"], "127.0.0.1:5432:5432"],
+    ["no port", [], undefined],
+  ])("keeps the binding with %s", async (_, ports, label) => {
+    const { up, docker, labelOf } = await clientsForTest();
+    await up([LOCAL]);
+    await docker(db("", ...ports));
+    expect(labelOf("shop_db", BIND)).toBe(label);
+  });
+
+  test("keeps it after a removal, under a new name, and beside a host-mode port's old service", async () => {
+    const { up, docker, remove, labelOf } = await clientsForTest();
+    await up([LOCAL]);
+    await remove("shop_db");
+    const { Warnings } = await docker(publishing("pg", {}, "5432:5432:host"));
+    expect(Warnings.join()).toContain("shop_pg keeps its port 5432:5432/tcp on 127.0.0.1");
+    await docker(publishing("next", {}, "5432:5432:host"));
+    expect(labelOf("shop_next", BIND)).toBe("127.0.0.1:5432:5432/tcp");
+  });
+
+  test("keeps a range short, and the address of a whole service", async () => {
+    const { up, docker, labelOf } = await clientsForTest();
+    const range = ["7000:7000", "7001:7001", "7002:7002"];
+    const web = (Labels: object) => publishing("web", Labels, "81:80");
+    await up([
+      db("[::1]:7000-7003:7000-7003", ...range, "7003:7003"),
+      web({ [ADDRESS]: "10.0.0.1" }),
+    ]);
+    await docker(db("", ...range));
+    await docker(web({}));
+    expect(labelOf("shop_db", BIND)).toBe("[::1]:7000-7002:7000-7002/tcp");
+    expect([ADDRESS, BIND].map((one) => labelOf("shop_web", one))).toEqual(["10.0.0.1", undefined]);
+  });
+
+  test("is refused if both numbers change", async () => {
+    const { up, docker } = await clientsForTest();
+    await up([LOCAL]);
+    await expect(docker(db("", "6543:6543"))).rejects.toThrow(`${BIND}=127.0.0.1:6543:6543/tcp`);
+  });
+
+  test.each(["off", "0.0.0.0:5432:5432"])("opens the port for good with %s", async (value) => {
+    const { up, docker, remove, labelOf } = await clientsForTest();
+    await up([LOCAL]);
+    await docker(db(value, "5432:5432"));
+    await docker(db("", "5432:5432"));
+    await remove("shop_db");
+    await docker(db("", "5432:5432"));
+    expect(labelOf("shop_db", BIND)).toBeUndefined();
+  });
+});
+
+test("a client that can name an address is refused without one, also after a removal", async () => {
+  const { up, skepService, docker, remove } = await clientsForTest();
+  const ways = /as 127.0.0.1:543.:5432\/tcp. To open it on purpose, publish it as 0.0.0.0:543/;
+  await up([LOCAL]);
+  await expect(up([db("", "5432:5432")])).rejects.toThrow(ways);
+  await expect(up([publishing("pg", {}, "5432:5432")])).rejects.toThrow(ways);
+  await expect(skepService(db("", "5433:5432"))).rejects.toThrow(ways);
+  await remove("shop_db");
+  await expect(up([db("", "5432:5432")])).rejects.toThrow(ways);
+  await up([db("0.0.0.0:5432:5432", "5432:5432")]);
+  const alone = (Labels: object) => ({ ...publishing("x", {}, "81:80"), Name: "alone", Labels });
+  await docker(alone({ [BIND]: "127.0.0.1:81:80" }));
+  await expect(docker(alone({}))).rejects.toThrow(`${BIND}=off`);
+});
+
+test("an unchanged label follows an update of the ports", async () => {
+  const { up, docker, labelOf } = await clientsForTest();
+  await up([LOCAL]);
+  await expect(docker(db("127.0.0.1:5432:5432", "1:1"))).rejects.toThrow("publishes no port");
+  await docker(db("127.0.0.1:5432:5432", "5433:5432"));
+  expect(labelOf("shop_db", BIND)).toBe("127.0.0.1:5433:5432/tcp");
+  await docker(db("127.0.0.1:5433:5432/tcp"));
+  expect(labelOf("shop_db", BIND)).toBeUndefined();
+});
+
+test("another service's port with the same target is none of its business", async () => {
+  const { up, labelOf } = await clientsForTest();
+  await up([publishing("admin", { [BIND]: "127.0.0.1:8081:80" }, "8081:80")]);
+  await up([publishing("web", {}, "8080:80")]);
+  expect(labelOf("shop_web", BIND)).toBeUndefined();
+});
+
+describe.each(ROLLBACKS)("%s", (way) => {
+  test.each([
+    [db("", "5432:5432"), "127.0.0.1:5432:5432"],
+    [db("0.0.0.0:5433:5432", "5433:5432"), "127.0.0.1:5433:5432/tcp"],
+    [db("127.0.0.2:5432:5432", "5432:5432"), "127.0.0.2:5432:5432"],
+  ])("opens no port: %#", async (first, label) => {
+    const { up, rollbacks, labelOf } = await clientsForTest();
+    await up([first]);
+    await up([LOCAL]);
+    await rollbacks[way]("shop_db");
+    expect(labelOf("shop_db", BIND)).toBe(label);
+  });
+});
+
+test("a rollback that brings a removed service back keeps its last binding", async () => {
+  const { up, rollBack, labelOf } = await clientsForTest();
+  for (const services of [[db("", "5432:5432")], [LOCAL], []]) await up([app("web"), ...services]);
+  await rollBack(1);
+  expect(labelOf("shop_db", BIND)).toBe("127.0.0.1:5432:5432/tcp");
+});
+
+describe("a database's port", () => {
+  const PUBLIC = "203.0.113.7";
+
+  test.each(["6379:6379", "16379:6379", ":6379", "6379:6379:host"])(
+    "is not published on public addresses as %s",
+    async (port) => {
+      const { up, skepService, service } = await clientsForTest(PUBLIC);
+      const ways = /the port of Redis.* as 127\.0\.0\.1:.* as 0\.0\.0\.0:/;
+      await expect(up([db("", port)])).rejects.toThrow(ways);
+      await expect(skepService(db("", port))).rejects.toThrow(ways);
+      expect(service("shop_db")).toBeUndefined();
+    },
+  );
+
+  test.each([
+    ["on private addresses", "10.0.0.1", db("", "6379:6379")],
+    ["on loopback", PUBLIC, db("127.0.0.1:6379:6379", "6379:6379")],
+    ["to all on purpose", PUBLIC, db("0.0.0.0:6379:6379", "6379:6379")],
+    ["as the number of another port", PUBLIC, db("", "6379:80")],
+  ])("is published %s", async (_, address, spec) => {
+    const { up, service } = await clientsForTest(address);
+    await up([spec]);
+    expect(service("shop_db").endpoint.ports).toHaveLength(1);
+  });
+
+  test("that is published keeps deploying, also under a new name", async () => {
+    const { up, docker } = await clientsForTest(PUBLIC);
+    await docker(db("", "6379:6379"));
+    await up([db("", "6379:6379", "81:80")]);
+    await up([publishing("cache", {}, "6379:6379")]);
+    await expect(up([publishing("cache", {}, "6379:6379", "5432:5432")])).rejects.toThrow(
+      "Postgre",
+    );
+  });
+});

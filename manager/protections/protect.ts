@@ -1,0 +1,74 @@
+/** Keeps a request from ending a protection that it does not name. README.md has the rules. */
+
+import { type Guard, passGuard } from "../../shared/domain/api/guard.ts";
+import { OFF } from "../../shared/domain/labels/service-labels.ts";
+import { widenedPorts, withLimitedPorts } from "../../shared/domain/network/limited-ports.ts";
+import type { Service } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import {
+  PROTECTION_LABELS,
+  withoutEnded,
+  withPresentProtections,
+} from "../../shared/domain/specs/protections.ts";
+import type { Sentence } from "../../shared/util/sentence.ts";
+import { databasePortDoubts } from "./database-ports.ts";
+import { claimedPorts, type Earlier } from "./earlier.ts";
+import { protectPorts } from "./ports.ts";
+import { lostRuleDoubts } from "./rules.ts";
+
+export interface Protected {
+  /** The spec to check and to store. */
+  readonly spec: ServiceSpec;
+  /** For `passGuard`. */
+  readonly doubts: readonly Sentence[];
+  /** Say what the service keeps although the request lacks it. */
+  readonly notes: readonly string[];
+}
+
+/** For a client's own spec. */
+export function protectSpec(
+  earlier: Earlier,
+  given: ServiceSpec,
+  stored: Service | undefined,
+  guard: Guard | undefined,
+): Protected {
+  const ports = protectPorts(earlier, given, stored?.spec ?? {}, guard);
+  const doubts = [
+    ...lostRuleDoubts(earlier, given, stored, guard),
+    ...(ports.doubts.length > 0
+      ? ports.doubts
+      : databasePortDoubts(earlier, ports.spec, stored?.spec ?? {}, guard)),
+  ];
+  return { spec: withoutEnded(ports.spec), doubts, notes: ports.notes };
+}
+
+/**
+ * For an earlier spec, which says nothing of what came later.
+ * @param stored undefined if the rollback brings back a removed service
+ */
+export function protectRollback(
+  earlier: Earlier,
+  version: ServiceSpec,
+  stored: Service | undefined,
+  guard: Guard | undefined,
+): Protected {
+  const present = stored?.spec ?? {};
+  const kept = withPresentProtections(version, present);
+  const claimed = widenedPorts(kept, claimedPorts(earlier, kept, present));
+  const spec = withLimitedPorts(kept, {}, claimed);
+  const notes = PROTECTION_LABELS.filter(
+    ({ name }) => spec.Labels?.[name] !== version.Labels?.[name],
+  ).map(
+    ({ name }) =>
+      `${spec.Name} keeps its present ${name}, because a rollback opens nothing. To end that protection, set ${name}=${OFF}`,
+  );
+  return { spec, doubts: lostRuleDoubts(earlier, spec, stored, guard), notes };
+}
+
+/** Throws unless the request accepts the doubts. Returns the warnings for the client. */
+export function passProtections(
+  { doubts, notes }: Protected,
+  guard: Guard | undefined,
+): readonly Sentence[] {
+  return [...passGuard(doubts, guard), ...notes];
+}
