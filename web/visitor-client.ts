@@ -1,6 +1,6 @@
 /** Asks who the visitor is, because a limited login sees only its stacks. */
 import { computed, effect, type ReadonlySignal, signal } from "@preact/signals";
-import { SELF_PATH, type SelfReport } from "../shared/features/access/api.ts";
+import type { SelfReport } from "../shared/features/access/api.ts";
 import { ApiError, api, session } from "./api-client.ts";
 
 const RETRY_MS = 5_000;
@@ -31,7 +31,7 @@ export function followVisitor(): void {
 
 async function ask(signal: AbortSignal): Promise<void> {
   try {
-    self.value = await api("GET", SELF_PATH, { signal });
+    self.value = await api("GET", "/skep/v1/access/self", { signal });
   } catch (error) {
     const isFinal = signal.aborted || (error instanceof ApiError && error.status < 500);
     if (!isFinal) setTimeout(() => void ask(signal), RETRY_MS);

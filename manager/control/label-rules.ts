@@ -1,6 +1,6 @@
 /** Validates the `skep.*` labels that a request adds to a service or changes. */
 
-import { labelProblems, showLabel } from "../../shared/domain/labels/label-values.ts";
+import { labelProblems, showLabel } from "../../shared/domain/labels/label-problems.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import {
   isUnknownLabel,

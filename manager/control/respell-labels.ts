@@ -3,7 +3,7 @@
  * what every release reads alike, and a value that an earlier release stored keeps its meaning.
  */
 
-import { showLabel } from "../../shared/domain/labels/label-values.ts";
+import { showLabel } from "../../shared/domain/labels/label-problems.ts";
 import { type Label, OFF } from "../../shared/domain/labels/service-labels.ts";
 import { bareLabelName } from "../../shared/domain/labels/unknown-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";

@@ -3,7 +3,7 @@
  * commands, no environment variables, no secrets.
  */
 
-import { labelProblems } from "../../../shared/domain/labels/label-values.ts";
+import { labelProblems } from "../../../shared/domain/labels/label-problems.ts";
 import {
   type Label,
   STACK_LABEL,

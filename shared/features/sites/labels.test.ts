@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { labelProblems } from "../../domain/labels/label-values.ts";
+import { labelProblems } from "../../domain/labels/label-problems.ts";
 import type { ServiceSpec } from "../../domain/spec.ts";
 import { defaultOrderOf } from "../../domain/specs/update-order.ts";
 import { HTTP_LABELS, hostsOf, redirectsOf, routesOf } from "./labels.ts";

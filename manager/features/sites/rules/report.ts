@@ -1,4 +1,5 @@
-import { labelOf, labelProblems } from "../../../../shared/domain/labels/label-values.ts";
+import { labelProblems } from "../../../../shared/domain/labels/label-problems.ts";
+import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
 import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
