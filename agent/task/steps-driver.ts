@@ -6,6 +6,7 @@ import { hostPortsOfTask } from "../../shared/domain/network/port-bindings.ts";
 import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
 import type { Port, TaskStatus } from "../../shared/domain/objects.ts";
 import type { ContainerHook, ContainerSpec } from "../../shared/domain/spec.ts";
+import { hideValues } from "../../shared/domain/specs/quoted-values.ts";
 import type { PullReason } from "../../shared/domain/task-reasons/container.ts";
 import { type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
@@ -189,6 +190,11 @@ export class TaskSteps {
     if (hasEnded && last?.volumeNames && !isTerminal(this.#loop.status().state))
       await this.#host.hooks?.afterEnd?.(this.#id, last);
     return observed;
+  }
+
+  /** The engine quotes commands and drivers' options, and a task's error reaches logs and chats. */
+  hideValues(text: string): string {
+    return hideValues(text, this.#host.attachable(this.#id)?.spec ?? {});
   }
 
   /** For a step that is tried again. `skep status` reports failures that last. */

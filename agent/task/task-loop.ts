@@ -4,7 +4,6 @@ import { checkOf } from "../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
-import { hideValues } from "../../shared/domain/specs/quoted-values.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import {
@@ -218,7 +217,7 @@ export class TaskLoop {
 
   #see(found: Observed | undefined): void {
     const seen = found ?? this.#pruned;
-    const observed = seen?.error ? { ...seen, error: this.#withoutValues(seen.error) } : seen;
+    const observed = seen?.error ? { ...seen, error: this.#steps.hideValues(seen.error) } : seen;
     this.#observed = observed;
     if (observed === undefined) return;
     this.#lastSeen = observed;
@@ -458,7 +457,7 @@ export class TaskLoop {
     // A network error must not fail a task that was already running.
     const connects = step.kind === "connect" && this.#status.state === "starting";
     const decisive = step.kind === "prepare" || step.kind === "start" || connects;
-    const err = this.#withoutValues(messageOf(error));
+    const err = this.#steps.hideValues(messageOf(error));
     const isFinal = decisive
       ? error instanceof TaskRejected || this.#failures >= MAX_ATTEMPTS
       : this.#status.state === "assigned" && this.#failures >= MAX_FIRST_INSPECTIONS;
@@ -471,11 +470,6 @@ export class TaskLoop {
       this.#observed = this.#presumed;
     this.#steps.noteFailure(step, err);
     this.#retryAfter(backoffMs(RETRY, this.#failures, this.#host.rng));
-  }
-
-  /** The engine quotes commands and drivers' options, and every role reads a task's error. */
-  #withoutValues(text: string): string {
-    return hideValues(text, this.#host.attachable(this.id)?.spec ?? {});
   }
 
   #retryAfter(delayMs: number): void {

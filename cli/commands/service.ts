@@ -4,6 +4,8 @@ import { type Command, Option } from "commander";
 import type { ApiService } from "../../shared/domain/api/api-types.ts";
 import { OFF } from "../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { SERVICE_SPEC } from "../../shared/domain/spec.ts";
+import { withoutValues } from "../../shared/domain/specs/private-fields.ts";
 import { PROTECTION_LABELS } from "../../shared/domain/specs/protections.ts";
 import { withLabels } from "../../shared/domain/specs/spec-labels.ts";
 import { withNotedScratch } from "../../shared/domain/volumes/plain-folders.ts";
@@ -45,6 +47,11 @@ export function registerService(program: Command, context: CliContext): void {
     list: (filters) => context.api().call("/services", { query: { status: true, filters } }),
     columns: COLUMNS,
     rowsOf: (services, { quiet }) => services.map((one) => serviceRow(one, quiet === true)),
+    hide: ({ Spec, PreviousSpec, ...service }) => ({
+      ...service,
+      Spec: withoutValues(Spec, SERVICE_SPEC),
+      ...(PreviousSpec && { PreviousSpec: withoutValues(PreviousSpec, SERVICE_SPEC) }),
+    }),
   });
   addInspect(service, context, (name) => getService(context, name))
     .description("Show services in full")

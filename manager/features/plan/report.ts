@@ -19,7 +19,7 @@ import { actionOf, type Pair } from "./pair.ts";
 import { serviceChanges } from "./service-changes.ts";
 
 /**
- * @param showsValues true if the caller has asked for the values of variables, commands and the like
+ * @param showsValues true if the caller has asked for private values, such as variables
  * @param rights of a limited caller, which gets only its own objects
  */
 export function reportOn(
