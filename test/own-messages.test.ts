@@ -27,6 +27,7 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "shared/domain/images/registry-refusals.ts",
     "manager/features/problems/start-errors.ts",
   ],
+  "Compose and the docker CLI": ["cli/project/quoted-input.ts"],
   "Go's runtime, in Compose": ["cli/project/compose-bounds-driver.ts"],
   rsync: ["agent/features/volume-moves/rsync/rsync-command.ts"],
   restic: ["agent/features/volume-backups/restic-output.ts"],
