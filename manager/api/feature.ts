@@ -71,6 +71,8 @@ export interface ManagerFeature {
   readonly checkSecret?: (tx: ReadTx, write: SecretWrite) => void;
   /** Throws a ClusterError to refuse a client's update of the cluster's spec. */
   readonly checkCluster?: (tx: ReadTx, spec: SwarmSpec, stored: SwarmSpec) => void;
+  /** Called once for each update of the cluster's spec. The result runs in its transaction. */
+  readonly followCluster?: () => ClusterFollower;
   /** Starts when this manager begins to lead, and in each plan. It runs until the signal aborts. */
   readonly duty?: (ports: DutyPorts, signal: AbortSignal) => void;
   /** Like `duty`, but never in a plan. It may talk to nodes and to servers outside the cluster. */
@@ -136,6 +138,14 @@ export type WrittenCheck = (
   before: ServiceSpec | undefined,
   signal: AbortSignal,
 ) => Promise<readonly Sentence[]>;
+
+/** Writes what follows from the new spec. It may throw a ClusterError or `AskFirst`. */
+export type ClusterFollower = (
+  tx: WriteTx,
+  spec: SwarmSpec,
+  stored: SwarmSpec,
+  views: ViewReader,
+) => void;
 
 export interface Overruled {
   readonly spec: ServiceSpec;

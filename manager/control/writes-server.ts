@@ -39,7 +39,6 @@ import {
   warnedResult,
 } from "../api/requests.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
-import { EncryptionSwitch } from "../features/encryption/switch-driver.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
@@ -180,16 +179,13 @@ export class LeaderWrites {
     const before = store.view((tx) => tx.get("cluster", change.id));
     const wanted = before && wantedRoot(before, spec);
     const prepared = before && wanted && (await prepareRotation(before.rootCa, wanted));
-    const encryption = new EncryptionSwitch();
+    const followers = features.flatMap(({ followCluster }) => followCluster?.() ?? []);
     return (tx, { views = NO_VIEWS }) => {
       const stored = tx.get("cluster", change.id)?.spec ?? {};
       updateCluster(tx, change, fresh, prepared);
       const next = tx.get("cluster", change.id)?.spec ?? {};
       for (const { checkCluster } of features) checkCluster?.(tx, next, stored);
-      // Clients send the whole spec back, so only the change from off to on asks for the switch.
-      if (next.NetworkDefaults?.Encrypted && !stored.NetworkDefaults?.Encrypted) {
-        encryption.encryptAll(tx, views);
-      }
+      for (const follow of followers) follow(tx, next, stored, views);
     };
   }
 

@@ -102,7 +102,7 @@ test.each<[string, DoctorFacts, string]>([
   ["no device", withNetwork({ hasVxlan: false }), "its device skxfront is missing"],
   ["MTU too large over IPv6", { ...WELL, nodeAddr: "2001:db8::1" }, "do not fit the 1500"],
   ["strict filter", withNetwork({ rpFilter: 1 }), "rp_filter of skbfront is strict"],
-  ["MTU too large, encrypted", withNetwork({ mtu: 1371, encrypted: true }), "above 1370 bytes"],
+  ["MTU too large, encrypted", withNetwork({ mtu: 65_535, encrypted: true }), "above 65370"],
   [
     "no WireGuard",
     encrypted({ lacking: "wireguard-go is not installed" }),

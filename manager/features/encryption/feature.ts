@@ -2,7 +2,7 @@
 import type { EncryptedNetworks } from "../../../shared/contract/cluster.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
-import type { ManagerFeature } from "../../api/feature.ts";
+import type { ClusterFollower, ManagerFeature } from "../../api/feature.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import { EncryptionSwitch } from "./switch-driver.ts";
 import { offerTrials } from "./trials-driver.ts";
@@ -20,7 +20,17 @@ const encryptNetworks: AnsweringAction<EncryptedNetworks> = () => {
   };
 };
 
+/** Docker's clients send the whole spec back, so only a change from off to on asks for the switch. */
+function followSetting(): ClusterFollower {
+  const encryption = new EncryptionSwitch();
+  return (tx, spec, stored, views) => {
+    const [is, was] = [spec, stored].map(({ NetworkDefaults }) => NetworkDefaults?.Encrypted);
+    if (is && !was) encryption.encryptAll(tx, views);
+  };
+}
+
 export const ENCRYPTION: ManagerFeature = {
+  followCluster: followSetting,
   actingDuty: offerTrials,
   clusterActions: { "encrypt-networks": encryptNetworks },
   routes: [

@@ -1,8 +1,11 @@
 import { expect, test } from "vitest";
+import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { isEncrypted } from "../../../shared/domain/network/encrypted.ts";
 import type { TrialReport } from "../../../shared/features/encryption/trial-topic.ts";
-import { nodeForTest } from "../../gateway/testing/gateway.ts";
+import { NODE_ID, nodeForTest } from "../../gateway/testing/gateway.ts";
+import { FEATURES } from "../../process/features.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
+import { PlannedCluster } from "../plan/planned-cluster-driver.ts";
 import { app, NETWORK, shopForTest } from "../stacks/testing.ts";
 import { TRIALS } from "./trials-driver.ts";
 
@@ -132,4 +135,20 @@ test("a file's encrypted passes the same trial, and its refusal stops the whole 
     "Open 7946/udp",
   );
   expect([cluster.encrypted(), cluster.service("shop_web")]).toEqual([[], undefined]);
+});
+
+test("a plan shows the switch, and tries no tunnel", async () => {
+  const cluster = await openCluster();
+  await cluster.deploy({ Networks: [NETWORK] });
+  const image = cluster.store.image();
+  const origin = { now: 0, index: image.index, raftId: 1, nodeId: NODE_ID, members: [] };
+  const plan = await PlannedCluster.open({ ...origin, hostNetworks: [] }, image.chunks(), FEATURES);
+  const Spec = { Networks: [{ ...NETWORK, Options: { encrypted: "" } }], Services: [] };
+  const request = { method: "POST", url: "/skep/v1/stacks/shop/deploy" };
+  const body = Buffer.from(JSON.stringify({ Spec }));
+  await plan.ask({ kind: "request", caller: SKEPD, ...request, body });
+  const { value } = await plan.ask({ kind: "report", caller: SKEPD });
+  plan.close();
+  expect(value.Objects).toMatchObject([{ Kind: "network", Name: "shop_default" }]);
+  expect([cluster.trials, cluster.encrypted()]).toEqual([[], []]);
 });

@@ -37,6 +37,7 @@ import { listsFrom, VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
 import { needsHome } from "../../volumes/policy.ts";
 import { rightsOf } from "../access/rights.ts";
+import { TRIALS } from "../encryption/trials-driver.ts";
 import { SETTLE_MS } from "../rebalance/rebalance-loop.ts";
 import { MovesLoop } from "../volume-moves/moves-loop.ts";
 import { PLANNED_NODES } from "../volume-moves/planned-nodes.ts";
@@ -97,6 +98,8 @@ export class PlannedCluster {
     const store = new RaftStore({ labels: labelsOf(features), clock });
     await store.restore(origin.index as LogIndex, image);
     const plan = new PlannedCluster(origin, clock, store, features);
+    // A plan sends no packets, so it expects the tunnels to work.
+    plan.#views.publish(TRIALS, async () => new Map(), plan.#life.signal);
     if (ask !== undefined)
       plan.#views.publish(
         STORAGE_LOOKS,

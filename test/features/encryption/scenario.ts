@@ -95,6 +95,7 @@ async function encrypt(scene: Scene): Promise<void> {
   const { run, hosts, shop } = scene;
   const { first } = hosts;
   const deploy = shop.deploying("{driver_opts: {encrypted: ''}}");
+  assert.match(await first.skepOk("plan", "skep", ...deploy), /shop_back/);
   await measure(scene, "encrypted in a file", () => first.skepOk(...deploy));
   assert.deepEqual(await shop.encryptedNetworks(), ["shop_back"]);
   await measure(scene, "the setting", async () => run.note((await first.skep(...SWITCH)).stderr));

@@ -91,7 +91,7 @@ export class Shop {
   visitors(): Client {
     const { client, first } = this.#hosts;
     const flows = {
-      "the site": `http://${first.address}/#${SITE}`,
+      "the site": `https://${first.address}/#${SITE}`,
       "the published port": `http://${first.address}:8000/`,
     };
     return { enter: client.enter, flows };

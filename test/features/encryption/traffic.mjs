@@ -6,7 +6,8 @@
  */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { get } from "node:http";
+import http from "node:http";
+import https from "node:https";
 import { connect, createServer } from "node:net";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -16,19 +17,23 @@ const BLOCK_BYTES = 30_000;
 const END_MS = 30_000;
 const [mode, marker, ...targets] = process.argv.slice(2);
 
+/** Opens a connection for each request. The URL's fragment names a site of the cluster's own CA. */
+function visit({ get }, { origin, hash }, onAnswer) {
+  const headers = { cookie: marker, ...(hash && { host: hash.slice(1) }) };
+  const options = { headers, agent: false, timeout: 2_000, rejectUnauthorized: false };
+  setInterval(() => {
+    const request = get(`${origin}/cgi-bin/whoami`, options);
+    request.on("timeout", () => request.destroy()).on("error", () => {});
+    request.on("response", (response) => {
+      if (response.resume().statusCode === 200) onAnswer();
+    });
+  }, 4 * PAUSE_MS);
+}
+
 /** Each sends until the process ends, and calls `onAnswer` for each whole answer. */
 const FLOWS = {
-  /** http://HOST:PORT/#SITE opens a connection for each request. */
-  "http:"({ origin, hash }, onAnswer) {
-    const headers = { cookie: marker, ...(hash && { host: hash.slice(1) }) };
-    setInterval(() => {
-      const request = get(`${origin}/cgi-bin/whoami`, { headers, agent: false, timeout: 900 });
-      request.on("timeout", () => request.destroy()).on("error", () => {});
-      request.on("response", (response) => {
-        if (response.resume().statusCode === 200) onAnswer();
-      });
-    }, 4 * PAUSE_MS);
-  },
+  "http:": (url, onAnswer) => visit(http, url, onAnswer),
+  "https:": (url, onAnswer) => visit(https, url, onAnswer),
   /** tcp://HOST keeps one connection, and fills its segments. */
   "tcp:"({ hostname }, onAnswer) {
     const block = Buffer.alloc(BLOCK_BYTES, marker);
