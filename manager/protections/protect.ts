@@ -15,6 +15,7 @@ import { databasePortDoubts } from "./database-ports.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
 import { protectPorts } from "./ports.ts";
 import { lostRuleDoubts } from "./rules.ts";
+import { protectSocket } from "./socket.ts";
 
 export interface Protected {
   /** The spec to check and to store. */
@@ -53,7 +54,8 @@ export function protectRollback(
   guard: Guard | undefined,
 ): Protected {
   const present = stored?.spec ?? {};
-  const kept = withPresentProtections(version, present);
+  const socket = protectSocket(version, stored);
+  const kept = withPresentProtections(socket.spec, present);
   const claimed = widenedPorts(kept, claimedPorts(earlier, kept, present));
   const spec = withLimitedPorts(kept, {}, claimed);
   const notes = PROTECTION_LABELS.filter(
@@ -62,7 +64,11 @@ export function protectRollback(
     ({ name }) =>
       `${spec.Name} keeps its present ${name}, because a rollback opens nothing. To end that protection, set ${name}=${OFF}`,
   );
-  return { spec, doubts: lostRuleDoubts(earlier, spec, stored, guard), notes };
+  return {
+    spec,
+    doubts: lostRuleDoubts(earlier, spec, stored, guard),
+    notes: [...notes, ...socket.notes],
+  };
 }
 
 /** Throws unless the request accepts the doubts. Returns the warnings for the client. */

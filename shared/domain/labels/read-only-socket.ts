@@ -14,6 +14,10 @@ function socketMountsOf(spec: ServiceSpec): readonly Mount[] {
   return (spec.TaskTemplate?.ContainerSpec?.Mounts ?? []).filter(isSocketMount);
 }
 
+export function mountsSocket(spec: ServiceSpec): boolean {
+  return socketMountsOf(spec).length > 0;
+}
+
 function mountsWritable(spec: ServiceSpec): boolean {
   return socketMountsOf(spec).some(({ ReadOnly }) => ReadOnly !== true);
 }
@@ -25,7 +29,7 @@ export function isSocketLimited(spec: ServiceSpec): boolean {
 /** True if the spec mounts the socket only with `:ro`, and names no API. */
 export function asksOnlyToRead(spec: ServiceSpec): boolean {
   const isUnlabelled = spec.Labels?.[API_LABEL.name] === undefined;
-  return isUnlabelled && socketMountsOf(spec).length > 0 && !mountsWritable(spec);
+  return isUnlabelled && mountsSocket(spec) && !mountsWritable(spec);
 }
 
 export function withMonitorSocket(spec: ServiceSpec): ServiceSpec {
@@ -40,10 +44,4 @@ export function withKeptLimit(spec: ServiceSpec, stored: ServiceSpec | undefined
   const { [API_DEFAULT_LABEL]: mark, ...Labels } = spec.Labels ?? {};
   const becomesWritable = mountsWritable(spec) && !mountsWritable(stored);
   return mark !== undefined && becomesWritable ? { ...spec, Labels } : spec;
-}
-
-/** Returns the spec that a rollback brings back. It does not give a limited service the whole API. */
-export function withPresentLimit(earlier: ServiceSpec, present: ServiceSpec): ServiceSpec {
-  const widens = isSocketLimited(present) && !isSocketLimited(earlier);
-  return widens && socketMountsOf(earlier).length > 0 ? withMonitorSocket(earlier) : earlier;
 }

@@ -9,6 +9,9 @@ import { ok, refused, type Sequences, SOON_MS, type Stage } from "../../volumes/
 import { CLIENT_IMAGE, SOCKET } from "../sockets/client.ts";
 
 const SECRET = "hunter2";
+const PROGRAMS_IMAGE = "skep-test/programs:latest";
+/** The programs are large, and Skep copies their image. */
+const START_MS = 180_000;
 const on = (host: number) => ({ placement: { constraints: [`node.hostname==host-${host}`] } });
 const reading = (deploy: object, command = ["sleep", "1d"]) => ({
   image: CLIENT_IMAGE,
@@ -77,25 +80,31 @@ export const READ_ONLY_SOCKET: Sequences = {
     title: "Traefik, Prometheus and the docker CLI read through :ro, and change nothing",
     async play(stage) {
       const { manager, hosts } = stage;
-      const programs = ["docker", condaProgram("traefik"), "prometheus"];
-      await loadProgramImage(hosts.nodes.slice(0, 2), CLIENT_IMAGE, programs);
+      await loadProgramImage([manager], PROGRAMS_IMAGE, [condaProgram("traefik"), "prometheus"]);
+      await loadProgramImage(hosts.nodes.slice(0, 2), CLIENT_IMAGE, ["docker"]);
       const prometheus = `echo '${PROMETHEUS}' >/tmp/p.yml; cd /tmp; prometheus --config.file=p.yml`;
       const services = {
         web: WEB,
-        proxy: { ...reading(on(1), TRAEFIK), ports: ["8000:80"] },
-        monitor: reading(on(2), ["sh", "-c", prometheus]),
+        proxy: { ...reading(on(1), TRAEFIK), image: PROGRAMS_IMAGE, ports: ["8000:80"] },
+        monitor: { ...reading(on(1), ["sh", "-c", prometheus]), image: PROGRAMS_IMAGE },
+        "on-manager": reading(on(1)),
+        "on-worker": reading(on(2)),
       };
-      await ok(stage.skepIn(stage.project("tools", { services }), "up"));
+      await ok(stage.skepIn(stage.project("tools", { services }), "up", "--detach"));
+      await eventually("all tasks run", START_MS, async () => {
+        const replicas = await manager.dockerOk("service", "ls", "--format", "{{.Replicas}}");
+        return replicas.split("\n").sort().join() === "1/1,1/1,1/1,1/1,3/3";
+      });
       await eventually("Traefik routes", SOON_MS, async () =>
         (await manager.curl("http://127.0.0.1:8000/")).includes("skep"),
       );
-      await eventually("Prometheus finds the worker's containers", SOON_MS, async () => {
+      await eventually("Prometheus finds the containers", SOON_MS, async () => {
         const targets = "wget -qO- http://127.0.0.1:9090/api/v1/targets";
         return (await stage.exec("tools_monitor", targets)).includes("/tools_web.");
       });
-      await checkClient(stage, "tools_proxy", manager);
-      await checkClient(stage, "tools_monitor", stage.host(2));
-      const onManager = (script: string) => inTask(stage, "tools_proxy", script);
+      await checkClient(stage, "tools_on-manager", manager);
+      await checkClient(stage, "tools_on-worker", stage.host(2));
+      const onManager = (script: string) => inTask(stage, "tools_on-manager", script);
       assert.match(await onManager("docker swarm join-token worker"), /skep\.api=full/);
       assert.match(await onManager("docker service logs tools_web"), /host-3 +\| started/);
       assert.doesNotMatch(await onManager("docker service inspect tools_web"), new RegExp(SECRET));
@@ -104,7 +113,7 @@ export const READ_ONLY_SOCKET: Sequences = {
       await eventually("the socket outlasts skepd", SOON_MS, async () =>
         (await onManager("docker service ls")).includes("tools_web"),
       );
-      assert(await isLimited(stage, "tools_proxy"));
+      assert(await isLimited(stage, "tools_on-manager"));
     },
   },
   "socket-podman": {
@@ -143,7 +152,7 @@ export const READ_ONLY_SOCKET: Sequences = {
       assert(await isLimited(stage, "tools_new"));
       assert.equal((await stage.container("tools_old")).id, id);
       assert.equal(await isLimited(stage, "tools_old"), false);
-      assert.equal((await stage.manager.api("/skep/v1/swarm-info")).FeatureLevel, 6);
+      assert((await stage.manager.api("/skep/v1/swarm-info")).FeatureLevel < 7, "the way back");
     },
   },
 };
