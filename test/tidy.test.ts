@@ -91,7 +91,7 @@ const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ["task-limit"],
     ["consistency"],
     ["api"],
-    ["image-volumes"],
+    ["image-volumes", "protections"],
     ["telemetry", "control"],
     ["dispatcher", "task-streams"],
     ["gateway", "duties"],
@@ -170,6 +170,7 @@ const FOR_THE_CORE: Readonly<Record<string, string>> = {
   "migration/swarm-volumes.ts": "no task and no copy may touch a volume that Swarm still uses",
   "notify/receiver-report.ts": "the shell completes the names of receivers",
   "plan/loss.ts": "a part of the list of problems, and an answer of the gateway's plans",
+  "sites/exception-labels.ts": "the end of a site's password removes its exceptions",
   "sites/floating/address-report.ts":
     "a plan of a node's loss is told which edges hold the addresses",
   "sites/labels.ts": "a service with routes gets addresses, and other rules for its updates",

@@ -43,6 +43,7 @@ const NOT_REACHED = {
   ],
   "a lost node or cluster": ["POST /recovery/nodes", "POST /raft/resume"],
   "a network of its own": ["POST /http/addresses", "DELETE /http/addresses/{id}"],
+  "a site on an edge": ["POST /http/claims/drop"],
   "a CI system": ["POST /access/oidc"],
 };
 

@@ -144,6 +144,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["sites"],
     paths: [
       "manager/features/stacks/rollback.ts",
+      "manager/protections/",
       "shared/domain/nodes/edge-nodes.ts",
       "deploy/floating-address/",
     ],

@@ -154,7 +154,7 @@ function withEntries(spec: ServiceSpec, before: ServiceSpec, entries: LimitedPor
 
 /**
  * For an update that changes ports, but not their label. The entry of a removed port goes, and that
- * of a port with one new number follows it. If another port takes its place, only the user can tell.
+ * of a port with one new number follows it. A port with two new numbers may be another one.
  */
 export function withFollowingEntries(spec: ServiceSpec, stored: ServiceSpec): ServiceSpec {
   const entries = labelOf(stored, BIND_LABEL);
