@@ -246,7 +246,7 @@ export interface SwarmOptions {
 }
 
 /** Creates a swarm whose networks are not encrypted, and which any node may join. */
-export async function initTrusted(node: TestNode): Promise<void> {
+async function initTrusted(node: TestNode): Promise<void> {
   const addresses = { AdvertiseAddr: node.controlAddr, ListenAddr: node.controlAddr };
   const body = { ...addresses, Spec: { Labels: { [TRUSTED_LINKS_LABEL]: "all" } } };
   await node.api("/swarm/init", { method: "POST", body, timeoutMs: COMMAND_TIMEOUT_MS });

@@ -54,7 +54,7 @@ async function prepare(
   for (const host of hosts.nodes.slice(1)) await host.stop();
   contenders.set("engine", { host: plain, steps: () => engineSteps(plain) });
   if (sides.includes("skep")) {
-    await ours.dockerOk("swarm", "init");
+    await ours.skepOk("init", "--trusted-links", "all");
     contenders.set("skep", { host: ours, steps: () => serviceSteps(ours, ours.host) });
   }
   if (sides.includes("swarm")) {
