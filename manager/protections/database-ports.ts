@@ -15,6 +15,7 @@ import { imageOf, networksOf } from "../../shared/domain/specs/spec-parts.ts";
 import type { Sentence } from "../../shared/util/sentence.ts";
 import { bareAddress } from "../api/json.ts";
 import type { Earlier } from "./earlier.ts";
+import { stackOf } from "./next-claims.ts";
 
 /** By the port inside the container. Ports that web applications use too, such as 8123, are missing. */
 const DATABASES: ReadonlyMap<string, string> = new Map([
@@ -59,7 +60,7 @@ export function databasePortDoubts(
     const { targetPort, protocol } = portOf(port);
     const database = DATABASES.get(portKey(targetPort, protocol));
     if (database === undefined || statedAddresses(spec, port) !== undefined) return [];
-    if (isPublished(earlier, port, before) || ![...earlier.tx.all("node")].some(isPublic))
+    if (isPublished(earlier, port, spec, before) || ![...earlier.tx.all("node")].some(isPublic))
       return [];
     const mapping = mappingOf(port);
     const harm = `${spec.Name} would publish ${mapping}, the port of ${database}, on the nodes' public addresses, where a host's firewall does not protect it`;
@@ -68,13 +69,20 @@ export function databasePortDoubts(
   });
 }
 
-/** Also if the port moves here from another service. */
-function isPublished({ tx, removed }: Earlier, port: PortConfig, before: ServiceSpec): boolean {
+/** Also if the port moves here from another service of the stack. */
+function isPublished(
+  { tx, removed }: Earlier,
+  port: PortConfig,
+  spec: ServiceSpec,
+  before: ServiceSpec,
+): boolean {
   const { publishedPort, protocol } = portOf(port);
   const others = [...removed, ...tx.by("service", "port", portKey(publishedPort, protocol))];
-  return [before, ...others.map(({ spec }) => spec)].some((spec) =>
-    portsOf(spec).some((one) => mappingOf(one) === mappingOf(port)),
+  const stack = stackOf(spec);
+  const ofStack = others.flatMap((one) =>
+    stack !== "" && stackOf(one.spec) === stack ? one.spec : [],
   );
+  return [before, ...ofStack].flatMap(portsOf).some((one) => mappingOf(one) === mappingOf(port));
 }
 
 /** A published port answers on every interface, not only on the one that the cluster uses. */

@@ -152,6 +152,12 @@ describe("a database's port", () => {
     expect(service("shop_db").endpoint.ports).toHaveLength(1);
   });
 
+  test("is new although a service outside the stack has it on another node", async () => {
+    const { up, docker } = await clientsForTest(PUBLIC);
+    await docker({ ...db("", "6379:6379:host"), Name: "other", Labels: {} });
+    await expect(up([db("", "6379:6379:host")])).rejects.toThrow("the port of Redis");
+  });
+
   test("that is published keeps deploying, also under a new name", async () => {
     const { up, docker } = await clientsForTest(PUBLIC);
     await docker(db("", "6379:6379"));
