@@ -131,9 +131,14 @@ export async function readEvidence(
     bounded(systemClock, ANSWER_MS, context.signal, (signal) => readLog(context, task, signal)),
   );
   const health = isUnhealthy(taskFacts(task))
-    ? await attempt("The health check's output", readHealth(context, task, container))
+    ? await attempt("The health check's output", readHealth(context, container))
     : undefined;
-  return { remarks, ...(log !== undefined && { log }), ...(health !== undefined && { health }) };
+  const spec = { TaskTemplate: task.Spec ?? {} };
+  return {
+    remarks,
+    ...(log !== undefined && { log: hideValues(log, spec) }),
+    ...(health !== undefined && { health: hideValues(health, spec) }),
+  };
 }
 
 async function readObstacles(context: CliContext, service: string): Promise<readonly string[]> {
@@ -156,16 +161,11 @@ interface InspectedContainer {
   readonly State?: { readonly Health?: { readonly Log?: readonly { Output?: string }[] | null } };
 }
 
-async function readHealth(
-  context: CliContext,
-  task: ApiTask,
-  container: string,
-): Promise<string | undefined> {
+async function readHealth(context: CliContext, container: string): Promise<string | undefined> {
   const path = `/containers/${encodeURIComponent(container)}/json` as const;
   const options = { signal: context.signal, timeoutMs: ANSWER_MS };
   const { State } = await context.api().call<InspectedContainer>(path, options);
-  const output = State?.Health?.Log?.at(-1)?.Output;
-  return output && hideValues(output, { TaskTemplate: task.Spec ?? {} });
+  return State?.Health?.Log?.at(-1)?.Output;
 }
 
 /** Returns a name or an address under which this machine reaches a node. */

@@ -1,6 +1,7 @@
 /** Fetches what failed tasks and their health checks have printed. */
 
 import { setMaxListeners } from "node:events";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { hideValues } from "../../../shared/domain/specs/quoted-values.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
@@ -127,7 +128,17 @@ export class TaskOutputs {
     }
     // An aborted read just ends.
     if (texts.length === 0) signal.throwIfAborted();
-    return texts;
+    // With `init`, the log is where a command that can't start is quoted.
+    const spec = this.#specOf(id);
+    return texts.map((line) => hideValues(line, spec));
+  }
+
+  #specOf(id: TaskId): ServiceSpec {
+    return this.#ports.store.view((tx) => {
+      const task = tx.get("task", id);
+      const revision = task && specRevisionId(task.serviceId, task.specVersion);
+      return (revision && tx.get("specRevision", revision)?.spec) || {};
+    });
   }
 
   async #healthOf(id: TaskId, signal: AbortSignal): Promise<string | undefined> {
@@ -138,11 +149,7 @@ export class TaskOutputs {
     );
     const last = records.at(-1);
     if (last?.status !== "unhealthy") return undefined;
-    const spec = this.#ports.store.view((tx) => {
-      const task = tx.get("task", id);
-      return task && tx.get("specRevision", specRevisionId(task.serviceId, task.specVersion))?.spec;
-    });
-    const output = plainText(hideValues(last.output.trim(), spec ?? {}), MAX_HEALTH_OUTPUT);
+    const output = plainText(hideValues(last.output.trim(), this.#specOf(id)), MAX_HEALTH_OUTPUT);
     return output || `The check printed nothing, and exited with code ${last.exitCode}.`;
   }
 }

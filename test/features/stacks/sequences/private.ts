@@ -46,7 +46,7 @@ async function deploysQuietly(stage: Stage): Promise<void> {
   assert.match(await quiet(stage, folder, ...PLAN, "up"), /MemoryBytes +64.* → 128/);
   assert.match(await ok(stage.skepIn(folder, "diff", "--show-values")), /m4rker-1 → m4rker-2/);
   assert.match(await ok(stage.skepIn(folder, "up", "--dry-run")), /m4rker-2/);
-  await quiet(stage, folder, "stack", "deploy", "marked");
+  await quiet(stage, folder, "stack", "deploy", "--detach=false", "marked");
   assert.match(await stage.exec("marked_web", "echo $PLAIN"), /m4rker-2/);
   await quiet(stage, folder, "run", "--rm", "-e", `KEY=${MARKER}`, "web", "true", MARKER);
   await quiet(stage, folder, "exec", "web", "true", MARKER);
@@ -62,7 +62,8 @@ async function failsQuietly(stage: Stage): Promise<void> {
   const volumes = { share: { driver_opts: { type: "cifs", device: "//127.0.0.1/share", o } } };
   const healthcheck = { test: ["CMD", "ls", value], interval: "1s", retries: 1 };
   const faults = {
-    program: [{ command: [`login ${value}`] }, /not found/],
+    program: [{ command: [`login ${value}`], init: false }, /not found/],
+    tini: [{ command: [`login ${value}`] }, /exec \[hidden\] failed/],
     hook: [{ post_start: [{ command: ["ls", value] }] }, /post_start hook ls exited/],
     share: [{ volumes: ["share:/share"] }, /127\.0\.0\.1\/share/],
     health: [{ healthcheck, deploy: { labels: { "skep.start.timeout": "3s" } } }, /ls: \[hidden\]/],
