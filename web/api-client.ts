@@ -5,12 +5,15 @@ import type { Empty } from "../shared/contract/media.ts";
 import { type Backoff, backoffMs } from "../shared/util/backoff.ts";
 import type { Instant } from "../shared/util/clock.ts";
 import type { ErrorReason } from "../shared/util/error-reason.ts";
+import { messageOf } from "../shared/util/errors.ts";
 import { rngFrom } from "../shared/util/rng.ts";
 
 export interface Session {
   readonly session: string;
   readonly role: "operator" | "read-only";
   readonly expiresMs: Instant;
+  /** The token that began the session. A link of `skep ui` works once, but may be opened again. */
+  readonly token?: string;
 }
 
 /** The API answered with an error status. The message is the API's own. */
@@ -30,15 +33,29 @@ export class ApiError extends Error {
 const STORED = "skep-session";
 const ANSWER_MS = 30_000;
 
+/**
+ * INVARIANT: a document shows the data of one session. The views keep what they have fetched, so
+ * each change of the session loads the page again.
+ */
 const current = signal<Session | undefined>(stored());
 export const session: ReadonlySignal<Session | undefined> = current;
 
-/** Trades a token from `skep ui` for a session. */
-export async function login(token: string): Promise<void> {
+/** Trades a token for a session, and stores that for the next document. */
+async function begin(token: string): Promise<Session> {
   const response = await send("/login", { method: "POST", body: JSON.stringify({ token }) });
-  const opened = (await response.json()) as Session;
+  const opened = { ...((await response.json()) as Session), token };
   localStorage.setItem(STORED, JSON.stringify(opened));
-  current.value = opened;
+  return opened;
+}
+
+export async function login(token: string): Promise<void> {
+  await begin(token);
+  loadAgain();
+}
+
+function loadAgain(): void {
+  current.value = undefined;
+  location.reload();
 }
 
 /** The reason why the session ended. The login form shows it. */
@@ -50,11 +67,31 @@ export function logout(reason?: string): void {
   current.value = undefined;
 }
 
-/** Takes a one-time token out of the address, where `skep ui` puts it: `/#login=TOKEN`. */
-export function takeToken(): string | undefined {
-  const token = /^#login=(.+)$/.exec(location.hash)?.[1];
+/** A link to log in ends in `#login=TOKEN`. */
+function linkedToken(): string | undefined {
+  return /^#login=(.+)$/.exec(location.hash)?.[1];
+}
+
+/** Logs in with the address's token, if it has one. Call it before anything is fetched or drawn. */
+export async function followSession(): Promise<void> {
+  // A browser does not load the page again for a link that differs only after the `#`.
+  addEventListener("hashchange", () => linkedToken() !== undefined && loadAgain());
+  const token = linkedToken();
   if (token !== undefined) history.replaceState(null, "", location.pathname + location.search);
-  return token;
+  if (token !== undefined && token !== current.peek()?.token) {
+    try {
+      current.value = await begin(token);
+    } catch (error) {
+      // The stored session may be somebody else's.
+      logout(messageOf(error));
+    }
+  }
+  // Another tab has logged in or out, or the browser has brought back an earlier document.
+  const compare = (): void => {
+    if (stored()?.session !== current.peek()?.session) loadAgain();
+  };
+  addEventListener("storage", compare);
+  addEventListener("pageshow", ({ persisted }) => persisted && compare());
 }
 
 /** What `api` resolves with. */

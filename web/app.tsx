@@ -5,7 +5,6 @@ import { useEffect, useState } from "preact/hooks";
 import { routeOf } from "./address.ts";
 import { address, moment } from "./address-client.ts";
 import { session } from "./api-client.ts";
-import { LoginForm } from "./login.tsx";
 import { Notices } from "./notices.tsx";
 import { Empty } from "./parts/empty.tsx";
 import type { IconName } from "./parts/icon.tsx";
@@ -95,12 +94,17 @@ const NODE: View = {
   load: async () => (await import("./views/node.tsx")).NodeView,
 };
 
+const LOGIN: View = {
+  title: "Log in",
+  load: async () => (await import("./login.tsx")).LoginForm,
+};
+
 const DESTINATIONS: readonly Destination[] = Object.entries(VIEWS).flatMap(
   ([view, { icon, ...rest }]) => (icon === undefined ? [] : { ...rest, view, icon }),
 );
 
 export function App(): JSX.Element {
-  if (session.value === undefined) return <LoginForm />;
+  if (session.value === undefined) return <Shown view={LOGIN} name="" />;
   const { view, name } = routeOf(address.value);
   const listed = Object.hasOwn(VIEWS, view) ? VIEWS[view] : undefined;
   const shown = view === "nodes" && name !== "" ? NODE : listed;
@@ -133,7 +137,7 @@ function Shown({ view, name }: { readonly view: View | undefined; readonly name:
   const cluster = clusterName.value;
   useEffect(() => {
     const title = [name, view?.title, cluster, "Skep"].filter(Boolean).join(" · ");
-    document.title = prefix + title;
+    document.title = view === LOGIN ? "Skep" : prefix + title;
   }, [name, view, cluster, prefix]);
   useEffect(() => {
     document.getElementById("view")?.scrollTo(0, 0);

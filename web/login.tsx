@@ -6,7 +6,7 @@ import { endedBecause, login } from "./api-client.ts";
 const problem: Signal<string | undefined> = signal(undefined);
 const busy: Signal<boolean> = signal(false);
 
-export function loginProblem(error: unknown): void {
+function loginProblem(error: unknown): void {
   problem.value = error instanceof Error ? error.message : String(error);
 }
 

@@ -1,17 +1,15 @@
 /** Starts the page. */
 import { render } from "preact";
 import { followAddress } from "./address-client.ts";
-import { login, takeToken } from "./api-client.ts";
+import { followSession } from "./api-client.ts";
 import { App } from "./app.tsx";
 import { followKeys } from "./keyboard-client.ts";
 import { followCluster } from "./live-client.ts";
-import { loginProblem } from "./login.tsx";
 import { followTimeline } from "./views/timeline/timeline-client.ts";
 import { followVisitor } from "./visitor-client.ts";
 
 const root = document.getElementById("page");
-const token = takeToken();
-if (token !== undefined) await login(token).catch(loginProblem);
+await followSession();
 followAddress();
 followKeys();
 followVisitor();

@@ -7,14 +7,13 @@
  */
 
 import type { Identity } from "../../shared/domain/api/api-caller.ts";
-import { ACCESS_ROLES, UI_ROLES, type UiRole } from "../../shared/domain/objects.ts";
+import type { AccessRole } from "../../shared/domain/objects.ts";
+import { isReduced, UNCONFIRMED_MS, waitsText } from "../../shared/features/access/api.ts";
 import {
-  isReduced,
-  type LoginRights,
-  UNCONFIRMED_MS,
-  waitsText,
-} from "../../shared/features/access/api.ts";
-import type { UiTokenReport, UiTokens } from "../../shared/features/access/ui-tokens.ts";
+  rightsOfToken,
+  type UiTokenReport,
+  type UiTokens,
+} from "../../shared/features/access/ui-tokens.ts";
 import type { Login, Logins } from "../../shared/node/page-server/logins.ts";
 import { digestOf } from "../../shared/node/page-server/one-time-logins.ts";
 import { sleep } from "../../shared/node/sleep.ts";
@@ -33,12 +32,9 @@ const REFRESH_MS = 2_000;
 /** Bounds what unknown tokens cost the manager. */
 const SHARED_MS = 250;
 
-/** These roles get the page's buttons. The cluster limits `deploy` to its stacks. */
-const OPERATORS: readonly string[] = ["operator", "deploy", "admin"];
-
-function rightsOf({ Role, Stacks = [], Grants = [], StackGrants }: UiTokenReport): LoginRights {
-  const known = ACCESS_ROLES.find((role) => role === Role);
-  return { Role: known ?? "read", Stacks, Grants, StackGrants };
+function identityOf({ ID, Role }: UiTokenReport): Identity {
+  if (Role === "operator") return { kind: "admin" };
+  return Role === "read-only" ? { kind: "reader" } : { kind: "login", accessId: ID };
 }
 
 class ClusterLogin implements Login {
@@ -54,14 +50,12 @@ class ClusterLogin implements Login {
     this.id = token.ID;
     this.digest = token.Digest;
     this.name = token.Name;
-    const isOfPage = UI_ROLES.some((role) => role === token.Role);
-    this.identity = isOfPage ? { kind: "admin" } : { kind: "login", accessId: token.ID };
+    this.identity = identityOf(token);
     this.#token = token;
   }
 
-  /** A newer manager may know further roles. */
-  get role(): UiRole {
-    return OPERATORS.includes(this.#token.Role) ? "operator" : "read-only";
+  get role(): AccessRole {
+    return rightsOfToken(this.#token).Role;
   }
 
   get expiresMs(): Instant {
@@ -70,7 +64,7 @@ class ClusterLogin implements Login {
 
   /** Ends what the login has opened, if it has lost a right. The page then connects again. */
   update(token: UiTokenReport): this {
-    const [before, after] = [rightsOf(this.#token), rightsOf(token)];
+    const [before, after] = [rightsOfToken(this.#token), rightsOfToken(token)];
     this.#token = token;
     if (!isReduced(before, after)) return this;
     const over = this.#over;

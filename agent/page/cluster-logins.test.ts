@@ -45,7 +45,7 @@ async function find(token: string): Promise<Login | undefined> {
 test("a token of the cluster is its own session", async () => {
   const begun = logins.begin("ops");
   await clock.advance(250);
-  expect(await begun).toMatchObject({ session: "ops", login: { name: "ops", role: "operator" } });
+  expect(await begun).toMatchObject({ session: "ops", login: { name: "ops", role: "admin" } });
   expect(await find("other")).toBeUndefined();
 });
 
@@ -128,7 +128,7 @@ test("a login outlives a manager that is away, and ends with the node's demotion
 
 test("a role that this version does not know may only read", async () => {
   answer = { Confirmed: true, Tokens: [tokenOf("new", clock.now() + HOUR_MS, "owner")] };
-  expect((await find("new"))?.role).toBe("read-only");
+  expect((await find("new"))?.role).toBe("read");
 });
 
 test("a token that waits ends its sessions, says why, and works once it is confirmed", async () => {

@@ -5,7 +5,7 @@ import type { Command } from "commander";
 import type { BodyOf } from "../../shared/contract/lookup.ts";
 import { ACCESS_ROLES, MAX_UI_TOKEN_MS, UI_ROLES } from "../../shared/domain/objects.ts";
 import { LOGINS_PATH } from "../../shared/features/access/api.ts";
-import type { UiTokenReport } from "../../shared/features/access/ui-tokens.ts";
+import { TOKEN_RIGHTS, type UiTokenReport } from "../../shared/features/access/ui-tokens.ts";
 import { formatAge, parseDurationWithDays } from "../../shared/util/duration.ts";
 import { factLines, type OutputOptions, type OutputRow, renderRows } from "../base/output.ts";
 import { formatAgo, usageError } from "../base/units.ts";
@@ -89,7 +89,7 @@ async function create(context: CliContext, options: CreateOptions): Promise<void
   }
 }
 
-/** Returns the token's id. The page's own roles need no login, and so work with older managers. */
+/** Returns the token's id. `read-only` and `operator` need no login unless they name stacks. */
 async function store(
   context: CliContext,
   settings: Omit<BodyOf<"POST /skep/v1/ui/tokens">, "Digest">,
@@ -97,7 +97,9 @@ async function store(
   digest: string,
 ): Promise<string> {
   const api = context.api();
-  const Role = ACCESS_ROLES.find((role) => role === settings.Role.toLowerCase());
+  const typed = settings.Role.toLowerCase();
+  const named = typed === "read-only" && Stacks.length > 0 ? TOKEN_RIGHTS[typed].Role : typed;
+  const Role = ACCESS_ROLES.find((role) => role === named);
   if (Role !== undefined) {
     const body = { ...settings, Role, Stacks, TokenDigest: digest };
     const { Login, Warnings } = await api.call(LOGINS_PATH, { method: "POST", body });

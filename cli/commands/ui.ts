@@ -45,7 +45,7 @@ async function ui(context: CliContext, options: UiOptions): Promise<void> {
     target: manager,
     port: parseCount(options.port, "--port"),
     folder: options.folder,
-    role: self?.Role === "read" ? "read-only" : "operator",
+    role: self?.Role,
     renewed: (address) => context.write(`For another browser: ${address}\n`),
   });
   context.write(`${page.address()}\nThis address works once. Ctrl-C ends the page.\n`);

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo, Socket } from "node:net";
 import { join } from "node:path";
-import type { UiRole } from "../../shared/domain/objects.ts";
+import type { AccessRole } from "../../shared/domain/objects.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { OneTimeLogins } from "../../shared/node/page-server/one-time-logins.ts";
 import { PageFiles } from "../../shared/node/page-server/page-files.ts";
@@ -29,8 +29,8 @@ export interface LocalPageOptions {
   /** 0: any free one. */
   readonly port: number;
   readonly folder?: string | undefined;
-  /** The default is operator. */
-  readonly role?: UiRole;
+  /** The default is admin. */
+  readonly role?: AccessRole | undefined;
   /** The address was used, and there is a new one. */
   readonly renewed: (address: string) => void;
 }

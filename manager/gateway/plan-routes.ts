@@ -97,7 +97,7 @@ export const PLAN_ROUTES: readonly Route[] = [
     path: "/skep/v1/why/:name",
     access: "read",
     handler: why,
-    page: "read-only",
+    page: true,
     about: "Explains where a task can run, and where not (`skep why`).",
   },
   {
@@ -113,7 +113,7 @@ export const PLAN_ROUTES: readonly Route[] = [
     access: "read",
     handler: async ({ caller, signal }, ports) =>
       json(plansOf(ports).indispensable(caller, await askSoleImages(ports, signal))),
-    page: "read-only",
+    page: true,
     about: "Lists the nodes that the cluster can't lose.",
   },
   {

@@ -227,7 +227,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     path: "/services",
     access: "read",
     handler: listServices,
-    page: "read-only",
+    page: true,
     plan: true,
   },
   {
@@ -242,7 +242,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     path: "/services/:id",
     access: "read",
     handler: inspectService,
-    page: "read-only",
+    page: true,
     plan: true,
   },
   {
@@ -250,7 +250,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     path: "/services/:id/update",
     access: "deploy",
     handler: updateService,
-    page: "operator",
+    page: true,
     plan: true,
   },
   {
@@ -258,7 +258,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     path: "/services/:id",
     access: "deploy",
     handler: removeService,
-    page: "operator",
+    page: true,
     plan: true,
   },
   {
@@ -266,7 +266,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     path: "/skep/v1/services/:id/:action",
     access: "deploy",
     handler: actOnService,
-    page: "operator",
+    page: true,
     plan: true,
     about:
       "Acts on a service (`skep service restart`, `rollback --to`, `skep update`, `skep cron " +
@@ -278,7 +278,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     path: "/skep/v1/services/:id/history",
     access: "read",
     handler: serviceHistory,
-    page: "read-only",
+    page: true,
     plan: true,
     about: "Lists the versions of a service (`skep service history`).",
   },
@@ -300,7 +300,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     path: "/tasks",
     access: "read",
     handler: listTasks,
-    page: "read-only",
+    page: true,
     plan: true,
   },
   {
@@ -308,7 +308,7 @@ export const SERVICE_ROUTES: readonly Route[] = [
     path: "/tasks/:id",
     access: "read",
     handler: inspectTask,
-    page: "read-only",
+    page: true,
     plan: true,
   },
   {

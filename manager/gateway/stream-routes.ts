@@ -131,7 +131,7 @@ export const STREAM_ROUTES: readonly Route[] = [
     path: "/services/:id/logs",
     access: "read",
     handler: serviceLogs,
-    page: "read-only",
+    page: true,
     plan: true,
   },
   {
@@ -139,7 +139,7 @@ export const STREAM_ROUTES: readonly Route[] = [
     path: "/tasks/:id/logs",
     access: "read",
     handler: taskLogs,
-    page: "read-only",
+    page: true,
     plan: true,
   },
   { method: "GET", path: "/events", access: "read", handler: events },

@@ -140,7 +140,7 @@ export const SWARM_ROUTES: readonly Route[] = [
     path: "/nodes",
     access: "read",
     handler: listNodes,
-    page: "read-only",
+    page: true,
     plan: true,
   },
   {
@@ -148,7 +148,7 @@ export const SWARM_ROUTES: readonly Route[] = [
     path: "/nodes/:id",
     access: "read",
     handler: inspectNode,
-    page: "read-only",
+    page: true,
     plan: true,
   },
   // The page may change only the availability: shared/node/page-server/node-update.ts.
@@ -157,7 +157,7 @@ export const SWARM_ROUTES: readonly Route[] = [
     path: "/nodes/:id/update",
     access: "admin",
     handler: updateNode,
-    page: "operator",
+    page: true,
     plan: true,
   },
   { method: "DELETE", path: "/nodes/:id", access: "admin", handler: removeNode, plan: true },

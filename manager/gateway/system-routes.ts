@@ -78,7 +78,7 @@ export const SYSTEM_ROUTES: readonly Route[] = [
     path: "/skep/v1/usage",
     access: "read",
     handler: usage,
-    page: "read-only",
+    page: true,
     about: "Returns samples of usage, by default those of the last hour.",
   },
   {
@@ -86,7 +86,7 @@ export const SYSTEM_ROUTES: readonly Route[] = [
     path: "/skep/v1/top",
     access: "read",
     handler: top,
-    page: "read-only",
+    page: true,
     about: "Shows the current usage by service, node or task (`skep top`).",
   },
 ];

@@ -1,12 +1,19 @@
 /** Logins on a cluster of processes, with the stock docker CLI. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { request } from "node:https";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { GITHUB_CLAIMS, startOidcServer } from "../features/access/oidc-server.ts";
+import {
+  askOverTls,
+  leaksOf,
+  unansweredRoutes,
+  unrefusedRoutes,
+  walkAsReader,
+} from "../features/access/reader-walk.ts";
 import { runCommand, SKEP, TestCluster, type TestNode } from "../lib/cluster.ts";
 import { LONG } from "../lib/later.ts";
 import { findCommand, unavailable } from "../lib/machine.ts";
@@ -14,6 +21,7 @@ import { eventually } from "../lib/wait.ts";
 
 const PORT = 2378;
 const PAGE_PORT = 8443;
+const MARKER = "m4rk3r-of-values";
 const STACK = "com.docker.stack.namespace";
 
 describe.skipIf(unavailable("docker"))("logins", LONG, () => {
@@ -212,6 +220,51 @@ describe.skipIf(unavailable("docker"))("logins", LONG, () => {
     await access("rm", limited.Name, older.Name);
     expect((await get(limited, "/services")).status).toBe(401);
     await eventually("401", 10_000, async () => (await get(older, "/services")).status === 401);
+  });
+
+  test("no route gives a reader a variable's value, a command or a config's data", async () => {
+    const labels = ["--label", `${STACK}=shop`];
+    writeFileSync(inFolder("key.pem"), MARKER);
+    await first.dockerOk("config", "create", ...labels, "shop_key", inFolder("key.pem"));
+    const flags = ["--name", "shop_api", ...labels, "--env", `COLOR=${MARKER}`];
+    const command = ["host", "sh", "-c", `while :; do echo tick; sleep 0.2; done # ${MARKER}`];
+    await first.dockerOk("service", "create", "--detach", ...flags, ...command);
+    await logIn("vera", "--role", "read", "--stack", "shop");
+    const vera = async (...args) => (await docker("skep-vera", ...args)).stdout;
+    await eventually("it runs", 30_000, async () => /tick/.test(await vera("logs", "shop_api.1")));
+    expect(await vera("service", "inspect", "--pretty", "shop_api")).toContain("COLOR=[hidden]");
+    for (const args of [["status"], ["ps"], ["service", "history", "shop_api"]]) {
+      const { stdout, stderr } = await skep(["-c", "skep-vera", ...args]);
+      expect({ stderr, stdout }).toEqual({
+        stderr: "",
+        stdout: expect.not.stringContaining(MARKER),
+      });
+    }
+    const idsOf = async (...args) => (await vera(...args, "-q")).trim().split("\n");
+    const subjects = {
+      ...{ stacks: ["shop"], networks: ["ingress"], secrets: [], volumes: [] },
+      services: [(await first.api("/services/shop_api")).ID],
+      tasks: ["shop_api.1", ...(await idsOf("service", "ps", "--no-trunc", "shop_api"))],
+      nodes: await idsOf("node", "ls"),
+      configs: ["shop_key"],
+      timesMs: [Date.now()],
+    };
+    const folder = JSON.parse(await vera("context", "inspect"))[0].Storage.TLSPath;
+    const [cert, key] = ["cert", "key"].map((one) => readFileSync(`${folder}/docker/${one}.pem`));
+    const { Token } = JSON.parse(await first.skepOk("ui", "token", "create", "--json"));
+    const headers = { authorization: `Bearer ${Token}` };
+    const to = { host: second.plan.address, rejectUnauthorized: false };
+    const asLogin = await walkAsReader(askOverTls({ ...to, port: PORT, cert, key }), subjects);
+    const asToken = await walkAsReader(
+      askOverTls({ ...to, port: PAGE_PORT, headers }, "/api"),
+      subjects,
+    );
+    expect(leaksOf(MARKER, [...asLogin, ...asToken])).toEqual([]);
+    expect(unrefusedRoutes([...asLogin, ...asToken])).toEqual([]);
+    expect(unansweredRoutes(asLogin)).not.toContain("GET /containers/:id/json");
+    // What the page's server passes on, a read-only token gets as the login does.
+    const onPage = asToken.filter(({ isForReaders, status }) => isForReaders && status !== 404);
+    expect(unansweredRoutes(onPage)).toEqual([]);
   });
 
   test("a promoted manager opens the port, and a demoted one closes it", async () => {

@@ -115,6 +115,20 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
     expect(await page.locator(".xterm-rows").textContent()).toContain("far 42");
   });
 
+  test("a read-only link shows a variable's name, and a removed token's link nothing", async () => {
+    const create = async () =>
+      JSON.parse(await cluster.first.skepOk("ui", "token", "create", "--json"));
+    const [reader, removed] = [await create(), await create()];
+    await cluster.first.skepOk("ui", "token", "rm", removed.Name);
+    const tab = await browser.newPage({ ignoreHTTPSErrors: true });
+    await tab.goto(`${origin}/services/far#login=${reader.Token}`);
+    await tab.getByText("[hidden]").first().waitFor({ state: "attached" });
+    expect(await tab.locator("main").textContent()).not.toContain("sleep 0.3");
+    await tab.goto(`${origin}/services/far#login=${removed.Token}`);
+    await tab.getByText("this login is unknown or has ended").waitFor();
+    await tab.close();
+  });
+
   test("shows how a killed worker's tasks move, live and replayed", async () => {
     const tasksOn = (name: string) =>
       page.locator("li.node", { hasText: name }).getByText(/^app\.\d$/);

@@ -60,7 +60,7 @@ ${table(["routes", "purpose"], tags)}
 | fact | meaning |
 |---|---|
 | role | the least [role](../guides/teams.md#roles) that may call the route. Below \`admin\`, the caller sees and changes its own stacks only |
-| page | the least role that may call the route from the web page. With "no", a visitor cannot call it |
+| page | "yes" if a visitor of the web page with that role can call the route |
 | plan | "yes" if a client of \`skep plan\` reaches the plan's copy of the cluster. With "no", a read goes to the real cluster, and a write is refused |
 
 Bodies and answers are JSON unless another type is named, and a request with JSON needs \`Content-Type: application/json\`. A parameter or
@@ -137,6 +137,6 @@ function payloadOf(title: string, { content = {} }: Payload): readonly string[] 
 
 const nameOf = ({ method, path }: DeclaredRoute): string => `${method} ${templateOf(path)}`;
 
-function factsOf({ answeredBy, access, page = "no", plan }: DeclaredRoute): readonly string[] {
-  return [ANSWERERS[answeredBy], access, page, plan ? "yes" : "no"];
+function factsOf({ answeredBy, access, page, plan }: DeclaredRoute): readonly string[] {
+  return [ANSWERERS[answeredBy], access, page ? "yes" : "no", plan ? "yes" : "no"];
 }

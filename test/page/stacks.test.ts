@@ -139,7 +139,9 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
       localStorage.setItem("skep-session", JSON.stringify({ ...session, role: "read-only" }));
     }`);
     await open("/stacks/shop");
-    await region("Difference").getByText("changed; only operators see the value").waitFor();
+    await region("Difference")
+      .getByText("changed; only those who may deploy see the value")
+      .waitFor();
     expect(await page.getByRole("button", { name: "Roll back" }).count()).toBe(0);
   });
 });

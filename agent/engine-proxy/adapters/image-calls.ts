@@ -62,7 +62,7 @@ export const IMAGE_ROUTES: readonly NodeRoute[] = [
     path: IMAGE_PROGRESS_PATH,
     access: "deploy",
     handler: listProgress,
-    page: "operator",
+    page: true,
     about: "Says how far the new images are for which creates and updates on this manager wait.",
   },
   {

@@ -70,7 +70,7 @@ async function answer(parts: ProxyParts, exchange: Exchange, login: SelfReport):
     refuse("body", `expected none for ${method}`);
   }
   const call = taskCallOf(method, path);
-  if (call !== undefined) return answerTaskCall(parts, exchange, call);
+  if (call !== undefined) return answerTaskCall(parts, exchange, call, login.Role);
   // `docker inspect` tries one kind after another.
   const sought = soughtOf(method, path);
   if (sought !== undefined) refuse("", `No such ${sought}`, "NOT_FOUND");

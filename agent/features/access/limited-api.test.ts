@@ -3,7 +3,7 @@ import { CALLER_HEADER, parseApiCaller } from "../../../shared/domain/api/api-ca
 import { exchange, MANAGER, proxyForTest } from "../../engine-proxy/testing/fakes.ts";
 import { apiOf } from "./login-driver.ts";
 import { Standing } from "./standing.ts";
-import { taskCallOf, unprivilegedExec, visibleContainer } from "./task-calls.ts";
+import { queryFor, taskCallOf, unprivilegedExec, visibleContainer } from "./task-calls.ts";
 
 const JANE = {
   ID: "id",
@@ -108,8 +108,8 @@ test("an inspect shows no path of the host, no variable and no exec", () => {
     Mounts: [{ Source: "/hidden", Destination: "/run/secrets/a" }],
     Config: { Tty: true, Env: ["A=hidden"] },
   };
-  expect(JSON.stringify(visibleContainer(inspected))).not.toMatch(/hidden/);
-  expect(visibleContainer(inspected)).toMatchObject({ Id: "c", Config: { Tty: true } });
+  expect(JSON.stringify(visibleContainer(inspected, "deploy"))).not.toMatch(/hidden/);
+  expect(visibleContainer(inspected, "deploy")).toMatchObject({ Id: "c", Config: { Tty: true } });
 });
 
 const ADMIN = { ...JANE, Role: "admin", Stacks: [] };
@@ -131,4 +131,12 @@ test.each([
   standing.note(before, 0);
   standing.note(after, now);
   expect(standing.isOver(now)).toBe(isOver);
+});
+
+test("a reader gets neither a health check's output nor the details of a log", () => {
+  const Health = { Status: "unhealthy", Log: [{ Output: "sh: check: not found" }] };
+  const healthFor = (role) => visibleContainer({ State: { Health } }, role).State.Health;
+  expect([healthFor("read"), healthFor("deploy")]).toEqual([{ Status: "unhealthy" }, Health]);
+  expect(queryFor("read", "?stdout=1&details=1&det%61ils=1&tail=5")).toBe("?stdout=1&tail=5");
+  expect(queryFor("deploy", "?details=1")).toBe("?details=1");
 });

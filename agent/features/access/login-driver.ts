@@ -6,6 +6,7 @@ import {
   parseApiCaller,
 } from "../../../shared/domain/api/api-caller.ts";
 import { type CheckedLogin, LOGINS_PATH, waitsText } from "../../../shared/features/access/api.ts";
+import { TOKEN_RIGHTS } from "../../../shared/features/access/ui-tokens.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Api, ChooseApi, ProxyParts } from "../../engine-proxy/adapters/exchange.ts";
 import { callManager } from "../../engine-proxy/adapters/manager-call.ts";
@@ -45,7 +46,12 @@ export function apiOf(whole: Api, login: CheckedLogin, from: string): Api {
 export const choosePageApi: ChooseApi = async ({ headers }, whole) => {
   const caller = parseApiCaller([headers[CALLER_HEADER]].flat()[0] ?? "");
   if (caller.kind === "nobody") throw new ClusterError("UNAUTHENTICATED", "this needs a login");
-  if (caller.kind !== "login") return { ...whole, parts: { ...whole.parts, caller } };
+  const parts = { ...whole.parts, caller };
+  if (caller.kind === "reader") {
+    const self = { Name: caller.name, ...TOKEN_RIGHTS["read-only"] };
+    return limitedApi({ ...parts, isAdmin: false }, self);
+  }
+  if (caller.kind !== "login") return { ...whole, parts };
   const login = await lookUpLogin(whole.parts, caller.accessId);
   if (login === undefined || Date.parse(login.ExpiresAt) <= whole.parts.now()) {
     throw new ClusterError("UNAUTHENTICATED", "this login has expired or was removed");

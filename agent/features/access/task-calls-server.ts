@@ -8,6 +8,7 @@ import type { IncomingMessage } from "node:http";
 import { callerHeaders } from "../../../shared/domain/api/api-caller.ts";
 import type { VersionedPath } from "../../../shared/domain/api/docker-api.ts";
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import type { AccessRole } from "../../../shared/domain/objects.ts";
 import { TASKS_PATH } from "../../../shared/features/access/api.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { execIdOf } from "../../engine/container-calls.ts";
@@ -21,7 +22,7 @@ import {
 import { relayJson } from "../../http/forward-driver.ts";
 import { keepBody, readDocument } from "../../http/messages-driver.ts";
 import { deny } from "./deny-driver.ts";
-import { type TaskCall, unprivilegedExec, visibleContainer } from "./task-calls.ts";
+import { queryFor, type TaskCall, unprivilegedExec, visibleContainer } from "./task-calls.ts";
 
 const MAX_PROGRAM = 200;
 
@@ -29,17 +30,19 @@ export async function answerTaskCall(
   parts: ProxyParts,
   exchange: Exchange,
   call: TaskCall,
+  role: AccessRole,
 ): Promise<void> {
   const { incoming, response } = exchange;
   const program = call.use === "exec" ? await rewriteExec(parts, incoming) : "";
-  const target = await targetAtTask(parts, exchange, call, program);
+  const found = await targetAtTask(parts, exchange, call, program);
+  const target = { ...found, query: queryFor(role, found.query) };
   const atTask = { ...exchange, target, query: new URLSearchParams(target.query) };
   if (!isInspect(call)) {
     if (!(await answerRemoteCall(withoutEngine(parts), atTask))) refuseGone(call);
     return;
   }
   const answer = (await inspectRemoteTask(withoutEngine(parts), atTask)) ?? refuseGone(call);
-  const value = answer.status === 200 ? visibleContainer(answer.value) : answer.value;
+  const value = answer.status === 200 ? visibleContainer(answer.value, role) : answer.value;
   relayJson(response, { ...answer, value });
 }
 

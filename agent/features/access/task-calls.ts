@@ -1,5 +1,6 @@
 /** Decides which calls on a container a limited caller may make, and what goes each way. */
-import type { TaskUse } from "../../../shared/features/access/api.ts";
+import type { AccessRole } from "../../../shared/domain/objects.ts";
+import { hasRole, type TaskUse } from "../../../shared/features/access/api.ts";
 import { boolean, conform, list, object, string, uint32 } from "../../../shared/util/document.ts";
 import { type ContainerCall, containerCallOf } from "../../engine/container-calls.ts";
 
@@ -75,9 +76,22 @@ export function unprivilegedExec(
   return pick(conform(document, EXEC, ""), Object.keys(EXEC.fields));
 }
 
+/** What the role `read` may ask of logs and stats. With the log option `env`, `details` has variables. */
+const READER_PARAMETERS = [
+  ...["stdout", "stderr", "follow", "since", "until", "tail", "timestamps"],
+  ...["stream", "one-shot"],
+];
+
+export function queryFor(role: AccessRole, query: string): string {
+  if (hasRole(role, "deploy")) return query;
+  const pairs = query.slice(1).split("&");
+  const kept = pairs.filter((pair) => READER_PARAMETERS.includes(pair.split("=")[0] ?? ""));
+  return kept.length === 0 ? "" : `?${kept.join("&")}`;
+}
+
 const STATE = [
   ...["Status", "Running", "Paused", "Restarting", "OOMKilled", "Dead", "ExitCode"],
-  ...["StartedAt", "FinishedAt", "Health"],
+  ...["StartedAt", "FinishedAt"],
 ];
 const CONFIG = [
   ...["Hostname", "User", "Image", "WorkingDir", "StopSignal", "Tty", "OpenStdin", "StdinOnce"],
@@ -88,11 +102,13 @@ const CONFIG = [
  * Returns what a limited caller sees of a container. That leaves out the host's paths, the ids of
  * other people's execs, and the variables, which may hold what the node has filled in.
  */
-export function visibleContainer(inspected: unknown): object {
+export function visibleContainer(inspected: unknown, role: AccessRole): object {
   const { State, Config, Mounts } = Object(inspected);
+  // A health check's output often repeats its command.
+  const health = ["Status", "FailingStreak", ...(hasRole(role, "deploy") ? ["Log"] : [])];
   return {
     ...pick(inspected, ["Id", "Name", "Created", "Image", "RestartCount", "Platform"]),
-    State: pick(State, STATE),
+    State: { ...pick(State, STATE), ...(State?.Health && { Health: pick(State.Health, health) }) },
     Config: pick(Config, CONFIG),
     Mounts: [Mounts ?? []].flat().map((one) => pick(one, ["Type", "Name", "Destination", "RW"])),
     HostConfig: {},

@@ -49,6 +49,7 @@ export function rightsOf(
   now: Instant,
 ): Rights | undefined {
   if (caller.kind === "skep" || caller.kind === "admin") return undefined;
+  if (caller.kind === "reader") return readerOfAll(caller.name);
   if (caller.kind !== "login") throw new ClusterError("UNAUTHENTICATED", "this needs a login");
   const access = tx.get("access", caller.accessId);
   if (access === undefined || access.expiresMs <= now) {
@@ -63,6 +64,16 @@ export function rightsOf(
   const seesAll = role === "read" && stacks.includes(ALL_STACKS);
   const stackGrants = new Map(Object.entries(stackGrantsOf(tx, access) ?? {}));
   return { name, role, stacks, owners, seesAll, grants, stackGrants };
+}
+
+function readerOfAll(name: string): Rights {
+  const nothing = { owners: new Map(), grants: [], stackGrants: new Map() };
+  return { name, role: "read", stacks: [ALL_STACKS], seesAll: true, ...nothing };
+}
+
+/** Variables' values, commands and configs' data are for those who may deploy. */
+export function seesValues({ role }: Rights): boolean {
+  return hasRole(role, "deploy");
 }
 
 /** @throws PERMISSION_DENIED */

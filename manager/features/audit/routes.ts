@@ -91,7 +91,7 @@ export const AUDIT_ROUTES: readonly Route[] = [
     path: AUDIT_PATH,
     access: "read",
     handler: listRecords,
-    page: "read-only",
+    page: true,
     about:
       "Lists who did what (`skep audit`). It takes `stack`, `who`, `since`, `until`, `refused` and `limit`.",
   },

@@ -62,7 +62,7 @@ export const SCALE_ROUTES: readonly Route[] = [
     access: "read",
     handler: async ({ signal }, ports) =>
       json(await scaleAtLeader<readonly ScaleReport[]>(ports, "", signal)),
-    page: "read-only",
+    page: true,
     about: "Lists the services that follow their load, with their signals (`skep autoscale ls`).",
   },
   {
@@ -71,7 +71,7 @@ export const SCALE_ROUTES: readonly Route[] = [
     access: "read",
     handler: async (request, ports) =>
       json(await scaleAtLeader<ScaleDetails>(ports, idOf(request), request.signal)),
-    page: "read-only",
+    page: true,
     about: "Shows how one service scales, with its load and replicas of the last hour.",
   },
 ];

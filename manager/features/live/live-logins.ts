@@ -25,14 +25,13 @@ export class LiveLogins {
     );
   }
 
-  /** Returns undefined for a reader that sees everything. Throws for one that may see nothing. */
+  /** Returns undefined for an admin. Throws for a caller that may see nothing. */
   limitsOf(caller: ApiCaller, now: Instant): Rights | undefined {
     // skepd has refused a removed login already, so this thread may just be behind.
     if (caller.kind === "login" && this.#tx.get("access", caller.accessId) === undefined) {
       throw new ClusterError("UNAVAILABLE", `this manager does not know the login ${caller.name}`);
     }
-    const rights = rightsOf(this.#tx, caller, now);
-    return rights?.seesAll ? undefined : rights;
+    return rightsOf(this.#tx, caller, now);
   }
 
   /** True if the login was written after this Raft index. */

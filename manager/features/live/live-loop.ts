@@ -13,7 +13,7 @@ import type {
 } from "../../../shared/features/live/protocol.ts";
 import { type Clock, every, type Instant, type Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { seesEvent } from "../access/reads/own-lines.ts";
+import { eventsFor } from "../access/reads/own-lines.ts";
 import { type Rights, sees } from "../access/rights.ts";
 import type { KeptProblems } from "../problems/source.ts";
 import { ChangeGroup } from "./change-group.ts";
@@ -318,7 +318,7 @@ export class LiveLoop {
     this.stream.send({ kind: "alive", atMs, hasLeader: this.#cluster.hasLeader });
   }
 
-  /** Returns undefined for a reader that sees everything. Throws for one that may see nothing. */
+  /** Returns undefined for an admin. Throws for a caller that may see nothing. */
   limitsOf(caller: ApiCaller): Rights | undefined {
     return this.#logins.limitsOf(caller, this.#options.clock.now());
   }
@@ -353,7 +353,7 @@ export class LiveLoop {
   timeline(fromMs: Instant, toMs: Instant, buckets: number, rights?: Rights): Timeline {
     const segments = this.#history?.segments ?? [];
     const all = this.#events.between(fromMs, toMs);
-    const events = rights === undefined ? all : all.filter((event) => seesEvent(rights, event));
+    const events = rights === undefined ? all : eventsFor(rights, all);
     const gaps = segments.flatMap(({ gapFromMs, fromMs: gapToMs }) =>
       gapFromMs === undefined ? [] : [[gapFromMs, gapToMs] as const],
     );

@@ -71,7 +71,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
     path: "/skep/v1/live",
     access: "read",
     handler: streamLive,
-    page: "read-only",
+    page: true,
     about: "Streams the cluster's live state and its changes, one JSON object a line.",
   },
   {
@@ -79,7 +79,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
     path: "/skep/v1/live/at",
     access: "read",
     handler: sendPast,
-    page: "read-only",
+    page: true,
     about: "Returns the live state as it was at a past time.",
   },
   {
@@ -87,7 +87,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
     path: "/skep/v1/live/timeline",
     access: "read",
     handler: sendTimeline,
-    page: "read-only",
+    page: true,
     about: "Lists the deploys, failures and elections in a range of time.",
   },
   {
@@ -95,7 +95,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
     path: "/skep/v1/live/usage",
     access: "read",
     handler: sendUsage,
-    page: "read-only",
+    page: true,
     about: "Returns a chart of the usage of the cluster, of nodes, of services or of tasks.",
   },
   {
@@ -103,7 +103,7 @@ const STATE_ROUTES: readonly LiveRoute[] = [
     path: "/skep/v1/live/activity",
     access: "read",
     handler: sendActivity,
-    page: "read-only",
+    page: true,
     about:
       "Returns a chart of the requests, errors and replicas of the service with the id `service`.",
   },
@@ -238,7 +238,7 @@ async function sendActivity(asked: LiveRequest<"GET /skep/v1/live/activity">): P
 /** Undefined for a reader that sees everything. */
 function servicesFor({ caller, ports: { loop } }: Asked): ReadonlySet<string> | undefined {
   const rights = loop.limitsOf(caller);
-  return rights && loop.servicesOf(rights);
+  return rights === undefined || rights.seesAll ? undefined : loop.servicesOf(rights);
 }
 
 /** Another stack's service gets the answer of one that never was. An empty id would mean all. */

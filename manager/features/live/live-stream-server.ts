@@ -95,7 +95,7 @@ export class LiveStream {
     response.uncork();
   }
 
-  /** Ends the streams of logins that are gone, and restarts those of logins with other stacks. */
+  /** Ends the streams of logins that are gone, and restarts those of logins that see otherwise. */
   checkReaders(): void {
     for (const [response, reader] of this.#readers) {
       let rights: Rights | undefined;
@@ -107,7 +107,7 @@ export class LiveStream {
         response.destroy();
         continue;
       }
-      if (ownersText(rights) === ownersText(reader.own?.rights)) continue;
+      if (sightText(rights) === sightText(reader.own?.rights)) continue;
       reader.own = rights && new OwnLines(rights);
       this.#begin(response, reader);
     }
@@ -200,8 +200,8 @@ function stateLine(now: LiveNow): LiveLine {
   return { kind: "state", index: now.index, atMs: now.atMs, state: now.state() };
 }
 
-function ownersText(rights: Rights | undefined): string | undefined {
-  return rights && [...rights.owners.keys()].join();
+function sightText(rights: Rights | undefined): string | undefined {
+  return rights && [rights.role, rights.seesAll, ...rights.owners.keys()].join();
 }
 
 export function encodeLine(line: LiveLine): Buffer {

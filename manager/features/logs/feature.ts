@@ -10,7 +10,7 @@ export const LOGS: ManagerFeature = {
       path: LOG_SEARCH_PATH,
       access: "read",
       handler: searchLogs,
-      page: "read-only",
+      page: true,
       about: "Searches the logs of running and ended tasks, and merges the lines by time.",
     },
   ],

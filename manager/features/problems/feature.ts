@@ -312,7 +312,7 @@ export const PROBLEMS: ManagerFeature = {
         const soleImages = await askSoleImages(ports, signal);
         return json({ ...list, indispensable: plans?.indispensable(caller, soleImages) });
       },
-      page: "read-only",
+      page: true,
       about:
         "Lists the cluster's problems and its services' verdicts, also without a quorum (`skep status`).",
     },
@@ -321,7 +321,7 @@ export const PROBLEMS: ManagerFeature = {
       path: "/skep/v1/disks",
       access: "read",
       handler: asking("list-disks"),
-      page: "read-only",
+      page: true,
       about: "Says how full each node's disks are.",
     },
     ...EVIDENCE_ROUTES,

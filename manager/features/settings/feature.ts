@@ -18,7 +18,7 @@ export const SETTINGS: ManagerFeature = {
       path: "/skep/v1/services/:id/settings",
       access: "read",
       handler: listSettings,
-      page: "read-only",
+      page: true,
       about: "Lists a service's whole spec in ordinary words, with the names of its networks.",
     },
   ],

@@ -8,7 +8,7 @@ export const HTTP_ROUTES: readonly Route[] = [
     path: "/skep/v1/http",
     access: "read",
     handler: asking("list-http-routes"),
-    page: "read-only",
+    page: true,
     about: "Lists the sites' routes, their certificates and the edges (`skep http ls`).",
   },
   {

@@ -15,7 +15,7 @@ export const MOVE_ROUTES: readonly Route[] = [
     path: "/skep/v1/volume-moves",
     access: "read",
     handler: asking("show-volume-moves"),
-    page: "read-only",
+    page: true,
     about: "Lists the moves and restores of volumes (`skep volume moves`).",
   },
   {
@@ -37,7 +37,7 @@ export const MOVE_ROUTES: readonly Route[] = [
     path: "/skep/v1/volumes/:id/size",
     access: "deploy",
     handler: asking("measure-volume"),
-    page: "operator",
+    page: true,
     about: "Has a volume's home measure it. The answer is empty until the size is known.",
   },
 ];

@@ -23,7 +23,7 @@ export const VOLUME_ROUTES: readonly Route[] = [
     path: "/skep/v1/volumes",
     access: "read",
     handler: listVolumes,
-    page: "read-only",
+    page: true,
     about:
       "Lists the local volumes with their homes and backups (`skep volume ls`); with `service`, only its own.",
   },

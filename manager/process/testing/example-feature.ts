@@ -42,7 +42,7 @@ export const EXPIRY: ManagerFeature = {
       path: "/skep/v1/expiries",
       access: "read",
       handler: ({ signal }, ports) => read(ports, signal, (tx) => json(deadlines(tx))),
-      page: "read-only",
+      page: true,
       plan: true,
       about: "Lists when services expire.",
     },

@@ -13,8 +13,10 @@ export const CALLER_HEADER = "skep-caller";
 export type Identity =
   /** Skep's own work. It may do everything, and the audit leaves it out. */
   | { readonly kind: "skep" }
-  /** A client of skepd's socket or of its own TLS port, or a token with one of the page's roles. */
+  /** A client of skepd's socket or of its own TLS port, or a token with the role `operator`. */
   | { readonly kind: "admin" }
+  /** A token with the role `read-only`, which is `read` for all stacks. It has no `Access`. */
+  | { readonly kind: "reader" }
   /** The `Access` with this id has its rights, which may be an admin's. */
   | { readonly kind: "login"; readonly accessId: string }
   /** It has proved nothing, like a CI job before its login, and reaches only `isPublic` routes. */
@@ -40,6 +42,7 @@ export const USER_NAME: RegExp = /^\w[\w.@-]{0,39}$/;
 const KIND = choice("admin", "login", "nobody");
 const CALLER = object({
   kind: KIND,
+  role: choice("read"),
   name: string,
   from: string,
   accessId: string,
@@ -56,7 +59,10 @@ function ascii(text: string): string {
 }
 
 export function formatApiCaller(caller: ApiCaller): string {
-  return caller.kind === "skep" ? SKEPD_TEXT : ascii(JSON.stringify(caller));
+  if (caller.kind === "skep") return SKEPD_TEXT;
+  // A leader of 0.6.0 would refuse the kind `reader`. skepd passes on only a reader's reads.
+  const sent = caller.kind === "reader" ? { ...caller, kind: "admin", role: "read" } : caller;
+  return ascii(JSON.stringify(sent));
 }
 
 export function callerHeaders(caller: ApiCaller): Readonly<Record<string, string>> {
@@ -92,6 +98,7 @@ export function parseApiCaller(text: string, mayLackKind = false): ApiCaller {
   const kind = given.kind ?? (mayLackKind ? implied : undefined);
   const named = { name, from, ...(images && { images }) };
   if (kind === "login" && accessId !== undefined) return { kind, accessId, ...named };
+  if (kind === "admin" && given.role === "read") return { kind: "reader", ...named };
   if ((kind === "admin" || kind === "nobody") && accessId === undefined) return { kind, ...named };
   const expected = "expected the kind admin or nobody, or login with an accessId";
   return refuse(CALLER_HEADER, expected, "UNAUTHENTICATED");

@@ -1,5 +1,5 @@
 /** Defines what a route declares beside its handler, and the table's row that results. */
-import type { AccessRole, UiRole } from "../objects.ts";
+import type { AccessRole } from "../objects.ts";
 
 export interface RoutePattern {
   /** `*` matches every method. */
@@ -15,8 +15,8 @@ export interface RoutePattern {
 export interface RouteFacts extends RoutePattern {
   /** The least role that may call the route. Below `admin`, the caller gets its own stacks only. */
   readonly access: AccessRole;
-  /** The least role that may call the route from the web page. Without it, the page may not. */
-  readonly page?: UiRole;
+  /** True if the web page's server passes the route on. Secrets, backups and tokens stay off it. */
+  readonly page?: true;
   /**
    * True if the plan's copy of the cluster answers the clients of `skep plan`. Without it, their
    * reads go to the real cluster, and their writes are refused.

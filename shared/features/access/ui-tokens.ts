@@ -1,6 +1,19 @@
 /** The documents of `/skep/v1/ui/tokens`. */
-import type { AccessRole, UiRole } from "../../domain/objects.ts";
+import { ACCESS_ROLES, type AccessRole, type UiRole } from "../../domain/objects.ts";
 import type { LoginRights } from "./api.ts";
+
+/** The page's two roles are names for these rights of a login. */
+export const TOKEN_RIGHTS: Readonly<Record<UiRole, LoginRights>> = {
+  "read-only": { Role: "read", Stacks: ["*"], Grants: [] },
+  operator: { Role: "admin", Stacks: [], Grants: [] },
+};
+
+/** A newer manager may know further roles. Here they only read. */
+export function rightsOfToken(token: Pick<UiTokenReport, keyof LoginRights>): LoginRights {
+  const { Role, Stacks = [], Grants = [], StackGrants } = token;
+  if (Role === "read-only" || Role === "operator") return TOKEN_RIGHTS[Role];
+  return { Role: ACCESS_ROLES.includes(Role) ? Role : "read", Stacks, Grants, StackGrants };
+}
 
 export interface UiTokenSpec {
   readonly Name: string;

@@ -8,6 +8,7 @@ import type {
 } from "node:http";
 import { pipeline } from "node:stream/promises";
 import { noRoute } from "../../domain/api/refusals.ts";
+import type { UiRole } from "../../domain/objects.ts";
 import { parseJson, refuse } from "../../util/document.ts";
 import { ClusterError } from "../../util/errors.ts";
 import { abortWith } from "../abort-with.ts";
@@ -32,7 +33,9 @@ export async function logIn(
   const { name, role, expiresMs } = login;
   const { remoteAddress: address } = incoming.socket;
   logger.info({ address, login: name, role }, "a user logged in to the web page");
-  sendJson(response, 200, { session, role, expiresMs });
+  // `skep ui` also serves the page of 0.6.0, which knows only these names.
+  const shown: UiRole = role === "read" ? "read-only" : "operator";
+  sendJson(response, 200, { session, role: shown, expiresMs });
 }
 
 export async function callApi(

@@ -1,14 +1,13 @@
 /** Who uses the page. */
 
 import type { Identity } from "../../domain/api/api-caller.ts";
-import type { UiRole } from "../../domain/objects.ts";
+import type { AccessRole } from "../../domain/objects.ts";
 import type { Instant } from "../../util/clock.ts";
 
 export interface Login {
   /** For the log and for services' histories. */
   readonly name: string;
-  readonly role: UiRole;
-  /** Only `role` limits an admin. */
+  readonly role: AccessRole;
   readonly identity: Identity;
   readonly expiresMs: Instant;
   /** Aborts when the login has expired or was revoked. Everything that it opened ends. */

@@ -1,6 +1,6 @@
 /** The logins of `skep ui`: each address that it prints lets one browser in. */
 import { createHash, randomBytes } from "node:crypto";
-import type { UiRole } from "../../domain/objects.ts";
+import type { AccessRole } from "../../domain/objects.ts";
 import type { Clock } from "../../util/clock.ts";
 import { ClusterError } from "../../util/errors.ts";
 import type { Login, Logins } from "./logins.ts";
@@ -11,8 +11,8 @@ const NEVER = new AbortController().signal;
 
 export interface OneTimeLoginsOptions {
   readonly clock: Clock;
-  /** The default is operator. */
-  readonly role?: UiRole | undefined;
+  /** The default is admin. */
+  readonly role?: AccessRole | undefined;
   /** Called when the token was used and replaced. */
   readonly renewed: () => void;
 }
@@ -63,7 +63,7 @@ export class OneTimeLogins implements Logins {
     const login: Login = {
       name: "skep ui",
       identity: { kind: "admin" },
-      role: this.#options.role ?? "operator",
+      role: this.#options.role ?? "admin",
       expiresMs: clock.now() + SESSION_MS,
       over: over.signal,
       unconfirmed: NEVER,

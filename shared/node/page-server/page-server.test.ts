@@ -247,7 +247,7 @@ describe("a WebSocket", () => {
       "/console?task=web.1",
       "read-only",
       4403,
-      "console: this login is read-only, expected operator",
+      "console: this login has the role read, expected deploy",
     ],
     ["/api/services", "operator", 4404, "page not found"],
     ["/console/", "operator", 4404, "page not found"],

@@ -17,7 +17,7 @@ test("safety: no parser reads an allowed path differently", () => {
   fc.assert(
     fc.property(path, (text) => {
       try {
-        requireAllowed("GET", text, "operator");
+        requireAllowed("GET", text, "admin");
       } catch {
         return;
       }

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { ROUTE_TABLE } from "../../domain/gen/routes.ts";
-import type { UiRole } from "../../domain/objects.ts";
+import type { AccessRole } from "../../domain/objects.ts";
 import { requireAllowed } from "./routes.ts";
 
 const PAGE_ROUTES = ROUTE_TABLE.filter(({ page }) => page !== undefined);
 
-function answerTo(method: string, target: string, role: UiRole): string {
+function answerTo(method: string, target: string, role: AccessRole): string {
   try {
     requireAllowed(method, target, role);
     return "allowed";
@@ -14,11 +14,11 @@ function answerTo(method: string, target: string, role: UiRole): string {
   }
 }
 
-const READ = "read-only";
-const WRITE = "operator";
+const READ = "read";
+const WRITE = "deploy";
 
 /** A new route needs a row here, which says again who may call it. */
-const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[] = [
+const ROWS: readonly (readonly [method: string, target: string, least: AccessRole])[] = [
   ["GET", "/skep/v1/live?since=7", READ],
   ["GET", "/skep/v1/live/at?time=5", READ],
   ["GET", "/skep/v1/live/timeline?from=1&to=2&buckets=3", READ],
@@ -63,15 +63,15 @@ const ROWS: readonly (readonly [method: string, target: string, least: UiRole])[
   ["GET", "/skep/v1/usage?since=1", READ],
   ["POST", "/services/web/update?version=7", WRITE],
   ["POST", "/skep/v1/services/web/restart", WRITE],
-  ["POST", "/nodes/worker-1/update?version=7", WRITE],
+  ["POST", "/nodes/worker-1/update?version=7", "admin"],
   ["DELETE", "/services/web", WRITE],
 ];
 
 test.each(ROWS)("%s %s needs %s", (method, target, least) => {
-  expect(answerTo(method, target, "operator")).toBe("allowed");
+  expect(answerTo(method, target, least)).toBe("allowed");
   const [path] = target.split("?", 1);
-  const refusal = `${method} ${path}: this login is read-only, expected operator`;
-  expect(answerTo(method, target, "read-only")).toBe(least === READ ? "allowed" : refusal);
+  const refusal = `${method} ${path}: this login has the role read, expected ${least}`;
+  expect(answerTo(method, target, "read")).toBe(least === READ ? "allowed" : refusal);
 });
 
 test("every route has a row", () => {
@@ -136,5 +136,5 @@ test.each([
   ["GET", "/services/%"],
   ["GET", `/services/${"a".repeat(256)}`],
 ])("%s %s is no route of the page", (method, target) => {
-  expect(answerTo(method, target, "operator")).toBe("page not found");
+  expect(answerTo(method, target, "admin")).toBe("page not found");
 });

@@ -82,7 +82,7 @@ export class PageSockets {
     }
     const [path = ""] = url.split("?", 1);
     if (path !== "/console") throw noRoute();
-    requireRole("console", login.role, "operator");
+    requireRole("console", login.role, "deploy");
     const query = new URLSearchParams(url.slice(path.length));
     const who = { address: socket.remoteAddress, login: login.name };
     const what = { task: query.get("task"), command: query.getAll("command").join(" ") };

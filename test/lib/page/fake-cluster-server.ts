@@ -50,6 +50,10 @@ const POLICY =
   "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; " +
   "font-src 'self'; connect-src 'self'; base-uri 'none'; form-action 'none'";
 const TOKEN = "let-me-in";
+/** A second person's token. Its live state has no services, and arrives late. */
+export const GUEST_TOKEN = "guest";
+const GUEST_DELAY_MS = 300;
+const TOKENS = [TOKEN, GUEST_TOKEN];
 const STEPS_PER_SECOND = 10;
 const USAGE_MS = 3000;
 const LOG_LINE_MS = 1000;
@@ -167,10 +171,16 @@ export class FakePage {
   #accept(incoming: IncomingMessage, page: WebSocket): void {
     const { pathname, searchParams } = new URL(incoming.url ?? "/", this.origin);
     if (this.refuses) page.close(4503, "the manager does not answer");
+    else if (incoming.headers["sec-websocket-protocol"]?.endsWith(GUEST_TOKEN)) this.#greet(page);
     else if (pathname === "/stream/skep/v1/live") this.#follow(page);
     else if (pathname === "/console")
       openFakeConsole(page, this.cluster, searchParams.get("task") ?? "");
     else this.#sendLogs(page, pathname.slice("/stream".length), searchParams);
+  }
+
+  #greet(page: WebSocket): void {
+    const line = this.#stateLine(Date.now(), { ...this.cluster.state(), services: [], tasks: [] });
+    this.#timers.push(setTimeout(() => page.send(encode(line)), GUEST_DELAY_MS));
   }
 
   #follow(page: WebSocket): void {
@@ -228,7 +238,8 @@ export class FakePage {
   async #serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const { pathname, searchParams } = new URL(incoming.url ?? "/", this.origin);
     if (pathname === "/login") return this.#logIn(incoming, response);
-    if (pathname.startsWith("/api/") && incoming.headers.authorization !== `Bearer ${TOKEN}`)
+    const isKnown = TOKENS.some((token) => incoming.headers.authorization === `Bearer ${token}`);
+    if (pathname.startsWith("/api/") && !isKnown)
       return sendJson(response, 401, { message: "the login has expired" });
     if (pathname === "/api/skep/v1/access/self") {
       const { stacks } = this.#options;
@@ -270,10 +281,10 @@ export class FakePage {
 
   async #logIn(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
     const { token } = JSON.parse(Buffer.concat(await incoming.toArray()).toString());
-    if (token !== TOKEN)
+    if (!TOKENS.includes(token))
       return sendJson(response, 401, { message: "token: wrong, used or expired" });
     const role = this.#options.role ?? "operator";
-    sendJson(response, 200, { session: TOKEN, role, expiresMs: Date.now() + HOUR });
+    sendJson(response, 200, { session: token, role, expiresMs: Date.now() + HOUR });
   }
 
   #timeline(query: URLSearchParams): Timeline {

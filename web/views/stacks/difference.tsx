@@ -71,7 +71,7 @@ function Change({
           <ins key={at}>{shown(line)}</ins>
         ))}
         {removed.length + added.length === 0 && (
-          <span class="muted">{ACTIONS[Action]}; only operators see the value</span>
+          <span class="muted">{ACTIONS[Action]}; only those who may deploy see the value</span>
         )}
       </dd>
     </div>

@@ -1,12 +1,12 @@
 /** Finds logins, and renders them for the API. */
 import type { Access, UiToken } from "../../../../shared/domain/objects.ts";
 import type { LoginReport, SelfReport } from "../../../../shared/features/access/api.ts";
+import { rightsOfToken } from "../../../../shared/features/access/ui-tokens.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
 import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { timestamp } from "../../../api/json.ts";
 import { stackGrantsOf } from "../../../store/owners.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { ALL_STACKS } from "../rights.ts";
 
 export function loginCalled(tx: ReadTx, input: string): Access | undefined {
   return tx.get("access", input) ?? tx.by("access", "name", input.toLowerCase())[0];
@@ -49,7 +49,7 @@ export function reportOf(tx: ReadTx, access: Access): LoginReport {
   };
 }
 
-/** A token with the page's own roles has no record, and is shown with the role that is nearest. */
+/** A token with the role `read-only` or `operator` has no record of a login. */
 export function reportOfToken({
   id,
   name,
@@ -61,9 +61,7 @@ export function reportOfToken({
   return {
     ID: id,
     Name: name,
-    Role: role === "operator" ? "admin" : "read",
-    Stacks: role === "operator" ? [] : [ALL_STACKS],
-    Grants: [],
+    ...rightsOfToken({ Role: role }),
     Kind: "page",
     CreatedAt: timestamp(createdMs),
     Waits: waits,

@@ -3,9 +3,9 @@ import {
   CONFIRM_PATH,
   LOGINS_PATH,
   SELF_PATH,
-  type SelfReport,
   type WrittenLogin,
 } from "../../../../shared/features/access/api.ts";
+import { TOKEN_RIGHTS } from "../../../../shared/features/access/ui-tokens.ts";
 import { certifyLogin } from "../../../../shared/node/access-ca.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { parseJson, refuse } from "../../../../shared/util/document.ts";
@@ -79,12 +79,12 @@ const confirmLogins: HandlerOf<"POST /skep/v1/access/confirm"> = (request, ports
 
 const showSelf: HandlerOf<"GET /skep/v1/access/self"> = async ({ caller }, { store }) => {
   const { name } = caller;
-  const admin: SelfReport = { Name: name, Role: "admin", Stacks: [], Grants: [] };
+  const rights = TOKEN_RIGHTS[caller.kind === "reader" ? "read-only" : "operator"];
   return store.view((tx) => {
     const self =
       caller.kind === "login"
         ? selfOf(tx, tx.get("access", caller.accessId) ?? refuseUnknown(name))
-        : admin;
+        : { Name: name, ...rights };
     const [cluster] = tx.all("cluster");
     const Careful = cluster?.spec.ClientDefaults?.Careful;
     return json({ ...self, ...(Careful && { Careful }) });
@@ -148,7 +148,7 @@ export const LOGIN_ROUTES: readonly Route[] = [
     access: "read",
     handler: showSelf,
     plan: true,
-    page: "read-only",
+    page: true,
     about:
       "Shows the caller's name, role, stacks, grants and expiry (`skep access whoami`), and `Careful` if that setting is on.",
   },

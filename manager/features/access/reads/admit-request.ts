@@ -17,7 +17,8 @@ export const admitRequest: NonNullable<ManagerFeature["aroundRequest"]> = (
   ports,
   next,
 ) => {
-  const isFree = caller.kind === "nobody" ? route.isPublic : caller.kind !== "login";
+  const { kind } = caller;
+  const isFree = kind === "nobody" ? route.isPublic : kind === "admin" || kind === "skep";
   if (isFree) return next(ports);
   const admit = (tx: ReadTx): Rights | undefined => {
     const rights = rightsOf(tx, caller, ports.now());

@@ -19,7 +19,7 @@ import type { DutyView, ViewReader } from "../../../topics/duty-views.ts";
 import { CommitWatch } from "../../problems/evidence/commit-watch.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "../../problems/source.ts";
 import { requireEntry } from "../needs/entry.ts";
-import { type Rights, sees } from "../rights.ts";
+import { type Rights, sees, seesValues } from "../rights.ts";
 import { problemListFor, problemsFor, verdictsFor } from "./own-problems.ts";
 import { removedServicesOf } from "./removed-services.ts";
 import { frozenFor, shownTo, visibleTo } from "./visible.ts";
@@ -55,7 +55,7 @@ export function limitedPorts(ports: GatewayPorts, admitted: Admitted): GatewayPo
       transferLeadership: closed,
     },
     control: limitedControl(ports.control, store, rights),
-    logs: limitedLogs(ports.logs, store),
+    logs: limitedLogs(ports.logs, store, rights),
     events: limitedEvents(ports.events, rights),
     views: ports.views && limitedViews(ports.views, store, rights),
     plans: ports.plans,
@@ -151,7 +151,7 @@ function limitedControl(
   };
 }
 
-function limitedLogs(logs: LogReader, store: Store): LogReader {
+function limitedLogs(logs: LogReader, store: Store, rights: () => Rights): LogReader {
   return {
     async *read(selector, options, signal) {
       const isOwn = store.view(
@@ -160,8 +160,11 @@ function limitedLogs(logs: LogReader, store: Store): LogReader {
           selector.taskIds.every((id) => tx.get("task", id as TaskId)),
       );
       if (!isOwn) throw new ClusterError("NOT_FOUND", "the service or the task is gone");
-      // Each view checks the login again.
-      for await (const batch of logs.read(selector, options, signal)) yield store.view(() => batch);
+      for await (const batch of logs.read(selector, options, signal)) {
+        // This checks the login again. With the log option `env`, attributes are variables.
+        if (seesValues(rights())) yield batch;
+        else yield { ...batch, lines: batch.lines.map(({ attributes: _, ...line }) => line) };
+      }
     },
   };
 }

@@ -1,5 +1,6 @@
-/** Narrows the live state and its lines to the stacks of one limited reader. */
+/** Narrows the live state and its lines to the stacks and the role of one limited reader. */
 
+import { labelsWithoutValues } from "../../../../shared/domain/specs/private-fields.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import type {
   LiveChanges,
@@ -13,13 +14,23 @@ import type {
   UsageTotals,
 } from "../../../../shared/features/live/protocol.ts";
 import { nameKey } from "../../../store/schema.ts";
-import { allGrants, type Rights, sees } from "../rights.ts";
+import { allGrants, type Rights, sees, seesValues } from "../rights.ts";
 import { problemListFor } from "./own-problems.ts";
 import { filteredError, filteredText, type Known } from "./own-reasons.ts";
+import { withoutQuotes } from "./quoted-commands.ts";
+
+type Patches = NonNullable<LiveChanges["set"]>;
+type Removed = NonNullable<LiveChanges["removed"]>;
 
 /** A service's event has the owner of its time, so a hand-over leaves the past to the admins. */
-export function seesEvent(rights: Rights, { kind, owner }: TimelineEvent): boolean {
-  return kind === "node" || kind === "election" || sees(rights, owner);
+export function eventsFor(
+  rights: Rights,
+  events: readonly TimelineEvent[],
+): readonly TimelineEvent[] {
+  const own = events.filter(
+    ({ kind, owner }) => kind === "node" || kind === "election" || sees(rights, owner),
+  );
+  return seesValues(rights) ? own : withoutQuotes(own);
 }
 
 /** A patch does not say whose object it changes, so this remembers what the reader has got. */
@@ -43,6 +54,7 @@ export class OwnLines {
 
   /** True if the line hands a service over. The reader then needs a whole state first. */
   isOutdatedBy(line: LiveLine): boolean {
+    if (this.rights.seesAll) return false;
     const patches = line.kind === "changes" ? (line.changes.set?.services ?? []) : [];
     return patches.some(
       ({ id, owner, createdMs }) =>
@@ -65,7 +77,7 @@ export class OwnLines {
       case "changes": {
         const { kind, index, atMs } = line;
         const changes = this.#changes(line.changes);
-        const events = line.events?.filter((event) => seesEvent(this.rights, event)) ?? [];
+        const events = eventsFor(this.rights, line.events ?? []);
         if (events.length === 0 && Object.keys(changes).length === 0) return undefined;
         return { kind, index, atMs, changes, ...(events.length > 0 && { events }) };
       }
@@ -79,11 +91,7 @@ export class OwnLines {
   }
 
   #state(all: LiveState): LiveState {
-    const services = all.services.filter(({ owner }) => sees(this.rights, owner));
-    this.#services = new Set(services.map(({ id }) => id));
-    const tasks = all.tasks.filter(({ service }) => this.#services.has(service));
-    this.#tasks = new Set(tasks.map(({ id }) => id));
-    this.#names = new Map(all.services.map(({ id, name }) => [id, nameKey(name)]));
+    const { services, tasks } = this.rights.seesAll ? all : this.#ownOf(all);
     return {
       nodes: all.nodes,
       services: services.map((service) => this.#service(service)),
@@ -91,15 +99,26 @@ export class OwnLines {
     };
   }
 
+  #ownOf(all: LiveState): Omit<LiveState, "nodes"> {
+    const services = all.services.filter(({ owner }) => sees(this.rights, owner));
+    this.#services = new Set(services.map(({ id }) => id));
+    const tasks = all.tasks.filter(({ service }) => this.#services.has(service));
+    this.#tasks = new Set(tasks.map(({ id }) => id));
+    this.#names = new Map(all.services.map(({ id, name }) => [id, nameKey(name)]));
+    return { services, tasks };
+  }
+
   #idsOf(name: string): readonly string[] {
     return [...this.#names].flatMap(([id, key]) => (key === nameKey(name) ? id : []));
   }
 
   #service<Row extends Patch<LiveService>>(service: Row): Row {
-    const { waitsFor, heldBy, update } = service;
-    const own = (text: string): string => filteredText(text, this.#known);
+    const { waitsFor, heldBy, update, labels } = service;
+    const own = (text: string): string =>
+      this.#forRole(this.rights.seesAll ? text : filteredText(text, this.#known));
     return {
       ...service,
+      ...(labels && !seesValues(this.rights) && { labels: labelsWithoutValues(labels) }),
       ...(waitsFor && { waitsFor: own(waitsFor) }),
       ...(heldBy && { heldBy: own(heldBy) }),
       ...(update && { update: { ...update, message: own(update.message) } }),
@@ -107,13 +126,29 @@ export class OwnLines {
   }
 
   #task<Row extends Patch<LiveTask>>(task: Row): Row {
-    if (this.rights.seesAll) return task;
-    const status = { err: task.message ?? undefined, reason: task.reason ?? undefined };
-    const error = filteredError(status, this.#known);
-    return error === undefined ? task : { ...task, message: error.err, reason: error.reason };
+    if (!task.message) return task;
+    const status = { err: task.message, reason: task.reason ?? undefined };
+    const error = this.rights.seesAll ? undefined : filteredError(status, this.#known);
+    return this.#forRole(error ? { ...task, message: error.err, reason: error.reason } : task);
+  }
+
+  #forRole<Value>(value: Value): Value {
+    return seesValues(this.rights) ? value : withoutQuotes(value);
   }
 
   #changes({ set: patches = {}, removed: gone = {} }: LiveChanges): LiveChanges {
+    const { seesAll } = this.rights;
+    const { nodes = [], services = [], tasks = [] } = seesAll ? patches : this.#ownPatches(patches);
+    const set = withoutEmpty({
+      nodes,
+      services: services.map((one) => this.#service(one)),
+      tasks: tasks.map((one) => this.#task(one)),
+    });
+    const removed = withoutEmpty(seesAll ? gone : this.#forget(gone));
+    return { ...(set && { set }), ...(removed && { removed }) } as LiveChanges;
+  }
+
+  #ownPatches(patches: Patches): Patches {
     for (const { id, owner, name } of patches.services ?? []) {
       if (name) this.#names.set(id, nameKey(name));
       if (sees(this.rights, owner ?? undefined)) this.#services.add(id);
@@ -121,30 +156,33 @@ export class OwnLines {
     for (const { id, service } of patches.tasks ?? []) {
       if (this.#services.has(service ?? "")) this.#tasks.add(id);
     }
-    const set = withoutEmpty({
-      nodes: patches.nodes,
-      services: patches.services
-        ?.filter(({ id }) => this.#services.has(id))
-        .map((one) => this.#service(one)),
-      tasks: patches.tasks?.filter(({ id }) => this.#tasks.has(id)).map((one) => this.#task(one)),
-    });
-    for (const id of gone.services ?? []) this.#names.delete(id);
-    const removed = withoutEmpty({
-      nodes: gone.nodes,
-      services: gone.services?.filter((id) => this.#services.delete(id)),
-      tasks: gone.tasks?.filter((id) => this.#tasks.delete(id)),
-    });
-    return { ...(set && { set }), ...(removed && { removed }) } as LiveChanges;
+    const { nodes = [], services = [], tasks = [] } = patches;
+    return {
+      nodes,
+      services: services.filter(({ id }) => this.#services.has(id)),
+      tasks: tasks.filter(({ id }) => this.#tasks.has(id)),
+    };
+  }
+
+  /** Returns those of the removed objects that the reader has got. */
+  #forget({ nodes = [], services = [], tasks = [] }: Removed): Removed {
+    for (const id of services) this.#names.delete(id);
+    return {
+      nodes,
+      services: services.filter((id) => this.#services.delete(id)),
+      tasks: tasks.filter((id) => this.#tasks.delete(id)),
+    };
   }
 
   #usage({ nodes, services }: UsageTotals): UsageTotals {
+    if (this.rights.seesAll) return { nodes, services };
     const own = Object.entries(services).filter(([id]) => this.#services.has(id));
     return { nodes, services: Object.fromEntries(own) };
   }
 }
 
 function withoutEmpty(
-  tables: Readonly<Record<keyof LiveState, readonly unknown[] | undefined>>,
+  tables: { readonly [T in keyof LiveState]?: readonly unknown[] },
 ): object | undefined {
   const filled = Object.entries(tables).filter(([, rows = []]) => rows.length > 0);
   return filled.length === 0 ? undefined : Object.fromEntries(filled);

@@ -11,7 +11,8 @@ import type { ServiceId } from "../../../../shared/util/ids.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { Verdicts } from "../../problems/verdicts.ts";
 import { namesOf } from "../../problems/wording.ts";
-import { type Rights, sees } from "../rights.ts";
+import { type Rights, sees, seesValues } from "../rights.ts";
+import { problemWithoutQuotes, withoutQuotes } from "./quoted-commands.ts";
 
 /**
  * What a caller learns of a problem that is not its team's own.
@@ -58,7 +59,8 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
 };
 
 export function problemsFor(rights: Rights, problems: readonly Problem[]): readonly Problem[] {
-  return rights.seesAll ? problems : problems.flatMap((one) => problemFor(rights, one) ?? []);
+  const own = rights.seesAll ? problems : problems.flatMap((one) => problemFor(rights, one) ?? []);
+  return seesValues(rights) ? own : own.map(problemWithoutQuotes);
 }
 
 function problemFor(rights: Rights, problem: Problem): Problem | undefined {
@@ -95,7 +97,7 @@ function problemFor(rights: Rights, problem: Problem): Problem | undefined {
 
 /** The notice about backups counts the volumes of all stacks, so it is left out. */
 export function problemListFor(rights: Rights, list: ProblemList): ProblemList {
-  if (rights.seesAll) return list;
+  if (rights.seesAll) return { ...list, problems: problemsFor(rights, list.problems) };
   const { cluster, atMs, problems, settling } = list;
   const stacks = [...rights.owners.values()];
   const twinWriters = list.twinWriters?.filter(({ owner }) => sees(rights, owner)) ?? [];
@@ -121,7 +123,7 @@ export function verdictsFor(
   all: readonly Verdict[],
   problems: readonly Problem[],
 ): readonly Verdict[] {
-  if (rights.seesAll) return all;
+  if (rights.seesAll) return withoutQuotes(all);
   const [shown, own] = [problemsFor(rights, problems), new Verdicts()];
   return all.flatMap((verdict) => {
     const service = visible.get("service", verdict.id as ServiceId);

@@ -29,8 +29,12 @@ describe("the store", () => {
   test("shows all stacks to a reader of *, but not the cluster's keys", async () => {
     const { store, ok, ask } = await teamsForTest();
     await change(store, "shop", { role: "read", stacks: ["*"] });
-    for (const path of ["/services", "/skep/v1/problems", "/skep/v1/disks", "/skep/v1/volumes"])
+    for (const path of ["/skep/v1/problems", "/skep/v1/disks", "/skep/v1/volumes"])
       expect(await ok("shop", "GET", path)).toEqual(await ok("boss", "GET", path));
+    const services = (await ask("boss", "GET", "/services")).text;
+    expect(await ok("shop", "GET", "/services")).toEqual(
+      JSON.parse(services.replaceAll(/"OF=\w+"/g, '"OF=[hidden]"')),
+    );
     expect((await ask("shop", "GET", "/swarm")).status).toBe(403);
   });
 });

@@ -68,9 +68,10 @@ export function stackFile(stack, version = 1) {
   };
 }
 
-/** The login of a team has its stack's name, and `boss` is the unix socket. */
+/** The login of a team has its stack's name, `boss` is the unix socket, and `read-only` a token. */
 export function headersOf(login) {
-  const identity = login === "boss" ? { kind: "admin" } : { kind: "login", accessId: login };
+  const kind = { boss: "admin", "read-only": "reader" }[login];
+  const identity = kind ? { kind } : { kind: "login", accessId: login };
   const caller = { ...identity, name: login, from: "test" };
   return { [CALLER_HEADER]: formatApiCaller(caller) };
 }
@@ -249,7 +250,8 @@ export async function teamsForTest() {
   const client = await listen((request, response) => {
     const serve = /^\/skep\/v1\/(live|page)/.test(request.url) ? live.serve : serveApi;
     serve(request, response);
-    if (request.url === "/skep/v1/live" && response.statusCode === 200) response.end();
+    if (request.url.split("?")[0] === "/skep/v1/live" && response.statusCode === 200)
+      response.end();
   });
   onTestFinished(client.close);
   const ask = (login, method, path, body) => client.ask(method, path, body, headersOf(login));
@@ -316,5 +318,5 @@ export async function teamsForTest() {
   );
   await clock.advance(6_000);
   const named = (table, name) => store.view((tx) => tx.by(table, "name", name)[0]);
-  return { ...gateway, clock, loop: live.loop, all, named, ask, ok, deploy };
+  return { ...gateway, clock, loop: live.loop, problems: list, all, named, ask, ok, deploy };
 }

@@ -15,9 +15,10 @@ import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { nameKey } from "../../../store/schema.ts";
 import type { FrozenTx, ReadTx, TableName, Tables } from "../../../store/types.ts";
-import { allGrants, type Rights, sees } from "../rights.ts";
+import { allGrants, type Rights, sees, seesValues } from "../rights.ts";
 import { filteredError, filteredText, type Known } from "./own-reasons.ts";
 import { removedServicesOf } from "./removed-services.ts";
+import { hidingValues } from "./without-values.ts";
 
 type Lookup = Pick<ReadTx, "get" | "by" | "all">;
 
@@ -191,7 +192,11 @@ export function shownTo(tx: Lookup, rights: Rights): Shown {
     return removed.has(id);
   };
   const sight = { rights, tx, seesService, known: knownIn(tx, rights, seesService) };
-  return (table, object) => object && RULES[table](object, sight);
+  const hide = seesValues(rights) ? undefined : hidingValues();
+  return (table, object) => {
+    const shown = object && RULES[table](object, sight);
+    return shown && hide ? hide(table, shown) : shown;
+  };
 }
 
 function frozenView(tx: FrozenTx, shown: Shown): FrozenTx {

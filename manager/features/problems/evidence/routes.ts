@@ -21,7 +21,7 @@ export const EVIDENCE_ROUTES: readonly Route[] = [
     path: "/skep/v1/evidence",
     access: "read",
     handler: asking("list-evidence"),
-    page: "read-only",
+    page: true,
     about: "Lists what was seen to work, and when (`skep status --verbose`).",
   },
   {
@@ -29,7 +29,7 @@ export const EVIDENCE_ROUTES: readonly Route[] = [
     path: "/skep/v1/nodes/:id/evidence",
     access: "read",
     handler: asking("list-evidence"),
-    page: "read-only",
+    page: true,
     about: "Lists the evidence of one node, and the cluster's.",
   },
 ];

@@ -12,7 +12,7 @@ export const FLOATING_ADDRESSES: ManagerFeature = {
       path: "/skep/v1/http/addresses",
       access: "read",
       handler: asking("list-floating-addresses"),
-      page: "read-only",
+      page: true,
       about: "Lists the floating addresses and the edges that hold them (`skep http address ls`).",
     },
     {

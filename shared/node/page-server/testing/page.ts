@@ -12,6 +12,7 @@ import { text as readText } from "node:stream/consumers";
 import { WebSocket } from "ws";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import type { UiRole } from "../../../domain/objects.ts";
+import { TOKEN_RIGHTS } from "../../../features/access/ui-tokens.ts";
 import { silentLogger } from "../../../util/logger.ts";
 import type { Login, Logins } from "../logins.ts";
 import { PAGE_LIMITS, servePage } from "../page-server.ts";
@@ -55,7 +56,7 @@ class TestLogins implements Logins {
     const signals = { over: over.signal, unconfirmed: unconfirmed.signal };
     this.#logins.set(role, {
       name: `a ${role}`,
-      role,
+      role: TOKEN_RIGHTS[role].Role,
       identity: { kind: "admin" },
       expiresMs: 1,
       ...signals,
