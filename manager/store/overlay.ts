@@ -15,6 +15,7 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import { encodeUpdate } from "./actions.ts";
 import type { DraftPosition, EntryDraft } from "./entry-draft.ts";
 import { checkManagersKnow } from "./managers-level.ts";
+import { asStored } from "./migrated.ts";
 import { type FeaturesByTable, newFeature } from "./new-feature.ts";
 import { encodeStoreObject, TABLE_NAMES } from "./schema.ts";
 import type { State } from "./state.ts";
@@ -246,12 +247,9 @@ export class OverlayTx implements WriteTx {
       this.#entry.add({ remove: { table, id } });
       return;
     }
-    const after = withMeta(table, object, {
-      ...object.meta,
-      versionIndex: this.#nextPendingVersion(),
-    });
-    this.#entry.add({ update: encodeStoreObject(table, after) });
-    this.#write(table, id, after, 0);
+    const meta = { ...object.meta, versionIndex: this.#nextPendingVersion() };
+    this.#entry.add({ update: encodeStoreObject(table, withMeta(table, asStored(object), meta)) });
+    this.#write(table, id, withMeta(table, object, meta), 0);
   }
 
   #meta(createdMs: number): Meta {

@@ -81,6 +81,7 @@ import { holdsAddresses } from "../../shared/domain/tasks/task-networks.ts";
 import { hasRoutes, placesOf } from "../../shared/features/sites/labels.ts";
 import type { Shape } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
+import { asStored, migrated } from "./migrated.ts";
 import { storageKeys } from "./mounters.ts";
 import type { EventTable, Indexes, TableName, Tables } from "./types.ts";
 import { sourceKey, sourceKeys } from "./volume-patterns.ts";
@@ -474,7 +475,7 @@ export function hasEvents(table: TableName): table is EventTable {
 }
 
 export function encodeStoreObject<T extends TableName>(table: T, object: Tables[T]): Messages {
-  return { [table]: KINDS[table].encode(object) };
+  return { [table]: KINDS[table].encode(asStored(object)) };
 }
 
 /** Throws for an object that an index can't read. */
@@ -491,5 +492,5 @@ export function decodeStoreObject(wire: Messages): Row {
   if (table === undefined) {
     throw new ClusterError("DATA_LOSS", "store object: of a kind that this version does not know");
   }
-  return { table, object: KINDS[table].decode(wire[table] as never) } as Row;
+  return { table, object: migrated(table, KINDS[table].decode(wire[table] as never)) } as Row;
 }

@@ -11,6 +11,7 @@ import {
 import type { Task } from "../../shared/domain/objects.ts";
 import { taskStateNumber } from "../../shared/domain/task-state.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
+import { asStored, migrated } from "./migrated.ts";
 import type { State } from "./state.ts";
 import type { Change } from "./types.ts";
 
@@ -94,19 +95,20 @@ export function applyDelta(
 ): Change | undefined {
   const before = state.get("task", (delta.id ?? "") as TaskId);
   if (before === undefined) return undefined;
-  const after = copyTask(before);
-  after.meta = {
+  const stored = copyTask(asStored(before));
+  stored.meta = {
     versionIndex: index,
     createdMs: before.meta.createdMs,
     updatedMs: delta.updatedMs ?? 0,
   };
-  if (delta.status) after.status = decodeTaskStatus(delta.status);
-  if (delta.nodeId) after.nodeId = intern(delta.nodeId) as NodeId;
-  if (delta.desiredState) after.desiredState = decodeDesiredState(delta.desiredState);
+  if (delta.status) stored.status = decodeTaskStatus(delta.status);
+  if (delta.nodeId) stored.nodeId = intern(delta.nodeId) as NodeId;
+  if (delta.desiredState) stored.desiredState = decodeDesiredState(delta.desiredState);
   if (delta.setsAssignedGeneric) {
-    after.assignedGeneric = decodeList(delta.assignedGeneric, decodeGenericResource);
+    stored.assignedGeneric = decodeList(delta.assignedGeneric, decodeGenericResource);
   }
-  if (delta.milestonesMs?.length) after.milestonesMs = delta.milestonesMs.slice();
-  state.put("task", Object.freeze(after));
+  if (delta.milestonesMs?.length) stored.milestonesMs = delta.milestonesMs.slice();
+  const after = Object.freeze(migrated("task", stored));
+  state.put("task", after);
   return { table: "task", kind: "update", after, before };
 }
