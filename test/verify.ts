@@ -33,7 +33,10 @@ import {
   writeDurations,
 } from "./runner/vitest-driver.ts";
 
-/** All other steps run on the machine's own Node, which in CI is the oldest that Skep supports. */
+/**
+ * All other steps run on the machine's own Node, which in CI is the oldest that Skep supports.
+ * Their hosts run skepd on the packages' Node.
+ */
 const NEWEST_NODE = "node@latest";
 const INSTALL_TIMEOUT_MS = 600_000;
 const RECORDED = IS_LONG ? LONG_DURATIONS : DURATIONS;
@@ -94,7 +97,7 @@ async function execOn(newest: Promise<OtherNode>, debian: Promise<boolean>): Pro
   if (skipBecause(cannotInstall())) return EMPTY_REPORT;
   // The scenario would otherwise install the same things at the same time.
   await debian;
-  // The hosts run skepd with the Node that runs the test.
+  // The hosts run skepd with the test's own Node if that is newer than the packages'.
   const scenario = ["test/programs/main.ts", "scenario", "swarm", "--only", "daemon: exec"];
   return runCheck([(await newest).program, "--import", "tsx", ...scenario, "--no-build"]);
 }

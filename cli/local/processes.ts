@@ -45,14 +45,14 @@ const SKEPD = packageFile("dist/agent/main.js");
 export function startNode(
   node: LocalNode,
   program: string = SKEPD,
-  enter: readonly string[] = [],
+  runtime: readonly string[] = [process.execPath],
 ): RunningNode {
   for (const folder of [node.dataRoot, node.execRoot]) mkdirSync(folder, { recursive: true });
   const config = join(node.dataRoot, "..", "skepd.json");
   if (!existsSync(config)) writeFileSync(config, "{}\n");
   const log = openSync(node.logFile, "a");
   // Detached, so that Ctrl-C reaches the nodes only through this process.
-  const child = startProgram([...enter, process.execPath, program, ...node.flags], {
+  const child = startProgram([...runtime, program, ...node.flags], {
     isOwned: true,
     stdio: ["ignore", log, log],
     detached: true,

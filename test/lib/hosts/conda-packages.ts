@@ -1,4 +1,8 @@
 /** The programs that tests take from conda-forge, because Debian lacks them or has older ones. */
+import { NODE_RELEASE } from "../../../cli/features/setup/packages/node-release.ts";
+
+/** The major version of the Node.js that the packages include. */
+export const PACKAGED_MAJOR: number = Number.parseInt(NODE_RELEASE.version, 10);
 
 export interface CondaPackage {
   /** What micromamba is asked for. */
@@ -15,8 +19,11 @@ export const CONDA = {
   "docker-cli-28": { spec: "docker-cli=28", folder: "docker-cli-28", command: "docker" },
   "docker-cli": { spec: "docker-cli=29", folder: "docker-cli-29", command: "docker" },
   node: { spec: "nodejs=26", folder: "conda-node-26", command: "node" },
-  // The line of the runtime that the packages bring.
-  "node-lts": { spec: "nodejs=24", folder: "conda-node-24", command: "node" },
+  "node-lts": {
+    spec: `nodejs=${PACKAGED_MAJOR}`,
+    folder: `conda-node-${PACKAGED_MAJOR}`,
+    command: "node",
+  },
   // Debian's Compose does not know `pre_start`.
   "compose-5": { spec: "docker-compose=5", folder: "conda-compose-5", command: "docker-compose" },
   rclone: { spec: "rclone", folder: "conda-rclone", command: "rclone" },

@@ -18,8 +18,9 @@ export function lacksConda(name: CondaName): boolean {
   return process.env["CI"] !== "true" && !existsSync(condaProgram(name));
 }
 
-export async function installCondaPackages(): Promise<void> {
-  const names = Object.keys(CONDA) as CondaName[];
+export async function installCondaPackages(
+  names = Object.keys(CONDA) as CondaName[],
+): Promise<void> {
   const missing = names.filter((name) => !existsSync(condaProgram(name)));
   if (missing.length > 0 && findCommand("micromamba") === undefined) {
     console.warn(
