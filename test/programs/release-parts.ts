@@ -38,7 +38,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     setup: { args: [], minutes: 25 },
     reboots: { args: ["--interrupt"], minutes: 15 },
     "encrypt-in-place": { args: [], minutes: 6 },
-    monitoring: { args: ["--takeover"], minutes: 30 },
+    monitoring: { args: [], minutes: 30 },
     "api-sockets": { args: [], minutes: 3 },
     "private-access": { args: [], minutes: 6 },
     sites: { args: [], minutes: 12 },

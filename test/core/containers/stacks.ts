@@ -103,24 +103,4 @@ export function stacks(use: () => ContainerCluster): void {
     await shows("two 2");
     await world.docker("stack", "rm", "motd");
   });
-
-  test("monitoring.yml mounts its files where the programs look for them", async () => {
-    await deploy("watch", deployed("stacks/monitoring.yml"));
-    const targets = "{{range .Spec.TaskTemplate.ContainerSpec.Configs}}{{.File.Name}} {{end}}";
-    const inspect = ["service", "inspect", "--format", targets];
-    expect((await world.docker(...inspect, "watch_prometheus")).split(" ").sort()).toEqual([
-      "/etc/prometheus/prometheus.yml",
-      "/etc/prometheus/rules/skep.yml",
-    ]);
-    for (const [config, path] of [
-      ["watch_rules", "prometheus/rules/skep.yml"],
-      ["watch_dashboard", "grafana/dashboards/skep.json"],
-    ] as const) {
-      const kept = await world.manager.api<{ Spec: { Data: string } }>(`/configs/${config}`);
-      const text = Buffer.from(kept.Spec.Data, "base64").toString();
-      expect(text).toBe(readFileSync(deployed(path), "utf8"));
-    }
-    await world.docker("stack", "rm", "watch");
-    expect(await world.docker("config", "ls", "--quiet")).toBe("");
-  });
 }

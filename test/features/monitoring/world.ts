@@ -89,8 +89,8 @@ export class World {
     return this.servers.laptop.run("env", "-C", folder, ...variables, ...up);
   }
 
-  deployMonitoring(...flags: string[]): Promise<CommandResult> {
-    return this.#up(PROJECT, [`ALERT_RECEIVER=${this.webhook.urlFor("alertmanager")}`], ...flags);
+  deployMonitoring(): Promise<CommandResult> {
+    return this.#up(PROJECT, [`ALERT_RECEIVER=${this.webhook.urlFor("alertmanager")}`]);
   }
 
   /** shop.test has two replicas, and notes.test has one with a volume. */
