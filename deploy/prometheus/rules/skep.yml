@@ -18,14 +18,11 @@ groups:
           - max by (service) (skep_service_replicas_running)
 
       # The leader's list counts where Prometheus reaches it: a manager that returns has an old one.
-      # Managers before 0.6.0 only count their problems, and lack skep_node_rebooting.
       - record: skep:problems
         expr: >-
           max by (id, kind, severity, summary, outlook) (
             skep_problem_info{expected="false"} and on (instance) swarm_manager_leader == 1
-            or (skep_problem_info{expected="false"}
-              unless on () (swarm_manager_leader == 1 and on (instance) skep_node_rebooting))
-            or (skep_problems{kind!="reboot"} > 0 unless on () skep_node_rebooting))
+            or (skep_problem_info{expected="false"} unless on () swarm_manager_leader == 1))
 
       - record: skep:problem_words
         expr: skep:problems or on (id) last_over_time(skep:problems[25s])
@@ -38,7 +35,7 @@ groups:
           summary: >-
             {{ with printf "skep:problem_words{id=%q,summary!=''}" $labels.id | query -}}
             {{ first . | label "summary" }}.
-            {{- else }}The cluster has {{ $value }} problem(s) of the kind {{ $labels.kind }}.{{ end }}
+            {{- else }}The cluster has a problem of the kind {{ $labels.kind }}.{{ end }}
           description: >-
             {{ with printf "skep:problem_words{id=%q,outlook!=''}" $labels.id | query -}}
             {{ first . | label "outlook" }} {{ end }}`skep status` shows the cause and the next step.
