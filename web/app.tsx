@@ -51,7 +51,6 @@ const VIEWS: Readonly<Record<string, View>> = {
     icon: "route",
     load: async () => (await import("./views/sites.tsx")).SitesView,
   },
-  routes: { title: "Sites", load: async () => (await import("./views/sites.tsx")).SitesView },
   volumes: {
     title: "Volumes",
     icon: "volume",

@@ -33,11 +33,6 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
     expect(await seriousProblems(page)).toEqual([]);
   });
 
-  test("are at /routes too", async () => {
-    await page.goto(`${server.origin}/routes`);
-    await page.getByText("6 routes").waitFor();
-  });
-
   test("lead to the service, which links to its addresses", async () => {
     await page.getByLabel("Find sites").fill("/api");
     await expect.poll(rows).toEqual([expect.stringMatching(/5% to the canary.*Expires in 54 d/)]);

@@ -1,4 +1,4 @@
-/** `/sites` and `/routes` list the sites' routes with their certificates, and the edges. */
+/** `/sites` lists the sites' routes with their certificates, and the edges. */
 import type { JSX } from "preact";
 import type {
   EdgeStatus,
