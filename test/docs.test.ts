@@ -31,14 +31,10 @@ test("links lead to files and headings that exist", () => {
   expect(dead).toEqual([]);
 });
 
-/** Copies of a released systemd unit stay on users' machines, and name this page. */
-const RELEASED_PATHS = ["docs/operations.md"];
-
-test("the pages that a release or the systemd unit names exist", () => {
+test("the pages that the systemd unit names exist", () => {
   const named = read("deploy/systemd/skepd.service").match(/(?<=\/usr\/share\/doc\/skep\/)\S+/g);
   expect(named).not.toBeNull();
-  const pages = [...RELEASED_PATHS, ...(named ?? [])];
-  expect(pages.filter((page) => !existsSync(join(root, page)))).toEqual([]);
+  expect(named.filter((page) => !existsSync(join(root, page)))).toEqual([]);
 });
 
 test("every page is in one of the manual's parts, and the index links to it", () => {
@@ -47,7 +43,7 @@ test("every page is in one of the manual's parts, and the index links to it", ()
     /^(start|guides|reference|design)\//.test(page) && index.includes(`](${page})`);
   const pages = projectFiles(root)
     .filter((file) => /^docs\/.*\.md$/.test(file))
-    .filter((file) => file !== "docs/README.md" && !RELEASED_PATHS.includes(file))
+    .filter((file) => file !== "docs/README.md")
     .map((file) => file.slice("docs/".length));
   expect(pages.filter((page) => !isListed(page))).toEqual([]);
 });

@@ -38,7 +38,7 @@ const NEEDED = [
   "package/README.md",
   "package/CHANGELOG.md",
   "package/docs/README.md",
-  "package/docs/operations.md",
+  "package/docs/guides/operations.md",
   "package/docs/reference/compatibility.md",
   "package/docs/reference/openapi.json",
   "package/proto/raft.proto",

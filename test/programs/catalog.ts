@@ -265,7 +265,7 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
     ],
     deploy: [
       "bench/deploy/bench.ts",
-      "times a deploy from a laptop over a slow ssh, beside 0.5.0, Compose and Docker Swarm",
+      "times a deploy from a laptop over a slow ssh, beside the last release, Compose and Docker Swarm",
     ],
     up: [
       "bench/up/bench.ts",

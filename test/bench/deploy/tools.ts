@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Hosts, HostsOptions } from "../../lib/hosts.ts";
 import { startHostsRegistry } from "../../lib/registry.ts";
-import { buildRelease, releaseProgram } from "../../lib/release.ts";
+import { buildRelease, LAST_RELEASE, type Release, releaseProgram } from "../../lib/release.ts";
 import { Desk } from "./desk.ts";
 
 export interface Site {
@@ -39,7 +39,7 @@ export function writeProject(desk: Desk, differences: object = {}): void {
 const onEach = ({ nodes }: Hosts): string[] =>
   nodes.map(({ address }) => `http://${address}:8080/page`);
 
-function skep(release?: "0.5.0"): Tool {
+function skep(release?: Release): Tool {
   return {
     hosts: async () => ({ count: 3, program: release && (await releaseProgram(release)) }),
     async prepare(hosts, roundTripMs) {
@@ -53,7 +53,7 @@ function skep(release?: "0.5.0"): Tool {
 }
 
 /** The laptop sees the hosts' folder, but not the cache. Returns the release's `skep`. */
-async function copyRelease(release: "0.5.0", hosts: Hosts): Promise<string> {
+async function copyRelease(release: Release, hosts: Hosts): Promise<string> {
   const copy = join(hosts.folder, "release");
   await hosts.first.runOk("cp", "-a", await buildRelease(release), copy);
   return `${process.execPath} ${copy}/cli/bin/skep.js`;
@@ -102,4 +102,4 @@ const swarm: Tool = {
   },
 };
 
-export const TOOLS = { skep: skep(), "0.5.0": skep("0.5.0"), compose, swarm };
+export const TOOLS = { skep: skep(), [LAST_RELEASE]: skep(LAST_RELEASE), compose, swarm };

@@ -10,13 +10,13 @@ import { WEB_IMAGE } from "../../lib/engine.ts";
 import { type ProcessUse, processesOf } from "../../lib/hosts/processes.ts";
 import { type Hosts, startHosts } from "../../lib/hosts.ts";
 import { choice, flag, some, type Values, whole } from "../../lib/options.ts";
-import { releaseProgram } from "../../lib/release.ts";
+import { LAST_RELEASE, releaseProgram } from "../../lib/release.ts";
 import { eventually } from "../../lib/wait.ts";
 import { declare } from "../../programs/program.ts";
 import { median } from "../raft/quantile.ts";
 import { deployOnNomad } from "./nomad.ts";
 
-const SYSTEMS = ["skep", "0.5.0", "swarm", "nomad"] as const;
+const SYSTEMS = ["skep", LAST_RELEASE, "swarm", "nomad"] as const;
 type System = (typeof SYSTEMS)[number];
 
 const OPTIONS = {
@@ -129,7 +129,7 @@ async function measure(system: System, settings: Settings): Promise<Rounds> {
   const { managers, rounds } = settings;
   // Without a `swarm init`, the hosts of Docker Swarm are plain engines.
   const orchestrator = system === "swarm" || system === "nomad" ? "swarm" : "skep";
-  const program = system === "0.5.0" ? await releaseProgram(system) : undefined;
+  const program = system === LAST_RELEASE ? await releaseProgram(system) : undefined;
   const count = ROLES[managers].length;
   const hosts = await startHosts({ count, managers, orchestrator, program, flags: SKEPD_DEFAULTS });
   try {
