@@ -37,9 +37,14 @@ export async function storeSettings(manager: TestNode, skep: Skep, folder: strin
     skep("http", "trust", "198.51.100.0/24", "--header=X-Real-IP"),
     skep("http", "address", "add", "192.0.2.50/24"),
   ]);
-  // These two read and write the swarm's spec.
-  await skep("log-limit", "--max-size=7m", "--max-file=3");
-  await skep("network", "encryption", "on");
+  // The commands for these two settings differ between the releases.
+  const { Version, Spec } = await manager.api("/swarm");
+  const body = {
+    ...Spec,
+    TaskDefaults: { ...Spec.TaskDefaults, LogLimit: { MaxSize: "7m", MaxFiles: 3 } },
+    NetworkDefaults: { Encrypted: true },
+  };
+  await manager.api("/swarm/update", { method: "POST", query: { version: Version.Index }, body });
 }
 
 /** The team `NAME-team` has three logins, an uploaded image and a stack with a volume. */

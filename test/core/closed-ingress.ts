@@ -47,8 +47,8 @@ export async function unrelatedServices({ hosts, swarm, running, inTask }: World
   expect(await hosts.client.run("curl", "-s", "--max-time", "30", hostPort)).toMatchObject({
     code: 0,
   });
-  await hosts.first.skepOk("network", "ingress", "open");
+  await hosts.first.skepOk("settings", "set", "network-ingress", "open");
   await comesTo(9000, "yes,yes");
-  await hosts.first.skepOk("network", "ingress", "closed");
+  await hosts.first.skepOk("settings", "set", "network-ingress", "closed");
   await comesTo(9000, "no,no");
 }

@@ -64,14 +64,14 @@ describe.skipIf(unavailable("docker"))("the live state", () => {
     await expect(worker.api("/skep/v1/live")).rejects.toThrow("This node is not a swarm manager");
   });
 
-  test("keeps the name that skep cluster-name gives it", async () => {
-    const named = async (...name: string[]) =>
-      (await cluster.first.skep("cluster-name", ...name)).stdout;
-    expect(await named()).toBe("default\n");
-    await named("Zürich 2");
+  test("keeps the name that the setting cluster-name gives it", async () => {
+    const name = () => cluster.first.skepOk("settings", "get", "cluster-name");
+    const rename = (text: string) => cluster.first.skep("settings", "set", "cluster-name", text);
+    expect(await name()).toBe("default");
+    await rename("Zürich 2");
     await cluster.first.dockerOk("swarm", "update", "--task-history-limit", "4");
-    expect((await cluster.first.skep("cluster-name", "a\nb")).stderr).toContain("1 to 64 letters");
-    expect(await named()).toBe("Zürich 2\n");
+    expect((await rename("a\nb")).stderr).toContain("1 to 64 letters");
+    expect(await name()).toBe("Zürich 2");
   });
 
   const problemsOf = async (node: TestNode) =>

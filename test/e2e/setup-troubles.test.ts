@@ -169,7 +169,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("troubles", { ...LONG, timeout: 1_80
       expect(await nodesOf(laptop)).toEqual(
         [a, b, c].map(({ name, station }) => `${name} ready manager ${station.address}`),
       );
-      expect(await laptop.runOk("skep", "network", "encryption")).toBe("on");
+      expect(await laptop.runOk("skep", "settings", "get", "network-encryption")).toBe("on");
       for (const machine of [a, b, c]) expect(await machine.runOk("dpkg", "--audit")).toBe("");
       await expectNoChangeBy(servers, setupCommand([a, b, c]));
     });

@@ -215,9 +215,9 @@ describe("skep", () => {
     await ok("service", "rm", "shop_app", "shop_db");
   });
 
-  test("settings, and an older spelling", async () => {
+  test("settings", async () => {
     expect(await ok("settings", "set", "log-limit", "3x1m")).toBe("3x1m");
-    expect(await ok("log-limit")).toBe("3 files of 1m");
+    expect(await ok("settings", "get", "log-limit")).toBe("3x1m");
     expect(await ok("settings", "ls")).toMatch(/^log-limit +3x1m .*^autolock +on /ms);
   });
 

@@ -26,8 +26,8 @@ describe.skipIf(unavailable("docker"))("the limit on tasks", () => {
     await restart(small, 128);
     for (const node of cluster.nodes) {
       await eventually(`${node.name} knows the limit`, SOON_MS, async () =>
-        /^Limit: +\d{4} tasks \(auto\)[\s\S]*heap on manager-2/.test(
-          await node.skepOk("task-limit"),
+        /Limit: \d{4} tasks \(auto\)[\s\S]*heap on manager-2/.test(
+          (await node.skep("settings", "get", "task-limit")).stderr,
         ),
       );
     }
@@ -36,12 +36,13 @@ describe.skipIf(unavailable("docker"))("the limit on tasks", () => {
     const refusal = /Replicas: 1000000: expected at most \d{4}, because .* heap on manager-2/;
     expect((await other.docker(...typo)).stderr).toMatch(refusal);
     expect((await other.skep("plan", "--", "docker", ...typo)).stderr).toMatch(refusal);
-    expect(await other.skepOk("task-limit", "3")).toMatch(/^Limit: +3 tasks \(set\)/);
+    const set = ["settings", "set", "task-limit"];
+    expect(await other.skepOk(...set, "3")).toBe("3");
     expect((await leader.docker("service", "scale", "--detach", "web=4")).stderr).toContain(
       "expected at most 3",
     );
-    expect((await other.skep("task-limit", "0")).code).toBe(2);
-    expect(await other.skepOk("task-limit", "auto")).toContain("(auto)");
+    expect((await other.skep(...set, "0")).code).toBe(2);
+    expect(await other.skepOk(...set, "auto")).toBe("auto");
   });
 
   test.skipIf(releaseUnavailable("0.2.0"))(

@@ -111,7 +111,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("volumes", () => {
     expect(await manager.skepOk("volume", "ls")).toMatch(
       new RegExp(`shop_data +${home.name} +ready +shop_db`),
     );
-    expect(await manager.skepOk("volume", "policy")).toBe("home");
+    expect(await manager.skepOk("settings", "get", "volume-policy")).toBe("home");
   });
 
   test("services that share a volume run where one of them must, as the plan says", async () => {
@@ -175,7 +175,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("volumes", () => {
   });
 
   test("with the policy anywhere, the task fails over, and everything says so", async () => {
-    await manager.skepOk("volume", "policy", "anywhere");
+    await manager.skepOk("settings", "set", "volume-policy", "anywhere");
     const info = await manager.docker("info");
     expect(info.stdout + info.stderr).toContain("`skep settings set volume-policy home`");
     const drain = ["node", "update", "--availability", "drain", home.name];

@@ -105,12 +105,14 @@ export function servers(getWorld: () => ScaleWorld): void {
 
   test("a pin overrides, and a stream's pending entry keeps the last worker", LONG, async () => {
     const world = getWorld();
-    await world.manager.skepOk("scale", "pin", "shop_worker", "1");
-    expect(await world.manager.skepOk("scale", "ls")).toMatch(/shop_worker +1\/1 +0\.\.10 +pinned/);
+    await world.manager.skepOk("autoscale", "pin", "shop_worker", "1");
+    expect(await world.manager.skepOk("autoscale", "ls")).toMatch(
+      /shop_worker +1\/1 +0\.\.10 +pinned/,
+    );
     await redis(world, "DEL", "jobs");
     await redis(world, "XGROUP", "CREATE", "jobs", "workers", "0", "MKSTREAM");
     for (const id of ["1-0", "2-0"]) await redis(world, "XADD", "jobs", id, "job", "1");
-    await world.manager.skepOk("scale", "unpin", "-d", "shop_worker");
+    await world.manager.skepOk("autoscale", "unpin", "-d", "shop_worker");
     await world.settles("shop_worker", 2);
     await redis(world, "XREADGROUP", "GROUP", "workers", "one", "STREAMS", "jobs", ">");
     await redis(world, "XACK", "jobs", "workers", "1-0");

@@ -63,7 +63,7 @@ async function systemPrune(host: Host, ...flags: string[]): Promise<void> {
 }
 
 async function logsAreLimited(): Promise<void> {
-  expect(await skep("log-limit")).toBe("5 files of 20m");
+  expect(await skep("settings", "get", "log-limit")).toBe("5x20m");
   await onAll(async (host) => {
     const name = `loud-${host.name}`;
     // After such a flood, Docker 28's own `docker logs` may lack the last lines of its file.
@@ -78,10 +78,11 @@ async function logsAreLimited(): Promise<void> {
     expect(await docker("service", "inspect", name)).not.toContain("max-size");
   });
   const before = await tasksOf("loud-host-1");
-  await skep("log-limit", "--max-size", "20k", "--max-file", "3");
+  await skep("settings", "set", "log-limit", "3x20k");
   await docker("swarm", "update", "--task-history-limit", "5");
-  expect(await skep("log-limit")).toBe("3 files of 20k");
-  expect((await hosts.first.skep("log-limit", "--max-file", "0")).stderr).toContain("1 to 100");
+  expect(await skep("settings", "get", "log-limit")).toBe("3x20k");
+  const refused = await hosts.first.skep("settings", "set", "log-limit", "0x20k");
+  expect(refused.stderr).toContain("1 to 100");
   await onAll(async (host) => {
     const name = `count-${host.name}`;
     const script = `until [ -e /go ]; do sleep 0.2; echo; done; for i in $(seq 200); do echo $i ${LINE}; sleep 0.05; done; sleep 1d`;
@@ -111,7 +112,7 @@ async function logsAreLimited(): Promise<void> {
 }
 
 async function fullDisksAreExplained(): Promise<void> {
-  await skep("log-limit", "--off");
+  await skep("settings", "set", "log-limit", "off");
   await onAll(async (host) => {
     const [db, loud] = [`db-${host.name}`, `loud-${host.name}`];
     const mount = ["--mount", `source=data-${host.name},target=/data`];
@@ -130,7 +131,7 @@ async function fullDisksAreExplained(): Promise<void> {
     await host.runOk("sh", "-c", /`(truncate .*)`/.exec(next.text)[1]);
     await hasRoom(host);
   });
-  await skep("log-limit", "--default");
+  await skep("settings", "set", "log-limit", "default");
 }
 
 const CLEAN_UPS: readonly ((host: Host) => Promise<unknown>)[] = [

@@ -44,7 +44,7 @@ export class TroubleWorld {
     await manager.start();
     await Promise.all([hosts.init(), this.#loadImages()]);
     this.receiver = await Receiver.start(hosts);
-    await manager.skepOk("cluster-name", "production");
+    await manager.skepOk("settings", "set", "cluster-name", "production");
     await manager.skepOk("notify", "add", this.receiver.url);
     await this.deploy(SHOP, "shop");
     await this.#openPage();

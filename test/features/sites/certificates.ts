@@ -107,7 +107,7 @@ export function certificates(use: () => World): void {
     const [serial] = (await world.served(BYSTANDER)).map(({ certificate }) => certificate?.serial);
     const asked = (): number =>
       nodes.flatMap((host) => host.log().match(/\/limited/g) ?? []).length;
-    await world.manager.skepOk("http", "access-log", "on");
+    await world.manager.skepOk("settings", "set", "http-access-log", "on");
     for (const host of nodes) {
       await eventually("requests are logged", WAIT_MS, async () => {
         await world.get(`${BYSTANDER}/before`, host);

@@ -102,7 +102,7 @@ ${servers(443, "ssl verify none sni req.hdr(host)")}`,
     const { address, address6 } = world.hosts.outsider;
     const site = "two-hops.example.com";
     onTestFinished(async () => {
-      await manager.skepOk("http", "access-log", "off");
+      await manager.skepOk("settings", "set", "http-access-log", "off");
       await world.removeServices();
     });
     await startStandIn(
@@ -122,7 +122,7 @@ listen near
 ${edges.map((edge) => `  server ${edge.name} [${edge.address6}]:80`).join("\n")}`,
     );
     await manager.skepOk("http", "trust", worker.address, worker.address6);
-    await manager.skepOk("http", "access-log", "on");
+    await manager.skepOk("settings", "set", "http-access-log", "on");
     await world.create("hops", `${site}:8080`, "--label=skep.http.allow=192.0.2.1", ...on(manager));
     const headers = { "x-forwarded-for": "192.0.2.1" };
     const ask = (via: string, path = "") =>

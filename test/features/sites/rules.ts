@@ -72,7 +72,7 @@ export function rules(use: () => World): void {
     const refused = [
       await world.manager.docker("service", "update", "-d", "--publish-add=8099:8080", "staging"),
       await world.manager.docker("secret", "rm", "users"),
-      await world.manager.skep("network", "ingress", "open"),
+      await world.manager.skep("settings", "set", "network-ingress", "open"),
     ];
     expect(refused.map(({ stderr }) => stderr)).toEqual([
       expect.stringContaining("the routed port 8080 is published"),

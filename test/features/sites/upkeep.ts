@@ -76,7 +76,7 @@ export function upkeep(use: () => World): void {
 
   test("the access log has a line for a request, without its query", LONG, async () => {
     const world = use();
-    await world.manager.skepOk("http", "access-log", "on");
+    await world.manager.skepOk("settings", "set", "http-access-log", "on");
     for (const edge of world.edges) {
       const line = await eventually("the request is logged", WAIT_MS, async () => {
         await world.get(`${BYSTANDER}/logged?status=418&token=hunter2`, edge);
@@ -87,7 +87,7 @@ export function upkeep(use: () => World): void {
       }
       expect(edge.log()).not.toContain("hunter2");
     }
-    await world.manager.skepOk("http", "access-log", "off");
+    await world.manager.skepOk("settings", "set", "http-access-log", "off");
   });
 
   test(

@@ -125,8 +125,8 @@ class Scenario {
     for (const host of nodes) host.program = SKEPD;
     await Promise.all(nodes.map((host) => host.start()));
     await this.#settle();
-    this.#begin("skep volume policy home", nothing);
-    await first.skepOk("volume", "policy", "home");
+    this.#begin("skep settings set volume-policy home", nothing);
+    await first.skepOk("settings", "set", "volume-policy", "home");
     await this.#settle();
   }
 
