@@ -2,6 +2,7 @@
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { isHostImage } from "../../../shared/domain/images/host-image.ts";
+import { API_DEFAULT_LABEL } from "../../../shared/domain/labels/api-access.ts";
 import { RUN_LABEL, type Run, runName } from "../../../shared/domain/labels/run-label.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
@@ -16,9 +17,10 @@ export type Origin = Pick<Service, "id" | "spec">;
 
 /** These describe the container. Any other label could bring traffic, a schedule or a backup. */
 const KEPT_LABELS = [
-  ...[LABELS.api, LABELS.privileged, LABELS.shmSize],
-  ...[LABELS.device, LABELS.gpus, LABELS.engineOptions],
-].map(({ name }) => name);
+  API_DEFAULT_LABEL,
+  ...[LABELS.api, LABELS.privileged, LABELS.shmSize].map(({ name }) => name),
+  ...[LABELS.device, LABELS.gpus, LABELS.engineOptions].map(({ name }) => name),
+];
 
 export function runSpecOf(
   origin: Origin,

@@ -5,6 +5,7 @@ import { Verdicts } from "../../../manager/features/problems/verdicts.ts";
 import { RUN } from "../../../manager/features/run/feature.ts";
 import { findRun, statusOf, storedRuns } from "../../../manager/features/run/stored-runs.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
+import { apiAccessOf } from "../../../shared/domain/labels/api-access.ts";
 import { expandSpec } from "../../../shared/domain/specs/expand-spec.ts";
 import { MoveCluster } from "../../lib/move-cluster.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
@@ -328,6 +329,12 @@ describe("a run's data", () => {
       [],
     ]);
   });
+});
+
+test("a run of a service with a read-only Docker socket gets no more of the API", async () => {
+  const Labels = { "io.skep.api-default": "monitor" };
+  const cluster = await clusterWith({ app: mounting([], { Labels }) });
+  expect(apiAccessOf((await cluster.begin("app")).spec)).toBe("monitor");
 });
 
 test("a run gets the checks of a service, and a refused one stores nothing", async () => {
