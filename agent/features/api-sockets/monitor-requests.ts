@@ -73,6 +73,9 @@ export function parseMonitorRequest(method: string, url: string): MonitorRequest
     );
   }
   const prefix = version === undefined ? "" : `/v${formatApiVersion(version)}`;
-  const parameters = query === "" ? "" : `?${new URLSearchParams(query)}`;
-  return { target: prefix + path + parameters, shown: route.shown };
+  const parameters = new URLSearchParams(query);
+  // With the log option `env`, a log's details have variables.
+  parameters.delete("details");
+  const kept = parameters.size === 0 ? "" : `?${parameters}`;
+  return { target: prefix + path + kept, shown: route.shown };
 }

@@ -100,6 +100,11 @@ test("the version and the query are passed on, and no header", async () => {
   expect(asked[0].headers).not.toHaveProperty("x-own");
 });
 
+test("a log comes without its details, which the log option env fills with variables", async () => {
+  await ask("GET /containers/c/logs?details=1&stdout=1");
+  expect(asked).toMatchObject([{ url: "/containers/c/logs?stdout=1" }]);
+});
+
 test("a ping, a refusal and a long log come as they are", async () => {
   expect((await open("HEAD /_ping")).headers["api-version"]).toBe("1.50");
   expect(await ask("GET /nodes/n")).toMatchObject({
