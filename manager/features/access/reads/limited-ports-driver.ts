@@ -21,6 +21,7 @@ import { PROBLEMS_VIEW, type ProblemKeeper } from "../../problems/source.ts";
 import { requireEntry } from "../needs/entry.ts";
 import { type Rights, sees, seesValues } from "../rights.ts";
 import { problemListFor, problemsFor, verdictsFor } from "./own-problems.ts";
+import { withoutQuotes } from "./quoted-commands.ts";
 import { removedServicesOf } from "./removed-services.ts";
 import { frozenFor, shownTo, visibleTo } from "./visible.ts";
 
@@ -141,6 +142,13 @@ function limitedControl(
 ): LeaderRequests {
   return {
     ...control,
+    // The leader answers some reads from the whole store, or from what the nodes have told it.
+    async actOnCluster(request, signal) {
+      const result = await control.actOnCluster(request, signal);
+      if (result.answerJson.length === 0 || seesValues(rights())) return result;
+      const answer = parseJson(result.answerJson) as object;
+      return { ...result, answerJson: jsonBytes(withoutQuotes(answer)) };
+    },
     async usage(request, signal) {
       const bytes = await control.usage(request, signal);
       if (rights().seesAll) return bytes;

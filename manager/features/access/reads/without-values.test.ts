@@ -61,7 +61,7 @@ async function markedCluster() {
       Spec: markedStack(version),
     });
   }
-  const web = named("service", "shop_web");
+  const [web, db] = [named("service", "shop_web"), named("service", "shop_db")];
   await store.update((tx) => {
     tx.create("access", loginOf("ann", { role: "read", stacks: ["shop"] }));
     tx.create("access", loginOf("everything", { role: "read", stacks: ["*"] }));
@@ -73,6 +73,9 @@ async function markedCluster() {
     const backup = tx.get("volumeBackup", "shop_data");
     const error = `the command of skep.backup.command exited with 127: ${MARKER}: not found`;
     tx.update("volumeBackup", { ...backup, outcome: { ...backup.outcome, error } });
+    const ofDb = tx.get("task", `task${db.id}`);
+    tx.update("task", { ...ofDb, status: { ...ofDb.status, state: "failed", err: HOOK_FAILED } });
+    tx.update("volumeMove", { ...tx.get("volumeMove", "move-shop"), step: "starting" });
   });
   const crash = problems.problems.find(({ id }) => id === `crash${web.id}`);
   crash.cause = `Its task does not start: ${NOT_FOUND}`;
@@ -132,6 +135,14 @@ test("a reader still sees which variables there are, and which have changed", as
   const { Changes } = difference.find(({ Service }) => Service === "shop_web");
   const variables = Changes.filter(({ Group }) => Group === "Environment");
   expect(variables.map(({ Name }) => Name)).toEqual(["COLOR"]);
+});
+
+test("the leader's own answers quote no hook to a reader", async () => {
+  const { ok } = await markedCluster();
+  const errorFor = async (login) =>
+    (await ok(login, "GET", "/skep/v1/volume-moves/move-shop")).TaskError;
+  expect(await errorFor("shop")).toContain(HOOK_FAILED);
+  expect(await errorFor("read-only")).toContain("hook [hidden] exited with 127: [hidden]");
 });
 
 test("a token with the role read-only is a reader of all stacks", async () => {
