@@ -10,7 +10,6 @@ import UNIT_DURATIONS from "./test/runner/unit-durations.json" with { type: "jso
 
 const raftSource = fileURLToPath(new URL("./shared/raft-ts/src/index.ts", import.meta.url));
 const oneSeed = fileURLToPath(new URL("./test/lib/one-seed.ts", import.meta.url));
-const sentences = fileURLToPath(new URL("./test/lib/sentences.ts", import.meta.url));
 const tempFolders = fileURLToPath(new URL("./test/lib/temp-folder.ts", import.meta.url));
 const alias = { "raft-ts": raftSource };
 const tags = [
@@ -49,7 +48,7 @@ const experimental =
 const inOneProcess = {
   tags,
   execArgv: ["--import", "tsx"],
-  setupFiles: [oneSeed, sentences],
+  setupFiles: [oneSeed],
   experimental,
   server: { deps: { external: [/(?<!\.test)\.tsx?$/] } },
   // They keep nothing in modules, so that files can share a process and what it has loaded.

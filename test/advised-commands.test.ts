@@ -7,7 +7,6 @@ import { describe, expect, test } from "vitest";
 import { EXAMPLES } from "../cli/program/examples.ts";
 import { programFor } from "../cli/program/program.ts";
 import { sh } from "../shared/util/command-line.ts";
-import { plainCommandsIn } from "./lib/plain-commands.ts";
 import { projectFiles } from "./lib/project-files.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
@@ -83,12 +82,7 @@ describe("advice", () => {
   test("gets its commands only from the template `sh`", () => {
     const makers = SOURCES.filter(({ code }) => /\bas [\w ]*CommandLine\b|\bsh\(/.test(code));
     const importers = makers.filter(({ code }) => code.includes("CommandLine"));
-    // The first reads what another process has made, and the last passes its templates on.
-    expect(importers.map(({ file }) => file)).toEqual([
-      "shared/domain/api/listed-commands.ts",
-      "shared/util/command-line.ts",
-      "shared/util/sentence.ts",
-    ]);
+    expect(importers.map(({ file }) => file)).toEqual(["shared/util/command-line.ts"]);
   });
 
   test("has only commands that the CLI parses", () => {
@@ -115,65 +109,6 @@ describe("advice", () => {
     const ofCluster = /^(?:skep (?!network doctor|backup ls)|docker (?:service|network|swarm) )/;
     expect(commands.filter((text) => !ofCluster.test(text))).toEqual([]);
   });
-});
-
-/** The files that may have a command for the cluster as plain text, which gets no flags by itself. */
-const PLAIN: Readonly<Record<string, readonly string[]>> = {
-  "the store or a node's report keeps the text, and `storedSentence` reads it": [
-    "agent/features/cluster-backups/drill/drill-driver.ts",
-    "agent/features/cluster-backups/drill/report.ts",
-    "agent/features/cluster-backups/recover/read-backup-driver.ts",
-    "agent/features/volume-backups/volume-backup-driver.ts",
-    "manager/control/update-actions.ts",
-    "manager/features/sites/certificates/acme/self-check-verdict.ts",
-    "manager/features/sites/certificates/adapters/acme-authority.ts",
-    "manager/features/start-order/update-order.ts",
-    "manager/features/volume-moves/advance.ts",
-    "manager/features/volume-moves/follow.ts",
-    "manager/orchestrator/canary-plan.ts",
-    "manager/orchestrator/failover.ts",
-    "manager/raft/log/way-out.ts",
-    "shared/domain/nodes/node-absence.ts",
-    "shared/domain/specs/migration-stage.ts",
-    "shared/domain/task-reasons/volumes.ts",
-  ],
-  "the command is for another cluster, or no cluster has been asked": [
-    "cli/features/access/job-driver.ts",
-    "cli/features/access/login-file.ts",
-    "cli/features/cluster-backups/sheet.ts",
-    "cli/features/migration/move/finish-driver.ts",
-    "cli/features/migration/swarm/unread.ts",
-    "cli/features/plan/command.ts",
-    "cli/features/run/request.ts",
-    "cli/features/setup/plan/checks.ts",
-    "cli/features/setup/recover-command.ts",
-    "cli/program/examples.ts",
-    "manager/features/access/reads/own-problems.ts",
-    "manager/features/notify/formats.ts",
-    "manager/features/notify/wording.ts",
-    "shared/features/sites/rule-labels.ts",
-  ],
-  "the text names the command, and does not advise it": [
-    "agent/features/migration/calls-server.ts",
-    "cli/features/plan/diff-driver.ts",
-    "cli/features/setup/plan/plan.ts",
-    "cli/features/stacks/down/command.ts",
-    "cli/features/volume-backups/restore.ts",
-    "cli/page/page.ts",
-    "manager/features/run/feature.ts",
-    "shared/domain/labels/run-label.ts",
-    "shared/domain/labels/start-timeout.ts",
-    "shared/node/network-host.ts",
-    "shared/node/page-server/one-time-logins.ts",
-  ],
-  "the line must fit the screen": ["cli/features/problems/watch-driver.ts"],
-};
-
-test("a message gives each command for the cluster as data", () => {
-  const plain = SOURCES.filter(({ file }) => !/^web\/|\/testing[./]/.test(file))
-    .filter(({ file, code }) => plainCommandsIn(file, code).length > 0)
-    .map(({ file }) => file);
-  expect(plain.toSorted()).toEqual(Object.values(PLAIN).flat().toSorted());
 });
 
 test.for(Object.values(EXAMPLES).flat())("the CLI parses the help's example `%s`", ([line]) => {

@@ -21,7 +21,6 @@ import { createServer } from "../../shared/node/owned/http.ts";
 import { refuseUpgrade } from "../../shared/node/refuse-upgrade.ts";
 import { writeSocketOf } from "../../shared/node/write-channel.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import { containerCallOf } from "../engine/container-calls.ts";
 import { endToEnd, forward, relayJson } from "../http/forward-driver.ts";
 import {
@@ -205,7 +204,7 @@ async function handle(
     if (response.headersSent) throw error;
     const refusal = refusalOf(error);
     if (refusal.status === 500) {
-      const fields = { error: sentenceText(refusal.message), url: incoming.url };
+      const fields = { error: refusal.message, url: incoming.url };
       parts.logger.error(fields, "request failed");
     }
     await sendRefusal(incoming, response, refusal);

@@ -17,7 +17,6 @@ import {
   uint32,
 } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import { advising, bareCmd } from "../../shared/util/sentence.ts";
 import { findPoolProblem } from "../config/address-pools.ts";
 import type {
   InitRequest,
@@ -98,8 +97,8 @@ function parseInitSpec(document: unknown): SwarmSpec {
   try {
     const spec = parseSwarmSpec(document);
     if ((spec.CAConfig?.SigningCACert ?? "") !== "") {
-      const how = advising`${bareCmd`docker swarm ca --rotate --ca-cert`} replaces it`;
-      refuse("CAConfig.SigningCACert", advising`a new swarm begins with a root of its own: ${how}`);
+      const how = "docker swarm ca --rotate --ca-cert replaces it";
+      refuse("CAConfig.SigningCACert", `a new swarm begins with a root of its own: ${how}`);
     }
     return spec;
   } catch (error) {

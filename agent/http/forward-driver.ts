@@ -89,9 +89,9 @@ export async function forward(
   await relay(answer, response, options.staysOpen);
 }
 
-/** Passes on an answer that skepd has read. `value` may differ, if it has no new advice. */
-export function relayJson(response: ServerResponse, { status, value, commands }: JsonAnswer): void {
-  sendJson(response, value, status, commands);
+/** Passes on an answer that skepd has read. */
+export function relayJson(response: ServerResponse, { status, value }: JsonAnswer): void {
+  sendJson(response, value, status);
 }
 
 export async function relay(

@@ -3,10 +3,8 @@
 import type { IncomingMessage, ServerOptions, ServerResponse } from "node:http";
 import { finished } from "node:stream/promises";
 import type { Empty } from "../../shared/contract/media.ts";
-import { COMMANDS_HEADER, listCommands } from "../../shared/domain/api/listed-commands.ts";
 import { parseJson } from "../../shared/util/document.ts";
 import { ClusterError, type Refusal } from "../../shared/util/errors.ts";
-import type { WithSentences } from "../../shared/util/sentence.ts";
 
 export const HTTP_LIMITS: ServerOptions = {
   headersTimeout: 30_000,
@@ -91,15 +89,13 @@ export interface ResponseFor<Answer> extends ServerResponse {
 /** @param commands their list. If it is empty, the client searches the texts */
 export function sendJson<Answer>(
   response: ResponseFor<Answer>,
-  value: NoInfer<WithSentences<Answer>>,
+  value: NoInfer<Answer>,
   status = 200,
-  commands: string = listCommands(value),
 ): void {
   const text = `${JSON.stringify(value)}\n`;
   response.writeHead(status, {
     "Content-Type": "application/json",
     "Content-Length": Buffer.byteLength(text),
-    [COMMANDS_HEADER]: commands,
   });
   response.end(text);
 }
@@ -130,7 +126,6 @@ export async function sendRefusal(
   response.writeHead(status, {
     "Content-Type": "application/json",
     "Content-Length": Buffer.byteLength(text),
-    [COMMANDS_HEADER]: listCommands(message),
     Connection: "close",
   });
   response.write(text);

@@ -2,12 +2,10 @@
 import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Readable } from "node:stream";
 import { type ApiVersion, parseApiVersion } from "../../shared/domain/api/docker-api.ts";
-import { COMMANDS_HEADER, withCommands } from "../../shared/domain/api/listed-commands.ts";
 import { readText, type SizeLimit, statusOf } from "../../shared/node/docker-client/answers.ts";
 import type { ProxyAddress } from "../../shared/node/docker-client/connections.ts";
 import { DockerClient, type UpgradeAnswer } from "../../shared/node/docker-client/docker-client.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 
 export interface UpstreamRequest {
   readonly method: string;
@@ -20,8 +18,6 @@ export interface UpstreamRequest {
 export interface JsonAnswer {
   readonly status: number;
   readonly value: unknown;
-  /** The list for `withCommands`. It is empty if the server has sent none, like an engine. */
-  readonly commands: string;
 }
 
 export interface EnginePing {
@@ -40,13 +36,9 @@ const JSON_LIMIT: SizeLimit = {
   tooLong: () => new Error(`more than ${MAX_JSON_BYTES} bytes`),
 };
 
-/** Returns a refusal's message, with the commands that it advises. */
-export function messageIn(
-  { value, commands }: JsonAnswer,
-  otherwise = "cannot parse the response",
-): Sentence {
+export function messageIn({ value }: JsonAnswer, otherwise = "cannot parse the response"): string {
   const { message = otherwise } = Object(value);
-  return withCommands(String(message), commands);
+  return String(message);
 }
 
 export class Upstream {
@@ -95,11 +87,10 @@ export class Upstream {
     try {
       const text = await readText(response, JSON_LIMIT);
       const status = statusOf(response);
-      const commands = String(response.headers[COMMANDS_HEADER] ?? "");
-      if (text === "") return { status, value: undefined, commands };
+      if (text === "") return { status, value: undefined };
       // Podman answers some calls with "OK".
       const isPlain = response.headers["content-type"]?.startsWith("text/plain") === true;
-      return { status, value: isPlain ? { message: text.trim() } : JSON.parse(text), commands };
+      return { status, value: isPlain ? { message: text.trim() } : JSON.parse(text) };
     } catch (error) {
       throw this.#failure(error);
     }

@@ -13,7 +13,6 @@ import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import type { WithSentences } from "../../shared/util/sentence.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import type { NodeLife } from "../membership/lifecycle.ts";
 import type { Images, KeptImage } from "./images-driver.ts";
@@ -127,7 +126,7 @@ export class ClusterImages {
       .slice(0, MAX_DIGESTS);
   }
 
-  async shareBuild(build: BuildRequest): Promise<WithSentences<SharedBuild>> {
+  async shareBuild(build: BuildRequest): Promise<SharedBuild> {
     const isShared = this.#options.images.client !== undefined && !isHostImage(build.Name);
     return isShared ? this.#resolver.shareBuild(build) : { Platforms: [], Warnings: [] };
   }

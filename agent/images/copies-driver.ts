@@ -3,9 +3,8 @@ import { Readable } from "node:stream";
 import type { Upload } from "../../shared/node/images/content-store.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
-import { errorSentence, messageOf } from "../../shared/util/errors.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import { advising, joinSentences, type Sentence } from "../../shared/util/sentence.ts";
 import type { KeptImage } from "./images-driver.ts";
 import { type ClusterNode, hostOf, isReady, type Nodes } from "./nodes-driver.ts";
 
@@ -62,10 +61,10 @@ export class Copies {
    * Resolves when a majority of the managers has the image on disk. The others continue.
    * @returns a warning if no majority can have it
    */
-  async make(image: KeptImage): Promise<readonly Sentence[]> {
+  async make(image: KeptImage): Promise<readonly string[]> {
     const all = this.#managers.length + 1;
     const majority = Math.floor(all / 2) + 1;
-    const failures: Sentence[] = this.#managers.flatMap((one) =>
+    const failures: string[] = this.#managers.flatMap((one) =>
       isReady(one) ? [] : `${hostOf(one)} is away`,
     );
     let holders = 1;
@@ -76,7 +75,7 @@ export class Copies {
       for (const node of this.#waiting) {
         void this.#keepOn(node, image).then((failure) => {
           if (failure === undefined) holders++;
-          else failures.push(advising`${hostOf(node)}: ${failure}`);
+          else failures.push(`${hostOf(node)}: ${failure}`);
           this.#waiting.delete(node);
           check();
         });
@@ -85,12 +84,12 @@ export class Copies {
     });
     if (holders >= majority) return [];
     const risk = "so it may be lost with a manager. The others try again while a service uses it";
-    const why = joinSentences(failures, "; ");
-    return [advising`${image.name} is on only ${holders} of ${all} managers, ${risk}. ${why}`];
+    const why = failures.join("; ");
+    return [`${image.name} is on only ${holders} of ${all} managers, ${risk}. ${why}`];
   }
 
   /** @returns why that failed, if it did */
-  async #keepOn(node: ClusterNode, image: KeptImage): Promise<Sentence | undefined> {
+  async #keepOn(node: ClusterNode, image: KeptImage): Promise<string | undefined> {
     const { nodes, clock, signal, logger } = this.#options;
     const { digest, name, source, namedMs, isBuild } = image;
     const atMs = namedMs?.[name];
@@ -103,7 +102,7 @@ export class Copies {
     } catch (error) {
       const fields = { image: name, manager: hostOf(node), error: messageOf(error) };
       logger.warn(fields, "a manager cannot keep a copy of an image");
-      return errorSentence(error);
+      return messageOf(error);
     }
   }
 }

@@ -1,6 +1,5 @@
 /** The outcome of the search for an image, and the answers of `GET /distribution/NAME/json`. */
 
-import type { Sentence } from "../../shared/util/sentence.ts";
 import type { Candidate, RegistryWord } from "./choose-image.ts";
 import type { NameReport } from "./name-report.ts";
 
@@ -18,9 +17,9 @@ export interface Resolution {
   /** The cluster's image, if the answer describes that. */
   readonly candidate?: Candidate;
   /** Set if the name means an image that was made in the cluster, and the nodes cannot get it. */
-  readonly failure?: Sentence;
+  readonly failure?: string;
   readonly reports: readonly NameReport[];
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly string[];
 }
 
 export interface Platform {

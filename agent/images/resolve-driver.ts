@@ -9,15 +9,10 @@ import type { BuildRequest, SharedBuild } from "../../shared/domain/images/share
 import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Clock } from "../../shared/util/clock.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { refuse } from "../../shared/util/document.ts";
-import { errorSentence, messageOf } from "../../shared/util/errors.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import type { Logger } from "../../shared/util/logger.ts";
-import {
-  advising,
-  bareCmd,
-  type Sentence,
-  type WithSentences,
-} from "../../shared/util/sentence.ts";
 import { parseImageReference } from "../engine/image-reference.ts";
 import {
   type Candidate,
@@ -111,11 +106,7 @@ export class Resolver {
   }
 
   /** Shares one image of this node's engine, whichever image the name means by now. */
-  async shareBuild({
-    Name: name,
-    ID: id,
-    YieldsTo,
-  }: BuildRequest): Promise<WithSentences<SharedBuild>> {
+  async shareBuild({ Name: name, ID: id, YieldsTo }: BuildRequest): Promise<SharedBuild> {
     const { images, signal } = this.#options;
     const report = await images.report(name, signal);
     const named = report.record.image ?? { id, atMs: report.nowMs };
@@ -286,8 +277,8 @@ export class Resolver {
       return { ...resolution, candidate, warnings, answer: await this.describe(image) };
     } catch (error) {
       logger.warn({ image: name, error: messageOf(error) }, "the cluster cannot share an image");
-      const why = errorSentence(error);
-      const message = advising`${name}: the nodes cannot get ${describe(candidate)}: ${why}`;
+      const why = messageOf(error);
+      const message = `${name}: the nodes cannot get ${describe(candidate)}: ${why}`;
       const answer = { status: 503, value: { message } };
       const failed = isLocal(candidate.origin) && { failure: message };
       return { ...resolution, answer, warnings: [message], ...failed };
@@ -325,7 +316,7 @@ export class Resolver {
   }
 
   /** Looks on a part of the workers for an image that was found nowhere else. */
-  async #warnOfUntrusted(name: string): Promise<readonly Sentence[]> {
+  async #warnOfUntrusted(name: string): Promise<readonly string[]> {
     const workers = (await this.#options.nodes.others({ role: ["worker"] })).filter(
       (node) => isReady(node) && node.Spec.Labels?.[BUILDER_LABEL] !== "on",
     );
@@ -337,9 +328,9 @@ export class Resolver {
       ({ origin, place }) => isLocal(origin) && place.kind === "engine",
     );
     if (built === undefined) return [];
-    const trust = bareCmd`docker node update --label-add ${BUILDER_LABEL}=on ${built.host}`;
+    const trust = sh`docker node update --label-add ${BUILDER_LABEL}=on ${built.host}`;
     return [
-      advising`${name} was built on the worker ${built.host}. Other nodes get it once you trust that node: ${trust}`,
+      `${name} was built on the worker ${built.host}. Other nodes get it once you trust that node: ${trust}`,
     ];
   }
 }

@@ -5,7 +5,6 @@ import { AGENT_HEADER } from "../../shared/domain/api/docker-api.ts";
 import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import { encodeAuth } from "../engine/client-driver.ts";
 import { isImageId, parseImageReference } from "../engine/image-reference.ts";
 import type { Images } from "./images-driver.ts";
@@ -60,9 +59,9 @@ export interface ServiceWrite {
 export interface SettledWrite {
   /** Replaces the client's. */
   readonly document?: object;
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly string[];
   /** As in `Resolution`. The warnings have it too. */
-  readonly failure?: Sentence;
+  readonly failure?: string;
   /** The service's image, if a limited caller may run it, or an admin's name has led to an upload. */
   readonly allowed?: string;
   /** True if the name means an image that was built in the cluster. */

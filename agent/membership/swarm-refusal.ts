@@ -1,9 +1,7 @@
 /** Says why this node cannot answer a request that needs a manager. */
 
 import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
-import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import { advising } from "../../shared/util/sentence.ts";
 import type { LocalNodeStatus } from "./lifecycle.ts";
 
 /** Returns undefined if the local manager answers. */
@@ -17,12 +15,12 @@ export function refusalOfSwarmRoute(status: LocalNodeStatus): ClusterError | und
     case "pending":
       return unavailable("joining");
     case "error":
-      return unavailable("broken", storedSentence(status.error));
+      return unavailable("broken", status.error);
     case "active":
       if (status.isManager && status.error !== "") {
         return new ClusterError(
           "UNAVAILABLE",
-          advising`This node's manager is not running: ${storedSentence(status.error)}`,
+          `This node's manager is not running: ${status.error}`,
         );
       }
       // A manager without an error is still starting.

@@ -2,16 +2,15 @@
 
 import { SWARM_TEXTS, unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { madeBy, type Successor } from "../../shared/domain/nodes/manager-ipc.ts";
-import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import { advising, cmd, paragraphOf, type Sentence } from "../../shared/util/sentence.ts";
+import { paragraphOf } from "../../shared/util/plain-text.ts";
 import type { CertificateFacts } from "./node-plan.ts";
 
 /** @param problem why this node's manager is down, if it should run */
 export function joinTimeout(problem: string): ClusterError {
   if (problem === "") return unavailable("joinTimeout");
-  return unavailable("joinTimeout", storedSentence(`So far: ${problem}`));
+  return unavailable("joinTimeout", `So far: ${problem}`);
 }
 
 export function wrongUnlockKey(): ClusterError {
@@ -45,19 +44,19 @@ export function supersededText({ addr, atMs, isRestore }: Successor): string {
 export const ERASES_STATE = "Leaving erases this manager's copy of the cluster's state.";
 
 /** @param raftDir the folder of the cluster's state, if this node has that */
-export function wayOut(raftDir: string | undefined): Sentence {
+export function wayOut(raftDir: string | undefined): string {
   const leave = "leave the swarm (docker swarm leave --force) and join it again as a new node";
   if (raftDir === undefined) return leave;
   return paragraphOf([
     `only if other managers have a quorum, ${leave}. ${ERASES_STATE}`,
     `Otherwise ${raftDir} may be the last copy: keep a copy of the whole data root, and restore`,
-    advising`a backup of ${cmd`skep backup ls`} with ${cmd`skep backup restore --local NAME`}`,
+    "a backup of `skep backup ls` with `skep backup restore --local NAME`",
   ]);
 }
 
 /** @param problem the error in the node's status */
 export function notResumed(problem: string): ClusterError {
-  return new ClusterError("FAILED_PRECONDITION", storedSentence(problem));
+  return new ClusterError("FAILED_PRECONDITION", problem);
 }
 
 export function notSuperseded(): ClusterError {

@@ -12,7 +12,6 @@ import type { KeyPair } from "../../shared/node/tls.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { advising, type Sentence } from "../../shared/util/sentence.ts";
 import type { SwarmJoinRequest } from "../membership/lifecycle.ts";
 import {
   fetchRoot,
@@ -93,11 +92,11 @@ async function ask(
 
 function explain(error: unknown, stateDir: string): unknown {
   if (!(error instanceof ClusterError)) return error;
-  const refusal = (why: Sentence): ClusterError => {
-    const message = advising`this node can't return as the same node: ${why}`;
+  const refusal = (why: string): ClusterError => {
+    const message = `this node can't return as the same node: ${why}`;
     return new ClusterError("FAILED_PRECONDITION", message, { cause: error });
   };
   if (error.code === "UNIMPLEMENTED") return refusal("upgrade the managers to Skep 0.4.0 or later");
   if (error.code !== "PERMISSION_DENIED") return error;
-  return refusal(advising`${error.message}. Instead, ${wayOutOf(stateDir)}`);
+  return refusal(`${error.message}. Instead, ${wayOutOf(stateDir)}`);
 }

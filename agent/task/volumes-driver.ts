@@ -24,7 +24,6 @@ import {
 import { sleep } from "../../shared/node/sleep.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import {
   type Observed,
   type RunnableTask,
@@ -235,7 +234,7 @@ export async function withOwnedVolumes(
     if (team === undefined || !name) continue;
     const identity = (await runtime.volumeIdentity?.(name, signal)) ?? MISSING;
     if (isForeign(team, identity))
-      throw new TaskRejected(`this node has ${sentenceText(foreignText(name, team))}`);
+      throw new TaskRejected(`this node has ${foreignText(name, team)}`);
     owned.push(name);
   }
   return withMarks(runnable, owned);

@@ -27,7 +27,6 @@ import {
   type VolumeOwner,
 } from "../../shared/domain/volumes/volume-identity.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
-import { advising, type Sentence } from "../../shared/util/sentence.ts";
 import {
   type NewVolume,
   NO_SETTINGS,
@@ -69,7 +68,7 @@ function copySettings(name: string, volume: string): NewVolume {
   return { labels: { [label]: volume }, options: {}, survivesPrune: true };
 }
 
-export function refusal(message: Sentence): ClusterError {
+export function refusal(message: string): ClusterError {
   return new ClusterError("FAILED_PRECONDITION", message);
 }
 
@@ -158,8 +157,7 @@ export class VolumeStore {
     const mark = old?.settings?.labels[CREATOR_LABEL];
     const found =
       name === volume ? (await this.find(name, signal))?.identity : mark && markedIdentity(mark);
-    if (found && isForeign(team, found))
-      throw refusal(advising`it has ${foreignText(volume, team)}`);
+    if (found && isForeign(team, found)) throw refusal(`it has ${foreignText(volume, team)}`);
   }
 
   /** Throws what would keep `adopt` from its work once the tasks have ended. */

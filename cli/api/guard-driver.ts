@@ -6,7 +6,6 @@
 import { type Command, Option } from "commander";
 import { type Guard, guardRefusal } from "../../shared/domain/api/guard.ts";
 import { SELF_PATH } from "../../shared/features/access/api.ts";
-import { advising, type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { CliError, EXIT, RefusalError } from "../base/exit.ts";
 import { confirm } from "../context/confirm-driver.ts";
 import { type CliContext, warn } from "../context/context.ts";
@@ -46,12 +45,12 @@ export function mayAsk({ interactive }: CliContext): boolean {
 }
 
 /** Each doubt names its own way ahead. Only a person who would have been asked hears of `--yes`. */
-function refusalFor(context: CliContext, { careful }: GuardOptions, refusal: Sentence): Sentence {
+function refusalFor(context: CliContext, { careful }: GuardOptions, refusal: string): string {
   if (!mayAsk(context)) return refusal;
   const why = careful
     ? "Without --careful, Skep asks instead."
     : "The cluster's setting careful is on, so Skep does not ask. To go ahead, add --yes.";
-  return advising`${refusal}\n${why}`;
+  return `${refusal}\n${why}`;
 }
 
 /** What becomes of a doubt. */
@@ -62,12 +61,12 @@ export async function answerOf(context: CliContext, options: GuardOptions): Prom
 
 async function ask(
   context: CliContext,
-  doubts: readonly Sentence[],
+  doubts: readonly string[],
   question = "Go on?",
 ): Promise<void> {
   // `--quiet` drops notes, and would leave the person before a question that nobody can see.
-  const { advise = sentenceText, rawNote } = context;
-  const shown = { ...context, note: (text: Sentence) => rawNote(advise(text)) };
+  const { advise = String, rawNote } = context;
+  const shown = { ...context, note: (text: string) => rawNote(advise(text)) };
   for (const doubt of doubts) warn(shown, doubt);
   await confirm(shown, question);
 }
@@ -76,14 +75,14 @@ async function ask(
 export async function guard(
   context: CliContext,
   options: GuardOptions,
-  doubts: readonly Sentence[],
+  doubts: readonly string[],
   question?: string,
 ): Promise<void> {
   if (doubts.length === 0) return;
   const answer = await answerOf(context, options);
   if (answer === "ask") return ask(context, doubts, question);
   if (answer === "refuse")
-    throw new CliError(EXIT.failed, refusalFor(context, options, guardRefusal(doubts).sentence));
+    throw new CliError(EXIT.failed, refusalFor(context, options, guardRefusal(doubts).message));
   for (const doubt of doubts) warn(context, doubt);
 }
 
@@ -99,9 +98,9 @@ export async function guarded<Answer>(
     return await send({ guard: "refuse" });
   } catch (error) {
     if (!(error instanceof RefusalError) || error.reason?.kind !== "guarded") throw error;
-    const { exitCode, sentence, reason } = error;
+    const { exitCode, message, reason } = error;
     if (answer === "refuse" || reason.doubts.length === 0)
-      throw new RefusalError(exitCode, refusalFor(context, options, sentence), reason);
+      throw new RefusalError(exitCode, refusalFor(context, options, message), reason);
     await ask(context, reason.doubts);
   }
   return send({ guard: "accept" });

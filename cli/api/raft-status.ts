@@ -2,13 +2,6 @@
 
 import type { RaftMember, RaftStatus } from "../../shared/domain/api/raft-report.ts";
 import type { ApiComparison, ApiVariant } from "../../shared/domain/api/state-comparison.ts";
-import {
-  advising,
-  cmd,
-  joinSentences,
-  type Sentence,
-  sentenceText,
-} from "../../shared/util/sentence.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { escapedTexts, factLines, table } from "../base/output.ts";
 import { formatAgo } from "../base/units.ts";
@@ -54,15 +47,12 @@ export function statusText(status: RaftStatus, now: number): string {
     ...member,
     Reachable: member.Reachable ? "yes" : "no",
   }));
-  const findings = Comparison ? sentenceText(findingsText(Comparison, Members)) : "";
+  const findings = Comparison ? findingsText(Comparison, Members) : "";
   return `${facts}\n${table(rows, MEMBER_COLUMNS)}${findings}`;
 }
 
-export function comparisonText(
-  comparison: ApiComparison,
-  members: readonly RaftMember[],
-): Sentence {
-  return advising`States: ${verdict(comparison, members)}\n${findingsText(comparison, members)}`;
+export function comparisonText(comparison: ApiComparison, members: readonly RaftMember[]): string {
+  return `States: ${verdict(comparison, members)}\n${findingsText(comparison, members)}`;
 }
 
 export function nameIn(members: readonly RaftMember[], nodeId: string): string {
@@ -82,7 +72,7 @@ function verdict(comparison: ApiComparison, members: readonly RaftMember[]): str
 }
 
 /** Each paragraph begins with an empty line. */
-function findingsText(comparison: ApiComparison, members: readonly RaftMember[]): Sentence {
+function findingsText(comparison: ApiComparison, members: readonly RaftMember[]): string {
   const { Skipped, Differences, DifferenceCount } = escapedTexts(comparison);
   const skipped = Skipped.map(
     ({ NodeID, Reason }) => `${nameIn(members, NodeID)} was not compared: ${Reason}\n`,
@@ -97,15 +87,15 @@ function findingsText(comparison: ApiComparison, members: readonly RaftMember[])
     })),
   );
   const hidden = DifferenceCount - Differences.length;
-  const repair = cmd`skep raft repair --from MANAGER`;
+  const repair = "`skep raft repair --from MANAGER`";
   const differences = [
     table(rows, DIFFERENCE_COLUMNS) + (hidden > 0 ? `and ${hidden} more\n` : ""),
-    advising`The majority may be wrong. Find the manager whose state is right, and run\n${repair}.\n`,
+    `The majority may be wrong. Find the manager whose state is right, and run\n${repair}.\n`,
   ];
   const paragraphs = [skipped.join(""), ...(DifferenceCount > 0 ? differences : [])]
     .filter((paragraph) => paragraph !== "")
-    .map((paragraph) => advising`\n${paragraph}`);
-  return joinSentences(paragraphs);
+    .map((paragraph) => `\n${paragraph}`);
+  return paragraphs.join("");
 }
 
 function variantText({ Missing, Version, Lacks }: ApiVariant): string {

@@ -9,8 +9,8 @@ import type {
   StackRollback,
 } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { isBecause } from "../../shared/util/error-reason.ts";
-import { advising, cmd } from "../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { AnswerAt } from "../connection/api-client.ts";
 import { type CliContext, filtersQuery } from "../context/context.ts";
@@ -85,8 +85,8 @@ function explained(error: CliError, name: string, action: string): CliError {
   }
   if (isBecause(error, "no-route")) {
     const why = "this cluster keeps no versions of stacks, so it is a Docker Swarm or an old Skep";
-    const next = advising`Use ${cmd`docker stack deploy`} there`;
-    return new CliError(exitCode, advising`${why}. Nothing has changed. ${next}`);
+    const next = "Use `docker stack deploy` there";
+    return new CliError(exitCode, `${why}. Nothing has changed. ${next}`);
   }
   const isInterrupted = exitCode === EXIT.interrupted;
   const isUnsure =
@@ -95,9 +95,9 @@ function explained(error: CliError, name: string, action: string): CliError {
     isBecause(error, "may-take-effect", "deadline");
   const isBeforeWrite = isBecause(error, "not-sent", "no-swarm", "not-manager", "is-worker");
   if (!isUnsure || isBeforeWrite) return error;
-  const next = advising`${cmd`skep stack history ${name}`} shows which.`;
+  const next = `\`${sh`skep stack history ${name}`}\` shows which.`;
   return new CliError(
     isInterrupted ? exitCode : EXIT.unavailable,
-    advising`${message}\nThe ${action} takes effect either as a whole or not at all. ${next}`,
+    `${message}\nThe ${action} takes effect either as a whole or not at all. ${next}`,
   );
 }

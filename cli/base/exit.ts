@@ -1,6 +1,5 @@
 import type { ErrorReason } from "../../shared/util/error-reason.ts";
-import { AdvisingError, ClusterError } from "../../shared/util/errors.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
+import { ClusterError } from "../../shared/util/errors.ts";
 import { connectionFailure, reasonOf } from "./system-errors.ts";
 
 /** Exit codes, which must not change: scripts depend on them. */
@@ -21,13 +20,13 @@ export const EXIT = {
 
 export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
-export class CliError extends AdvisingError {
+export class CliError extends Error {
   override readonly name = "CliError";
   /** One of EXIT, or that of a command that ran in a task. */
   readonly exitCode: number;
   readonly reason: ErrorReason | undefined;
 
-  constructor(exitCode: number, message: Sentence, reason?: ErrorReason) {
+  constructor(exitCode: number, message: string, reason?: ErrorReason) {
     super(message);
     this.exitCode = exitCode;
     this.reason = reason;
@@ -66,7 +65,7 @@ export class RefusalError extends CliError {}
  */
 export function asCliError(error: unknown): CliError | undefined {
   if (error instanceof CliError) return error;
-  if (error instanceof ClusterError) return new CliError(EXIT.failed, error.sentence, error.reason);
+  if (error instanceof ClusterError) return new CliError(EXIT.failed, error.message, error.reason);
   if (!(error instanceof Error)) return undefined;
   const { syscall, path }: NodeJS.ErrnoException = error;
   if (isBrokenOff(error)) {

@@ -6,7 +6,6 @@ import type { ApiInfo, ApiSwarm, ApiVersions } from "../../shared/domain/api/api
 import { TRUSTED_LINKS_LABEL } from "../../shared/domain/network/trusted-links.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { readInputText } from "../../shared/node/input-file.ts";
-import { advising, cmd } from "../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import type { OutputOptions } from "../base/output.ts";
 import { type Fact, factLines, renderObject } from "../base/output.ts";
@@ -251,7 +250,7 @@ export async function printUnlockKey(context: CliContext, quiet: boolean): Promi
   if (answer.UnlockKey === "")
     throw new CliError(
       EXIT.failed,
-      advising`autolock is off: there is no key. ${cmd`skep settings set autolock on`} turns it on.`,
+      "autolock is off: there is no key. `skep settings set autolock on` turns it on.",
     );
   if (quiet) return context.write(`${answer.UnlockKey}\n`);
   context.write(

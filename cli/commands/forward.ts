@@ -4,8 +4,7 @@ import { type AddressInfo, createServer, type Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import type { Command } from "commander";
-import { errorSentence } from "../../shared/util/errors.ts";
-import { advising } from "../../shared/util/sentence.ts";
+import { messageOf } from "../../shared/util/errors.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { reasonOf } from "../base/system-errors.ts";
 import { usageError } from "../base/units.ts";
@@ -87,7 +86,7 @@ async function connect(
     const id = encodeURIComponent(await findTask(context, name));
     task = await context.api().upgrade(`/containers/${id}/forward?port=${port}`, {});
   } catch (error) {
-    warn(context, advising`a connection failed: ${errorSentence(error)}`);
+    warn(context, `a connection failed: ${messageOf(error)}`);
     client.resetAndDestroy();
     return;
   }

@@ -4,8 +4,8 @@ import type { Command } from "commander";
 import type { ApiNode } from "../../shared/domain/api/api-types.ts";
 import { EDGE_LABEL, edgeLabelWarning } from "../../shared/domain/nodes/edge-nodes.ts";
 import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../shared/util/sentence.ts";
 import { nodeTroubleOf } from "../api/api-verdict.ts";
 import { type GuardOptions, isCareful, withGuards } from "../api/guard-driver.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
@@ -103,10 +103,10 @@ async function update(context: CliContext, name: string, options: UpdateOptions)
   const Labels = { ...Spec.Labels, ...added };
   for (const key of labelRm) {
     if (!Object.hasOwn(Labels, key)) {
-      const next = advising`${cmd`skep node inspect ${name}`} shows its labels.`;
+      const next = `\`${sh`skep node inspect ${name}`}\` shows its labels.`;
       throw new CliError(
         EXIT.failed,
-        advising`--label-rm: node ${name} has no label "${escapedLine(key)}". ${next}`,
+        `--label-rm: node ${name} has no label "${escapedLine(key)}". ${next}`,
       );
     }
     delete Labels[key];

@@ -9,7 +9,6 @@ import type { KnownPath } from "../../shared/contract/lookup.ts";
 import type { RaftMember, RaftStatus } from "../../shared/domain/api/raft-report.ts";
 import type { ApiComparison } from "../../shared/domain/api/state-comparison.ts";
 import { syncDirectory } from "../../shared/node/atomic-file.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import { comparisonText, nameIn, objectCount, statusText } from "../api/raft-status.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderObject } from "../base/output.ts";
@@ -90,7 +89,7 @@ async function repair(context: CliContext, { from, backupDir }: RepairOptions): 
     post(context, "/skep/v1/raft/repair", { From: from, ...body });
   const { Comparison: before } = await ask({ DryRun: true });
   if (before.DifferenceCount === 0) {
-    context.write(`${sentenceText(comparisonText(before, members))}There is nothing to repair.\n`);
+    context.write(`${comparisonText(before, members)}There is nothing to repair.\n`);
     return;
   }
   await saveAll(context, backupDir, before.Compared, members).catch((error: unknown) => {

@@ -16,7 +16,6 @@ import type {
 import type { Bytes, Empty } from "../../shared/contract/media.ts";
 import { USER_NAME } from "../../shared/domain/api/api-caller.ts";
 import { USER_HEADER } from "../../shared/domain/api/docker-api.ts";
-import { COMMANDS_HEADER } from "../../shared/domain/api/listed-commands.ts";
 import { isTooOld } from "../../shared/domain/live-peers.ts";
 import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
@@ -31,7 +30,6 @@ import { cached } from "../../shared/util/cached.ts";
 import { isBecause, parseReason } from "../../shared/util/error-reason.ts";
 import type { Refusal } from "../../shared/util/errors.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { reworded } from "../../shared/util/sentence.ts";
 import { CliError, EXIT, type ExitCode, RefusalError, UnreachableError } from "../base/exit.ts";
 import { connectThrough, type Tunnel, tunnelOverSsh } from "./ssh-tunnel.ts";
 
@@ -148,8 +146,6 @@ interface Listeners {
   readonly beforeChange?: () => void;
   /** Is called once if the skepd is older than the previous release. */
   readonly onTooOld?: (version: string) => void;
-  /** Gets each document or message that may name a command, and the list that came with it. */
-  readonly onAnswer?: ((document: unknown, commands?: unknown) => void) | undefined;
 }
 
 /** A skepd that is too old has no such route. The object that the request names may well exist. */
@@ -257,12 +253,7 @@ export class ApiClient {
   async #call<Answer>(path: string, options: CallOptions = {}): Promise<Answer> {
     const response = await this.#open(path, options, options.timeoutMs ?? ANSWER_TIMEOUT_MS);
     const text = await readText(response);
-    if (!isJson(response) || text === "") return text as Answer;
-    const document = JSON.parse(text);
-    // A long list of tasks is not worth a walk if it names no command.
-    if (/(?:skep|docker) /.test(text))
-      this.#listeners.onAnswer?.(document, response.headers[COMMANDS_HEADER]);
-    return document;
+    return isJson(response) && text !== "" ? JSON.parse(text) : (text as Answer);
   }
 
   async #open(path: string, options: CallOptions, timeoutMs: number): Promise<IncomingMessage> {
@@ -281,7 +272,6 @@ export class ApiClient {
     const version = await this.#tooOld;
     if (!isRefusal(answer)) return answer;
     const error = errorOf(await readRefusal(answer));
-    this.#listeners.onAnswer?.(error.message, answer.headers[COMMANDS_HEADER]);
     if (version === undefined || !isBecause(error, "no-route")) throw error;
     const message = `${this.target.name} runs Skep ${version}, which is too old for this command`;
     throw new MissingRouteError(EXIT.failed, message);
@@ -333,13 +323,11 @@ function isJson(response: IncomingMessage): boolean {
 
 export function errorOf(refusal: Refusal): RefusalError {
   // Only the items of a list begin a line: the message may quote a name with a line break in it.
-  const text = reworded(refusal.message, (message) =>
-    withoutRpcPrefix(message)
-      .trimEnd()
-      .split(/\n(?=- | {2})/)
-      .map(escapedLine)
-      .join("\n"),
-  );
+  const text = withoutRpcPrefix(refusal.message)
+    .trimEnd()
+    .split(/\n(?=- | {2})/)
+    .map(escapedLine)
+    .join("\n");
   return new RefusalError(exitCodeOf(refusal), text, parseReason(refusal.reason, escapedLine));
 }
 

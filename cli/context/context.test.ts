@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { sheetText } from "../features/cluster-backups/sheet.ts";
-import { addressed, addressFrom } from "../program/advice-target.ts";
+import { addressed } from "../program/addressed.ts";
+import { addressFrom } from "../program/advice-target.ts";
 import { advisedRows, sayObject } from "./context.ts";
 
 const address = addressFrom({ host: "ssh://b" }, { HOME: "/nonexistent" }, false);
-const advise = (text) =>
-  addressed(text, [{ command: "skep volume forget data" }, { command: "skep up" }], address);
+const advise = (text) => addressed(text, address);
 const BARE = "run `skep volume forget data`";
 const ADDRESSED = "run `skep -H ssh://b volume forget data`";
 

@@ -3,7 +3,6 @@
 import { type Command, Option } from "commander";
 import type { Address } from "../../shared/domain/advice.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { advising, reworded, type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { type OutputOptions, type OutputRow, renderObject } from "../base/output.ts";
 import { FORMATS, type Parse } from "../base/units.ts";
 import type { ApiClient } from "../connection/api-client.ts";
@@ -19,10 +18,8 @@ export interface CliContext {
   readonly nameCluster?: () => void;
   /** Makes an advised command work from here. */
   readonly address: Address;
-  /** Does so for a sentence's commands, and for those that came with an answer. `note` calls it. */
-  readonly advise?: (text: Sentence) => string;
-  /** A client other than `api` must pass its answers here, so that `advise` knows their commands. */
-  readonly onAnswer?: (document: unknown, commands?: unknown) => void;
+  /** Does so for the commands in a text. `note` calls it. */
+  readonly advise?: (text: string) => string;
   /** From now on, advice is about the cluster that these flags lead to. */
   readonly adviseFor?: (flags: GlobalOptions) => void;
   /** Removes control characters on a terminal. A text that may name a command needs `say`. */
@@ -30,7 +27,7 @@ export interface CliContext {
   /** Writes text unchanged. */
   readonly raw: (text: string) => void;
   /** Writes to standard error, without control characters. */
-  readonly note: (text: Sentence) => void;
+  readonly note: (text: string) => void;
   /** Writes to standard error unchanged, as progress that moves the cursor needs. */
   readonly rawNote: (text: string) => void;
   /** Standard error is a terminal. */
@@ -53,8 +50,8 @@ export interface CliContext {
 
 /** Writes a message for people to standard output, or `json` in its place. Data stay as they are. */
 export function say(
-  { write, advise = sentenceText }: CliContext,
-  text: Sentence,
+  { write, advise = String }: CliContext,
+  text: string,
   json?: object | false,
 ): void {
   write(json ? `${JSON.stringify(json, null, 2)}\n` : advise(text));
@@ -62,17 +59,17 @@ export function say(
 
 /** Writes a message for people, or the object if the options ask for that. */
 export function sayObject(
-  { write, advise = sentenceText }: CliContext,
+  { write, advise = String }: CliContext,
   object: unknown,
   options: OutputOptions,
-  text: () => Sentence,
+  text: () => string,
 ): void {
   write(renderObject(object, options, () => advise(text())));
 }
 
 /** Returns the rows with advice in this column, unless a script asks for them in a format. */
 export function advisedRows(
-  { advise = sentenceText }: CliContext,
+  { advise = String }: CliContext,
   rows: readonly OutputRow[],
   column: string,
   { format = "table" }: OutputOptions,
@@ -82,8 +79,8 @@ export function advisedRows(
 }
 
 /** A warning may quote a user's text, and stays one line. */
-export function warn({ note }: Pick<CliContext, "note">, warning: Sentence): void {
-  note(advising`warning: ${reworded(warning, escapedLine)}\n`);
+export function warn({ note }: Pick<CliContext, "note">, warning: string): void {
+  note(`warning: ${escapedLine(warning)}\n`);
 }
 
 /** Adds a command that scripts may use. The help and the completion offer only the better one. */

@@ -1,7 +1,6 @@
 /** Polls and prints the progress of work that the cluster does in the background. */
 
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { advising, type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type Poll, poll } from "../base/poll.ts";
 import type { CliContext } from "./context.ts";
@@ -19,7 +18,7 @@ const UNAVAILABLE_MS = 120_000;
  */
 export function pollPatiently<Answer>(
   context: CliContext,
-  hint: Sentence,
+  hint: string,
   how: Pick<Poll<Answer>, "ask" | "until" | "meanwhile" | "deadline">,
 ): Promise<Answer> {
   const ask = (round: number): Promise<Answer> =>
@@ -30,9 +29,7 @@ export function pollPatiently<Answer>(
       until: () => true,
       retries: mayPass,
     }).catch((error: unknown) => {
-      throw mayPass(error)
-        ? new CliError(error.exitCode, advising`${error.sentence}; ${hint}`)
-        : error;
+      throw mayPass(error) ? new CliError(error.exitCode, `${error.message}; ${hint}`) : error;
     });
   return poll(context, { ...how, ask, everyMs: POLL_MS, pausesFirst: true });
 }
@@ -40,7 +37,7 @@ export function pollPatiently<Answer>(
 /** Like `pollPatiently`, for one answer. */
 export function askPatiently<Answer>(
   context: CliContext,
-  hint: Sentence,
+  hint: string,
   ask: () => Promise<Answer>,
 ): Promise<Answer> {
   return pollPatiently(context, hint, { ask, until: () => true });
@@ -51,10 +48,10 @@ function mayPass(error: unknown): error is CliError {
 }
 
 /** Returns a function that prints a phase's line. On a terminal, an empty phase ends the open line. */
-export function progressPrinter(context: CliContext): (phase: string, line: Sentence) => void {
+export function progressPrinter(context: CliContext): (phase: string, line: string) => void {
   let last = { phase: "", line: "", at: 0 };
   return (phase, text) => {
-    const line = escapedLine(context.advise?.(text) ?? sentenceText(text));
+    const line = escapedLine(context.advise?.(text) ?? text);
     const now = context.now();
     const isNew = phase !== last.phase;
     if (context.interactive) {

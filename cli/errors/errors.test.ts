@@ -2,10 +2,10 @@ import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { refusalIn } from "../../shared/domain/api/docker-api.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
-import { advising, cmd, sentenceCommands } from "../../shared/util/sentence.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { connectionFailure, reasonOf } from "../base/system-errors.ts";
 import { errorOf } from "../connection/api-client.ts";
-import { addressed } from "../program/advice-target.ts";
+import { addressed } from "../program/addressed.ts";
 import { programFor } from "../program/program.ts";
 import { explainRefusal } from "./explain-driver.ts";
 
@@ -102,13 +102,13 @@ test("a locked manager is unlocked by the way that has reached it", async () => 
 test.each([
   [
     "a command in which a name replaces an id",
-    { message: advising`node ${NODE} is down; run ${cmd`skep node rm ${NODE}`}` },
+    { message: `node ${NODE} is down; run \`${sh`skep node rm ${NODE}`}\`` },
     "node berlin is down; run `skep -H ssh://b node rm berlin`",
   ],
   [
     "a command in the refusal of a field",
     {
-      message: advising`Role: "x": see ${cmd`skep node inspect ${NODE}`}`,
+      message: `Role: "x": see \`${sh`skep node inspect ${NODE}`}\``,
       reason: { kind: "bad-field", field: "Role" },
     },
     'role: invalid value "x": see `skep -H ssh://b node inspect berlin`',
@@ -120,7 +120,7 @@ test.each([
   ],
 ])("%s gets the reader's flags once", async (_name, refusal, expected) => {
   const address = (line) => line.replace("skep", "skep -H ssh://b");
-  const advise = (text) => addressed(String(text), sentenceCommands(text), address);
+  const advise = (text) => addressed(text, address);
   const remote = { ...context, address, advise };
   const error = errorOf({ status: 400, ...refusal });
   expect(advise(await explainRefusal(remote, error, programFor(remote)))).toBe(expected);

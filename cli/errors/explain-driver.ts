@@ -2,7 +2,6 @@
 
 import type { Command } from "commander";
 import { type ErrorReason, parseReason } from "../../shared/util/error-reason.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import { nearestTo } from "../../shared/util/spelling.ts";
 import type { RefusalError } from "../base/exit.ts";
 import { askBriefly, namedObjects } from "../completion/names-driver.ts";
@@ -17,12 +16,12 @@ export async function explainRefusal(
   context: CliContext,
   refusal: RefusalError,
   failed: Command,
-): Promise<Sentence> {
+): Promise<string> {
   const command = typedCommand(failed);
   const named = await namerFor(context, refusal.message);
   const reason = parseReason(refusal.reason, named);
   // A command is found word for word, so it gets its flags before a name replaces an id in it.
-  const advised = context.advise?.(refusal.sentence) ?? refusal.message;
+  const advised = context.advise?.(refusal.message) ?? refusal.message;
   const text = inTypedWords(named(advised), reason, command);
   return withNextStep(text, reason, command, await hintsFor(context, reason), context.address);
 }

@@ -3,7 +3,8 @@ import { sh } from "../../shared/util/command-line.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
 import { updateKnownClusters } from "../connection/known-clusters.ts";
-import { addressed, addressFrom } from "./advice-target.ts";
+import { addressed } from "./addressed.ts";
+import { addressFrom } from "./advice-target.ts";
 
 const newEnv = () => ({ DOCKER_CONFIG: tempFolder(), XDG_CONFIG_HOME: tempFolder() });
 const on = (kind, name) => ({ kind, node: name && { id: `id-${name}`, name } });
@@ -81,27 +82,12 @@ test("a script at a local socket gets flags only on a computer that has set up m
 });
 
 test.each([
-  ["see `skep why web`, or skep why web.", "see `@skep why web`, or @skep why web."],
-  ["`skep why web-2` and skep status", "`skep why web-2` and skep status"],
-  ["run skep up --yes (skep up)", "run @skep up --yes (@skep up)"],
-  ["`skep upgrade`, my-skep up, echo 'skep up'", "`skep upgrade`, my-skep up, echo 'skep up'"],
-  ["skep volume rm '$a (b)' && skep up", "@skep volume rm '$a (b)' && @skep up"],
-  ['invalid value "a: skep up"', 'invalid value "a: skep up"'],
-  ["  | hint: skep up\n  cd /srv && skep up", "  | hint: skep up\n  cd /srv && skep up"],
-])("addresses only the given commands in %j", (text, expected) => {
-  const lines = ["skep up", "skep up --yes", "skep why web", "skep volume rm '$a (b)'"];
-  const commands = lines.map((command) => ({ command }));
-  expect(addressed(text, commands, (command) => `@${command}`)).toBe(expected);
-});
-
-test.each([
   [{ context: "skep" }, "see `skep --context skep why web`"],
   [{ host: "ssh://root@skep" }, "see `skep -H ssh://root@skep why web`"],
   [{ host: "ssh://a.skep" }, "see `skep -H ssh://a.skep why web`"],
 ])("a text that is addressed twice has the flags %j once", async (flags, expected) => {
   const env = newEnv();
   await writeContext("skep", "ssh://root@a.example", env);
-  const advise = (text) =>
-    addressed(text, [{ command: "skep why web" }], addressFrom(flags, env, false));
+  const advise = (text) => addressed(text, addressFrom(flags, env, false));
   expect(advise(advise("see `skep why web`"))).toBe(expected);
 });

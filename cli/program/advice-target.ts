@@ -2,7 +2,6 @@
 
 import type { Address } from "../../shared/domain/advice.ts";
 import type { Subject } from "../../shared/domain/verdict/problem.ts";
-import type { AdvisedCommand } from "../../shared/util/command-line.ts";
 import { shellWord } from "../../shared/util/plain-text.ts";
 import { chooseEndpoint, type GlobalOptions, hostText, isRemote } from "../connection/endpoint.ts";
 import { knownLogins } from "../connection/known-clusters.ts";
@@ -15,31 +14,6 @@ const PROGRAM = new RegExp(
   `'[^']*'|\\\\'|(?<=^| && )(?:(skep |${LIKE_SKEP.source})|(docker ))`,
   "g",
 );
-
-/** A task's output has a bar before it, a user's value has double quotes, and ssh and cd name a place. */
-const FOREIGN = /^ *(?:\||ssh|cd) .*|"[^"\n]*"/;
-/** A context or a host may be called skep, and a text may be addressed twice. */
-const COMMAND_START = /(?<=^|[ `(])(?<!--context )/;
-
-/** Addresses these commands where the text has them word for word, and changes nothing else. */
-export function addressed(
-  text: string,
-  commands: Iterable<AdvisedCommand>,
-  address: Address,
-): string {
-  const own = [...commands].filter(({ command }) => text.includes(command));
-  if (own.length === 0) return text;
-  const longestFirst = own.toSorted((a, b) => b.command.length - a.command.length);
-  const lines = longestFirst.map(({ command }) => command.replace(/[^\w ]/g, "\\$&")).join("|");
-  const pattern = new RegExp(
-    `${FOREIGN.source}|${COMMAND_START.source}(?:${lines})(?![\\w-])`,
-    "gm",
-  );
-  return text.replace(pattern, (found) => {
-    const advised = own.find(({ command }) => command === found);
-    return advised === undefined ? found : address(found, advised.runsOn);
-  });
-}
 
 /** Returns undefined for a script at a local socket, unless a plain `skep` may go to another machine. */
 export function addressFrom(

@@ -6,10 +6,8 @@ import { writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
-import { COMMANDS_HEADER, listCommands } from "../../shared/domain/api/listed-commands.ts";
 import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { packageFile } from "../../shared/node/package-file.ts";
-import { advising, cmd } from "../../shared/util/sentence.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
 import { updateKnownClusters } from "../connection/known-clusters.ts";
@@ -18,7 +16,7 @@ async function serve(
   answer: (path: string) => readonly [number, unknown, object?],
 ): Promise<string> {
   const server = createServer(({ url }, response) => {
-    const [status, body, headers] = answer(url);
+    const [status, body] = answer(url);
     response
       .writeHead(status, { "content-type": "application/json", ...headers })
       .end(JSON.stringify(body));
@@ -84,30 +82,25 @@ test("each address of a distant server gets two seconds to accept", async () => 
   expect((await skep("--version")).stderr).toBe("2000\n");
 });
 
-const ADVICE = advising`the label is skep up now; see ${cmd`skep why web`}`;
-const LISTED = { [COMMANDS_HEADER]: listCommands(ADVICE) };
+const ADVICE = "the label is skep up now; see `skep why web`";
 
 test.each([
   ["a refusal", 400, { message: ADVICE }],
   ["a warning", 200, { Warnings: [ADVICE] }],
-])("addresses the listed commands of %s, and searches an older node's", async (_, status, body) => {
-  const printed = async (headers) => {
-    const host = await serve((path) =>
-      path.includes("/volumes/policy") ? [status, body, headers] : [200, {}],
-    );
-    // At a local address, only a reader who knows other machines gets flags.
-    const skep = await job({}, { n1: "root@a" });
-    const line = `-H ${host} settings set volume-policy home`;
-    const { stderr } = await skep(line).catch((error) => error);
-    return stderr.replaceAll(host, "b");
-  };
-  expect(await printed(LISTED)).toContain("the label is skep up now; see `skep -H b why web`");
-  expect(await printed({})).toContain("the label is skep -H b up now; see `skep -H b why web`");
+])("addresses the commands of %s", async (_, status, body) => {
+  const host = await serve((path) =>
+    path.includes("/volumes/policy") ? [status, body] : [200, {}],
+  );
+  // At a local address, only a reader who knows other machines gets flags.
+  const skep = await job({}, { n1: "root@a" });
+  const line = `-H ${host} settings set volume-policy home`;
+  const { stderr } = await skep(line).catch((error) => error);
+  expect(stderr).toContain(`the label is skep up now; see \`skep -H ${host} why web\``);
 });
 
 test("a migration's docker commands stay with the Swarm", async () => {
-  const message = advising`${cmd`docker service rm a`}, ${cmd`skep migrate back`}`;
-  const host = await serve(() => [400, { message }, { [COMMANDS_HEADER]: listCommands(message) }]);
+  const message = "`docker service rm a`, `skep migrate back`";
+  const host = await serve(() => [400, { message }]);
   const skep = await job({}, { n1: "root@a" });
   const line = `-H ${host} migrate status --engine ${host}`;
   const { stderr } = await skep(line).catch((error) => error);

@@ -2,12 +2,9 @@
 
 import { type Command, CommanderError } from "commander";
 import type { Address } from "../../shared/domain/advice.ts";
-import { commandsIn } from "../../shared/domain/api/listed-commands.ts";
 import { tooOldText } from "../../shared/domain/live-peers.ts";
 import { waitForFarServers } from "../../shared/node/far-servers.ts";
-import type { AdvisedCommand } from "../../shared/util/command-line.ts";
 import { escapedLine, plainText } from "../../shared/util/plain-text.ts";
-import { type Sentence, sentenceCommands, sentenceText } from "../../shared/util/sentence.ts";
 import { outliveReaders } from "../base/closed-output-driver.ts";
 import { paint, paintTable, paintWarning } from "../base/colour.ts";
 import { asCliError, EXIT, isBrokenOff, RefusalError, WouldChange } from "../base/exit.ts";
@@ -27,7 +24,8 @@ import type { CliContext } from "../context/context.ts";
 import { warn } from "../context/context.ts";
 import { withStrayVariable } from "../context/default-context.ts";
 import { explainRefusal } from "../errors/explain-driver.ts";
-import { addressed, addressFrom } from "./advice-target.ts";
+import { addressed } from "./addressed.ts";
+import { addressFrom } from "./advice-target.ts";
 import { wordsOf } from "./root-command.ts";
 
 /**
@@ -68,26 +66,20 @@ function contextFor(
     fromHere = addressFrom(flags, env, process.stderr.isTTY);
   };
   const address: Address = (command, runsOn) => fromHere?.(command, runsOn) ?? command;
-  // An answer's texts stay as they came, because a script may ask for them.
-  const received = new Map<string, AdvisedCommand>();
-  const onAnswer = (document: unknown, list: unknown): void => {
-    if (fromHere === undefined) return;
-    for (const one of commandsIn(document, list)) received.set(one.command, one);
-  };
-  const advise = (text: Sentence): string => {
-    const all = [...sentenceCommands(text), ...received.values()];
-    // During a migration, docker's commands are for the Swarm.
-    const program = name().startsWith("migrate") ? "skep " : "";
-    const commands = all.filter(({ command }) => command.startsWith(program));
-    return addressed(sentenceText(text), commands, address);
-  };
+  // During a migration, docker's commands are for the Swarm.
+  const advise = (text: string): string =>
+    addressed(text, (command, runsOn) =>
+      name().startsWith("migrate") && command.startsWith("docker")
+        ? command
+        : address(command, runsOn),
+    );
   const nameCluster = (): void => {
     if (unnamed === undefined) return;
     const reached = choiceText({ ...unnamed, endpoint: { host: api().target.name } });
     process.stderr.write(`${escapedLine(`Cluster: ${reached}`)}\n`);
     unnamed = undefined;
   };
-  const note = (text: Sentence): void => {
+  const note = (text: string): void => {
     const plain = plainText(advise(text));
     process.stderr.write(hasColours(process.stderr) ? paintWarning(plain) : plain);
   };
@@ -98,11 +90,11 @@ function contextFor(
     const { host } = endpoint;
     const target = targetFrom(host, tlsFrom(endpoint));
     const staysPut = isForOneMachine(name(), running().processedArgs, running().opts());
-    const how = { host, signal, staysPut, note: (line: Sentence) => warn({ note }, line) };
+    const how = { host, signal, staysPut, note: (line: string) => warn({ note }, line) };
     const isKnown = context !== undefined && (target.tunnel !== undefined || isLogin(target));
     const failover = isKnown ? new Failover(target, { ...how, name: context }) : undefined;
     const onTooOld = (version: string): void => warn({ note }, tooOldText(endpoint.host, version));
-    client = new ApiClient(target, { beforeChange: nameCluster, onTooOld, onAnswer }, failover);
+    client = new ApiClient(target, { beforeChange: nameCluster, onTooOld }, failover);
     if (isRemote(endpoint)) unnamed = chosen;
     adviseFor(options());
     return client;
@@ -114,7 +106,6 @@ function contextFor(
     nameCluster,
     address,
     advise,
-    onAnswer,
     adviseFor,
     write: (text) => {
       const plain = process.stdout.isTTY ? plainText(text) : text;
@@ -187,10 +178,8 @@ export async function runProgram(
     if (known === undefined) throw error;
     const name = hasColours(process.stderr) ? paint("red", "skep:") : "skep:";
     const message =
-      known instanceof RefusalError
-        ? await explainRefusal(context, known, running)
-        : known.sentence;
-    const advised = context.advise?.(message) ?? sentenceText(message);
+      known instanceof RefusalError ? await explainRefusal(context, known, running) : known.message;
+    const advised = context.advise?.(message) ?? message;
     const text = asText(withStrayVariable(advised, known, context.chosen()));
     if (text !== "") process.stderr.write(`${name} ${text}\n`);
     if (interrupt.signal.aborted) return EXIT.interrupted;

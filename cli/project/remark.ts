@@ -1,7 +1,5 @@
 /** What a deploy has to say about one place in a Compose file. */
 
-import type { Sentence } from "../../shared/util/sentence.ts";
-
 /**
  * - `refused`: no command deploys the file.
  * - `lost`: the application would not be the same. `skep up` and `--strict` refuse the file;
@@ -16,7 +14,7 @@ export interface Remark {
   /** The way to the field, such as `["services", "web", "ports", 0]`. */
   readonly path: readonly (string | number)[];
   /** Says why, and for `refused` and `lost` what to write instead. */
-  readonly message: Sentence;
+  readonly message: string;
   /** True if the cluster could do it, but the login lacks the right. */
   readonly isDenied?: boolean;
   /** No node has the device yet, so a node's next report may settle the remark. */

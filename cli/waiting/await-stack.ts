@@ -2,8 +2,8 @@
 import type { StackResult } from "../../shared/domain/api/stack.ts";
 import { stoppedText } from "../../shared/domain/specs/stopped.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type CliContext, say, warn } from "../context/context.ts";
 import { addressLines } from "./addresses.ts";
@@ -53,7 +53,7 @@ interface Followed {
 export class NotUp extends CliError {
   readonly ending: Ending;
   /** The message without its advice, for a command that takes the next step itself. */
-  readonly failure: Sentence;
+  readonly failure: string;
 
   constructor(ending: Ending, evidence: ReadonlyMap<string, Evidence>) {
     super(EXIT.notConverged, describeOutcome(ending, evidence));
@@ -93,7 +93,7 @@ export async function awaitStack(
     const deployed = result.Changes.filter(({ Kind }) => Kind === "service").map(
       ({ ID }) => snapshot.services.get(ID) ?? { ID },
     );
-    await outlastProblems(context, deployed, deadline, (line) => context.note(advising`${line}\n`));
+    await outlastProblems(context, deployed, deadline, (line) => context.note(`${line}\n`));
     const reaches = await addresses.tryAll({ ...snapshot, services });
     const tried = withMisbound(progress, reaches);
     if (tried.outcome !== "done") throw await failure(context, { ...ending, progress: tried }, []);
@@ -101,10 +101,8 @@ export async function awaitStack(
     if (result.Specs && context.now() - wellAt > POLL_MS)
       await untilWell(watch, new ProgressDisplay(() => {}, false));
     const heads =
-      stopped.length === 0
-        ? [headline]
-        : stopped.map(({ Spec }) => advising`${stoppedText(Spec.Name)}.`);
-    say(context, joinSentences([...heads, ...addressLines(reaches), ""], "\n"));
+      stopped.length === 0 ? [headline] : stopped.map(({ Spec }) => `${stoppedText(Spec.Name)}.`);
+    say(context, [...heads, ...addressLines(reaches), ""].join("\n"));
     const delay = delayLine(watch.delays, snapshot);
     if (delay !== undefined) context.note(`${delay}\n`);
     for (const warning of await readSiteWarnings(context, snapshot)) {
@@ -113,10 +111,10 @@ export async function awaitStack(
   } catch (error) {
     display.finish();
     if (!context.signal.aborted) throw error;
-    const next = advising`${cmd`skep stack ps ${name}`} shows how far it is.`;
+    const next = `\`${sh`skep stack ps ${name}`}\` shows how far it is.`;
     throw new CliError(
       EXIT.interrupted,
-      advising`stopped waiting. The cluster goes on with ${name}: ${next}`,
+      `stopped waiting. The cluster goes on with ${name}: ${next}`,
     );
   } finally {
     addresses.close();

@@ -6,8 +6,8 @@ import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import { verdictOf } from "../../shared/domain/verdict/verdict.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../shared/util/sentence.ts";
 import { isJob, nodesAmong, serviceFacts } from "../api/api-verdict.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { withoutRoute } from "../connection/api-client.ts";
@@ -125,10 +125,10 @@ class ProgressLine {
   }
 
   /** This line stays. A warning is no progress, so it is shown with --quiet too. */
-  say(line: Sentence, isWarning = false): void {
+  say(line: string, isWarning = false): void {
     if (this.#isQuiet && !isWarning) return;
     this.end();
-    this.#context.note(advising`${line}\n`);
+    this.#context.note(`${line}\n`);
   }
 
   end(): void {
@@ -181,9 +181,9 @@ async function follow(
     const { running, desired, reason, done, obstacle } = progress;
     const { Name = "" } = service.Spec;
     if (progress.failed !== "") {
-      const resume = cmd`skep update resume ${Name}`;
-      const next = advising`${cmd`skep why ${Name}`} says why, and ${resume} goes on`;
-      throw new CliError(EXIT.notConverged, advising`${plainLine(progress.failed)}. ${next}`);
+      const resume = sh`skep update resume ${Name}`;
+      const next = `\`${sh`skep why ${Name}`}\` says why, and \`${resume}\` goes on`;
+      throw new CliError(EXIT.notConverged, `${plainLine(progress.failed)}. ${next}`);
     }
     rolledBack ||= progress.rolledBack;
     const isBack = isUndone(service, wait) || (done && (await wasUndone(context, service, wait)));
@@ -217,11 +217,11 @@ async function follow(
   if (state === "over") return service;
   const { Name = "" } = service.Spec;
   if (blocker !== undefined) throw failure(context, `${Name} cannot converge.`, [blocker.problem]);
-  const next = advising`The cluster keeps trying: see ${cmd`skep why ${Name}`}`;
-  throw failure(context, advising`not converged within the time given${why}. ${next}`, problems);
+  const next = `The cluster keeps trying: see \`${sh`skep why ${Name}`}\``;
+  throw failure(context, `not converged within the time given${why}. ${next}`, problems);
 }
 
-function failure(context: CliContext, message: Sentence, problems: readonly Problem[]): CliError {
+function failure(context: CliContext, message: string, problems: readonly Problem[]): CliError {
   const lines = problems.flatMap((one) => [plainLine(one.title), ...adviceLines(one, context)]);
-  return new CliError(EXIT.notConverged, joinSentences([message, ...lines], "\n"));
+  return new CliError(EXIT.notConverged, [message, ...lines].join("\n"));
 }

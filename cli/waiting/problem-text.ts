@@ -14,7 +14,6 @@ import {
 import type { Instant } from "../../shared/util/clock.ts";
 import { formatAge } from "../../shared/util/duration.ts";
 import { plainLine, splitAtCommands } from "../../shared/util/plain-text.ts";
-import { type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { choiceLines } from "../base/advice-text.ts";
 import { type Colour, paint, withoutColours } from "../base/colour.ts";
 import type { CliContext } from "../context/context.ts";
@@ -138,10 +137,7 @@ export function labelled(label: string, lines: readonly string[]): readonly stri
 }
 
 /** Breaks at spaces, inside a word only if it is longer than a line, and never inside a command. */
-export function wrapped(
-  text: Sentence,
-  { columns, advise = sentenceText }: Style,
-): readonly string[] {
+export function wrapped(text: string, { columns, advise = String }: Style): readonly string[] {
   const line = plainLine(advise(text));
   const width = Math.max(MIN_TEXT_WIDTH, columns - INDENT.length - LABEL_WIDTH);
   if (line.length <= width) return line === "" ? [] : [line];

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { type Sentence, sentenceCommands } from "../../shared/util/sentence.ts";
+import { inProd } from "../../test/lib/addressed.ts";
 import { describeOutcome, type Evidence } from "./report.ts";
 import { crashed, play, service, task } from "./testing.ts";
 
@@ -15,7 +15,7 @@ const SERVICES = [
   ]),
 ];
 
-function outcome(evidence: Partial<Evidence>, action = "update", services = SERVICES): Sentence {
+function outcome(evidence: Partial<Evidence>, action = "update", services = SERVICES): string {
   const ending = { ...play(() => services, action), stack: "shop", timeoutMs: 120_000 };
   return describeOutcome(ending, new Map([[services[0].ID, { remarks: [], ...evidence }]]));
 }
@@ -25,11 +25,12 @@ function report(...given: Parameters<typeof outcome>): string {
 }
 
 test.each([
-  ["update", "skep stack rollback shop"],
-  ["create", "skep stack rm shop"],
+  ["update", "stack rollback shop"],
+  ["create", "stack rm shop"],
 ])("gives the next steps after a failed %s as commands", (action, last) => {
-  const commands = sentenceCommands(outcome({}, action)).map(({ command }) => command);
-  expect(commands).toEqual(["skep why shop_migrate", last]);
+  const text = inProd(outcome({}, action));
+  expect(text).toContain("skep --context prod why shop_migrate");
+  expect(text).toContain(`skep --context prod ${last}`);
 });
 
 test("names the cause, the log, what waits, what serves and the way back", () => {

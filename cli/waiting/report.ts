@@ -4,14 +4,8 @@ import type { StackResult, StackVersionReport } from "../../shared/domain/api/st
 import { startLimitText } from "../../shared/domain/labels/start-timeout.ts";
 import { wasUnhealthy } from "../../shared/domain/task-reasons/reason.ts";
 import { awaitedBy } from "../../shared/domain/verdict/facts.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { abridgedLine, plainLine } from "../../shared/util/plain-text.ts";
-import {
-  advising,
-  bareCmd,
-  joinSentences,
-  reworded,
-  type Sentence,
-} from "../../shared/util/sentence.ts";
 import { apiReason } from "../api/api-verdict.ts";
 import { isWanted } from "./rollout.ts";
 import type { ServiceProgress } from "./service-progress.ts";
@@ -55,7 +49,7 @@ export function culpritsOf({ services }: StackProgress): readonly ServiceProgres
 }
 
 /** Names the failure and its evidence, without what serves and without advice. */
-export function describeFailure(ending: Ending, evidence: ReadonlyMap<string, Evidence>): Sentence {
+export function describeFailure(ending: Ending, evidence: ReadonlyMap<string, Evidence>): string {
   const culprits = culpritsOf(ending.progress);
   const { stack } = ending;
   return textOf([
@@ -65,7 +59,7 @@ export function describeFailure(ending: Ending, evidence: ReadonlyMap<string, Ev
 }
 
 /** @param evidence by service id */
-export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Evidence>): Sentence {
+export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Evidence>): string {
   const { stack, progress, newest } = ending;
   const culprits = culpritsOf(progress);
   // A rollback from here would undo somebody else's version.
@@ -79,7 +73,7 @@ export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Ev
     held.map(({ name, text }) => abridged(`${name} ${text}`)),
     newest ? [abridged(replacement(newest))] : [],
     ...(isOvertaken
-      ? [newest ? [advising`To see more: ${bareCmd`skep stack history ${stack}`}`] : []]
+      ? [newest ? [`To see more: ${sh`skep stack history ${stack}`}`] : []]
       : [
           serving(ending.snapshot),
           progress.outcome === "canary" ? [] : nextSteps(ending, culprits[0]?.name ?? ""),
@@ -88,12 +82,12 @@ export function describeOutcome(ending: Ending, evidence: ReadonlyMap<string, Ev
   return textOf(paragraphs);
 }
 
-function textOf(paragraphs: readonly (readonly Sentence[])[]): Sentence {
-  const plain = (line: Sentence): Sentence => reworded(line, (text) => plainLine(text).trimEnd());
+function textOf(paragraphs: readonly (readonly string[])[]): string {
+  const plain = (line: string): string => plainLine(line).trimEnd();
   const texts = paragraphs
     .filter((lines) => lines.length > 0)
-    .map((lines) => joinSentences(lines.map(plain), "\n"));
-  return joinSentences(texts, "\n\n");
+    .map((lines) => lines.map(plain).join("\n"));
+  return texts.join("\n\n");
 }
 
 function replacement({ Version, Cause, Client }: StackVersionReport): string {
@@ -162,20 +156,17 @@ function runningStep({ services }: Snapshot): string | undefined {
   return step?.Spec.Name;
 }
 
-function nextSteps({ stack, result, snapshot }: Ending, culprit: string): readonly Sentence[] {
+function nextSteps({ stack, result, snapshot }: Ending, culprit: string): readonly string[] {
   const services = result.Changes.filter(({ Kind }) => Kind === "service");
   const isFirst = result.Version === 1 || services.every(({ Action }) => Action === "create");
-  const lines = [advising`To see more: ${bareCmd`skep why ${culprit}`}`];
+  const lines = [`To see more: ${sh`skep why ${culprit}`}`];
   const step = runningStep(snapshot);
   if (step !== undefined)
     lines.push(`If ${step} hangs, end it: add --end-steps to the next deploy or rollback`);
   if (!isFirst && result.Version !== undefined) {
-    return [...lines, advising`To go back:  ${bareCmd`skep stack rollback ${stack}`}`];
+    return [...lines, `To go back:  ${sh`skep stack rollback ${stack}`}`];
   }
   const isNew = services.every(({ Action }) => Action === "create");
-  const remove = isNew ? advising`, or remove the stack: ${bareCmd`skep stack rm ${stack}`}` : ".";
-  return [
-    ...lines,
-    advising`There is no version to go back to. Fix the cause and deploy again${remove}`,
-  ];
+  const remove = isNew ? `, or remove the stack: ${sh`skep stack rm ${stack}`}` : ".";
+  return [...lines, `There is no version to go back to. Fix the cause and deploy again${remove}`];
 }

@@ -3,7 +3,6 @@
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
-import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import { asCliError, type CliError, EXIT } from "../base/exit.ts";
 import { type Poll, poll } from "../base/poll.ts";
 import type { CliContext } from "../context/context.ts";
@@ -117,7 +116,7 @@ export async function outlastProblems(
   context: CliContext,
   services: readonly Deployed[],
   deadline: Instant,
-  say: (line: Sentence, isWarning?: true) => void,
+  say: (line: string, isWarning?: true) => void,
 ): Promise<void> {
   const began = context.now();
   const said = new Set<string>();
@@ -147,10 +146,10 @@ export async function outlastProblems(
     },
   });
   if (last.failure !== undefined)
-    say(advising`${warningOf(last.failure)}. Check with ${cmd`skep status`}`, true);
+    say(`${warningOf(last.failure)}. Check with \`skep status\``, true);
   for (const { problem } of last.left) {
     const title = plainLine(problem.title);
-    say(advising`warning: ${cmd`skep status`} still lists a problem: ${title}`, true);
+    say(`warning: \`skep status\` still lists a problem: ${title}`, true);
   }
 }
 

@@ -4,7 +4,6 @@ import type { Guard } from "../../shared/domain/api/guard.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { conform, parseJson, refuse, type Shape } from "../../shared/util/document.ts";
-import type { Sentence, WithSentences } from "../../shared/util/sentence.ts";
 import type { WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
@@ -20,7 +19,7 @@ export interface ActionContext {
 }
 
 // biome-ignore lint/suspicious/noConfusingVoidType: most actions return nothing
-type Warnings = readonly Sentence[] | void;
+type Warnings = readonly string[] | void;
 
 /** Runs an action on the stored service. It throws a ClusterError to refuse the action. */
 export type ServiceAct = (tx: WriteTx, service: Service, context: ActionContext) => Warnings;
@@ -39,7 +38,7 @@ export interface ClusterActionContext extends ActionContext, MemoryOption {
  * Runs an action, and returns warnings for the client or a document for the route. It throws a
  * ClusterError to refuse.
  */
-export type ClusterAct<Result = readonly Sentence[] | { readonly answer: object }> = (
+export type ClusterAct<Result = readonly string[] | { readonly answer: object }> = (
   tx: WriteTx,
   now: Instant,
   context: ClusterActionContext,
@@ -49,7 +48,7 @@ export type ClusterAction = (document: unknown) => ClusterAct;
 /** An action whose document a route passes on, so that the contract describes it. */
 export type AnsweringAction<Answer> = (
   document: unknown,
-) => ClusterAct<{ readonly answer: Answer | WithSentences<Answer> }>;
+) => ClusterAct<{ readonly answer: Answer }>;
 
 /**
  * An action throws this if it needs answers from nodes, for which no transaction may wait. The

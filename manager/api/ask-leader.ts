@@ -1,11 +1,9 @@
 /** Has the leader run a cluster action (action.ts) for a route. */
 
 import type { Warned } from "../../shared/contract/common.ts";
-import { withCommands } from "../../shared/domain/api/listed-commands.ts";
 import { parseJson } from "../../shared/util/document.ts";
-import type { WithSentences } from "../../shared/util/sentence.ts";
 import type { GatewayPorts } from "./ports.ts";
-import { type ClusterActionRequest, warningsIn } from "./requests.ts";
+import type { ClusterActionRequest } from "./requests.ts";
 import { type Handler, idOf, type JsonAnswer, json, write } from "./route.ts";
 
 /** For an action that answers with a document, whose type it declares: `AnsweringAction<Answer>`. */
@@ -17,28 +15,18 @@ export async function askLeader<Answer>(
   return parseJson((await write(control.actOnCluster(request, signal))).answerJson) as Answer;
 }
 
-/** Unlike `askLeader`'s, this document keeps the commands that its texts advise. */
-export async function askToPassOn<Answer>(
-  { control }: GatewayPorts,
-  request: ClusterActionRequest,
-  signal: AbortSignal,
-): Promise<WithSentences<Answer>> {
-  const { answerJson, commands } = await write(control.actOnCluster(request, signal));
-  return withCommands(parseJson(answerJson) as Answer, commands);
-}
-
 /** Gives the action the path's `id` and the body, and answers with its document. */
 export function asking<Answer>(action: string): Handler<JsonAnswer<Answer>, never> {
   return async (request, ports) => {
     const asked = { action, subject: idOf(request), argumentsJson: request.body };
-    return json(await askToPassOn<Answer>(ports, asked, request.signal));
+    return json(await askLeader<Answer>(ports, asked, request.signal));
   };
 }
 
 /** Gives the action the body, and answers with its warnings. */
 export function acting(action: string): Handler<JsonAnswer<Warned>, never> {
   return async ({ body, signal }, { control }) => {
-    const result = await write(control.actOnCluster({ action, argumentsJson: body }, signal));
-    return json({ Warnings: warningsIn(result) });
+    const { warnings } = await write(control.actOnCluster({ action, argumentsJson: body }, signal));
+    return json({ Warnings: warnings });
   };
 }

@@ -12,7 +12,6 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import type { Sentence, WithSentences } from "../../shared/util/sentence.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { DutyOptions } from "../store/duty.ts";
 import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
@@ -42,7 +41,7 @@ export interface ManagerFeature {
   /** Runs for every request that gives a service a spec, also for an earlier one of its specs. */
   readonly check?: ServiceCheck;
   /** Returns warnings for a service whose spec a stack's deploy leaves as it is, but not its secrets. */
-  readonly checkUnchanged?: (tx: ReadTx, service: Service) => readonly Sentence[];
+  readonly checkUnchanged?: (tx: ReadTx, service: Service) => readonly string[];
   /**
    * Gets the service that a client's create or update is about to store, and returns the service
    * to store. It throws a ClusterError to refuse the request.
@@ -101,7 +100,7 @@ export interface ManagerFeature {
     subject: Pick<WhyReport, "Kind" | "Name">,
     ports: GatewayPorts,
     signal: AbortSignal,
-  ) => Promise<Partial<WithSentences<WhyReport>>>;
+  ) => Promise<Partial<WhyReport>>;
   /** The leader runs these for `POST /skep/v1/services/NAME/ACTION`. */
   readonly serviceActions?: Readonly<Record<string, ServiceAction>>;
   /** The leader runs these when a route calls `control.actOnCluster`. */
@@ -129,7 +128,7 @@ export type ServiceCheck = (
   stored: Service | undefined,
   now: Instant,
   views: ViewReader,
-) => readonly Sentence[];
+) => readonly string[];
 
 /** The client waits for the warnings, so the check must take a few seconds at most. */
 export type WrittenCheck = (
@@ -137,7 +136,7 @@ export type WrittenCheck = (
   spec: ServiceSpec,
   before: ServiceSpec | undefined,
   signal: AbortSignal,
-) => Promise<readonly Sentence[]>;
+) => Promise<readonly string[]>;
 
 /** Writes what follows from the new spec. It may throw a ClusterError or `AskFirst`. */
 export type ClusterFollower = (
@@ -150,7 +149,7 @@ export type ClusterFollower = (
 export interface Overruled {
   readonly spec: ServiceSpec;
   /** These say what the client has asked for in vain. */
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly string[];
 }
 
 export interface ClientWrite {

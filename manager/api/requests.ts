@@ -3,9 +3,7 @@
 import type { skep } from "../../proto/messages.ts";
 import { type ApiCaller, formatApiCaller } from "../../shared/domain/api/api-caller.ts";
 import { GUARD_PARAMETER, GUARDS, type Guard } from "../../shared/domain/api/guard.ts";
-import { listCommands, withCommands } from "../../shared/domain/api/listed-commands.ts";
 import { refuse } from "../../shared/util/document.ts";
-import { type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 
 const CREATED = ["service", "network", "secret", "config", "volume", "ui-token"] as const;
 const UPDATED = ["service", "node", "cluster", "secret", "config", "volume"] as const;
@@ -71,12 +69,8 @@ export type UpdateResult = DecodedRequest<skep.v1.UpdateResponse.$Properties>;
 
 export type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
 
-export function warnedResult(warnings: readonly Sentence[]): UpdateResult {
-  return { warnings: warnings.map(sentenceText), commands: listCommands(warnings) };
-}
-
-export function warningsIn({ warnings, commands }: UpdateResult): readonly Sentence[] {
-  return withCommands(warnings, commands);
+export function warningsIn({ warnings }: UpdateResult): readonly string[] {
+  return warnings;
 }
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0);

@@ -9,7 +9,6 @@ import type { RouteFacts } from "../../shared/domain/routes/route-facts.ts";
 import type { QueryReader } from "../../shared/node/docker-query.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { WithSentences } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { GatewayPorts } from "./ports.ts";
 import { asRpcError } from "./refusal.ts";
@@ -33,9 +32,7 @@ export interface ApiRequest<Parameter extends string = never> {
 export interface JsonAnswer<Value, Status extends number = 200> {
   readonly kind: "json";
   readonly status: Status;
-  readonly value: Value | WithSentences<Value>;
-  /** True if the value shows stored texts as they are, so that the client must find their commands. */
-  readonly hasStoredTexts?: boolean;
+  readonly value: Value;
 }
 
 /** The text of a JSON array that may be long. Each part is rendered when it is read. */
@@ -111,9 +108,9 @@ type OtherPath = `/${
 export type Route = SkepRoute | Declaration<"GET" | "POST" | "PUT" | "DELETE", OtherPath, Handler>;
 
 /** The value's type comes from the handler's, so that a field outside the contract is an error. */
-export function json<Value>(value: NoInfer<Value | WithSentences<Value>>): JsonAnswer<Value>;
+export function json<Value>(value: NoInfer<Value>): JsonAnswer<Value>;
 export function json<Value, Status extends number>(
-  value: NoInfer<Value | WithSentences<Value>>,
+  value: NoInfer<Value>,
   status: Status,
 ): JsonAnswer<Value, Status>;
 export function json(value: unknown, status = 200): JsonAnswer<unknown, number> {

@@ -29,7 +29,6 @@ import { newId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
 import { parseHostname, plainLine } from "../../shared/util/plain-text.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import { theCluster } from "../store/the-cluster.ts";
@@ -167,7 +166,7 @@ function checkLinks(
   const refusal = whyJoinIsRefused(newcomer, clusterLinksIn(tx));
   if (refusal === undefined) return;
   // The commands are for a manager, so the reader must not address them to the refused machine.
-  throw new ClusterError("FAILED_PRECONDITION", `this node may not join: ${sentenceText(refusal)}`);
+  throw new ClusterError("FAILED_PRECONDITION", `this node may not join: ${refusal}`);
 }
 
 async function readmit(

@@ -6,14 +6,14 @@ import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { titleOf } from "../../shared/domain/volumes/folders.ts";
 import { localDataOf } from "../../shared/domain/volumes/plain-folders.ts";
-import { advising, cmd, type Sentence, sentenceText } from "../../shared/util/sentence.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import type { ReadTx } from "../store/types.ts";
 import { Followers } from "../volumes/followers.ts";
 import { binds } from "../volumes/home.ts";
 import { needsHome, waitsFor } from "../volumes/policy.ts";
 
-export function drainWarnings(tx: ReadTx, node: Node): readonly Sentence[] {
+export function drainWarnings(tx: ReadTx, node: Node): readonly string[] {
   const followers = new Followers();
   for (const service of tx.all("service")) followers.put(service.id, service);
   const tasks = tx.by("task", "node", node.id).filter((task) => isWanted(task) && isOnNode(task));
@@ -23,16 +23,11 @@ export function drainWarnings(tx: ReadTx, node: Node): readonly Sentence[] {
     if (followers.takeAlong(service)) return [];
     return warningFor(tx, node, service, task) ?? [];
   });
-  const byText = new Map(warnings.map((warning) => [sentenceText(warning), warning]));
+  const byText = new Map(warnings.map((warning) => [warning, warning]));
   return [...byText.keys()].sort().flatMap((text) => byText.get(text) ?? []);
 }
 
-function warningFor(
-  tx: ReadTx,
-  node: Node,
-  { id, spec }: Service,
-  task: Task,
-): Sentence | undefined {
+function warningFor(tx: ReadTx, node: Node, { id, spec }: Service, task: Task): string | undefined {
   const host = hostnameOf(node);
   const isRefuge = (other: Node): boolean =>
     other.id !== node.id &&
@@ -48,8 +43,8 @@ function warningFor(
   const [cluster] = tx.all("cluster");
   const awaited = volumes.find((one) => waitsFor(spec, one, cluster?.waitsForVolumes === true));
   if (awaited === undefined) return undefined;
-  const move = cmd`skep volume move ${awaited.name} NODE`;
+  const move = sh`skep volume move ${awaited.name} NODE`;
   const why = `because the ${titleOf(awaited.name)} is stored there`;
   const fact = `${spec.Name}.${task.slot} ${stops}, ${why}`;
-  return awaited.folder ? fact : advising`${fact}. ${move} moves it`;
+  return awaited.folder ? fact : `${fact}. \`${move}\` moves it`;
 }

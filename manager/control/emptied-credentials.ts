@@ -6,14 +6,14 @@
 import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { credentialsIn, namesCredential } from "../../shared/domain/specs/credentials.ts";
-import { advising, bareCmd, type Sentence } from "../../shared/util/sentence.ts";
+import { sh } from "../../shared/util/command-line.ts";
 
 /** The doubts quote no value. A variable that the spec no longer has was removed on purpose. */
 export function emptiedCredentialDoubts(
   stored: ServiceSpec,
   spec: ServiceSpec,
   guard: Guard | undefined,
-): readonly Sentence[] {
+): readonly string[] {
   const { Name = "" } = spec;
   const before = variablesOf(stored);
   const after = variablesOf(spec);
@@ -25,8 +25,8 @@ export function emptiedCredentialDoubts(
     const harm = `the variable ${name} of ${Name} would lose its password, key or token`;
     const check = "Check that the deploy's variables are set. To empty it on purpose, run first:";
     return doubtFor(guard, harm, {
-      skep: advising`${check} ${bareCmd`skep service update --env-rm ${name} ${Name}`}`,
-      docker: advising`${check} ${bareCmd`docker service update --env-rm ${name} ${Name}`}`,
+      skep: `${check} ${sh`skep service update --env-rm ${name} ${Name}`}`,
+      docker: `${check} ${sh`docker service update --env-rm ${name} ${Name}`}`,
     });
   });
   if (!emptiesPart(commandOf(stored), commandOf(spec))) return doubts;

@@ -8,8 +8,8 @@ import {
   SECRET_SPEC,
   type SecretSpec,
 } from "../../shared/domain/spec.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { checkLabels, conform, refuse } from "../../shared/util/document.ts";
-import { advising, cmd } from "../../shared/util/sentence.ts";
 import type { ManagerFeature, SecretWrite } from "../api/feature.ts";
 import type { UpdateRequest } from "../api/requests.ts";
 import { newMeta } from "../store/new-meta.ts";
@@ -108,8 +108,8 @@ export function updateFile(
     return;
   }
   if (!takesData) {
-    const set = cmd`skep ${kind} set`;
-    refuse("", advising`only updates to Labels are allowed: use ${set} for new data`);
+    const set = sh`skep ${kind} set`;
+    refuse("", `only updates to Labels are allowed: use \`${set}\` for new data`);
   }
   checkSize(kind, data);
   if (kind === "secret") {

@@ -5,7 +5,6 @@ import type { Service } from "../../shared/domain/objects.ts";
 import type { Content } from "../../shared/domain/volumes/looks-topic.ts";
 import { refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { type DutyView, NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { writeHome } from "../volumes/home.ts";
@@ -22,7 +21,7 @@ export interface Guarding {
 
 export interface MountRemark {
   readonly service: string;
-  readonly text: Sentence;
+  readonly text: string;
   /** `doubt` is a refusal that the client can overrule. */
   readonly kind: "warning" | "doubt" | "refusal";
 }
@@ -65,14 +64,14 @@ export function settleMounts(
   before: Service | undefined,
   context: Guarding,
   read: Service["imageVolumes"] = [],
-): readonly Sentence[] {
+): readonly string[] {
   const stored = tx.get("service", id);
   if (stored === undefined || stored.spec === before?.spec) return [];
   const imageVolumes = [...read, ...(stored.imageVolumes ?? [])];
   const after = read.length === 0 ? stored : { ...stored, imageVolumes };
   const request = { changes: [{ before, after }], isOneByOne: context.guard === undefined };
   const { remarks, ...check } = judgeMounts(tx, request, context);
-  const texts = (kind: MountRemark["kind"]): readonly Sentence[] =>
+  const texts = (kind: MountRemark["kind"]): readonly string[] =>
     remarks.flatMap((one) => (one.kind === kind ? one.text : []));
   const [refusal] = texts("refusal");
   if (refusal !== undefined) refuse("", refusal, "FAILED_PRECONDITION");

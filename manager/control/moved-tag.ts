@@ -12,7 +12,7 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUnnamed, mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { sharesData, writtenBy } from "../../shared/domain/volumes/storage.ts";
-import { advising, bareCmd, type Sentence } from "../../shared/util/sentence.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import type { ReadTx } from "../store/types.ts";
 import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { NO_LISTS, VOLUME_LISTS } from "../volumes/mounts/lists.ts";
@@ -31,7 +31,7 @@ export function movedTagDoubts(
   tx: ReadTx,
   change: ImageChange,
   guard: Guard | undefined,
-): readonly Sentence[] {
+): readonly string[] {
   const { stored, spec, login } = change;
   const { Name = "" } = spec;
   const [tag = "", digest] = imageOf(spec).split("@");
@@ -39,8 +39,8 @@ export function movedTagDoubts(
   if (tag !== oldTag || !digest || !oldDigest || digest === oldDigest) return [];
   const hasData = writtenBy({ id: stored.id, spec }).length > 0 || mountsOf(spec).some(isUnnamed);
   if (!hasData || namesMajorVersion(tag) || isTeamsOwn(tx, stored, imageOf(spec), login)) return [];
-  const update = bareCmd`docker service update --image ${tag} ${Name}`;
-  const docker = advising`Keep its image with --resolve-image changed, or take the new one by running first: ${update}`;
+  const update = sh`docker service update --image ${tag} ${Name}`;
+  const docker = `Keep its image with --resolve-image changed, or take the new one by running first: ${update}`;
   return [doubtOf(guard, Name, tag, docker)];
 }
 
@@ -49,7 +49,7 @@ export function movedSinceRemovalDoubts(
   tx: ReadTx,
   service: Service,
   { views = NO_VIEWS, guard }: Guarding,
-): readonly Sentence[] {
+): readonly string[] {
   const image = imageOf(service.spec);
   const [tag = "", digest] = image.split("@");
   if (!digest || isTeamsOwn(tx, service, image, service.registryAuth)) return [];
@@ -90,7 +90,7 @@ export function lastImageOf(
   return last && !isTeamsOwn(tx, service, last.image, undefined) ? last.image : undefined;
 }
 
-function doubtOf(guard: Guard | undefined, name: string, tag: string, docker: Sentence): Sentence {
+function doubtOf(guard: Guard | undefined, name: string, tag: string, docker: string): string {
   const harm = `${name} has data, and gets another image only because the tag ${tag} has moved, perhaps to a new major version`;
   const skep =
     "Keep its image with pull_policy: missing or --pull missing, or take the new one with pull_policy: always or --pull always";

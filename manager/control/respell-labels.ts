@@ -8,7 +8,6 @@ import { type Label, OFF } from "../../shared/domain/labels/service-labels.ts";
 import { bareLabelName } from "../../shared/domain/labels/unknown-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { refuse, show } from "../../shared/util/document.ts";
-import { advising, type WithSentences } from "../../shared/util/sentence.ts";
 import { bareText, type Unclear } from "../../shared/util/typed-text.ts";
 
 type Labels = Readonly<Record<string, string>>;
@@ -64,7 +63,7 @@ function withCleanNames(given: Labels, known: readonly Label[], before: Labels):
 }
 
 /** Returns an invalid value as it was typed, so that its refusal quotes the user's own text. */
-export function cleanValue(label: Label, typed: string): string | WithSentences<Unclear> {
+export function cleanValue(label: Label, typed: string): string | Unclear {
   if (typed.length > MAX_CHARACTERS) return typed;
   const bare = bareText(typed);
   if (label.isProtection && bare.toLowerCase() === OFF) return OFF;
@@ -77,6 +76,6 @@ export function cleanValue(label: Label, typed: string): string | WithSentences<
 function respell(label: Label, typed: string): string {
   const clean = cleanValue(label, typed);
   if (typeof clean === "string") return clean;
-  const message = advising`${showLabel(label.name, typed)}: expected ${label.expected}; ${clean.problem}`;
+  const message = `${showLabel(label.name, typed)}: expected ${label.expected}; ${clean.problem}`;
   refuse(fieldOf(label.name), message);
 }

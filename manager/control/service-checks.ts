@@ -3,7 +3,6 @@
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import { labelsOf, type ManagerFeature } from "../api/feature.ts";
 import { inPlaceWarnings } from "../orchestrator/slot-successor.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -21,7 +20,7 @@ export function checkService(
   features: readonly ManagerFeature[],
   now: Instant,
   views: ViewReader = NO_VIEWS,
-): readonly Sentence[] {
+): readonly string[] {
   checkReferences(tx, spec);
   const ofFeatures = features.flatMap(({ check }) => check?.(tx, spec, stored, now, views) ?? []);
   checkPorts(tx, spec, stored?.id);

@@ -10,7 +10,6 @@ import type { Instant } from "../../shared/util/clock.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import {
   completeSpec,
   type ManagerFeature,
@@ -69,7 +68,7 @@ export function createService(
   given: ServiceSpec,
   request: CreateRequest,
   context: WriteContext,
-): readonly Sentence[] {
+): readonly string[] {
   const { now, features, views } = context;
   const { registryAuth, client = "" } = request;
   const auth = registryAuth.length > 0 ? registryAuth : undefined;
@@ -106,7 +105,7 @@ export function updateService(
   request: UpdateRequest,
   spec: ServiceSpec,
   context: WriteContext,
-): readonly Sentence[] {
+): readonly string[] {
   const { now, features, views } = context;
   const asking = { ...context, request };
   const rollback = request.rollback === "previous";
@@ -169,7 +168,7 @@ export function updateService(
 }
 
 /** Guards against what a client changes although nobody has edited its file. */
-function guardUnasked(tx: ReadTx, change: ImageChange, { guard }: Guarding): readonly Sentence[] {
+function guardUnasked(tx: ReadTx, change: ImageChange, { guard }: Guarding): readonly string[] {
   const { stored, spec } = change;
   const moved = followsTagUnasked(spec) ? movedTagDoubts(tx, change, guard) : [];
   return passGuard([...moved, ...emptiedCredentialDoubts(stored.spec, spec, guard)], guard);

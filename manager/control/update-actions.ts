@@ -2,14 +2,13 @@
 
 import { describeDependencies } from "../../shared/domain/labels/after-labels.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { storedSentence } from "../../shared/domain/old-texts/advice.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
-import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { ActionContext } from "../api/action.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";
@@ -63,7 +62,7 @@ export function abortUpdate(
   tx: WriteTx,
   service: Service,
   context: ActionContext,
-): readonly Sentence[] {
+): readonly string[] {
   const { now, client } = context;
   const state = stateOf(service);
   const isUnderWay = state === "updating" || state === "paused";
@@ -87,17 +86,17 @@ export function returnToVersion(
   service: Service,
   context: ActionContext,
   { To: version }: { readonly To?: number },
-): readonly Sentence[] {
+): readonly string[] {
   const known = historyOf(service).flatMap(
     (one) => tx.get("specRevision", specRevisionId(service.id, one)) ?? [],
   );
   const to = known.find(({ specVersion }) => specVersion === version);
   if (version === undefined) refuse("To", "nothing: expected a version");
   const name = service.spec.Name ?? "";
-  const next = advising`${cmd`skep service history ${name}`} lists its versions`;
+  const next = `\`${sh`skep service history ${name}`}\` lists its versions`;
   if (version === service.specVersion)
-    refuse("", advising`${name} has version ${version} already. ${next}`);
-  if (to === undefined) refuse("", advising`${name} has no version ${version}. ${next}`);
+    refuse("", `${name} has version ${version} already. ${next}`);
+  if (to === undefined) refuse("", `${name} has no version ${version}. ${next}`);
   return returnTo(tx, service, context, to);
 }
 
@@ -106,7 +105,7 @@ function returnTo(
   service: Service,
   context: ActionContext,
   to: SpecRevision,
-): readonly Sentence[] {
+): readonly string[] {
   const { now, client } = context;
   const scaled = { ...to.spec, ...(service.spec.Mode && { Mode: service.spec.Mode }) };
   const { spec, warnings } = checkReturn(tx, service, context, scaled);
@@ -122,7 +121,7 @@ function checkReturn(
   service: Service,
   { now, features, views, guard }: ActionContext,
   earlier: ServiceSpec,
-): { readonly spec: ServiceSpec; readonly warnings: readonly Sentence[] } {
+): { readonly spec: ServiceSpec; readonly warnings: readonly string[] } {
   const protection = protectRollback(earlierIn(tx), earlier, service, guard);
   const spec = withSharing(tx, protection.spec, service);
   const warnings = checkService(tx, spec, service, features, now, views);
@@ -150,5 +149,5 @@ function refuseHold(tx: WriteTx, { spec, hold }: Service): never {
     service: shown(tx, "service", one.service),
   }));
   const why = isSame(dependencies, awaited) ? hold?.reason : describeDependencies(dependencies);
-  refuse("", storedSentence(`the update of ${spec.Name} ${why}`), "FAILED_PRECONDITION");
+  refuse("", `the update of ${spec.Name} ${why}`, "FAILED_PRECONDITION");
 }

@@ -3,7 +3,6 @@
 import { parseApiCaller } from "../../shared/domain/api/api-caller.ts";
 import { passGuard } from "../../shared/domain/api/guard.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
-import { listCommands } from "../../shared/domain/api/listed-commands.ts";
 import { notFound } from "../../shared/domain/api/refusals.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import { nodeLocalId } from "../../shared/domain/network/node-local.ts";
@@ -19,7 +18,6 @@ import {
   type ServiceId,
 } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import { type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { AskFirst, parseAction } from "../api/action.ts";
 import { type ClientWrite, labelsOf, type ManagerFeature } from "../api/feature.ts";
 import {
@@ -36,7 +34,6 @@ import {
   type Signed,
   type UpdateRequest,
   type UpdateResult,
-  warnedResult,
 } from "../api/requests.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
 import type { Consensus } from "../raft/consensus.ts";
@@ -72,7 +69,7 @@ import { createUiToken, parseUiToken, removeUiToken } from "./ui-token-writes.ts
 
 /** A write may return warnings for the client. */
 // biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
-type Write = (tx: WriteTx, context: WriteContext) => readonly Sentence[] | void;
+type Write = (tx: WriteTx, context: WriteContext) => readonly string[] | void;
 
 type Asked = Pick<ClientWrite, "call" | "name" | "subject" | "specJson" | "argumentsJson">;
 
@@ -111,7 +108,7 @@ export class LeaderWrites {
       specJson: request.specJson,
     } as const;
     const plan = this.#planCreate(request, document, id);
-    return { id, ...warnedResult(await this.#write(request, asked, plan, signal)) };
+    return { id, warnings: [...(await this.#write(request, asked, plan, signal))] };
   }
 
   /** Returns the write's warnings, and for a service those of the features' `checkWritten`. */
@@ -120,7 +117,7 @@ export class LeaderWrites {
     what: Asked,
     plan: Write,
     signal: AbortSignal,
-  ): Promise<readonly Sentence[]> {
+  ): Promise<readonly string[]> {
     const { store, features, views = NO_VIEWS } = this.#ports;
     const specNow = () => store.view((tx) => tx.get("service", what.subject as ServiceId)?.spec);
     const before = specNow();
@@ -130,8 +127,8 @@ export class LeaderWrites {
     for (const { checkWritten } of features) {
       if (checkWritten === undefined) continue;
       const late = await checkWritten({ store, views }, spec, before, signal);
-      const given = warnings.map(sentenceText);
-      warnings.push(...late.filter((warning) => !given.includes(sentenceText(warning))));
+      const given = warnings;
+      warnings.push(...late.filter((warning) => !given.includes(warning)));
     }
     return warnings;
   }
@@ -169,7 +166,8 @@ export class LeaderWrites {
   async update(request: UpdateRequest & Signed, signal: AbortSignal): Promise<UpdateResult> {
     const { kind, id: subject, specJson } = request;
     const asked = { call: "update", name: kind, subject, specJson } as const;
-    return warnedResult(await this.#write(request, asked, await this.#planUpdate(request), signal));
+    const plan = await this.#planUpdate(request);
+    return { warnings: [...(await this.#write(request, asked, plan, signal))] };
   }
 
   async #planSwarmUpdate(request: UpdateRequest, spec: SwarmSpec): Promise<Write> {
@@ -272,7 +270,7 @@ export class LeaderWrites {
       this.#limited(id, (tx, context) => act(tx, find(tx, "service", id), { ...context, client })),
       signal,
     );
-    return warnedResult(warnings ?? []);
+    return { warnings: [...(warnings ?? [])] };
   }
 
   async actOnCluster(
@@ -301,12 +299,8 @@ export class LeaderWrites {
       signal,
     );
     return "answer" in result
-      ? {
-          warnings: [],
-          answerJson: jsonBytes(result.answer),
-          commands: listCommands(result.answer),
-        }
-      : { ...warnedResult(result), answerJson: NO_BYTES };
+      ? { warnings: [], answerJson: jsonBytes(result.answer) }
+      : { warnings: [...result], answerJson: NO_BYTES };
   }
 
   async leave(nodeId: NodeId, signal: AbortSignal): Promise<object> {

@@ -11,12 +11,11 @@ import {
 import { refuse } from "../../shared/util/document.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { joinSentences } from "../../shared/util/sentence.ts";
 import { PREDEFINED_NETWORKS } from "../allocator/needs.ts";
 import { lookUp } from "../api/lookup.ts";
 import type { GatewayPorts } from "../api/ports.ts";
 import { asRpcError } from "../api/refusal.ts";
-import { NO_BYTES, warningsIn } from "../api/requests.ts";
+import { NO_BYTES } from "../api/requests.ts";
 import { empty, type Handler, idOf, json, type Route, read, write } from "../api/route.ts";
 import { checkNetworkFilters, NETWORK_FILTERS, networkMatches } from "./network-filter.ts";
 import { renderInspected, renderNetwork, renderStatus } from "./render-network.ts";
@@ -84,7 +83,7 @@ const createNetwork: Handler = async ({ body: specJson, signal }, ports) => {
     // dockerd adds no "rpc error" here.
     throw error instanceof ClusterError && error.code === "NOT_FOUND" ? error : asRpcError(error);
   });
-  return json({ Id: result.id, Warning: joinSentences(warningsIn(result), "; ") }, 201);
+  return json({ Id: result.id, Warning: result.warnings.join("; ") }, 201);
 };
 
 const removeNetwork: Handler = async (request, ports) => {

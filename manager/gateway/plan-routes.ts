@@ -4,7 +4,6 @@ import { noRoute } from "../../shared/domain/api/refusals.ts";
 import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
 import type { AddressesReport } from "../../shared/features/sites/floating/address-report.ts";
 import { booleanOf } from "../../shared/node/docker-query.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import { askLeader } from "../api/ask-leader.ts";
 import type { GatewayPorts, PlanAnswers, PlanQuestion, Plans } from "../api/ports.ts";
 import { NO_BYTES } from "../api/requests.ts";
@@ -69,7 +68,7 @@ const why: HandlerOf<"GET /skep/v1/why/:name"> = async (
   const answer = await askOnce(plansOf(ports), { kind: "why", caller, name }, signal);
   if (answer.kind !== "json" || answer.status !== 200) return answer;
   let report = answer.value;
-  const subject = { Kind: report.Kind, Name: sentenceText(report.Name) };
+  const subject = { Kind: report.Kind, Name: report.Name };
   for (const { explain } of ports.features) {
     report = { ...report, ...(await explain?.(subject, ports, signal)) };
   }

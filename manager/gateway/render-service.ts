@@ -13,7 +13,6 @@ import { stoppedText } from "../../shared/domain/specs/stopped.ts";
 import { defaultOrderOf } from "../../shared/domain/specs/update-order.ts";
 import { shownSpec } from "../../shared/features/autoscale/count.ts";
 import { hasRoutes } from "../../shared/features/sites/labels.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import { renderMeta, timestamp } from "../api/json.ts";
 import { describeSchedule } from "../features/cron/render-schedule.ts";
 import { restartRulesOf } from "../orchestrator/policy.ts";
@@ -151,7 +150,7 @@ function renderProgress({
   hasUncheckedVolumes,
 }: Service): object {
   if (stoppedMs !== undefined) {
-    const UpdateStatus = { State: "completed", Message: sentenceText(stoppedText(spec.Name)) };
+    const UpdateStatus = { State: "completed", Message: stoppedText(spec.Name) };
     return {
       SkepStoppedAt: timestamp(stoppedMs),
       ...(hasUncheckedVolumes && { SkepUncheckedVolumes: true }),

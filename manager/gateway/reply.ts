@@ -6,7 +6,6 @@ import {
   MAX_API_VERSION,
   requireJson,
 } from "../../shared/domain/api/docker-api.ts";
-import { COMMANDS_HEADER, listCommands } from "../../shared/domain/api/listed-commands.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { MANAGERS_HEADER } from "../../shared/features/access/api.ts";
 import { ClusterError, refusalOf } from "../../shared/util/errors.ts";
@@ -67,8 +66,6 @@ export function replyOf(answer: WholeAnswer): Reply {
   if (kind === "empty") return { status, headers: replyHeaders(), text: "" };
   const text = kind === "text" ? answer.text : `${JSON.stringify(answer.value)}\n`;
   const headers = replyHeaders(kind === "text" ? "text/plain; charset=utf-8" : "application/json");
-  if (kind === "json" && !answer.hasStoredTexts)
-    headers[COMMANDS_HEADER] = listCommands(answer.value);
   headers["Content-Length"] = Buffer.byteLength(text);
   return { status, headers, text };
 }

@@ -89,18 +89,9 @@ export function createRouter(ports: RouterPorts, isOldSkepd = false): Router {
         caller,
         now: ports.now(),
       };
-      const answer = await handler(request, { ...ports, control });
-      // A plan answers with its refusals, and does not throw them.
-      if (answer.kind !== "json" || answer.status !== 200) return answer;
-      return { ...answer, hasStoredTexts: isDockersRead(method, target.path, params["*"]) };
+      return handler(request, { ...ports, control });
     };
   };
-}
-
-/** @param inPlan the rest of the path, if the request is for a plan's copy of the cluster */
-function isDockersRead(method: string, path: string, inPlan: string | undefined): boolean {
-  const asked = inPlan === undefined ? path : splitTarget(`/${inPlan}`).path;
-  return method === "GET" && !asked.startsWith("/skep/v1/");
 }
 
 function handlerOf(route: Route, features: readonly ManagerFeature[]): Handler {

@@ -13,7 +13,7 @@ import {
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "../api/lookup.ts";
-import { NO_BYTES, updateRequest, warningsIn } from "../api/requests.ts";
+import { NO_BYTES, updateRequest } from "../api/requests.ts";
 import {
   type ApiRequest,
   empty,
@@ -92,7 +92,7 @@ const createService: Handler = async (request, ports) => {
       request.signal,
     ),
   );
-  const warnings = warningsIn(result);
+  const { warnings } = result;
   return json({ ID: result.id, ...(warnings.length > 0 && { Warnings: warnings }) }, 201);
 };
 
@@ -109,7 +109,7 @@ const updateService: Handler = async (request, ports) => {
     refuse("registryAuthFrom", `${from.slice(0, 40)}: expected spec or previous-spec`);
   }
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
-  const result = await write(
+  const { warnings } = await write(
     ports.control.update(
       updateRequest({
         kind: "service",
@@ -123,7 +123,6 @@ const updateService: Handler = async (request, ports) => {
       request.signal,
     ),
   );
-  const warnings = warningsIn(result);
   return json({ Warnings: warnings.length > 0 ? warnings : null });
 };
 
@@ -139,7 +138,7 @@ const actOnService: HandlerOf<"POST /skep/v1/services/:id/:action"> = async (req
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
   const action = request.params["action"] ?? "";
   const asked = { serviceId: service.id, action, argumentsJson: request.body };
-  const warnings = warningsIn(await ports.control.actOnService(asked, request.signal));
+  const { warnings } = await ports.control.actOnService(asked, request.signal);
   return request.query.get("warnings") === "1" ? json({ Warnings: warnings }) : empty(204);
 };
 

@@ -1,6 +1,5 @@
 /** Shows and sets the limit on the cluster's tasks. */
 
-import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { GatewayPorts } from "../api/ports.ts";
 import { type HandlerOf, json, type Route, read, write } from "../api/route.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -34,16 +33,16 @@ const setLimit: HandlerOf<"POST /skep/v1/task-limit"> = async (request, ports) =
 };
 
 /** Also for `docker info`. */
-export function taskLimitWarnings(tx: ReadTx, { memory }: GatewayPorts): readonly Sentence[] {
+export function taskLimitWarnings(tx: ReadTx, { memory }: GatewayPorts): readonly string[] {
   const limit = taskLimitOf(tx, memory);
   const { max, smallest } = limit;
   const warnings = [...heldWarnings(tx, limit)];
   if (smallest !== undefined && max > smallest.tasks) {
     const fact = `the limit of ${max} tasks is above the ${smallest.tasks} that fit`;
-    const next = advising`${cmd`skep settings set task-limit auto`} returns to the safe limit`;
-    warnings.push(advising`${fact} ${capacityText(smallest)}. ${next}`);
+    const next = "`skep settings set task-limit auto` returns to the safe limit";
+    warnings.push(`${fact} ${capacityText(smallest)}. ${next}`);
   }
-  return warnings.map((warning) => advising`WARNING: ${warning}.`);
+  return warnings.map((warning) => `WARNING: ${warning}.`);
 }
 
 export const TASK_LIMIT_ROUTES: readonly Route[] = [

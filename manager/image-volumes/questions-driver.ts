@@ -15,7 +15,6 @@ import {
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import { AskFirst } from "../api/action.ts";
 import { deepEqual } from "../orchestrator/dirty.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
@@ -139,7 +138,7 @@ export function hiddenFiles(
   tx: ReadTx,
   comparisons: readonly Comparison[],
   asking: Asking,
-): readonly { readonly service: string; readonly text: Sentence }[] {
+): readonly { readonly service: string; readonly text: string }[] {
   const containers = asking.views.read(CONTAINERS);
   if (containers === undefined || comparisons.length === 0) return [];
   const questions = new Map<string, (signal: AbortSignal) => Promise<ImageFiles>>();
@@ -178,7 +177,7 @@ export function guardHiddenFiles(
   tx: ReadTx,
   comparisons: readonly Comparison[],
   asking: Asking,
-): readonly Sentence[] {
+): readonly string[] {
   const doubts = hiddenFiles(tx, comparisons, asking).map(({ text }) => text);
   return passGuard(doubts, asking.guard);
 }
@@ -187,7 +186,7 @@ function hidingText(
   { change, path, volume }: Comparison,
   hides: "maybe" | "yes",
   guard: Guard | undefined,
-): Sentence {
+): string {
   const { name } = IMAGE_VOLUMES_LABEL;
   const brings =
     hides === "yes"

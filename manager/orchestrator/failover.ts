@@ -23,7 +23,6 @@ import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { shellWord } from "../../shared/util/plain-text.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import type { FrozenTx } from "../store/types.ts";
 import { mayWriteTwice, SILENCE_IT } from "../volumes/sole-writers.ts";
@@ -147,8 +146,7 @@ function describeAbsence(
   const name = node.description?.hostname ?? node.id;
   const down = `node ${name} is down`;
   if (neverFailsOver(spec)) {
-    const removal =
-      node.role === "manager" ? sentenceText(removalOf(node)) : `docker node rm ${shellWord(name)}`;
+    const removal = node.role === "manager" ? removalOf(node) : `docker node rm ${shellWord(name)}`;
     const remedy = `if the machine is off: ${removal}`;
     return `${down}, and with ${FAILOVER_LABEL.name}=never nothing replaces the task; ${remedy}`;
   }

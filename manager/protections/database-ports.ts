@@ -12,7 +12,6 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { turnsOff } from "../../shared/domain/specs/protections.ts";
 import { type PortConfig, portKey, portOf } from "../../shared/domain/specs/published-ports.ts";
 import { imageOf, networksOf } from "../../shared/domain/specs/spec-parts.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import { bareAddress } from "../api/json.ts";
 import type { Earlier } from "./earlier.ts";
 import { stackOf } from "./next-claims.ts";
@@ -51,7 +50,7 @@ export function databasePortDoubts(
   spec: ServiceSpec,
   before: ServiceSpec,
   guard: Guard | undefined,
-): readonly Sentence[] {
+): readonly string[] {
   const isOnPurpose = turnsOff(spec, BIND_LABEL) || turnsOff(spec, ADDRESS_LABEL);
   const listensItself = isHostImage(imageOf(spec)) || networksOf(spec).includes("host");
   if (guard === undefined || isOnPurpose || listensItself) return [];

@@ -12,7 +12,6 @@ import {
 import { BIND_LABEL, entryOf } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { turnsOff } from "../../shared/domain/specs/protections.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
 import type { Protected } from "./protect.ts";
 
@@ -60,7 +59,7 @@ function openedDoubts(
   { Name }: ServiceSpec,
   ports: LimitedPorts,
   guard: Guard | undefined,
-): readonly Sentence[] {
+): readonly string[] {
   return named(ports).map(([mapping, addresses]) => {
     const kept = addresses.map((address) => entryOf(address, mapping)).join(",");
     const harm = `the port ${mapping} of ${Name} would no longer answer only on ${addresses.join(" and ")}`;

@@ -10,7 +10,6 @@ import {
   withoutEnded,
   withPresentProtections,
 } from "../../shared/domain/specs/protections.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import { databasePortDoubts } from "./database-ports.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
 import { protectPorts } from "./ports.ts";
@@ -21,7 +20,7 @@ export interface Protected {
   /** The spec to check and to store. */
   readonly spec: ServiceSpec;
   /** For `passGuard`. */
-  readonly doubts: readonly Sentence[];
+  readonly doubts: readonly string[];
   /** Say what the service keeps although the request lacks it. */
   readonly notes: readonly string[];
 }
@@ -75,6 +74,6 @@ export function protectRollback(
 export function passProtections(
   { doubts, notes }: Protected,
   guard: Guard | undefined,
-): readonly Sentence[] {
+): readonly string[] {
   return [...passGuard(doubts, guard), ...notes];
 }

@@ -10,7 +10,6 @@ import { turnsOff } from "../../shared/domain/specs/protections.ts";
 import { portOf } from "../../shared/domain/specs/published-ports.ts";
 import { taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { ALLOW_LABEL, AUTH_LABEL, RATE_LABEL } from "../../shared/features/sites/rule-labels.ts";
-import type { Sentence } from "../../shared/util/sentence.ts";
 import { type Earlier, earlierRules } from "./earlier.ts";
 import { routedPlacesOf } from "./next-claims.ts";
 
@@ -27,7 +26,7 @@ export function lostRuleDoubts(
   spec: ServiceSpec,
   stored: Service | undefined,
   guard: Guard | undefined,
-): readonly Sentence[] {
+): readonly string[] {
   const before = stored?.spec ?? {};
   const places = routedPlacesOf(spec);
   const served = routedPlacesOf(before);

@@ -13,7 +13,6 @@ import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { inOrder, sh } from "../../shared/util/command-line.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
 import { choiceOf, emptyStart, type WordedAdvice } from "../volumes/alternatives.ts";
 import { earlierWriter, isKeeper, isSameSlot, type Need, renamedWriter } from "../volumes/claim.ts";
@@ -231,7 +230,7 @@ function waitFor(
   const ways = isKept ? [scaleUp(input)] : areUp ? waysWhileUp(input, homes, keepers) : [];
   const last = lost?.isPending ? undefined : emptyStart(volumes, names);
   const sentences = [
-    lost && sentenceText(lost.text),
+    lost?.text,
     ...ways.map(({ aim, command }) => `${aim}: \`${command}\`.`),
     last &&
       `To start without the data: \`${last.command}\`, or the label ${VOLUME_LABEL.name}=anywhere`,
@@ -348,7 +347,7 @@ function reasonToAwait(
       ? ""
       : isAnswering(node)
         ? `That machine still answers. ${SILENCE_IT}`
-        : `Two writers damage data, so only if that machine is off: ${sentenceText(removalOf(node))}`;
+        : `Two writers damage data, so only if that machine is off: ${removalOf(node)}`;
   const who = { task: writer.id, ...(isRun && { run: writer.serviceName }) };
   const volumes = [shownName(name)];
   return taskError(

@@ -5,7 +5,6 @@ import { nodeMeets } from "../../shared/domain/specs/constraint.ts";
 import { rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import { advising, type Sentence, sentenceText } from "../../shared/util/sentence.ts";
 import { isPerNode, modeOf, replicasOf } from "../orchestrator/policy.ts";
 import type { ReadTx } from "../store/types.ts";
 import { howToRaise, limitText, type TaskLimit } from "./limit.ts";
@@ -91,20 +90,20 @@ export function heldServices(tx: ReadTx, max: number): ReadonlyMap<ServiceId, He
 }
 
 export function heldText(held: Held, limit: TaskLimit): string {
-  return sentenceText(heldSentence(held, limit));
+  return heldSentence(held, limit);
 }
 
-function heldSentence({ service, tasks, share }: Held, limit: TaskLimit): Sentence {
+function heldSentence({ service, tasks, share }: Held, limit: TaskLimit): string {
   const fact = `service ${service.spec.Name} asks for ${tasks} tasks and gets no new ones beyond ${share}`;
-  const next = advising`Scale it down or remove it, ${howToRaise(limit)}`;
-  return advising`${fact}, because ${limitText(limit)}. ${next}`;
+  const next = `Scale it down or remove it, ${howToRaise(limit)}`;
+  return `${fact}, because ${limitText(limit)}. ${next}`;
 }
 
 /** More would drown the rest of a command's output. */
 const MAX_WARNINGS = 5;
 
 /** One line for each of the largest held services. */
-export function heldWarnings(tx: ReadTx, limit: TaskLimit): readonly Sentence[] {
+export function heldWarnings(tx: ReadTx, limit: TaskLimit): readonly string[] {
   const held = [...heldServices(tx, limit.max).values()].reverse();
   const lines = held.slice(0, MAX_WARNINGS).map((one) => heldSentence(one, limit));
   const more = held.length - lines.length;

@@ -1,6 +1,5 @@
 /** On the leader: keeps a cluster that asks for more tasks than its limit within the limit. */
 import type { ServiceId } from "../../shared/util/ids.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
@@ -28,7 +27,7 @@ export function startTaskLimit(
     if (ids === heldIds) return;
     heldIds = ids;
     if (ids === "") logger.info({ limit: limit.max }, "all services are within the limit on tasks");
-    for (const warning of heldWarnings(tx, limit)) logger.warn({}, sentenceText(warning));
+    for (const warning of heldWarnings(tx, limit)) logger.warn({}, warning);
   };
   store.view(share);
   const wake = runDuty(options, signal, {

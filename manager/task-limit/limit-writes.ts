@@ -5,7 +5,6 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { RANGE_LABEL, rangeOf } from "../../shared/domain/specs/replica-range.ts";
 import { conform, integer, object, refuse } from "../../shared/util/document.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import { advising } from "../../shared/util/sentence.ts";
 import { shown } from "../store/shown.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
@@ -71,8 +70,8 @@ function checkRoom(tx: ReadTx, memory: ManagersMemory | undefined, growth: Growt
   const field = isRange ? `Labels["${RANGE_LABEL.name}"]` : fieldOf(spec);
   const value = field.startsWith("Mode.Global") ? `${tasks} tasks, one on each node` : tasks;
   const expected = `${value}: expected at most ${Math.max(had, limit.max - taken)}`;
-  const next = advising`Ask for fewer tasks, ${howToRaise(limit)}`;
-  refuse(field, advising`${expected}, because ${limitText(limit)}${ofOthers}. ${next}`);
+  const next = `Ask for fewer tasks, ${howToRaise(limit)}`;
+  refuse(field, `${expected}, because ${limitText(limit)}${ofOthers}. ${next}`);
 }
 
 /** The field that says how many tasks a service has. */

@@ -1,6 +1,5 @@
 /** Says how many tasks a cluster may have: as set, or what its smallest manager can hold. */
 import type { NodeId } from "../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import { formatMebibytes } from "../../shared/util/size.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, Subscription } from "../store/types.ts";
@@ -87,16 +86,16 @@ export function capacityText({ manager, bound, bytes }: Capacity): string {
 }
 
 /** For example "the cluster's limit is 5000 tasks (set with `skep settings set task-limit`)". */
-export function limitText({ max, isSet, smallest }: TaskLimit): Sentence {
+export function limitText({ max, isSet, smallest }: TaskLimit): string {
   const source =
     isSet || smallest === undefined
-      ? advising`set with ${cmd`skep settings set task-limit`}`
+      ? "set with `skep settings set task-limit`"
       : `for ${capacityText(smallest)}`;
-  return advising`the cluster's limit is ${max} tasks (${source})`;
+  return `the cluster's limit is ${max} tasks (${source})`;
 }
 
 /** The end of a sentence that begins with another way out. */
-export function howToRaise({ isSet }: TaskLimit): Sentence {
-  const command = advising`raise the limit with ${cmd`skep settings set task-limit NUMBER`}`;
-  return isSet ? advising`or ${command}` : advising`give the managers more memory, or ${command}`;
+export function howToRaise({ isSet }: TaskLimit): string {
+  const command = "raise the limit with `skep settings set task-limit NUMBER`";
+  return isSet ? `or ${command}` : `give the managers more memory, or ${command}`;
 }

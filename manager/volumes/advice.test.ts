@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sentenceCommands } from "../../shared/util/sentence.ts";
+import { inProd } from "../../test/lib/addressed.ts";
 import { disputeAdvice, recoveryAdvice } from "./advice.ts";
 import { dataChoice, emptyStart } from "./alternatives.ts";
 import { copy, HOME, recordsWith } from "./testing.ts";
@@ -12,11 +12,10 @@ const at = (lastWriteMs, files = 1) => ({ size: { bytes: 1, files, lastWriteMs }
 const ON_C = { id: "c2", nodeId: "c", role: "other" };
 const MOVE = { id: "m1", step: "copying", targetId: "c", volumes: [{ name: "data" }] };
 
-/** Also checks that the text has each of its commands as data. */
+/** Also checks that the CLI addresses each command. */
 function commandsIn(advice) {
-  const text = advice?.text ?? "";
-  const quoted = [...String(text).matchAll(/`(.+?)`/g)].map(([, one]) => one);
-  expect(sentenceCommands(text).map(({ command }) => command)).toEqual(quoted);
+  const quoted = [...(advice?.text ?? "").matchAll(/`(.+?)`/g)].map(([, one]) => one);
+  for (const one of quoted) expect(inProd(one)).toContain("--context prod");
   return quoted;
 }
 

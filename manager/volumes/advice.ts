@@ -12,13 +12,7 @@ import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { type CommandLine, inOrder } from "../../shared/util/command-line.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
-import {
-  advising,
-  cmd,
-  paragraphOf,
-  quotedCommand,
-  type Sentence,
-} from "../../shared/util/sentence.ts";
+import { paragraphOf } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { alternativesOf, emptyStart, type Way, type WordedAdvice } from "./alternatives.ts";
 import { canAnswer, isDisputed } from "./copies.ts";
@@ -38,13 +32,13 @@ import {
 
 export interface VolumeAdvice extends WordedAdvice {
   /** All of it as one paragraph, for a task's error and for the readers of 0.4.0. */
-  readonly text: Sentence;
+  readonly text: string;
   /** When an age in the text changes. */
   readonly until?: Instant;
   /** The first command line of the text, if it loses no write that the managers know of. */
   readonly safeCommand?: CommandLine;
   /** The way with the newest data, unless it starts a volume empty: where they are, and its command. */
-  readonly first?: { readonly text: Sentence; readonly command: CommandLine };
+  readonly first?: { readonly text: string; readonly command: CommandLine };
   /** The empty start, if other replicas have the data. */
   readonly refillCommand?: CommandLine;
   /** True while data are on their way or being measured. That is no time to offer an empty start. */
@@ -143,7 +137,7 @@ function arrivalAdvice(records: VolumeRecords, names: readonly string[]): Volume
   return move && pending(`The data are on their way to ${move.targetHostname}.`);
 }
 
-function pending(text: Sentence): VolumeAdvice {
+function pending(text: string): VolumeAdvice {
   return { text, intro: text, alternatives: [], isPending: true };
 }
 
@@ -170,7 +164,7 @@ function measuringAdvice(records: VolumeRecords, choices: Choices): VolumeAdvice
     return hasRival ? unmeasuredCopies(records, offered.name) : [];
   });
   if (copies.length === 0) return undefined;
-  const text = advising`${whoHas(copies)}. Skep names the newest data once it has measured that. To choose sooner, take a copy from ${cmd`skep volume ls`} with the command "skep volume use".`;
+  const text = `${whoHas(copies)}. Skep names the newest data once it has measured that. To choose sooner, take a copy from \`skep volume ls\` with the command "skep volume use".`;
   return pending(text);
 }
 
@@ -221,7 +215,7 @@ export function recoveryAdvice(
           : "To go on";
     const when =
       isHomeDown(records, way) && !losesNothing(way) ? "If the node is off for good" : verb;
-    const text = advising`${facts.text} ${when}: ${quotedCommand(way.line)}.`;
+    const text = `${facts.text} ${when}: \`${way.line}\`.`;
     return way.line ? { ...facts, text } : facts;
   });
   const away = awayText(records, choices);
@@ -260,10 +254,10 @@ export function disputeAdvice(
         ({ kind, name }) => kind === "nothing" || (kind === "home" && !disputed.includes(name)),
       )
     )
-      return advising`To start without it: ${quotedCommand(way.line)}.`;
+      return `To start without it: \`${way.line}\`.`;
     const isAtHome = first?.kind === "home" && decided.every(({ kind }) => kind === "home");
     const what = isAtHome ? `the data on ${hostnameOf(first.node)}` : "it";
-    const goOn = advising`To go on with ${what}: ${quotedCommand(way.line)}.`;
+    const goOn = `To go on with ${what}: \`${way.line}\`.`;
     return paragraphOf([describeWay(way).text, goOn]);
   });
   const away = awayText(records, choices);

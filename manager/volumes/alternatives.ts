@@ -5,28 +5,20 @@ import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
 import { formatSecond, type Instant } from "../../shared/util/clock.ts";
-import type { CommandLine } from "../../shared/util/command-line.ts";
-import {
-  advising,
-  cmd,
-  distinctSentences,
-  joinSentences,
-  paragraphOf,
-  reworded,
-  type Sentence,
-} from "../../shared/util/sentence.ts";
+import { type CommandLine, sh } from "../../shared/util/command-line.ts";
+import { paragraphOf } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { isDisputed } from "./copies.ts";
 import { isLost, type VolumeRecords } from "./records.ts";
 import { dataTimeOf, emptyStartOf, isTheVolume, type Source } from "./recovery.ts";
 
 export interface WordedAlternative extends Omit<Alternative, "text"> {
-  readonly text: Sentence;
+  readonly text: string;
 }
 
 /** An `Advice` whose texts still have their commands. */
 export interface WordedAdvice {
-  readonly intro?: Sentence;
+  readonly intro?: string;
   readonly alternatives: readonly WordedAlternative[];
 }
 
@@ -39,7 +31,7 @@ export interface Way {
 
 /** What a way does with one volume. */
 interface Step {
-  readonly does: Sentence;
+  readonly does: string;
   readonly loses?: string;
   /** True if nothing tells how new these data are. */
   readonly isUndated?: true;
@@ -69,7 +61,7 @@ export function alternativesOf(
       const { text, loses } = wordsOf(stepsOf(way));
       return {
         command: way.line,
-        text: isRanked && withData.includes(way) ? advising`${text} ${rank}` : text,
+        text: isRanked && withData.includes(way) ? `${text} ${rank}` : text,
         ...(loses !== "" && !(isFirst && isFirstSafe) && { loses }),
       };
     });
@@ -114,11 +106,11 @@ export function dataChoice(
   return choiceOf(records, homes, advice, emptyStart(records, lost));
 }
 
-function wordsOf(steps: readonly Step[]): { readonly text: Sentence; readonly loses: string } {
+function wordsOf(steps: readonly Step[]): { readonly text: string; readonly loses: string } {
   const losses = new Set(steps.flatMap(({ loses }) => loses ?? []));
-  const all = joinSentences(distinctSentences(steps.map(({ does }) => does)), ", and ");
+  const all = [...new Set(steps.map(({ does }) => does))].join(", and ");
   return {
-    text: reworded(all, (text) => `${text.charAt(0).toUpperCase()}${text.slice(1)}.`),
+    text: `${all.charAt(0).toUpperCase()}${(all).slice(1)}.`,
     loses: [...losses].join(", and "),
   };
 }
@@ -145,7 +137,7 @@ function stepOf(records: VolumeRecords, source: Source): Step | undefined {
     case "backup": {
       const note =
         source.last === undefined
-          ? advising`, which ${cmd`skep volume snapshots ${name}`} shows last`
+          ? `, which \`${sh`skep volume snapshots ${name}`}\` shows last`
           : source.precedesDrop
             ? " (later ones are far smaller)"
             : "";
@@ -172,11 +164,11 @@ function copyStep(records: VolumeRecords, copy: VolumeCopy): Step {
 }
 
 /** A backup often follows a move within a minute, so the time has its seconds. */
-function dated(does: string, atMs: Instant | undefined, note: Sentence = ""): Step {
+function dated(does: string, atMs: Instant | undefined, note: string = ""): Step {
   const loses = "what was written later";
   return atMs === undefined
-    ? { does: advising`${does}${note}`, loses, isUndated: true }
-    : { does: advising`${does} from ${formatSecond(atMs)}${note}`, loses };
+    ? { does: `${does}${note}`, loses, isUndated: true }
+    : { does: `${does} from ${formatSecond(atMs)}${note}`, loses };
 }
 
 function withoutData(records: VolumeRecords, names: readonly string[]): Step {

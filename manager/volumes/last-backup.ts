@@ -15,7 +15,7 @@ import { dropText } from "../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { type CommandLine, sh } from "../../shared/util/command-line.ts";
 import { formatAge, nextAge } from "../../shared/util/duration.ts";
-import { advising, cmd, paragraphOf, type Sentence } from "../../shared/util/sentence.ts";
+import { paragraphOf } from "../../shared/util/plain-text.ts";
 import { MINUTE_MS } from "../../shared/util/time-units.ts";
 import type { WriteTx } from "../store/types.ts";
 import { binds } from "./home.ts";
@@ -178,17 +178,17 @@ export function summaryOf(
 export function describeBackups(
   saved: readonly BackedUp[],
   now?: Instant,
-): { readonly text: Sentence; readonly until?: Instant } {
+): { readonly text: string; readonly until?: Instant } {
   const takenMs = Math.min(...saved.map(({ last }) => last?.takenMs ?? 0));
   const isKnown = saved.every(({ last }) => last !== undefined);
   const ageMs = (now ?? takenMs) - takenMs;
   // Each new text is a write of the task, so the age does not count seconds.
   const age = ageMs < MINUTE_MS ? "less than a minute" : formatAge(ageMs);
-  const list = cmd`skep volume snapshots ${shownName(saved[0]?.home.id ?? "")}`;
+  const list = sh`skep volume snapshots ${shownName(saved[0]?.home.id ?? "")}`;
   const sentences = [
     isKnown
       ? `The last backup is ${now === undefined ? `from ${formatMinute(takenMs)}` : `${age} old`}.`
-      : advising`The restored managers don't know the last backup; ${list} shows it.`,
+      : `The restored managers don't know the last backup; \`${list}\` shows it.`,
     saved.some(({ precedesDrop }) => precedesDrop) && "Later snapshots are far smaller.",
   ];
   return {

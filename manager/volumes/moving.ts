@@ -7,7 +7,6 @@ import { shownName } from "../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
 import { disputeAdvice } from "./advice.ts";
 import { awaitedReason } from "./awaited.ts";
@@ -70,7 +69,7 @@ function copyReason(records: VolumeRecords, name: string, nodeId?: NodeId): Task
     const node = records.nodeOf(copy.nodeId);
     const place = { volumes: [name], node: copy.nodeId, hostname };
     if (copy.isInUse && node !== undefined && isReachable(node)) {
-      const advice = `Two writers damage data, so if it never ends, switch that machine off before ${sentenceText(removalOf(node))}`;
+      const advice = `Two writers damage data, so if it never ends, switch that machine off before ${removalOf(node)}`;
       return taskError({ kind: "copy-in-use", ...place }, advice);
     }
     if (role === "other" && fate && nodeId !== undefined && isAt(copy, nodeId, records.nodeOf))
@@ -106,7 +105,7 @@ function reasonAmong(
 export function holdReason(view: VolumeView, task: Task, nodeId?: NodeId): TaskError | undefined {
   const names = view.volumesOf(task).map(({ name }) => name);
   if (names.length === 0) return awaitedReason(view, task);
-  const advise = (): string => sentenceText(disputeAdvice(view, names)?.text ?? "");
+  const advise = (): string => disputeAdvice(view, names)?.text ?? "";
   return reasonAmong(view, names, nodeId, advise) ?? awaitedReason(view, task);
 }
 

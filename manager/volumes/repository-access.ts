@@ -18,7 +18,6 @@ import {
   type SecretTexts,
 } from "../../shared/features/volume-backups/repository.ts";
 import { refuse } from "../../shared/util/document.ts";
-import { advising, cmd } from "../../shared/util/sentence.ts";
 import { ownerOfVolume, stackOfOwner } from "../store/owners.ts";
 import type { ReadTx } from "../store/types.ts";
 import { VolumeView } from "./volume-view.ts";
@@ -92,8 +91,8 @@ export function textsOf(tx: ReadTx, secrets: BackupSecrets): SecretTexts {
     const [secret] = tx.by("secret", "name", name);
     if (secret === undefined) {
       const message = `${SECRET_LABELS[role].name}: secret not found: ${name}`;
-      const remedy = advising`Create it with ${cmd`docker secret create`}`;
-      refuse("", advising`${message}. ${remedy}`, "FAILED_PRECONDITION");
+      const remedy = "Create it with `docker secret create`";
+      refuse("", `${message}. ${remedy}`, "FAILED_PRECONDITION");
     }
     return [[role, utf8Text(secret.data)]];
   });

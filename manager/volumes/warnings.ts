@@ -9,7 +9,6 @@ import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
 import { titleOf } from "../../shared/domain/volumes/folders.ts";
 import type { LocalVolume } from "../../shared/domain/volumes/local-volumes.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../shared/util/sentence.ts";
 import type { ReadTx } from "../store/types.ts";
 import { binds } from "./home.ts";
 import { VOLUME_LABEL } from "./labels.ts";
@@ -72,9 +71,9 @@ function constraintWarnings(tx: ReadTx, service: Described, facts: TieFacts): re
     });
 }
 
-export function policyWarnings(tx: ReadTx): readonly Sentence[] {
+export function policyWarnings(tx: ReadTx): readonly string[] {
   if (clusterWaits(tx)) return [];
   const risk = "Tasks with local volumes fail over to other nodes, where their volumes are empty";
-  const remedy = cmd`skep settings set volume-policy home`;
-  return [advising`WARNING: ${risk}. ${remedy} makes them wait for their data.`];
+  const remedy = "`skep settings set volume-policy home`";
+  return [`WARNING: ${risk}. ${remedy} makes them wait for their data.`];
 }

@@ -6767,8 +6767,6 @@ export namespace skep {
 
             warnings: string[];
 
-            commands: string;
-
             static encode(message: skep.v1.CreateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.CreateResponse & skep.v1.CreateResponse.$Shape;
@@ -6781,8 +6779,6 @@ export namespace skep {
                 id?: (string|null);
 
                 warnings?: (string[]|null);
-
-                commands?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -6881,8 +6877,6 @@ export namespace skep {
 
             warnings: string[];
 
-            commands: string;
-
             static encode(message: skep.v1.UpdateResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateResponse & skep.v1.UpdateResponse.$Shape;
@@ -6893,8 +6887,6 @@ export namespace skep {
             interface $Properties {
 
                 warnings?: (string[]|null);
-
-                commands?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7245,8 +7237,6 @@ export namespace skep {
 
             warnings: string[];
 
-            commands: string;
-
             static encode(message: skep.v1.ServiceActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ServiceActionResponse & skep.v1.ServiceActionResponse.$Shape;
@@ -7257,8 +7247,6 @@ export namespace skep {
             interface $Properties {
 
                 warnings?: (string[]|null);
-
-                commands?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -7327,8 +7315,6 @@ export namespace skep {
 
             answerJson: Uint8Array;
 
-            commands: string;
-
             static encode(message: skep.v1.ClusterActionResponse.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.ClusterActionResponse & skep.v1.ClusterActionResponse.$Shape;
@@ -7341,8 +7327,6 @@ export namespace skep {
                 warnings?: (string[]|null);
 
                 answerJson?: (Uint8Array|null);
-
-                commands?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -20316,8 +20316,6 @@ export const skep = $root.skep = (() => {
 
             CreateResponse.prototype.warnings = $util.emptyArray;
 
-            CreateResponse.prototype.commands = "";
-
             CreateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -20330,8 +20328,6 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 2, wireType 2 =*/18).string(message.warnings[i]);
-                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands !== "")
-                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.commands);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20380,15 +20376,6 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.commands = value;
-                            else
-                                delete message.commands;
                             continue;
                         }
                     }
@@ -20674,8 +20661,6 @@ export const skep = $root.skep = (() => {
 
             UpdateResponse.prototype.warnings = $util.emptyArray;
 
-            UpdateResponse.prototype.commands = "";
-
             UpdateResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -20686,8 +20671,6 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
-                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands !== "")
-                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.commands);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -20701,7 +20684,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -20727,15 +20710,6 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.commands = value;
-                            else
-                                delete message.commands;
                             continue;
                         }
                     }
@@ -21751,8 +21725,6 @@ export const skep = $root.skep = (() => {
 
             ServiceActionResponse.prototype.warnings = $util.emptyArray;
 
-            ServiceActionResponse.prototype.commands = "";
-
             ServiceActionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -21763,8 +21735,6 @@ export const skep = $root.skep = (() => {
                 if (message.warnings != null && message.warnings.length)
                     for (let i = 0; i < message.warnings.length; ++i)
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
-                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands !== "")
-                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.commands);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -21778,7 +21748,7 @@ export const skep = $root.skep = (() => {
                     _depth = 0;
                 if (_depth > $Reader.recursionLimit)
                     throw $Error("max depth exceeded");
-                let end, message, value;
+                let end, message;
                 if (length === $undefined)
                     end = reader.len;
                 else {
@@ -21804,15 +21774,6 @@ export const skep = $root.skep = (() => {
                             if (!(message.warnings && message.warnings.length))
                                 message.warnings = [];
                             message.warnings.push(reader.stringVerify());
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.commands = value;
-                            else
-                                delete message.commands;
                             continue;
                         }
                     }
@@ -21996,8 +21957,6 @@ export const skep = $root.skep = (() => {
 
             ClusterActionResponse.prototype.answerJson = $util.newBuffer([]);
 
-            ClusterActionResponse.prototype.commands = "";
-
             ClusterActionResponse.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -22010,8 +21969,6 @@ export const skep = $root.skep = (() => {
                         writer.uint32(/* id 1, wireType 2 =*/10).string(message.warnings[i]);
                 if (message.answerJson != null && $Object.hasOwnProperty.call(message, "answerJson") && message.answerJson.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.answerJson);
-                if (message.commands != null && $Object.hasOwnProperty.call(message, "commands") && message.commands !== "")
-                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.commands);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -22060,15 +22017,6 @@ export const skep = $root.skep = (() => {
                                 message.answerJson = value;
                             else
                                 delete message.answerJson;
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.commands = value;
-                            else
-                                delete message.commands;
                             continue;
                         }
                     }

@@ -13,7 +13,6 @@ import { join } from "node:path";
 import type { LocalBackup } from "../features/cluster-backups/local-backup.ts";
 import { show } from "../util/document.ts";
 import { ClusterError } from "../util/errors.ts";
-import { advising, cmd } from "../util/sentence.ts";
 import { formatBytes } from "../util/size.ts";
 import { AesGcmCipher, KEY_BYTES } from "./aes-gcm.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "./atomic-file.ts";
@@ -58,7 +57,7 @@ export class LocalBackupFiles {
     const description = (await this.#descriptions()).find(({ Name }) => Name === name);
     if (description === undefined) {
       const missing = `no local backup ${show(name)} on this machine`;
-      throw new ClusterError("NOT_FOUND", advising`${missing}; ${cmd`skep backup ls`} lists them`);
+      throw new ClusterError("NOT_FOUND", `${missing}; \`skep backup ls\` lists them`);
     }
     const key = dataKeyOf(description, [unlockKey]);
     if (key !== undefined) return this.#read(name, new AesGcmCipher(0, key));

@@ -2,7 +2,6 @@
 
 import { STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
-import { COMMANDS_HEADER, listCommands } from "../domain/api/listed-commands.ts";
 import type { Refusal } from "../util/errors.ts";
 
 export function refuseUpgrade(socket: Duplex, { status, message, reason }: Refusal): void {
@@ -12,7 +11,6 @@ export function refuseUpgrade(socket: Duplex, { status, message, reason }: Refus
     .resume()
     .end(
       `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? ""}\r\nContent-Type: application/json\r\n` +
-        `${COMMANDS_HEADER}: ${listCommands(message)}\r\n` +
         `Content-Length: ${Buffer.byteLength(body)}\r\nConnection: close\r\n\r\n${body}`,
     );
 }

@@ -5,7 +5,6 @@
 
 import type { ErrorReason } from "./error-reason.ts";
 import { ClusterError, type ErrorCode, messageOf } from "./errors.ts";
-import { advising, type Sentence } from "./sentence.ts";
 
 declare class TextDecoder {
   constructor(label: string, options: { fatal: boolean });
@@ -102,13 +101,13 @@ const SHOWN_CHARACTERS = 80;
 /** @param field empty if the message needs none */
 export function refuse(
   field: string,
-  message: Sentence,
+  message: string,
   code: ErrorCode = "INVALID_ARGUMENT",
   reason?: ErrorReason,
 ): never {
   if (field === "") throw new ClusterError(code, message, { reason });
   const ofField = { kind: "bad-field", ...reason, field } as const;
-  throw new ClusterError(code, advising`${field}: ${message}`, { reason: ofField });
+  throw new ClusterError(code, `${field}: ${message}`, { reason: ofField });
 }
 
 /** For a text of Docker, which names an object, and says only in words which part is wrong. */

@@ -1,7 +1,5 @@
 /** Operational errors, with gRPC's codes. */
-import type { AdvisedCommand } from "./command-line.ts";
 import type { ErrorReason } from "./error-reason.ts";
-import { type Sentence, sentenceCommands, sentenceText, toSentence } from "./sentence.ts";
 
 export const ERROR_CODES = {
   CANCELLED: { grpc: 1, http: 499 },
@@ -28,24 +26,7 @@ export function isErrorCode(text: string): text is ErrorCode {
   return Object.hasOwn(ERROR_CODES, text);
 }
 
-/** An error whose message may advise commands: its own, and those of a cause that it quotes. */
-export class AdvisingError extends Error {
-  readonly #commands: readonly AdvisedCommand[];
-
-  constructor(message: Sentence, options?: { cause?: unknown }) {
-    super(sentenceText(message), options);
-    const cause = options?.cause;
-    this.#commands = [message, cause instanceof AdvisingError ? cause.sentence : ""].flatMap(
-      sentenceCommands,
-    );
-  }
-
-  get sentence(): Sentence {
-    return toSentence(this.message, this.#commands);
-  }
-}
-
-export class ClusterError extends AdvisingError {
+export class ClusterError extends Error {
   override readonly name = "ClusterError";
   readonly code: ErrorCode;
   /** With UNAVAILABLE: host:port of the manager that can answer. */
@@ -55,7 +36,7 @@ export class ClusterError extends AdvisingError {
 
   constructor(
     code: ErrorCode,
-    message: Sentence,
+    message: string,
     options?: {
       cause?: unknown;
       leaderAddr?: string | undefined;
@@ -89,20 +70,15 @@ export function messageOf(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Like `messageOf`, with the commands that the message advises. */
-export function errorSentence(error: unknown): Sentence {
-  return error instanceof AdvisingError ? error.sentence : messageOf(error);
-}
-
 /** What the API answers with: Docker's `message`, and Skep's `reason` beside it. */
 export interface Refusal {
   readonly status: number;
-  readonly message: Sentence;
+  readonly message: string;
   readonly reason?: ErrorReason | undefined;
 }
 
 export function refusalOf(error: unknown): Refusal {
-  const { httpStatus: status, sentence: message, reason } = asClusterError(error);
+  const { httpStatus: status, message, reason } = asClusterError(error);
   return { status, message, reason };
 }
 

@@ -57,6 +57,11 @@ export function escapedLine(text: string): string {
   });
 }
 
+/** Joins the sentences that are there. */
+export function paragraphOf(sentences: readonly (string | false | undefined)[]): string {
+  return sentences.filter(Boolean).join(" ");
+}
+
 /** ASCII only, so that no name imitates another. */
 export function parseHostname(text: string): string {
   return plainLine(text, MAX_HOSTNAME).replace(/[^\w.-]/g, "?");

@@ -3,7 +3,6 @@ import { computed } from "@preact/signals";
 import type { JSX } from "preact";
 import { coverageText } from "../../shared/features/cluster-backups/coverage.ts";
 import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
-import { sentenceText } from "../../shared/util/sentence.ts";
 import { formatShortBytes } from "../../shared/util/size.ts";
 import { moment } from "../address-client.ts";
 import { nodes, problemList, shownAt, tasks, usageOf } from "../cluster.ts";
@@ -102,7 +101,7 @@ function FailoverNotice(): JSX.Element | null {
 function BackupNotice(): JSX.Element | null {
   const { backups } = problemList.value ?? {};
   if (backups === undefined || moment.value !== undefined) return null;
-  const text = sentenceText(coverageText(backups, shownAt.value)).replaceAll("`", "");
+  const text = coverageText(backups, shownAt.value).replaceAll("`", "");
   return <p class="muted">Backups: {text}.</p>;
 }
 

@@ -299,13 +299,13 @@ async function describe(
   const query = changed === undefined ? exchange.target.query : `?${changed}`;
   const asked = { ...exchange, target: { ...exchange.target, query } };
   const target = engineTarget(asked, ping);
-  const { status, value, commands } = await engine.json({ method: "GET", target, signal });
+  const { status, value } = await engine.json({ method: "GET", target, signal });
   const renamed = Array.isArray(value)
     ? (tasks?.choose?.(value) ?? value).map((one: unknown) => withOverlayNames(one, overlayOf))
     : status === 200
       ? withOverlayNames(value, overlayOf)
       : value;
-  relayJson(response, { status, value: renamed, commands });
+  relayJson(response, { status, value: renamed });
 }
 
 type OverlayOf = Parameters<typeof withOverlayNames>[1];

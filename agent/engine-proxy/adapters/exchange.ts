@@ -23,7 +23,6 @@ import type { QueryReader } from "../../../shared/node/docker-query.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { Attachments } from "../../attachments/attachments-loop.ts";
 import type { EngineWrites } from "../../engine/writes/engine-writes-driver.ts";
 import { endToEnd, forward } from "../../http/forward-driver.ts";
@@ -75,7 +74,7 @@ export type RecoveryCalls = {
   readonly [Call in "survey" | "state" | "folder"]: (
     document: unknown,
     signal: AbortSignal,
-  ) => Promise<WithSentences<AnswerOf<`POST /skep/v1/recovery/${Call}`>>>;
+  ) => Promise<AnswerOf<`POST /skep/v1/recovery/${Call}`>>;
 };
 
 export type ContainerAttachments = Pick<Attachments, "attach" | "overlay" | "look" | "settled">;

@@ -2,7 +2,6 @@
 
 import type { LineOf } from "../../../shared/contract/lookup.ts";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
-import { withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/images/image-progress.ts";
@@ -11,7 +10,6 @@ import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { conform, object, refuse, show, string } from "../../../shared/util/document.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import { encodeImageName } from "../../engine/image-reference.ts";
 import { relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
@@ -187,7 +185,7 @@ async function resolve(parts: ProxyParts, exchange: Exchange): Promise<void> {
   const { status, value } = await (images?.names.answer(name, registry, caller) ??
     registry.ask(name, registry.credentials));
   announce(exchange.response, parts, undefined);
-  sendJson(exchange.response, withCommands(value, undefined), status);
+  sendJson(exchange.response, value, status);
 }
 
 export function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): RegistryAccess {
@@ -240,10 +238,10 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const unkept = await volumeWarnings(parts, servicePath, spec, paths, { signal, caller });
   const own = [
     ...settled.warnings,
-    ...unkept.map((text) => advising`${spec.Name ?? "the service"}: ${text}`),
+    ...unkept.map((text) => `${spec.Name ?? "the service"}: ${text}`),
   ];
   if (own.length === 0) return relayJson(response, answer);
   const written = Object(answer.value) as { readonly Warnings?: readonly string[] | null };
-  const Warnings = [...withCommands(written.Warnings ?? [], answer.commands), ...own];
+  const Warnings = [...(written.Warnings ?? []), ...own];
   sendJson(response, { ...written, Warnings }, answer.status);
 }

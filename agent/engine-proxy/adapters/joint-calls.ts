@@ -8,11 +8,9 @@ import {
   MAX_API_VERSION,
 } from "../../../shared/domain/api/docker-api.ts";
 import { eventFormatOf } from "../../../shared/domain/api/event-stream.ts";
-import { COMMANDS_HEADER } from "../../../shared/domain/api/listed-commands.ts";
 import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-local.ts";
 import { filtersOf } from "../../../shared/node/docker-query.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import { endToEnd, forward, relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import { type JsonAnswer, messageIn, type Upstream } from "../../http/upstream-driver.ts";
@@ -131,10 +129,7 @@ export async function mergeEvents(parts: ProxyParts, exchange: Exchange): Promis
 async function relayRefusal(answer: IncomingMessage, exchange: Exchange): Promise<void> {
   const parts: Buffer[] = [];
   for await (const part of answer) parts.push(part);
-  exchange.response.writeHead(answer.statusCode ?? 502, {
-    "Content-Type": "application/json",
-    [COMMANDS_HEADER]: answer.headers[COMMANDS_HEADER] ?? "",
-  });
+  exchange.response.writeHead(answer.statusCode ?? 502, { "Content-Type": "application/json" });
   exchange.response.end(Buffer.concat(parts));
 }
 
@@ -210,7 +205,7 @@ async function connectAll(
     });
     throw new ClusterError(
       answer.status === 404 ? "NOT_FOUND" : "INVALID_ARGUMENT",
-      advising`network ${network}: ${messageIn(answer, "")}`,
+      `network ${network}: ${messageIn(answer, "")}`,
     );
   }
 }

@@ -5,7 +5,6 @@ import { parseNodeLocalEngineName } from "../../../shared/domain/network/node-lo
 import { type Filters, givenFiltersOf } from "../../../shared/node/docker-query.ts";
 import { NETWORK_PRUNE_FILTERS, untilOf } from "../../../shared/node/prune-filter.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import { sentenceText } from "../../../shared/util/sentence.ts";
 import { sendJson } from "../../http/messages-driver.ts";
 import { messageIn, type Upstream } from "../../http/upstream-driver.ts";
 import { adding, withFilters } from "../engine-filters.ts";
@@ -63,7 +62,7 @@ async function pruneEngine(
     const { status } = answer;
     if (status < 300) removed.push(Name);
     else if (!STAYS.includes(status)) {
-      const error = sentenceText(messageIn(answer));
+      const error = messageIn(answer);
       parts.logger.warn({ network: Name, error }, "cannot prune a network");
     }
   }

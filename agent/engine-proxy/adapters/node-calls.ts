@@ -9,9 +9,8 @@ import {
   MIN_API_VERSION,
   parseApiVersion,
 } from "../../../shared/domain/api/docker-api.ts";
-import { withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
-import { errorSentence, messageOf } from "../../../shared/util/errors.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { sendJson } from "../../http/messages-driver.ts";
 import { type EnginePing, messageIn } from "../../http/upstream-driver.ts";
 import { loweredTarget } from "../lowering.ts";
@@ -70,11 +69,6 @@ async function engineAnswer(
   return compareApiVersions(target.version, oldest) < 0 ? ask(oldest, target.path) : answer;
 }
 
-/** The engine's texts and the node's status come without a list of their commands. */
-function sendSearched({ response }: Exchange, document: unknown, status = 200): void {
-  sendJson(response, withCommands(document, undefined), status);
-}
-
 /** The oldest version at which all routes work: the swarm's and the engine's. */
 function oldestVersionOf(engineVersion: Document | undefined): ApiVersion {
   const oldest = parseApiVersion(String(engineVersion?.["MinAPIVersion"])) ?? MIN_API_VERSION;
@@ -86,7 +80,7 @@ export async function version(parts: ProxyParts, exchange: Exchange): Promise<vo
   announce(exchange.response, parts, ping);
   const answer = await engineAnswer(parts, exchange, ping);
   const engine = answer?.document;
-  if (answer && answer.status !== 200) return sendSearched(exchange, engine, answer.status);
+  if (answer && answer.status !== 200) return sendJson(exchange.response, engine, answer.status);
   const component = {
     Name: "Skep",
     Version: parts.version,
@@ -126,7 +120,7 @@ export async function info(parts: ProxyParts, exchange: Exchange): Promise<void>
     clusterInfo(parts, exchange),
   ]);
   if (engine && engine.status !== 200)
-    return sendSearched(exchange, engine.document, engine.status);
+    return sendJson(exchange.response, engine.document, engine.status);
   const document = engine?.document ?? hostInfo(parts.host, parts.version, status.nodeId);
   const { version: asked } = exchange.target;
   const known = Array.isArray(document["Warnings"]) ? document["Warnings"] : [];
@@ -138,7 +132,7 @@ export async function info(parts: ProxyParts, exchange: Exchange): Promise<void>
     ...(status.addressProblem === undefined ? [] : [`WARNING: ${status.addressProblem}`]),
     ...(Array.isArray(ofSwarm) ? ofSwarm : []),
   ];
-  sendSearched(exchange, {
+  sendJson(exchange.response, {
     ...document,
     ...(asked !== undefined && !isBefore(asked, "1.52") && { KernelMemoryTCP: undefined }),
     Warnings: warnings.length === 0 ? null : warnings,
@@ -155,10 +149,10 @@ async function clusterInfo(parts: ProxyParts, exchange: Exchange): Promise<objec
     const answer = await parts
       .manager()
       .json({ method: "GET", target: "/skep/v1/swarm-info", headers: AS_SKEPD, signal });
-    const { status, value, commands } = answer;
+    const { status, value } = answer;
     const isDocument = status === 200 && typeof value === "object" && value !== null;
-    return isDocument ? withCommands(value, commands) : { Error: messageIn(answer, "") };
+    return isDocument ? value : { Error: messageIn(answer, "") };
   } catch (error) {
-    return { Error: errorSentence(error) };
+    return { Error: messageOf(error) };
   }
 }

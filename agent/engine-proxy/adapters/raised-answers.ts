@@ -16,10 +16,10 @@ export async function answerRaised(
   const { incoming, response, signal } = exchange;
   const asked = { method: "GET", target, headers: headersOfRead(incoming), signal };
   if (raising.kind === "document") {
-    const { status, value, commands } = await engine.json(asked);
+    const { status, value } = await engine.json(asked);
     const isDocument = status === 200 && typeof value === "object" && value !== null;
     const raised = isDocument ? raising.raise(value) : value;
-    return relayJson(response, { status, value: raised, commands });
+    return relayJson(response, { status, value: raised });
   }
   const answer = await engine.ask(asked);
   if (answer.statusCode !== 200) return relay(answer, response);

@@ -2,7 +2,6 @@
 
 import { type ApiCaller, callerHeaders, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
-import { listCommands, withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import {
   refusalText,
   type SeenVolumes,
@@ -13,6 +12,7 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.ts";
 import { Slots } from "../../../shared/node/slots.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import {
   anything,
   boolean,
@@ -25,13 +25,6 @@ import {
   type TypeOf,
 } from "../../../shared/util/document.ts";
 import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
-import {
-  advising,
-  bareCmd,
-  type Sentence,
-  sentenceText,
-  type WithSentences,
-} from "../../../shared/util/sentence.ts";
 import { relayJson } from "../../http/forward-driver.ts";
 import { readDocument, sendJson } from "../../http/messages-driver.ts";
 import { messageIn } from "../../http/upstream-driver.ts";
@@ -77,7 +70,7 @@ interface Settled {
   readonly document: object;
   readonly spec: ServiceSpec;
   readonly seen: SeenVolumes;
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly string[];
   readonly allowed?: string | undefined;
   readonly isBuilt?: boolean;
 }
@@ -113,15 +106,15 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   const answer = await askManager(parts, manager, exchange, body, allowed);
   announce(response, parts, undefined);
   if (answer.status !== 200) return relayJson(response, answer);
-  const result = withCommands(answer.value as StackResult, answer.commands);
+  const result = answer.value as StackResult;
   const Refusals = [...refusals, ...result.Refusals];
   if (given.Check !== true && Refusals.length > 0) {
     const texts = Refusals.map(({ Kind, Name, Message }) => ({
       Kind,
-      Name: sentenceText(Name),
-      Message: sentenceText(Message),
+      Name,
+      Message,
     }));
-    refuse("", withCommands(refusalText(decodedName(stack), texts), listCommands(Refusals)));
+    refuse("", refusalText(decodedName(stack), texts));
   }
   const Warnings = [...result.Warnings];
   for (const { name: Name, spec, seen, warnings } of settled) {
@@ -164,13 +157,13 @@ async function takenNames(
   call: Call,
   { Spec }: Deploy,
   stack: string,
-): Promise<readonly WithSentences<StackRemark>[]> {
+): Promise<readonly StackRemark[]> {
   // The leader refuses a limited caller any other name, and the engine's networks are not for its eyes.
   const networks = (Spec?.Networks ?? []).filter(
     ({ Name = "" }) => call.caller === SKEPD || Name.startsWith(`${stack}_`),
   );
   const existing = await idsByName(call, "/networks", networks);
-  const refusals: WithSentences<StackRemark>[] = [];
+  const refusals: StackRemark[] = [];
   for (const { Name = "" } of networks) {
     if (existing.has(Name)) continue;
     try {
@@ -178,8 +171,8 @@ async function takenNames(
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== "ALREADY_EXISTS") throw error;
       const taken = `${error.message} in the engine of ${call.parts.host.hostname}`;
-      const remove = bareCmd`docker network rm ${Name}`;
-      const Message = advising`${taken}. Remove it there with docker compose down or ${remove}`;
+      const remove = sh`docker network rm ${Name}`;
+      const Message = `${taken}. Remove it there with docker compose down or ${remove}`;
       refusals.push({ Kind: "network", Name, Message });
     }
   }
@@ -221,7 +214,7 @@ async function settleServices(
       return settled.catch((error: unknown): Settled => {
         if (!(error instanceof ClusterError) || !IMAGE_REFUSALS.includes(error.code)) throw error;
         if (image === undefined || !unbuilt.includes(image)) {
-          refuse(`service ${name}`, error.sentence, error.code);
+          refuse(`service ${name}`, error.message, error.code);
         }
         return { name, document, spec: {}, seen: {}, warnings: [], allowed: image };
       });

@@ -5,7 +5,6 @@ import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { unkeptWarnings } from "../../../shared/domain/volumes/image-volumes.ts";
 import { conform } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { ProxyParts } from "./exchange.ts";
 
 /** @returns undefined for a document that the manager will refuse, in its own words */
@@ -29,7 +28,7 @@ export async function volumeWarnings(
   given: ServiceSpec,
   paths: readonly string[],
   { signal, caller }: { readonly signal: AbortSignal; readonly caller: ApiCaller },
-): Promise<readonly Sentence[]> {
+): Promise<readonly string[]> {
   const warnings = unkeptWarnings(given, paths);
   if (warnings.length === 0 || servicePath === undefined) return warnings;
   // The write has succeeded, so a manager that is gone now must not fail it.

@@ -6,7 +6,7 @@ import {
   waitsText,
 } from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 
 export const REMOVED = "this login was removed. Ask an admin for a new one";
 
@@ -15,14 +15,14 @@ export function refusalOf(
   login: CheckedLogin,
   keyDigest: string,
   now: Instant,
-): Sentence | undefined {
+): string | undefined {
   const { Name, ExpiresAt, KeyDigest = keyDigest } = login;
   if (KeyDigest !== keyDigest) {
     return `the login ${Name} has a newer certificate. Give its file to \`skep login\``;
   }
   if (Date.parse(ExpiresAt) > now) return login.Waits ? waitsText(Name) : undefined;
-  const renew = bareCmd`skep access update ${Name} --expires 90d`;
-  return advising`the login ${Name} has expired. An admin renews it: ${renew}`;
+  const renew = sh`skep access update ${Name} --expires 90d`;
+  return `the login ${Name} has expired. An admin renews it: ${renew}`;
 }
 
 /** What one connection knows about its login. */

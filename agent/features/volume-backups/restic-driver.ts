@@ -21,7 +21,6 @@ import { startProgram } from "../../../shared/node/programs/start.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import { awaitAnswer, lookAt } from "../../paths/look-driver.ts";
 import { watchActivity } from "../../programs/activity-driver.ts";
 import { explainKill } from "../../programs/killed.ts";
@@ -72,7 +71,7 @@ export class ResticError extends ClusterError {
   /** What restic has complained of. Undefined if the error is not from its output. */
   readonly trouble: Trouble | undefined;
 
-  constructor(message: Sentence, trouble?: Trouble) {
+  constructor(message: string, trouble?: Trouble) {
     super("FAILED_PRECONDITION", message);
     this.trouble = trouble;
   }

@@ -8,7 +8,6 @@ import {
 import type { ListedFile } from "../../../shared/features/volume-backups/dumps.ts";
 import { NEEDS_AZURE } from "../../../shared/features/volume-backups/repository.ts";
 import type { MeasuredSnapshot } from "../../../shared/features/volume-backups/size-drop.ts";
-import { cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 
 /** A snapshot has this tag until Skep knows that it is whole. No restore uses such a snapshot. */
 export const UNFINISHED_TAG = "skep-unfinished";
@@ -179,11 +178,11 @@ const ADVICE: Readonly<Record<Exclude<Trouble, "other">, string>> = {
 
 /** `repositoryName` begins the names of a stack's repositories in the cluster's place so. */
 const TEAMS_REPOSITORY = /\/_[^/]+\.[^/]+$/;
-const TEAMS_PASSWORD = joinSentences([
+const TEAMS_PASSWORD = [
   "wrong password: the stack's password comes from that of the cluster's backups, and does not open the repository. ",
   "An admin adds it with `restic key add`, or names the earlier secret with ",
-  cmd`skep backup schedule --password`,
-]);
+  "`skep backup schedule --password`",
+].join("");
 
 /** restic prints Go's stack after an error that it did not expect: a function, and then its file. */
 const STACK_FRAME = /^\S+\n\s*\S+\.(go|s):\d+$/gm;
@@ -194,7 +193,7 @@ export function isAboutUnreadableSnapshot(warning: string): boolean {
 }
 
 /** The result may still hold secrets. */
-export function explain(complaints: readonly string[], location = ""): Sentence {
+export function explain(complaints: readonly string[], location = ""): string {
   const trouble = troubleIn(complaints);
   if (trouble === "wrong password" && TEAMS_REPOSITORY.test(location)) return TEAMS_PASSWORD;
   if (trouble !== "other") return ADVICE[trouble];

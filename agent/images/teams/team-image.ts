@@ -6,6 +6,7 @@ import type {
   StoredUpload,
   Upload,
 } from "../../../shared/features/access/uploads.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import {
   conform,
   map,
@@ -15,7 +16,6 @@ import {
   type TypeOf,
 } from "../../../shared/util/document.ts";
 import { ClusterError, type ErrorCode } from "../../../shared/util/errors.ts";
-import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { parseImageReference } from "../../engine/image-reference.ts";
 import type { DistributionAnswer } from "../resolution.ts";
 import { MANIFEST_TYPE } from "./image-config.ts";
@@ -86,32 +86,33 @@ export function isOwnRegistry(image: string, port: number): boolean {
 interface Refusals {
   readonly id: string;
   readonly loopback: string;
-  readonly foreign: Sentence;
-  readonly unknown: (stack: string, name: string, why: string) => Sentence;
-  readonly removed: (stack: string, name: string) => Sentence;
+  readonly foreign: string;
+  readonly unknown: (stack: string, name: string, why: string) => string;
+  readonly removed: (stack: string, name: string) => string;
 }
 
 export const REFUSALS: Refusals = {
   id: "expected a name, or a name with a SHA-256 digest. An id may be any image that a node has",
   loopback: "this registry is skepd's own. Name the image as it was uploaded",
-  foreign: advising`the managers keep this image for somebody else. Upload your own copy with ${bareCmd`skep image push`}`,
+  foreign:
+    "the managers keep this image for somebody else. Upload your own copy with skep image push",
   unknown: (stack, name, why) => {
     const unknown = `the stack ${stack} has no such upload, and no registry confirms it (${why})`;
-    const push = bareCmd`skep image push ${name} --stack ${stack}`;
-    return advising`${unknown}. Upload it with ${push}, or send a login with --with-registry-auth`;
+    const push = sh`skep image push ${name} --stack ${stack}`;
+    return `${unknown}. Upload it with ${push}, or send a login with --with-registry-auth`;
   },
   removed: (stack, name) => {
     const removed = "the managers have removed this upload, because no service used it";
-    const push = bareCmd`skep image push ${name} --stack ${stack}`;
-    const forget = bareCmd`skep image rm ${name} --stack ${stack}`;
-    return advising`${removed}. Upload it again with ${push}, or forget it with ${forget}`;
+    const push = sh`skep image push ${name} --stack ${stack}`;
+    const forget = sh`skep image rm ${name} --stack ${stack}`;
+    return `${removed}. Upload it again with ${push}, or forget it with ${forget}`;
   },
 };
 
 export function refuseImage(
   image: string,
-  why: Sentence,
+  why: string,
   code: ErrorCode = "PERMISSION_DENIED",
 ): never {
-  return refuse("TaskTemplate.ContainerSpec.Image", advising`${image.slice(0, 512)}: ${why}`, code);
+  return refuse("TaskTemplate.ContainerSpec.Image", `${image.slice(0, 512)}: ${why}`, code);
 }

@@ -12,7 +12,6 @@ import {
   type StoredUpload,
 } from "../../../shared/features/access/uploads.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
-import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { parseImageReference } from "../../engine/image-reference.ts";
 import type { Images } from "../images-driver.ts";
 import type { Nodes } from "../nodes-driver.ts";
@@ -73,7 +72,7 @@ interface Subject {
 }
 
 interface Found extends ServiceImage {
-  readonly warning?: Sentence;
+  readonly warning?: string;
 }
 
 export class TeamImages {
@@ -146,7 +145,7 @@ export class TeamImages {
     const using =
       `${upload.Name}: using the image that was uploaded to the stack ${stack.Stack} at ` +
       upload.CreatedAt.replace(/\.\d+/, "");
-    const warning = advising`${using}. For another, run ${bareCmd`skep image push`} or ${bareCmd`skep image rm`}.`;
+    const warning = `${using}. For another, run skep image push or skep image rm.`;
     const found = await this.#uploaded(subject, upload);
     // The leader refuses a listed upload in a service that has more than the team's grants.
     return { ...settledTo(write, { ...found, warning }), allowed: found.image };

@@ -13,6 +13,7 @@ import {
   type UploadAnswer,
 } from "../../../shared/features/access/uploads.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import {
   base64,
   boolean,
@@ -24,7 +25,6 @@ import {
 } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Digest } from "../../../shared/util/ids.ts";
-import { advising, bareCmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import { Copies, type CopiesOptions, WORK_TIMEOUT_MS } from "../copies-driver.ts";
 import type { Images } from "../images-driver.ts";
 import type { Nodes } from "../nodes-driver.ts";
@@ -64,11 +64,7 @@ export class Uploads {
   }
 
   /** @param document an `UploadRequest` */
-  async addImage(
-    caller: ApiCaller,
-    stackName: string,
-    document: unknown,
-  ): Promise<WithSentences<UploadAnswer>> {
+  async addImage(caller: ApiCaller, stackName: string, document: unknown): Promise<UploadAnswer> {
     const stack = await this.#stackOf(caller, stackName);
     const { Config, Built: isBuild = false, ...given } = conform(document, REQUEST, "");
     const Name = parseUploadName(given.Name ?? "");
@@ -95,7 +91,7 @@ export class Uploads {
     stack: StackUploads,
     { Name, EngineID }: Pick<Upload, "Name" | "EngineID">,
     isBuild: boolean,
-  ): Promise<WithSentences<UploadAnswer>> {
+  ): Promise<UploadAnswer> {
     const unknown = { Missing: [], Warnings: [] };
     const earlier = stack.Uploads.find((one) => one.EngineID === EngineID);
     if (earlier === undefined) return unknown;
@@ -113,7 +109,7 @@ export class Uploads {
     { Stack }: StackUploads,
     Image: Upload,
     isBuild: boolean,
-  ): Promise<WithSentences<UploadAnswer>> {
+  ): Promise<UploadAnswer> {
     const { images, nodes, signal } = this.#options;
     const source = `upload to ${Stack}`;
     const wanted = { digest: Image.Digest as Digest, name: Image.Name, source, isBuild };
@@ -133,12 +129,12 @@ export class Uploads {
     const [stack] = await teamStacks(this.#options.nodes, caller, name);
     if (stack !== undefined) return stack;
     if (caller.kind !== "login") refuse("", notTeamsText(name), "NOT_FOUND");
-    const give = bareCmd`skep access update ${caller.name} --stack ${name}`;
-    const handOver = bareCmd`skep access hand-over ${name}`;
-    const remedy = advising`An admin gives it with ${give}, and ${handOver} if it exists`;
+    const give = sh`skep access update ${caller.name} --stack ${name}`;
+    const handOver = sh`skep access hand-over ${name}`;
+    const remedy = `An admin gives it with ${give}, and ${handOver} if it exists`;
     return refuse(
       "",
-      advising`${caller.name} does not have the stack ${name}. ${remedy}`,
+      `${caller.name} does not have the stack ${name}. ${remedy}`,
       "PERMISSION_DENIED",
     );
   }

@@ -5,7 +5,6 @@ import type {
   ManagerStart,
   ToManager,
 } from "../../../shared/domain/nodes/manager-ipc.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import type { HandedStreams } from "../../../shared/node/direct-streams/handed-streams.ts";
 import { processMemory } from "../../../shared/node/process-memory.ts";
 import { type StartedProgram, startProgram } from "../../../shared/node/programs/start.ts";
@@ -153,7 +152,7 @@ export class ManagerProcess implements Child {
 export function toError(exit: ManagerExit): ClusterError {
   if (exit.failure !== undefined) {
     const { code, message } = exit.failure;
-    return new ClusterError(isErrorCode(code) ? code : "INTERNAL", storedSentence(message));
+    return new ClusterError(isErrorCode(code) ? code : "INTERNAL", message);
   }
   return new ClusterError("INTERNAL", `the manager process ended: ${exit.reason}`);
 }

@@ -8,7 +8,6 @@ import { localBackupsIn } from "../../../shared/node/local-backups.ts";
 import { type SealedFile, writeSealed } from "../../../shared/node/sealed-file.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import type { ManagerAddr } from "../../membership/lifecycle.ts";
 import type { StoredNode } from "../phase.ts";
 import { wayOut } from "../refusals.ts";
@@ -83,13 +82,13 @@ export function hasLocalBackups(stateDir: string): boolean {
 }
 
 /** Says how this node gets out of an error, without losing the cluster's state. */
-export function wayOutOf(stateDir: string): Sentence {
+export function wayOutOf(stateDir: string): string {
   return wayOut(hasRaftState(stateDir) ? raftDirectory(stateDir) : undefined);
 }
 
 /** For the error in the node's status, which is a plain text. */
 export function withWayOut(start: string, stateDir: string): string {
-  return `${start} ${sentenceText(wayOutOf(stateDir))}`;
+  return `${start} ${wayOutOf(stateDir)}`;
 }
 
 /** An old cluster's state may have writes that the new cluster lacks. Its backups go with it. */

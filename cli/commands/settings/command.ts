@@ -3,7 +3,6 @@
 import { Argument, type Command } from "commander";
 import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { nearestTo } from "../../../shared/util/spelling.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { joinLines, type OutputOptions, renderObject, renderRows } from "../../base/output.ts";
@@ -80,8 +79,8 @@ function settingCalled(name: string): Setting {
   if (found !== undefined) return found.setting;
   const similar = nearestTo(name, all);
   const guess = similar === undefined ? "" : `Did you mean ${similar.name}? `;
-  const next = advising`${guess}${cmd`skep settings ls`} lists the settings`;
-  throw new CliError(EXIT.usage, advising`there is no setting ${escapedLine(name)}. ${next}`);
+  const next = `${guess}\`skep settings ls\` lists the settings`;
+  throw new CliError(EXIT.usage, `there is no setting ${escapedLine(name)}. ${next}`);
 }
 
 async function reportOn(Name: string, setting: Setting, get: Get): Promise<SettingReport> {

@@ -6,8 +6,8 @@ import {
   type PortStatus,
 } from "../../../shared/features/access/api.ts";
 import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { parseIp } from "../../../shared/util/ip.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { usageError } from "../../base/units.ts";
 
 const ADDRESS = /^(?:(?:tcp|https):\/\/)?(?:\[([\da-f:.]+)\]|([\w.-]+))(?::(\d+))?\/?$/i;
@@ -58,13 +58,13 @@ export function jobAddresses({ Managers }: PortStatus, usual: PeerAddress): read
 }
 
 /** Returns what keeps a login from reaching the cluster at this address. */
-export function addressWarnings(status: PortStatus, { host }: PeerAddress): readonly Sentence[] {
+export function addressWarnings(status: PortStatus, { host }: PeerAddress): readonly string[] {
   if (status.Port === undefined) {
-    return [advising`the port for logins is off. Turn it on with ${cmd`skep access listen`}`];
+    return ["the port for logins is off. Turn it on with `skep access listen`"];
   }
   const names = [...status.Names, ...status.Managers.flatMap((one) => [one.Address, ...one.Names])];
   if (names.includes(host) || names.includes(host.replace(/^[^.]+/, "*"))) return [];
   return [
-    advising`no manager's certificate has ${host}. Add it with ${cmd`skep access listen --name ${host}`}`,
+    `no manager's certificate has ${host}. Add it with \`${sh`skep access listen --name ${host}`}\``,
   ];
 }

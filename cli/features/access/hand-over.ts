@@ -2,7 +2,7 @@
 import type { Command } from "commander";
 import { grantOption, rootWarning } from "../../../shared/features/access/grants.ts";
 import type { HandOverReport, HandOverRequest } from "../../../shared/features/access/hand-over.ts";
-import { advising, bareCmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { type CliContext, say } from "../../context/context.ts";
 
 export function registerHandOver(access: Command, context: CliContext): void {
@@ -19,22 +19,22 @@ export function registerHandOver(access: Command, context: CliContext): void {
       const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/hand-over` as const;
       const body: HandOverRequest = { Volumes: volume };
       const report = await context.api().call(path, { method: "POST", body });
-      say(context, advising`${joinSentences(linesOf(stack, report), "\n")}\n`);
+      say(context, `${(linesOf(stack, report)).join("\n")}\n`);
     });
 }
 
-function linesOf(stack: string, report: HandOverReport): readonly Sentence[] {
+function linesOf(stack: string, report: HandOverReport): readonly string[] {
   const { Given, Needs, Logins, Lacks = [] } = report;
-  const granting = (command: Sentence, grants: readonly string[]): Sentence =>
-    advising`  ${command} ${grants.map(grantOption).join(" ")}`;
-  const toStack = granting(bareCmd`skep access grant ${stack}`, Lacks);
-  const create = bareCmd`skep access create NAME --role deploy --stack ${stack}`;
+  const granting = (command: string, grants: readonly string[]): string =>
+    `  ${command} ${grants.map(grantOption).join(" ")}`;
+  const toStack = granting(sh`skep access grant ${stack}`, Lacks);
+  const create = sh`skep access create NAME --role deploy --stack ${stack}`;
   const needs = Needs.map(
     ({ Service, Field, Grant }) =>
       `  ${Service}: ${Field} needs ${Grant === undefined ? "an admin" : grantOption(Grant)}`,
   );
   const commands = Logins.filter(({ Lacks }) => Lacks.length > 0).map(({ Name, Lacks }) =>
-    granting(bareCmd`skep access update ${Name}`, Lacks),
+    granting(sh`skep access update ${Name}`, Lacks),
   );
   const limits = "Without these grants, a login can only scale, restart and remove such a service:";
   return [
@@ -44,6 +44,6 @@ function linesOf(stack: string, report: HandOverReport): readonly Sentence[] {
     ...(commands.length > 0 ? ["To give them:", ...commands] : []),
     ...(Lacks.length > 0 ? ["To give them to the stack, for all its logins:", toStack] : []),
     ...[rootWarning(Lacks) ?? []].flat(),
-    ...(Logins.length === 0 ? [advising`No login may deploy it yet: ${create}`] : []),
+    ...(Logins.length === 0 ? [`No login may deploy it yet: ${create}`] : []),
   ];
 }

@@ -7,7 +7,6 @@ import {
   type PortStatus,
 } from "../../../shared/features/access/api.ts";
 import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, renderRows } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -66,8 +65,8 @@ async function listen(context: CliContext, options: ListenOptions): Promise<void
   const closed = status.Managers.filter(({ State }) => State !== "listening");
   if (status.Port === undefined || closed.length === 0) return;
   const names = closed.map(({ Node }) => Node).join(", ");
-  const next = advising`Each manager keeps trying. ${cmd`skep access listen --show`} says how far they are`;
-  throw new CliError(EXIT.notConverged, advising`the port is not open on ${names}. ${next}`);
+  const next = "Each manager keeps trying. `skep access listen --show` says how far they are";
+  throw new CliError(EXIT.notConverged, `the port is not open on ${names}. ${next}`);
 }
 
 /** Waits until each manager that is up has tried to open the port. */

@@ -3,7 +3,6 @@ import { type Command, Option } from "commander";
 import { AUDIT_PATH, type AuditEntry } from "../../../shared/features/audit/api.ts";
 import { detailsOf, headlineOf } from "../../../shared/features/audit/words.ts";
 import { formatDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
@@ -60,8 +59,8 @@ async function list(context: CliContext, options: AuditOptions): Promise<void> {
   const query = { stack, who, since, until, refused, limit };
   const { KeepSeconds, Records, Older } = await context.api().call(AUDIT_PATH, { query });
   if (KeepSeconds === undefined) {
-    const turnOn = bareCmd`skep audit --keep 90d`;
-    throw new CliError(EXIT.failed, advising`the audit is off. To turn it on: ${turnOn}`);
+    const turnOn = "skep audit --keep 90d";
+    throw new CliError(EXIT.failed, `the audit is off. To turn it on: ${turnOn}`);
   }
   const isTable = (options.format ?? "table") === "table";
   const rows = Records.flatMap((entry) => (isTable ? linesOf(entry) : [rowOf(entry)]));

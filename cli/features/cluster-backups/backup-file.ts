@@ -4,7 +4,6 @@ import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import { syncDirectory } from "../../../shared/node/atomic-file.ts";
 import { type BackupFacts, verifyBackup } from "../../../shared/node/backup-file.ts";
-import { cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -16,10 +15,10 @@ export const SECRET_WARNING: string =
   "It holds the root certificate's key, the join tokens and every secret, unencrypted: " +
   "keep it as safe as the managers.\n";
 
-export const UNLOCK_KEY_NOTE: Sentence = joinSentences([
+export const UNLOCK_KEY_NOTE: string = [
   "The next start of skepd needs the unlock key of the backup's time. Save it now: ",
-  cmd`docker swarm unlock-key`,
-]);
+  "`docker swarm unlock-key`",
+].join("");
 
 export async function createFile(
   context: CliContext,

@@ -6,7 +6,6 @@ import {
   type BackupFacts,
   verifyBackup,
 } from "../../../shared/node/backup-file.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import { type CliContext, say } from "../../context/context.ts";
@@ -83,7 +82,7 @@ async function restore(context: CliContext, file: string, options: RestoreOption
   );
   await warnOfRestoredLogins(context);
   const { UnlockKey } = await context.api().call("/swarm/unlockkey");
-  if (UnlockKey !== "") say(context, advising`\n${UNLOCK_KEY_NOTE}\n`);
+  if (UnlockKey !== "") say(context, `\n${UNLOCK_KEY_NOTE}\n`);
 }
 
 async function checked(file: string): Promise<BackupFacts> {

@@ -11,7 +11,6 @@ import { readInputText } from "../../../shared/node/input-file.ts";
 import { LocalBackupFiles } from "../../../shared/node/local-backups.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
@@ -136,10 +135,7 @@ async function findBackup(
     name === "latest" ? one.ClusterID === cluster : one.Name === name,
   );
   if (found === undefined)
-    throw new CliError(
-      EXIT.notFound,
-      advising`no local backup ${name}; ${cmd`skep backup ls`} lists them`,
-    );
+    throw new CliError(EXIT.notFound, `no local backup ${name}; \`skep backup ls\` lists them`);
   const key = found.IsLocked ? await unlockKeyOf(context, options) : "";
   return { found, open: () => source.open(found.Name, key) };
 }

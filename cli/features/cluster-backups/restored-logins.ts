@@ -1,15 +1,14 @@
 /** A backup knows nothing of later removals, so a restore names the logins that it has brought back. */
 import { LOGINS_PATH } from "../../../shared/features/access/api.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { errorSentence } from "../../../shared/util/errors.ts";
-import { advising, cmd, joinSentences, quotedCommand } from "../../../shared/util/sentence.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 
-const NEXT_STEP = joinSentences([
-  advising`Check them with ${cmd`skep access ls`}, then repeat each later `,
-  advising`${cmd`skep access rm`} and ${cmd`skep access update`}, also with --new-key`,
-]);
-const CONFIRM = quotedCommand(sh`skep access confirm`, { kind: "manager-root" });
+const NEXT_STEP = [
+  "Check them with `skep access ls`, then repeat each later ",
+  "`skep access rm` and `skep access update`, also with --new-key",
+].join("");
+const CONFIRM = sh`skep access confirm`;
 
 /** Never rejects, because the restore has succeeded. */
 export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
@@ -17,23 +16,20 @@ export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
     .api()
     .find(LOGINS_PATH)
     .catch((error: unknown) => {
-      warn(
-        context,
-        advising`the backup's logins can't be listed: ${errorSentence(error)}. ${NEXT_STEP}`,
-      );
+      warn(context, `the backup's logins can't be listed: ${messageOf(error)}. ${NEXT_STEP}`);
     });
   const valid = (logins ?? []).filter(({ ExpiresAt }) => Date.parse(ExpiresAt) > context.now());
   if (valid.length === 0) return;
   const names = valid.map(({ Name, Role }) => `${Name} (${Role})`).join(", ");
   // A cluster of 0.4.0 lets them in at once.
   const [state, last] = valid.some(({ Waits }) => Waits)
-    ? ["wait", advising`. Then let them in: ${CONFIRM}`]
+    ? ["wait", `. Then let them in: \`${CONFIRM}\``]
     : ["are valid", ""];
   warn(
     context,
-    joinSentences([
+    [
       `these logins ${state} with the rights and keys that they had in the backup, `,
-      advising`also if they were removed since: ${names}. ${NEXT_STEP}${last}`,
-    ]),
+      `also if they were removed since: ${names}. ${NEXT_STEP}${last}`,
+    ].join(""),
   );
 }

@@ -11,7 +11,6 @@ import { shortSnapshotId } from "../../../shared/features/volume-backups/backups
 import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repository.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, reworded, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { mayAsk } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -94,7 +93,7 @@ export function registerSchedule(backup: Command, context: CliContext): void {
     .option("--json", "Print the outcome as JSON")
     .action(async (options: NowOptions) => {
       const { value, text } = await backUp(context, options);
-      sayObject(context, value, options, () => advising`${text}\n`);
+      sayObject(context, value, options, () => `${text}\n`);
     });
   backup
     .command("sheet")
@@ -148,9 +147,9 @@ async function schedule(
     await backUp(context, { detach });
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.failed) throw error;
-    const cause = reworded(error.sentence, (text) => text.replace(/\.$/, ""));
-    const next = advising`Fix the cause, and run ${cmd`skep backup now`} and ${cmd`skep backup sheet`}`;
-    throw new CliError(EXIT.failed, advising`${cause}. The schedule is set. ${next}`);
+    const cause = error.message.replace(/\.$/, "");
+    const next = "Fix the cause, and run `skep backup now` and `skep backup sheet`";
+    throw new CliError(EXIT.failed, `${cause}. The schedule is set. ${next}`);
   }
   await showSchedule(`\n${sheetText(sheet, context.address)}`);
 }
@@ -184,7 +183,7 @@ function scheduleText(report: ScheduleReport, now: number): string {
 async function backUp(
   context: CliContext,
   { node, detach, cancel, newRepository }: NowOptions,
-): Promise<{ readonly value: object; readonly text: Sentence }> {
+): Promise<{ readonly value: object; readonly text: string }> {
   const body = { Node: node, Cancel: cancel, NewRepository: newRepository };
   const ask = (): Promise<BackupStart> => context.api().call(RUN, { method: "POST", body });
   const follow = ({ Run }: BackupStart): ReturnType<typeof followBackup> =>
@@ -200,7 +199,7 @@ async function backUp(
   if (detach)
     return {
       value: begun,
-      text: advising`Backing up the cluster. ${cmd`skep backup schedule`} shows the outcome.`,
+      text: "Backing up the cluster. `skep backup schedule` shows the outcome.",
     };
   const outcome = await follow(begun);
   const { State, Message, Snapshot = "", TotalBytes = 0 } = outcome;

@@ -2,9 +2,9 @@
 
 import type { Command } from "commander";
 import type { Schedule, ScheduledRun } from "../../../shared/domain/api/service-report.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -105,5 +105,5 @@ async function waitForRun(context: CliContext, name: string): Promise<void> {
   });
   if (run?.Result === "complete") return;
   const why = `the run was not successful: ${run?.Result ?? "it is no longer in the history"}`;
-  throw new CliError(EXIT.failed, advising`${name}: ${why}; see ${cmd`skep service ps ${name}`}`);
+  throw new CliError(EXIT.failed, `${name}: ${why}; see \`${sh`skep service ps ${name}`}\``);
 }

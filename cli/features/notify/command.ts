@@ -10,9 +10,9 @@ import {
   type TestReport,
 } from "../../../shared/features/notify/receiver-report.ts";
 import { FileTooLarge, readInputFile } from "../../../shared/node/input-file.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising, bareCmd, cmd } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, type OutputOptions, type OutputRow, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
@@ -105,10 +105,7 @@ function choice(flags: string, help: string, values: readonly string[]): Option 
 /** A URL in a request's path could end up in a log. */
 function pathOf(name: string): `${typeof RECEIVERS_PATH}/${string}` {
   if (!name.includes("/") && name !== "") return `${RECEIVERS_PATH}/${encodeURIComponent(name)}`;
-  throw new CliError(
-    EXIT.usage,
-    advising`expected a receiver's name. ${cmd`skep notify ls`} lists the names`,
-  );
+  throw new CliError(EXIT.usage, "expected a receiver's name. `skep notify ls` lists the names");
 }
 
 async function add(
@@ -118,8 +115,8 @@ async function add(
 ): Promise<void> {
   const { urlFile, name, format, severity, deploys, logs, ca, heartbeat } = options;
   if ((url === undefined) === (urlFile === undefined)) {
-    const example = bareCmd`skep notify add https://ntfy.sh/TOPIC`;
-    throw new CliError(EXIT.usage, advising`expected either a URL or --url-file, like: ${example}`);
+    const example = "skep notify add https://ntfy.sh/TOPIC";
+    throw new CliError(EXIT.usage, `expected either a URL or --url-file, like: ${example}`);
   }
   const body: ReceiverSettings = {
     URL: url === undefined || url === "-" ? readText("--url-file", urlFile ?? "-") : url,
@@ -144,7 +141,7 @@ async function add(
     ]),
   );
   if (added.Secret !== undefined) context.note("The signing secret is shown only this once.\n");
-  context.note(advising`To send a test message: ${bareCmd`skep notify test ${added.Name}`}\n`);
+  context.note(`To send a test message: ${sh`skep notify test ${added.Name}`}\n`);
 }
 
 /** The error leaves out the file's name, which may be a URL in the wrong place. */
@@ -186,8 +183,8 @@ async function test(
   const api = context.api();
   const names = given.length > 0 ? given : (await api.call(RECEIVERS_PATH)).map(({ Name }) => Name);
   if (names.length === 0) {
-    const example = bareCmd`skep notify add URL`;
-    throw new CliError(EXIT.notFound, advising`the cluster has no receiver. Add one: ${example}`);
+    const example = "skep notify add URL";
+    throw new CliError(EXIT.notFound, `the cluster has no receiver. Add one: ${example}`);
   }
   const reports = await Promise.all(
     names.map(pathOf).map((path) => api.call(`${path}/test`, { method: "POST" })),

@@ -3,7 +3,6 @@
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
-import { joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { CliContext, ValuesOption } from "../../context/context.ts";
@@ -25,7 +24,7 @@ const DOCKERS_WAY =
   "This compares the file as `docker stack deploy` reads it. `skep stack deploy` would change:";
 
 /** What a way to deploy would change, or why it would fail. */
-type Attempt = { readonly notes: Sentence } & (
+type Attempt = { readonly notes: string } & (
   | { readonly report: PlanReport }
   | { readonly error: CliError }
 );
@@ -86,9 +85,9 @@ async function attempt(
   context: CliContext,
   plan: (quiet: CliContext) => Promise<PlanReport>,
 ): Promise<Attempt> {
-  let notes: Sentence = "";
-  const note = (text: Sentence): void => {
-    notes = joinSentences([notes, text]);
+  let notes: string = "";
+  const note = (text: string): void => {
+    notes = [notes, text].join("");
   };
   try {
     const report = await plan({ ...context, note });
@@ -113,7 +112,7 @@ async function planOfSkep(
   options: DiffOptions & { readonly isNamed: boolean },
 ): Promise<PlanReport> {
   const deploy = ({ path }: PlanSocket): Promise<unknown> => {
-    const api = new ApiClient(targetFrom(`unix://${path}`), { onAnswer: context.onAnswer });
+    const api = new ApiClient(targetFrom(`unix://${path}`));
     return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
       ...options,
       prune: true,

@@ -3,11 +3,9 @@
 import { createInterface } from "node:readline";
 import { buffer } from "node:stream/consumers";
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { packageFile } from "../../../shared/node/package-file.ts";
 import { findCommand, pathFolders } from "../../../shared/node/programs/find.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
 import type { CliContext, ValuesOption } from "../../context/context.ts";
@@ -78,21 +76,19 @@ async function runClient(
   const errors = createInterface({ input: client.stderr });
   // The client knows only the plan's socket, so the commands in its messages have no flags yet.
   errors.on("line", (line) => {
-    if (!DETACH_NOTICE.test(line)) context.note(storedSentence(`${withoutQuotedInput(line)}\n`));
+    if (!DETACH_NOTICE.test(line)) context.note(`${withoutQuotedInput(line)}\n`);
   });
   const code = await new Promise<number | null>((resolve, reject) => {
     client.on("error", (error) => {
-      const example = cmd`skep plan docker service scale web=5`;
-      const next = advising`A plan takes a whole command, like ${example}.`;
-      reject(
-        new CliError(EXIT.failed, advising`cannot run ${program}: ${reasonOf(error)}. ${next}`),
-      );
+      const example = "`skep plan docker service scale web=5`";
+      const next = `A plan takes a whole command, like ${example}.`;
+      reject(new CliError(EXIT.failed, `cannot run ${program}: ${reasonOf(error)}. ${next}`));
     });
     client.on("close", resolve);
   });
   if (context.signal.aborted) throw new CliError(EXIT.interrupted, "interrupted");
   if (code === 0 && socket.refused.length === 0) return;
-  context.note(storedSentence(String(await output)));
+  context.note(String(await output));
   const why =
     socket.refused.length > 0 ? "made a request that a plan does not support" : `failed (${code})`;
   throw new CliError(EXIT.failed, `${nameOf(command)}: ${why}; nothing was changed`);

@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import type { PlannedService, PlanReport } from "../../../shared/domain/api/plan-report.ts";
-import { sentenceCommands } from "../../../shared/util/sentence.ts";
 import { environmentFor, refuseOwnServer } from "./client-command.ts";
 import { destinationOf } from "./destination.ts";
 import { planOfCommand } from "./plan-driver.ts";
@@ -29,7 +28,7 @@ test("passes on the commands that the client's messages advise", async () => {
   const api = () => ({ call: async () => ({ ID: "p" }) });
   const context = { api, note: (text) => notes.push(text), signal: new AbortController().signal };
   await planOfCommand(context, [process.execPath, "-e", "console.error('see `skep volume ls`')"]);
-  expect(notes.flatMap(sentenceCommands)).toMatchObject([{ command: "skep volume ls" }]);
+  expect(notes.join("")).toContain("see `skep volume ls`");
 });
 
 test("the client's environment names no other server", () => {

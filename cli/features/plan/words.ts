@@ -16,12 +16,6 @@ import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import { SHARED_HOME_LABEL } from "../../../shared/domain/volumes/shared-home.ts";
 import type { ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
-import {
-  advising,
-  joinSentences,
-  type Sentence,
-  sentenceText,
-} from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { choicesOf, choiceText } from "../../base/advice-text.ts";
 import { capital, escapedTexts, table } from "../../base/output.ts";
@@ -153,13 +147,13 @@ function placesText(planned: readonly PlannedTask[]): string {
   const lines = [...byNode]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([node, names]) => `      ${node.padEnd(width)}  ${someOf(names, names.length)}\n`);
-  return sentenceText(someLines(lines));
+  return someLines(lines);
 }
 
-function someLines(lines: readonly Sentence[], what = "nodes"): Sentence {
+function someLines(lines: readonly string[], what = "nodes"): string {
   const more = lines.length - MAX_NODES;
-  const shown = joinSentences(lines.slice(0, MAX_NODES));
-  return more > 0 ? advising`${shown}      and ${more} more ${what} (--json names all)\n` : shown;
+  const shown = lines.slice(0, MAX_NODES).join("");
+  return more > 0 ? `${shown}      and ${more} more ${what} (--json names all)\n` : shown;
 }
 
 function someOf(names: readonly string[], count: number): string {
@@ -175,7 +169,7 @@ function waitingText(what: string, waiting: WaitingTasks, address?: Address): st
   const nodes = refused.map(
     ({ Node, Refusal = "" }) => `      ${Node.padEnd(width)}  ${Refusal}\n`,
   );
-  return `  ! ${someOf(Tasks, Count)} ${what}: ${Cause}\n${sentenceText(someLines(nodes))}${Choice ? choiceText("    ", Choice, address) : ""}`;
+  return `  ! ${someOf(Tasks, Count)} ${what}: ${Cause}\n${someLines(nodes)}${Choice ? choiceText("    ", Choice, address) : ""}`;
 }
 
 function summary({ Objects }: PlanReport): string {
@@ -202,18 +196,16 @@ function summary({ Objects }: PlanReport): string {
   return `Plan: ${told.join("; ")}. Nothing was changed.`;
 }
 
-export function whyText(given: WhyReport, now: number, address?: Address): Sentence {
+export function whyText(given: WhyReport, now: number, address?: Address): string {
   const why = escapedTexts(given);
   const { Name, Kind, Update, Running, Wanted, Waiting, Nodes, Tasks } = why;
-  const text: Sentence[] = [];
+  const text: string[] = [];
   if (Kind === "service") text.push(`${Name}: ${Running} of ${Wanted} tasks run\n`);
   if (Kind === "service" && Update !== undefined) text.push(`Update ${Update}\n`);
   for (const waiting of Waiting) text.push(waitingText("waits", waiting, address));
   if (why.Next !== undefined) text.push(choiceText("Next: ", why.Next, address));
   if (why.IsStopped)
-    text.push(
-      advising`${stoppedText(Kind === "service" ? Name : Name.replace(/\.[^.]*$/, ""))}.\n`,
-    );
+    text.push(`${stoppedText(Kind === "service" ? Name : Name.replace(/\.[^.]*$/, ""))}.\n`);
   else if (why.Limit !== undefined) text.push(`${capital(why.Limit)}.\n`);
   else if (Kind === "service" && Waiting.length === 0 && !why.Next)
     text.push("It waits for nothing.\n");
@@ -231,14 +223,14 @@ export function whyText(given: WhyReport, now: number, address?: Address): Sente
     text.push(`${Name} is on ${Node}. As the cluster is now, without ${Name}:\n\n`);
     text.push(nodesTable(Nodes, Node));
   }
-  if (Tasks.length === 0) return joinSentences(text);
+  if (Tasks.length === 0) return text.join("");
   const rows = Tasks.map((task) => ({
     ...task,
     State: `${capital(task.State)} ${formatAgo(task.Since, now)}`,
     ExitCode: task.ExitCode ?? "",
     Message: task.Err ?? task.Message,
   }));
-  return advising`${joinSentences(text)}\n${table(rows, PAST_COLUMNS)}`;
+  return `${(text).join("")}\n${table(rows, PAST_COLUMNS)}`;
 }
 
 function scaleText({ Min, Max, Signals, Decision, LastChange }: ScaleReport, now: number): string {
@@ -250,13 +242,13 @@ function scaleText({ Min, Max, Signals, Decision, LastChange }: ScaleReport, now
   return `Its count follows the load within ${Min}..${Max}:\n${signals.join("")}${Decision}\n${last ?? ""}`;
 }
 
-function volumeText(volume: VolumeReport, now: number): Sentence {
+function volumeText(volume: VolumeReport, now: number): string {
   const { Name, Node, State, Backup } = volume;
   const place = Node === "" ? `: ${State}` : ` is on ${Node} (${State})`;
   const noun = Name.startsWith("/") ? "Folder" : "Volume";
-  const warnings = volumeWarnings(volume).map((warning) => advising`  ! ${warning}\n`);
+  const warnings = volumeWarnings(volume).map((warning) => `  ! ${warning}\n`);
   const backup = Backup === undefined ? "" : ` Last backup: ${lastBackupText(Backup, now)}.`;
-  return advising`${noun} ${Name}${place}.${backup}\n${joinSentences(warnings)}`;
+  return `${noun} ${Name}${place}.${backup}\n${(warnings).join("")}`;
 }
 
 const PAST_COLUMNS = {

@@ -1,7 +1,6 @@
 /** `skep status` says whether all is well, and if not, what is wrong and what to do next. */
 import { type Command, Option } from "commander";
 import { SEVERITIES, type Severity } from "../../../shared/domain/verdict/problem.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { joinLines, renderObject } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -65,8 +64,8 @@ async function showStatus(context: CliContext, options: StatusOptions): Promise<
   if (json === true) context.write(renderObject({ ...status.list, ...seen }, { json }, () => ""));
   else if (seen !== undefined) context.write(`\n${evidenceTable(seen.evidence)}`);
   if (isUndecided(status.list)) {
-    const next = advising`Try again. ${cmd`skep raft status`} shows whether they keep a leader.`;
-    throw new CliError(EXIT.unavailable, advising`the managers have not settled. ${next}`);
+    const next = "Try again. `skep raft status` shows whether they keep a leader.";
+    throw new CliError(EXIT.unavailable, `the managers have not settled. ${next}`);
   }
   const failing = SEVERITIES.slice(0, SEVERITIES.indexOf(failOn) + 1);
   if (status.list.problems.some(({ severity }) => failing.includes(severity))) {

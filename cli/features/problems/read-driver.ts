@@ -5,7 +5,6 @@ import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.t
 import type { EvidenceList } from "../../../shared/domain/verdict/evidence.ts";
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { verdictsOf } from "../../api/api-verdict.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -75,8 +74,8 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
   } catch (error) {
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notFound) throw error;
     const why = `${context.api().target.name} keeps no list of problems: it is no skepd`;
-    const next = advising`${cmd`skep version`} shows what it is. ${NO_CLUSTER_YET}.`;
-    throw new CliError(EXIT.failed, advising`${why}. ${next}`, { kind: "no-route" });
+    const next = `\`skep version\` shows what it is. ${NO_CLUSTER_YET}.`;
+    throw new CliError(EXIT.failed, `${why}. ${next}`, { kind: "no-route" });
   }
 }
 

@@ -19,13 +19,6 @@ import {
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { COST_KINDS, type LossReport } from "../../../shared/features/plan/loss.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import {
-  advising,
-  cmd,
-  joinSentences,
-  type Sentence,
-  sentenceText,
-} from "../../../shared/util/sentence.ts";
 import { isJob } from "../../api/api-verdict.ts";
 import { capital } from "../../base/output.ts";
 import {
@@ -102,10 +95,10 @@ function writerLines({ twinWriters = [] }: ProblemList, style: Style): readonly 
     ({ storage, services }) =>
       `${fewOf(services).join(", ")} write the ${storage} with the same image and command.`,
   );
-  const advice = joinSentences([
+  const advice = [
     "Two writers destroy the data of most databases. After a rename, remove the old service ",
-    advising`with ${cmd`skep service rm`}. If both may write, add the label skep.volume=shared.`,
-  ]);
+    "with `skep service rm`. If both may write, add the label skep.volume=shared.",
+  ].join("");
   const lines = [...fewOf(facts), advice].flatMap((text) => wrapped(text, style));
   return labelled("Writers", lines);
 }
@@ -116,11 +109,11 @@ function noticeLines(
 ): readonly string[] {
   const more =
     indispensable?.nodes.length || indispensable?.soleImages
-      ? advising`; see ${cmd`skep status --without NODE`}`
+      ? "; see `skep status --without NODE`"
       : "";
-  const failover = indispensable && advising`${indispensable.text}${more}`;
+  const failover = indispensable && `${indispensable.text}${more}`;
   const names = fewOf(needReboot.map(({ name }) => name)).join(", ");
-  const reboot = advising`needed by ${names}; see ${cmd`skep node reboot --all --if-needed`}`;
+  const reboot = `needed by ${names}; see \`skep node reboot --all --if-needed\``;
   return [
     ...labelled("Reboot", names === "" ? [] : wrapped(reboot, style)),
     ...labelled("Failover", failover ? wrapped(failover, style) : []),
@@ -187,7 +180,7 @@ function calmLine(name: string, list: ProblemList, hasSilentNode: boolean, style
   if (kind === "busy") return painted(style, "cyan", `… ${text} in ${name}.`);
   const plain = plainNetworksNotice(list)?.title;
   if (plain === undefined) return painted(style, "green", `✔ ${text} in ${name}.`);
-  const command = (style.advise ?? sentenceText)(ENCRYPT_COMMAND);
+  const command = (style.advise ?? String)(ENCRYPT_COMMAND);
   return painted(style, "yellow", `! ${plainLine(plain)} in ${name}. Run ${command}.`);
 }
 
@@ -216,9 +209,9 @@ function managersText(nodes: readonly ApiNode[], leader: string | undefined): st
   return `${reachable.length} of ${managers.length} reachable${leads}`;
 }
 
-function servicesText(services: readonly ApiService[], list: ProblemList): Sentence {
+function servicesText(services: readonly ApiService[], list: ProblemList): string {
   const { services: verdicts = [] } = list;
-  if (verdicts.length === 0) return advising`none. ${cmd`skep up`} runs a Compose file.`;
+  if (verdicts.length === 0) return "none. `skep up` runs a Compose file.";
   const stacks = new Set(services.flatMap(({ Spec }) => Spec.Labels?.[STACK_LABEL] ?? []));
   const jobs = new Set(services.filter(({ Spec }) => isJob(Spec)).map(({ ID }) => ID));
   const counts = verdicts.filter(({ id }) => !jobs.has(id));

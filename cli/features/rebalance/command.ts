@@ -6,7 +6,6 @@ import type {
   TaskMove,
 } from "../../../shared/features/rebalance/rebalance-report.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { table } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -82,7 +81,7 @@ async function move(
     for (const one of moves) printed.add(slotOf(one));
     ({ Moves: moves } = await ask(context, names));
     if (moves.some((one) => printed.has(slotOf(one)))) {
-      context.note(advising`More tasks could move. ${cmd`skep rebalance --dry-run`} lists them.\n`);
+      context.note("More tasks could move. `skep rebalance --dry-run` lists them.\n");
       break;
     }
     if (moves.length > 0) context.write(`That made room for more:\n${table(moves, COLUMNS)}`);

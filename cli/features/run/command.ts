@@ -3,7 +3,7 @@
 import { type Command, Option } from "commander";
 import { RUNS_PATH } from "../../../shared/features/run/api.ts";
 import { readInputFile } from "../../../shared/node/input-file.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { withGuards } from "../../api/guard-driver.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, gather, warn } from "../../context/context.ts";
@@ -110,8 +110,8 @@ async function run(
   for (const { Name, IsStopping } of created.Others ?? []) {
     const state = IsStopping
       ? "is still stopping"
-      : advising`still runs. ${cmd`skep service rm ${Name}`} ends it`;
-    warn(context, advising`another run of ${named.name}, ${Name}, ${state}`);
+      : `still runs. \`${sh`skep service rm ${Name}`}\` ends it`;
+    warn(context, `another run of ${named.name}, ${Name}, ${state}`);
   }
   if (created.ReadOnly.length > 0) {
     const paths = created.ReadOnly.join(", ");

@@ -11,7 +11,6 @@ import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { CreatedRun, RunRequest } from "../../../shared/features/run/api.ts";
 import { invariant } from "../../../shared/util/errors.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
 import { listMembers, NEW_IMAGE_TIMEOUT_MS, stackFilter, stackPath } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -86,7 +85,7 @@ export async function startDependencies(
     if (!(error instanceof CliError) || error.exitCode !== EXIT.notConverged) throw error;
     throw new CliError(
       error.exitCode,
-      advising`${error.sentence}\nTo run the command anyway, add --no-deps.`,
+      `${error.message}\nTo run the command anyway, add --no-deps.`,
     );
   });
 }

@@ -1,7 +1,7 @@
 /** `skep setup` makes a cluster of machines that ssh reaches, and `skep node add` extends it. */
 import { type Command, Option } from "commander";
+import { sh } from "../../../shared/util/command-line.ts";
 import { type IpNetwork, parseCidr } from "../../../shared/util/ip.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
 import { readKnownClusters } from "../../connection/known-clusters.ts";
@@ -152,10 +152,10 @@ function parseNetwork(text: string, flag: string): IpNetwork {
 function refuseOtherEncryption(cluster: ClusterFacts | undefined, wanted?: boolean): void {
   if (cluster === undefined || wanted === undefined || wanted === cluster.encryptsByDefault) return;
   const [flag, state] = wanted ? ["--encrypt", "on"] : ["--no-encrypt", "off"];
-  const set = cmd`skep settings set network-encryption ${state}`;
+  const set = sh`skep settings set network-encryption ${state}`;
   throw new CliError(
     EXIT.failed,
-    advising`${flag} is for a new cluster, and this one exists. Run ${set}`,
+    `${flag} is for a new cluster, and this one exists. Run \`${set}\``,
   );
 }
 

@@ -2,7 +2,6 @@
 
 import { outputOf } from "../../../shared/node/programs/run.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, type ApiTarget, targetFrom } from "../../connection/api-client.ts";
 import { contextHosts, writeContext } from "../../connection/docker-context.ts";
@@ -91,7 +90,7 @@ async function tryContext({ signal }: CliContext, name: string, target: ApiTarge
       "If ssh keeps a connection to it open (ControlPersist), end that with `ssh -O exit`.";
     throw new CliError(
       EXIT.failed,
-      advising`the cluster runs, but the context "${name}" does not reach it: ${error.sentence}\n${hint}`,
+      `the cluster runs, but the context "${name}" does not reach it: ${error.message}\n${hint}`,
     );
   }
 }

@@ -2,7 +2,6 @@
 
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { plainText } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { updateKnownClusters } from "../../connection/known-clusters.ts";
 import { confirm } from "../../context/confirm-driver.ts";
@@ -78,8 +77,7 @@ export async function setUp(context: CliContext, setup: Setup): Promise<void> {
   const state =
     down.length === 0 ? "The cluster is ready" : "These machines are ready. The cluster";
   context.write(`${state}: ${count(nodes.length, "node")}, ${managers}.\n${usage}`);
-  if (down.length > 0)
-    warn(context, advising`not ready: ${down.join(", ")}. See ${cmd`skep status`}`);
+  if (down.length > 0) warn(context, `not ready: ${down.join(", ")}. See \`skep status\``);
   const [total, apt] = [context.now() - sinceMs, aptMs].map((ms) => Math.round(ms / 1000));
   if (hasWork) context.write(`Took ${total} s, ${apt} s of them in the package manager.\n`);
 }
@@ -88,7 +86,7 @@ export interface Planned {
   readonly plan: Plan;
   readonly jobs: readonly Job[];
   /** The machines that can't be used, by login. */
-  readonly refusals: ReadonlyMap<string, Sentence>;
+  readonly refusals: ReadonlyMap<string, string>;
 }
 
 /** Gets the packages, plans, and prints why machines can't be used. */
@@ -103,9 +101,9 @@ export async function planMachines(
   const plan = planSetup(survey.machines, survey.cluster?.facts, survey.probes, wanted);
   const refusals = new Map([...survey.refusals, ...plan.refusals]);
   for (const [login, reason] of refusals) {
-    const line = advising`✘ ${login}: ${reason}.\n`;
+    const line = `✘ ${login}: ${reason}.\n`;
     // Its commands are for the other cluster, so they must not get the way to this one.
-    if (survey.foreign.includes(login)) context.rawNote(plainText(sentenceText(line)));
+    if (survey.foreign.includes(login)) context.rawNote(plainText(line));
     else context.note(line);
   }
   return { plan, jobs: jobsOf(plan, survey, packages), refusals };
@@ -118,7 +116,7 @@ export function rememberLogin(nodeId: string, login: string): Promise<void> {
   }));
 }
 
-function unusable(refusals: ReadonlyMap<string, Sentence>): CliError {
+function unusable(refusals: ReadonlyMap<string, string>): CliError {
   const names = [...refusals.keys()].join(", ");
   const them = refusals.size === 1 ? "it" : "them";
   return new CliError(

@@ -1,5 +1,4 @@
 /** Waits until a cluster is well again after a step, and stays so. */
-import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { poll } from "../../base/poll.ts";
 import type { CliContext } from "../../context/context.ts";
 
@@ -14,7 +13,7 @@ interface Steadying<Seen> {
 
 interface Troubled {
   /** A final trouble does not pass, and ends the wait at once. */
-  readonly trouble: { readonly text: Sentence; readonly isFinal?: boolean } | undefined;
+  readonly trouble: { readonly text: string; readonly isFinal?: boolean } | undefined;
 }
 
 /** Returns the last look. It has a trouble unless there was none for `steadyMs`. */
@@ -33,7 +32,7 @@ export function awaitSteady<Seen extends Troubled>(
     meanwhile: ({ trouble }) => {
       if (trouble === undefined) return;
       troubleAt = context.now();
-      show(sentenceText(trouble.text));
+      show(trouble.text);
     },
   });
 }

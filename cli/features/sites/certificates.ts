@@ -6,13 +6,7 @@ import type {
   AcmeStatus,
 } from "../../../shared/features/sites/certificate-report.ts";
 import { readInputFile } from "../../../shared/node/input-file.ts";
-import {
-  advising,
-  bareCmd,
-  cmd,
-  joinSentences,
-  type Sentence,
-} from "../../../shared/util/sentence.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { factLines, type OutputOptions, renderObject } from "../../base/output.ts";
 import { poll } from "../../base/poll.ts";
@@ -88,20 +82,17 @@ async function acme(context: CliContext, options: AcmeOptions): Promise<void> {
   const text = accountText(status);
   sayObject(context, status, options, () => text);
   if (!isChange || status.State === "registered") return;
-  const remedy = advising`Correct it with ${cmd`skep http acme`} and its options, or end it with --off`;
+  const remedy = "Correct it with `skep http acme` and its options, or end it with --off";
   throw new CliError(
     status.State === "failed" ? EXIT.failed : EXIT.notConverged,
-    advising`the account is not registered yet, and the leader keeps trying. ${remedy}`,
+    `the account is not registered yet, and the leader keeps trying. ${remedy}`,
   );
 }
 
 function checkFirstNaming({ Email, Directory }: AcmeSettings): void {
   if (Email !== undefined && Directory !== undefined) return;
-  const example = bareCmd`skep http acme --email ${Email ?? "ops@example.com"} --directory letsencrypt`;
-  throw new CliError(
-    EXIT.usage,
-    advising`a new account needs --email and --directory, like: ${example}`,
-  );
+  const example = sh`skep http acme --email ${Email ?? "ops@example.com"} --directory letsencrypt`;
+  throw new CliError(EXIT.usage, `a new account needs --email and --directory, like: ${example}`);
 }
 
 function settingsOf(options: AcmeOptions): AcmeSettings {
@@ -127,12 +118,12 @@ function readText(flag: string, file: string): string {
   }
 }
 
-function accountText(status: AcmeStatus): Sentence {
+function accountText(status: AcmeStatus): string {
   if (status.State === "off") {
-    return joinSentences([
+    return [
       "The cluster has no ACME account, and contacts no CA. To name one, and agree to the CA's terms:\n",
-      advising`  ${bareCmd`skep http acme --email ADDRESS --directory letsencrypt`}\n`,
-    ]);
+      "  skep http acme --email ADDRESS --directory letsencrypt\n",
+    ].join("");
   }
   const { TermsOfService: terms } = status;
   return factLines(18, [

@@ -6,7 +6,6 @@ import type { StackDeploy, StackRemark, StackResult } from "../../../shared/doma
 import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
 import { type ConfigSpec, MAX_FILE_BYTES, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { parseReason } from "../../../shared/util/error-reason.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";
 import { withImageProgress } from "../../api/image-progress.ts";
 import { postToStack } from "../../api/stack-api.ts";
@@ -70,11 +69,11 @@ function checkSize(name: string, deploy: StackDeploy): void {
   const why =
     `stack ${name} has ${bytes} bytes as a request: expected at most ${MAX_BYTES}. Its largest ` +
     `objects are ${largest.join(", ")}`;
-  const set = advising`${bareCmd`skep secret set`} or ${bareCmd`skep config set`}`;
-  const external = advising`Create large secrets and configs with ${set}, and declare them as external`;
+  const set = "skep secret set or skep config set";
+  const external = `Create large secrets and configs with ${set}, and declare them as external`;
   const isMostly = (part: object): boolean => 2 * bytesOf(part) > bytes;
   const ofServices = isMostly(Services.map(portsOf)) ? FEWER_PORTS : SMALLER_SERVICES;
-  throw new CliError(EXIT.failed, advising`${why}. ${isMostly(Services) ? ofServices : external}`);
+  throw new CliError(EXIT.failed, `${why}. ${isMostly(Services) ? ofServices : external}`);
 }
 
 /** No other command would take such a file either. */

@@ -1,7 +1,6 @@
 /** `skep up --rollback`: takes back a deploy whose own version has failed. */
 
 import type { CommandStart } from "../../../shared/domain/api/stack.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import { postToStack } from "../../api/stack-api.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
 import { type CliContext, warn } from "../../context/context.ts";
@@ -21,7 +20,7 @@ export async function undoDeploy(
   const { stack, result, timeoutMs } = notUp.ending;
   const { Version } = result;
   const refused = (why: string): CliError =>
-    new CliError(EXIT.notConverged, advising`${notUp.sentence}\n\nNothing was rolled back: ${why}`);
+    new CliError(EXIT.notConverged, `${notUp.message}\n\nNothing was rolled back: ${why}`);
   if (!isOwnFailure(notUp.ending)) throw refused("no task of this deploy's version has failed");
   if (Version === undefined || began === undefined) throw refused("a manager is too old");
   const body = { Undoes: { Version, Began: began }, WithSpecs: true };
@@ -29,10 +28,10 @@ export async function undoDeploy(
   const sent = postToStack(context, stack, "rollback", body, { guard: "refuse" });
   const back = await sent.catch((error: unknown) => {
     if (error instanceof RefusalError) throw refused(error.message);
-    context.note(advising`${notUp.failure}\n\n`);
+    context.note(`${notUp.failure}\n\n`);
     throw error;
   });
-  context.note(advising`${notUp.failure}\n\n`);
+  context.note(`${notUp.failure}\n\n`);
   for (const { Kind, Name, Message } of back.Warnings) warn(context, `${Kind} ${Name}: ${Message}`);
   context.write(describeRollback(stack, back));
   const headline = `${stack} is up again, with version ${back.To}.`;

@@ -3,7 +3,6 @@
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { isInStack } from "../../../shared/domain/labels/service-labels.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -38,7 +37,7 @@ export async function chooseServices(
     const stack = await chosenStack(context, choice);
     const services = await listMembers(context, "service", stack);
     if (services.length > 0) return { services, named: [] };
-    const message = advising`stack ${escapedLine(stack)} has no services. ${cmd`skep stack ls`} lists the stacks`;
+    const message = `stack ${escapedLine(stack)} has no services. \`skep stack ls\` lists the stacks`;
     throw new CliError(EXIT.notFound, message);
   }
   const all = await chooseEach(context, names, choice, "service or stack");
@@ -97,6 +96,6 @@ async function meaningOf(
   if (only?.service !== undefined) return { services: [only.service], named: [only.service.ID] };
   if (members.length > 0) return { services: members, named: [] };
   if (only === undefined) throw unknownName(project, kind, name);
-  const message = advising`the project's service ${only.name} is not deployed. ${cmd`skep up`} deploys it`;
+  const message = `the project's service ${only.name} is not deployed. \`skep up\` deploys it`;
   throw new CliError(EXIT.notFound, message);
 }

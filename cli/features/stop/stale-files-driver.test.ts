@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { sentenceText } from "../../../shared/util/sentence.ts";
 import { convertProject } from "../../project/testing.ts";
 import { staleFileDoubts } from "./stale-files-driver.ts";
 
@@ -26,7 +25,7 @@ test("the way to an edited secret is a deploy of the stack and the files that th
   const api = () => ({ call, find: async () => undefined });
   const context = { api, signal: new AbortController().signal };
   const advice = async (choice) =>
-    (await staleFileDoubts(context, "restart", services, choice)).map(sentenceText).join();
+    (await staleFileDoubts(context, "restart", services, choice)).join();
   expect(await advice({ projectName: "staging", file: [file], envFile: [envFile] })).toContain(
     `\`skep up --project-name staging --file ${file} --env-file ${envFile}\` deploys`,
   );

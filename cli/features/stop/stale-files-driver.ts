@@ -9,7 +9,7 @@ import type { StackSpec } from "../../../shared/domain/api/stack.ts";
 import { FEATURE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { isLimited as hasLimitedLogin } from "../../api/is-limited.ts";
 import { listMembers, postToStack } from "../../api/stack-api.ts";
 import { CliError } from "../../base/exit.ts";
@@ -34,7 +34,7 @@ export async function staleFileDoubts(
   verb: "start" | "restart",
   services: readonly ApiService[],
   choice: ProjectChoice,
-): Promise<readonly Sentence[]> {
+): Promise<readonly string[]> {
   const starting = services.filter(
     ({ Spec, SkepStoppedAt }) =>
       (verb === "restart" || SkepStoppedAt !== undefined) && usesOf(Spec).length > 0,
@@ -64,8 +64,8 @@ export async function staleFileDoubts(
   };
   // Without these flags, the deploy would go to the stack that the folder names.
   const { projectName = [], file = [], envFile = [] } = choice;
-  const deploy = cmd`skep up --project-name ${projectName} --file ${file} --env-file ${envFile}`;
-  const doubts: Sentence[] = [];
+  const deploy = sh`skep up --project-name ${projectName} --file ${file} --env-file ${envFile}`;
+  const doubts: string[] = [];
   for (const { Spec: stored } of own) {
     const { Name = "" } = stored;
     const uses = usesOf(stored);
@@ -74,7 +74,7 @@ export async function staleFileDoubts(
     if (targets.length === 0) continue;
     const harm = `${Name} would ${verb} with the deployed content of ${[...new Set(targets)].join(", ")}, which differs from the project's`;
     const keep = `To keep the old one, ${verb} ${Name} from outside the project's folder`;
-    doubts.push(advising`${harm}. ${deploy} deploys the new content. ${keep}`);
+    doubts.push(`${harm}. \`${deploy}\` deploys the new content. ${keep}`);
   }
   return doubts;
 }

@@ -4,9 +4,9 @@ import { Option } from "commander";
 import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import type { ChangedService, StopRequest } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
 import { type GuardOptions, guarded, mayAsk } from "../../api/guard-driver.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
@@ -127,14 +127,14 @@ async function awaitEnd(
   timeoutMs: number,
 ): Promise<readonly string[]> {
   const next = "The stop continues";
-  const { ending, unseen } = await pollPatiently(context, advising`see ${cmd`skep ps`}`, {
+  const { ending, unseen } = await pollPatiently(context, "see `skep ps`", {
     deadline: context.now() + timeoutMs,
     ask: () => readLeft(context, services),
     until: ({ ending }) => ending.length === 0,
   }).catch((error: unknown) => {
     if (context.signal.aborted) throw new CliError(EXIT.interrupted, `stopped waiting. ${next}`);
     if (!(error instanceof CliError)) throw error;
-    throw new CliError(error.exitCode, advising`${error.sentence}. ${next}`);
+    throw new CliError(error.exitCode, `${error.message}. ${next}`);
   });
   if (ending.length === 0) return unseen;
   throw new CliError(EXIT.notConverged, `tasks of ${namesOf(ending)} are still stopping. ${next}`);
@@ -216,7 +216,7 @@ export async function whileStopped(
   } catch (error) {
     warn(
       context,
-      advising`services of ${stack} may be stopped. ${cmd`skep start -p ${stack}`} starts them`,
+      `services of ${stack} may be stopped. \`${sh`skep start -p ${stack}`}\` starts them`,
     );
     throw error;
   }

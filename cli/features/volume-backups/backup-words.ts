@@ -3,7 +3,6 @@
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { BackupSummary } from "../../../shared/features/volume-backups/backup-report.ts";
 import { dropWarning, stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
-import { advising, quotedCommand, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { formatAgo } from "../../base/units.ts";
 
@@ -15,7 +14,7 @@ export function lastBackupText(backup: BackupSummary, now: number): string {
   return [last, ...notes].filter(Boolean).join(", ");
 }
 
-function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly Sentence[] {
+function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly string[] {
   const { Error: error, Warning, Restore, Drop, Stopped } = Backup ?? {};
   return [
     Stopped && stopWarning(Name, Stopped, Backup?.Last !== undefined),
@@ -23,14 +22,12 @@ function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly Senten
     error && `the last backup of ${Name} did not succeed: ${error}`,
     Warning && `the last backup of ${Name} succeeded, but ${Warning}`,
     // The advice names the backup too, in its place among the copies.
-    !Advice &&
-      Restore &&
-      advising`if the data of ${Name} are lost for good: ${quotedCommand(Restore)}`,
+    !Advice && Restore && `if the data of ${Name} are lost for good: \`${Restore}\``,
   ].flatMap((warning) => warning || []);
 }
 
 /** Leaves out the advice that comes as a choice. */
-export function volumeWarnings(volume: VolumeReport): Sentence[] {
+export function volumeWarnings(volume: VolumeReport): string[] {
   const { Name, Warning, StaysBecause, Move, Advice, Choice } = volume;
   const failure = Move?.Error && `volume ${Name} did not get to ${Move.To}: ${Move.Error}`;
   return [Warning, !Choice && Advice, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(

@@ -3,7 +3,6 @@ import { type Command, Option } from "commander";
 import type { BackupStart } from "../../../shared/features/volume-backups/backup-report.ts";
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, say, warn } from "../../context/context.ts";
@@ -54,7 +53,7 @@ export function registerBackup(volume: Command, context: CliContext): void {
         await fullVolumeName(context, name ?? ""),
         options,
       );
-      say(context, advising`${text}\n`, options.json && value);
+      say(context, `${text}\n`, options.json && value);
     });
 }
 
@@ -66,7 +65,7 @@ async function backUpStack(
 ): Promise<void> {
   const done = new Set<string>();
   const values: object[] = [];
-  const failures: Sentence[] = [];
+  const failures: string[] = [];
   for (const { Name } of (await backedUpStack(context, stack)).volumes) {
     if (done.has(Name)) continue;
     try {
@@ -74,21 +73,20 @@ async function backUpStack(
       for (const one of Volumes) done.add(one);
       values.push({ ...value, Volumes });
       const others = Volumes.filter((one) => one !== Name).join(", ");
-      if (!options.json)
-        say(context, advising`${text}${others && ` The backup includes ${others}.`}\n`);
+      if (!options.json) say(context, `${text}${others && ` The backup includes ${others}.`}\n`);
     } catch (error) {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;
-      failures.push(error.sentence);
+      failures.push(error.message);
     }
   }
   if (options.json) context.write(`${JSON.stringify(values, null, 2)}\n`);
-  if (failures.length > 0) throw new CliError(EXIT.failed, joinSentences(failures, "\n"));
+  if (failures.length > 0) throw new CliError(EXIT.failed, failures.join("\n"));
 }
 
 interface Outcome {
   /** For `--json`. */
   readonly value: object;
-  readonly text: Sentence;
+  readonly text: string;
   /** All volumes of the run, if the managers have named them. */
   readonly volumes?: readonly string[] | undefined;
 }
@@ -117,7 +115,7 @@ async function backUp(context: CliContext, Name: string, options: BackupOptions)
   if (detach)
     return {
       value: begun,
-      text: advising`Backing up ${Name}. ${cmd`skep volume ls`} shows the outcome.`,
+      text: `Backing up ${Name}. \`skep volume ls\` shows the outcome.`,
       volumes,
     };
   const outcome = await followBackup(context, PATH, Name, begun.Run);

@@ -10,9 +10,9 @@ import {
 } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { openDrops, reportDrop } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { parseDurationWithDays } from "../../../shared/util/duration.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, reworded, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { formatAgo, usageError } from "../../base/units.ts";
@@ -39,9 +39,9 @@ export function listUntil(volume: string, list: SnapshotList, untilMs: number): 
   const Snapshots = (list.Snapshots ?? []).filter(({ Time }) => Date.parse(Time) <= untilMs);
   const newest = Snapshots.at(-1);
   if (newest === undefined) {
-    const why = list.Warning ?? advising`${cmd`skep volume snapshots ${volume}`} lists them`;
+    const why = list.Warning ?? `\`${sh`skep volume snapshots ${volume}`}\` lists them`;
     const problem = `${volume} has no snapshot from ${formatMinute(untilMs)} or earlier`;
-    throw new CliError(EXIT.notFound, reworded(advising`${problem}; ${why}`, escapedLine));
+    throw new CliError(EXIT.notFound, escapedLine(`${problem}; ${why}`));
   }
   if (Snapshots.length === list.Snapshots?.length) return list;
   // The node has judged the latest snapshot, and a drop of that time may have ended since.
@@ -58,14 +58,14 @@ export function doubtOf(
   volume: string,
   { ID, How }: SnapshotReport,
   { ReliesOnDump = false }: SnapshotList,
-): { readonly text: Sentence; readonly isRisky: boolean } | undefined {
+): { readonly text: string; readonly isRisky: boolean } | undefined {
   const subject = `snapshot ${shortSnapshotId(ID)} of ${volume}`;
   const torn = "paused no task, so its files may not fit each other";
   if (!hasOnlyDump(How, ReliesOnDump))
     return How === "live" ? { text: `${subject} ${torn}`, isRisky: false } : undefined;
-  const command = cmd`skep volume extract ${volume} PATH --snapshot ${shortSnapshotId(ID)}`;
-  const remedy = advising`get it with ${command}, and load it into a new database`;
-  const text = advising`${subject} ${How === undefined ? "probably " : ""}${torn}. Only the dump of skep.backup.command is reliable: ${remedy}`;
+  const command = sh`skep volume extract ${volume} PATH --snapshot ${shortSnapshotId(ID)}`;
+  const remedy = `get it with \`${command}\`, and load it into a new database`;
+  const text = `${subject} ${How === undefined ? "probably " : ""}${torn}. Only the dump of skep.backup.command is reliable: ${remedy}`;
   return { text, isRisky: true };
 }
 
@@ -83,12 +83,11 @@ export function chooseSnapshot(
   now: number,
 ): SnapshotReport {
   const newest = Snapshots.at(-1);
-  const listing = cmd`skep volume snapshots ${volume}`;
+  const listing = sh`skep volume snapshots ${volume}`;
   if (newest === undefined) {
     const which = wanted === undefined || wanted === "latest" ? "" : ` ${wanted}`;
-    const why =
-      Warning ?? (which === "" ? "its repository is empty" : advising`${listing} lists them`);
-    throw new CliError(EXIT.notFound, advising`${volume} has no snapshot${which}; ${why}`);
+    const why = Warning ?? (which === "" ? "its repository is empty" : `\`${listing}\` lists them`);
+    throw new CliError(EXIT.notFound, `${volume} has no snapshot${which}; ${why}`);
   }
   if (wanted === "latest") return newest;
   const isId = wanted !== undefined;

@@ -4,7 +4,6 @@ import { backupCommand } from "../../../shared/features/volume-backups/backup-wo
 import type { BackupStep } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repository.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, quotedCommand } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -27,9 +26,9 @@ export async function followBackup(
 ): Promise<BackupProgress> {
   const show = progressPrinter(context);
   const { signal } = context;
-  const shows = name === CLUSTER_REPOSITORY ? cmd`skep backup schedule` : cmd`skep volume ls`;
+  const shows = name === CLUSTER_REPOSITORY ? "`skep backup schedule`" : "`skep volume ls`";
   try {
-    return await pollPatiently(context, advising`the backup goes on: see ${shows}`, {
+    return await pollPatiently(context, `the backup goes on: see ${shows}`, {
       ask: () => context.api().call(route, { query: { name, run }, signal }),
       until: ({ State }) => State === "done" || State === "failed",
       meanwhile: ({ State, DoneBytes = 0, TotalBytes = 0, Message }) => {
@@ -42,8 +41,8 @@ export async function followBackup(
     });
   } catch (error) {
     if (!signal.aborted) throw error;
-    const cancel = quotedCommand(backupCommand(name, "cancel"));
-    throw new CliError(EXIT.interrupted, advising`the backup goes on; ${cancel} ends it`);
+    const cancel = backupCommand(name, "cancel");
+    throw new CliError(EXIT.interrupted, `the backup goes on; \`${cancel}\` ends it`);
   } finally {
     show("", "");
   }

@@ -19,9 +19,9 @@ import {
 import { repositoryName } from "../../../shared/features/volume-backups/repository.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { managersLevel } from "../../api/api-verdict.ts";
 import { type GuardOptions, guard, guarded, mayAsk, withGuards } from "../../api/guard-driver.ts";
@@ -180,16 +180,16 @@ export async function requireLevel(
 ): Promise<void> {
   if (managersLevel(await context.api().call("/nodes")) >= level) return;
   const needs = `${what} needs ${releasesWith(level)} on every manager`;
-  throw new CliError(EXIT.failed, advising`${needs}. Run ${cmd`skep upgrade`} first`);
+  throw new CliError(EXIT.failed, `${needs}. Run \`skep upgrade\` first`);
 }
 
 /** A mistyped target would become a new volume, with a copy of the data that nobody expects. */
 async function unusedAmong(context: CliContext, targets: readonly string[]): Promise<Doubted[]> {
   const all = await context.api().call(PATH);
   const used = all.flatMap(({ Name, NodeID, Services }) => (NodeID || Services[0] ? Name : []));
-  const why = advising`has no home, and no service waits for it. Check its name with ${cmd`skep volume ls`}`;
+  const why = "has no home, and no service waits for it. Check its name with `skep volume ls`";
   const unused = targets.filter((name) => !used.includes(name));
-  return unused.map((name) => ({ doubt: { text: advising`volume ${name} ${why}` } }));
+  return unused.map((name) => ({ doubt: { text: `volume ${name} ${why}` } }));
 }
 
 async function guardDoubts(
@@ -199,7 +199,7 @@ async function guardDoubts(
 ): Promise<void> {
   const yes = options.yes === true || options.dryRun === true;
   const ahead = yes || mayAsk(context) ? "" : ". To restore it anyway, add --yes";
-  const doubts = volumes.flatMap(({ doubt }) => (doubt ? advising`${doubt.text}${ahead}` : []));
+  const doubts = volumes.flatMap(({ doubt }) => (doubt ? `${doubt.text}${ahead}` : []));
   await guard(context, { ...options, yes }, doubts, "Restore anyway?");
 }
 
@@ -255,7 +255,7 @@ interface Pair {
   readonly From?: string | undefined;
 }
 
-type Doubt = { readonly text: Sentence };
+type Doubt = { readonly text: string };
 type Doubted = { readonly doubt: Doubt | undefined };
 type Chosen = SnapshotReport & Pair & Doubted;
 
@@ -270,8 +270,8 @@ async function chooseSnapshots(
   }
   const faulty = ids?.find((id) => !/^([0-9a-f]{4,64}|latest)$/.test(id));
   if (faulty !== undefined) {
-    const expected = advising`expected latest, or an id that ${cmd`skep volume snapshots`} lists`;
-    throw new CliError(EXIT.usage, advising`--snapshot: invalid value "${faulty}": ${expected}`);
+    const expected = "expected latest, or an id that `skep volume snapshots` lists";
+    throw new CliError(EXIT.usage, `--snapshot: invalid value "${faulty}": ${expected}`);
   }
   const Volumes: Chosen[] = [];
   for (const [index, { Name, From }] of pairs.entries()) {
@@ -289,7 +289,7 @@ async function restoreTogether(
   context: CliContext,
   chosen: readonly Chosen[],
   options: RestoreOptions,
-): Promise<{ readonly report: MoveReport; readonly text: Sentence }> {
+): Promise<{ readonly report: MoveReport; readonly text: string }> {
   const { node: Node, homeIsOff: HomeIsOff, dryRun: DryRun, detach } = options;
   const Volumes = chosen.map(({ doubt: _, ...volume }) => volume);
   const body = { Volumes, Node, Secrets: secretsIn(options), HomeIsOff, DryRun };
@@ -303,7 +303,7 @@ async function restoreTogether(
   }
   const report = detach ? begun : await followMove(context, begun);
   const text = detach
-    ? advising`Restoring on ${begun.To}. ${cmd`skep volume moves`} shows how far.\n`
+    ? `Restoring on ${begun.To}. \`skep volume moves\` shows how far.\n`
     : successText(report);
   return { report, text };
 }
@@ -327,12 +327,9 @@ async function restoreStack(
   // The others would go back in time without it.
   if (folder !== undefined) {
     const others = volumes.filter((one) => one !== folder).map(({ Name }) => Name);
-    const next = advising`${cmd`skep volume restore ${folder.Name}`} says how to restore it with restic`;
+    const next = `\`${sh`skep volume restore ${folder.Name}`}\` says how to restore it with restic`;
     const rest = others.length === 0 ? "" : `. Restore the others by name: ${others.join(" ")}`;
-    throw new CliError(
-      EXIT.failed,
-      advising`--stack: ${folder.Name} is no plain volume. ${next}${rest}`,
-    );
+    throw new CliError(EXIT.failed, `--stack: ${folder.Name} is no plain volume. ${next}${rest}`);
   }
   const groups: (readonly Chosen[])[] = [];
   for (const ofHome of groupBy(volumes, ({ NodeID }) => NodeID).values()) {

@@ -8,9 +8,9 @@ import type {
   CopyReport,
   DeletionReport,
 } from "../../../shared/features/volume-copies/copy-report.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { type GuardOptions, guard, guarded, mayAsk, withGuards } from "../../api/guard-driver.ts";
 import { COPIES, surveyCopies } from "../../api/survey.ts";
@@ -89,8 +89,8 @@ async function use(
     words.at(-1) ?? "",
   ];
   if (Names.length === 0) {
-    const example = cmd`skep volume use ${Node} NODE`;
-    throw new CliError(EXIT.usage, advising`missing required argument 'node', as in ${example}`);
+    const example = sh`skep volume use ${Node} NODE`;
+    throw new CliError(EXIT.usage, `missing required argument 'node', as in \`${example}\``);
   }
   const body = { Names, Node, Copies };
   const used = await guarded(context, options, (query) =>
@@ -113,8 +113,7 @@ async function use(
     const later = "Skep stops that task and keeps its copy when the node returns";
     warn(context, `${Move.From} is down. If it is only cut off, its task still runs; ${later}`);
   }
-  if (detach)
-    say(context, advising`Changing to ${Move.To}. ${cmd`skep volume moves`} shows how far.\n`);
+  if (detach) say(context, `Changing to ${Move.To}. \`skep volume moves\` shows how far.\n`);
   else context.write(successText(await followMove(context, Move)));
 }
 
@@ -237,7 +236,7 @@ async function awaitDeletion(
   { ID, Node, Name }: DeletionReport["Copies"][number],
 ): Promise<void> {
   const { signal } = context;
-  await pollPatiently(context, advising`see ${cmd`skep volume ls`}`, {
+  await pollPatiently(context, "see `skep volume ls`", {
     ask: () => context.api().call(`${COPIES}/${ID}/deletion`, { signal }),
     until: ({ IsDone, IsDeferred, Error: error }) => {
       if (error !== undefined)

@@ -3,8 +3,8 @@
 import type { Command } from "commander";
 import type { OldCopyReport } from "../../../shared/domain/api/volume-report.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
@@ -71,7 +71,7 @@ async function move(
   Node: string | undefined,
   { dryRun = false, detach = false, cancel = false, json = false }: MoveOptions,
 ): Promise<void> {
-  const print = (report: MoveReport, text: Sentence): void => say(context, text, json && report);
+  const print = (report: MoveReport, text: string): void => say(context, text, json && report);
   if (cancel) {
     if (Node !== undefined || dryRun || detach) {
       throw new CliError(EXIT.usage, "--cancel takes only the volume's name");
@@ -83,7 +83,7 @@ async function move(
   if (Node === undefined)
     throw new CliError(
       EXIT.usage,
-      advising`missing required argument 'node': name the new home, as in ${cmd`skep volume move ${Name} NODE`}`,
+      `missing required argument 'node': name the new home, as in \`${sh`skep volume move ${Name} NODE`}\``,
     );
   if (dryRun && detach) throw new CliError(EXIT.usage, "--dry-run can't be used with --detach");
   const body = { Name, Node, DryRun: dryRun };
@@ -91,7 +91,7 @@ async function move(
   if (detach) {
     print(
       begun,
-      advising`Moving ${volumesText(begun)} to ${begun.To}. ${cmd`skep volume moves`} shows how far.\n`,
+      `Moving ${volumesText(begun)} to ${begun.To}. \`skep volume moves\` shows how far.\n`,
     );
     return;
   }

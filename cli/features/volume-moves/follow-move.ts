@@ -2,7 +2,6 @@
 
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { escapedTexts } from "../../base/output.ts";
@@ -18,7 +17,7 @@ export async function followMove(context: CliContext, first: MoveReport): Promis
   const progress = new MoveProgress();
   let move = first;
   const { signal } = context;
-  const hint = advising`the move goes on when the managers are back: see ${cmd`skep volume moves`}`;
+  const hint = "the move goes on when the managers are back: see `skep volume moves`";
   const ask = (): Promise<MoveReport> => context.api().call(`${MOVES_PATH}/${move.ID}`, { signal });
   const meanwhile = (next: MoveReport): void => {
     move = next;
@@ -78,13 +77,13 @@ export function cancelMove(context: CliContext, subject: string): Promise<MoveRe
 
 async function interrupt(context: CliContext, move: MoveReport): Promise<CliError> {
   context.finishFirst();
-  const goesOn = advising`the move goes on; ${cmd`skep volume moves`} shows it`;
+  const goesOn = "the move goes on; `skep volume moves` shows it";
   try {
     await cancelMove(context, move.ID);
     const left = move.From === "" ? "nothing was changed" : `the home is still ${move.From}`;
     return new CliError(EXIT.interrupted, `cancelled; ${left}`);
   } catch (error) {
     if (!(error instanceof CliError)) throw error;
-    return new CliError(EXIT.interrupted, advising`${error.sentence}; ${goesOn}`);
+    return new CliError(EXIT.interrupted, `${error.message}; ${goesOn}`);
   }
 }

@@ -13,8 +13,8 @@ import type { NodeEnginePath } from "../../../shared/contract/docker.ts";
 import { isVolumeName } from "../../../shared/domain/volumes/copy-names.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../shared/features/migration/api.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { getNode, selfId } from "../../api/node-calls.ts";
 import { refuseTooOld } from "../../api/node-versions.ts";
@@ -84,10 +84,10 @@ async function importFolder(
   const api = context.api();
   if (await api.find(`${engine}/containers/${copy.helper}/json`)) await discard(context, copy);
   if (await api.find(`${engine}/volumes/${volume}`)) {
-    const use = cmd`skep volume use ${volume} ${host}`;
-    const remove = cmd`skep volume rm --node ${host} ${volume}`;
-    const ways = advising`${use} keeps it, and ${remove} deletes it`;
-    throw new CliError(EXIT.failed, advising`${host} has a volume ${volume} already. ${ways}`);
+    const use = sh`skep volume use ${volume} ${host}`;
+    const remove = sh`skep volume rm --node ${host} ${volume}`;
+    const ways = `\`${use}\` keeps it, and \`${remove}\` deletes it`;
+    throw new CliError(EXIT.failed, `${host} has a volume ${volume} already. ${ways}`);
   }
   await createHelper(context, copy);
   try {
@@ -112,8 +112,8 @@ async function refuseKnown({ api }: CliContext, volume: string): Promise<void> {
   const known = all.find(({ Name }) => Name === volume);
   if (known === undefined || (known.NodeID === "" && known.Services.length === 0)) return;
   const where = known.Node === "" ? `in ${known.Services.join(", ")}` : `on ${known.Node}`;
-  const remedy = advising`To replace it, remove its services and run ${cmd`skep volume rm ${volume}`}`;
-  throw new CliError(EXIT.failed, advising`the volume ${volume} exists ${where}. ${remedy}`);
+  const remedy = `To replace it, remove its services and run \`${sh`skep volume rm ${volume}`}\``;
+  throw new CliError(EXIT.failed, `the volume ${volume} exists ${where}. ${remedy}`);
 }
 
 function imageOf({ volume }: Copy): string {

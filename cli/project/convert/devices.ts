@@ -3,7 +3,6 @@
 import { deviceNeedsOf, GPU, lackOf } from "../../../shared/domain/devices/node-devices.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import type { Device, DeviceRequest } from "../read/model.ts";
 import type { Remark } from "../remark.ts";
 import { listLabel, type Part, type ServiceScope } from "./scope.ts";
@@ -95,11 +94,11 @@ function isGpuOfCluster(
   }
   if (cluster.nodes === undefined || asksForGpu(stored)) return true;
   if (cluster.nodes.some(({ hasGpu }) => hasGpu)) return true;
-  const setPolicy = bareCmd`skep settings set volume-policy home`;
+  const setPolicy = "skep settings set volume-policy home";
   const instead = cluster.nodes.some(({ devices }) => devices !== undefined)
     ? "Write its CDI specification on a node that has one (nvidia-ctk cdi generate), or remove the request"
-    : advising`Nodes report devices if they have an engine, and after an upgrade once ${setPolicy} has run`;
-  say("lost", path, advising`no node reports a GPU. ${instead}`, { awaitsDevice: true });
+    : `Nodes report devices if they have an engine, and after an upgrade once ${setPolicy} has run`;
+  say("lost", path, `no node reports a GPU. ${instead}`, { awaitsDevice: true });
   return false;
 }
 

@@ -4,7 +4,6 @@ import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { NodeDevices } from "../../../shared/domain/objects.ts";
 import type { ContainerSpec, Labels, ServiceSpec, TaskSpec } from "../../../shared/domain/spec.ts";
 import { parseDuration } from "../../../shared/util/duration.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { Amount, Project, Service } from "../read/model.ts";
 import type { Remark, Verdict } from "../remark.ts";
 
@@ -49,7 +48,7 @@ export interface Input {
 export type Say = (
   verdict: Verdict,
   path: Remark["path"],
-  message: Sentence,
+  message: string,
   more?: Pick<Remark, "awaitsDevice">,
 ) => void;
 

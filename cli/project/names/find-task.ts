@@ -2,7 +2,7 @@
 
 import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.ts";
 import { stoppedText } from "../../../shared/domain/specs/stopped.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { matchService } from "../../api/find-named.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
 import { CliError, EXIT, RefusalError } from "../../base/exit.ts";
@@ -31,7 +31,7 @@ export async function findTask(context: CliContext, name: string): Promise<strin
     throw new CliError(
       EXIT.unavailable,
       service.SkepStoppedAt === undefined
-        ? advising`service ${name} has no running task. ${cmd`skep why ${name}`} says why`
+        ? `service ${name} has no running task. \`${sh`skep why ${name}`}\` says why`
         : stoppedText(service.Spec.Name),
     );
   }

@@ -2,7 +2,6 @@
 
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { matchService } from "../../api/find-named.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import type { CliContext } from "../../context/context.ts";
@@ -61,16 +60,16 @@ export function meaningText({ name, key, service }: NamedService): string {
     : `the project's service ${key} (type ${name})`;
 }
 
-export function twoMeanings(name: string, meanings: readonly Sentence[]): CliError {
-  const choice = joinSentences(meanings, ", or ");
-  const message = advising`${escapedLine(name)} could mean ${choice}. Nothing was changed`;
+export function twoMeanings(name: string, meanings: readonly string[]): CliError {
+  const choice = meanings.join(", or ");
+  const message = `${escapedLine(name)} could mean ${choice}. Nothing was changed`;
   return new CliError(EXIT.failed, message);
 }
 
 export function unknownName(project: Project | undefined, what: string, name: string): CliError {
   const next =
     project === undefined
-      ? advising`${cmd`skep service ls`} lists the services`
+      ? "`skep service ls` lists the services"
       : `The project ${project.name} has ${Object.keys(project.services ?? {}).join(", ")}`;
-  return new CliError(EXIT.notFound, advising`there is no ${what} ${escapedLine(name)}. ${next}`);
+  return new CliError(EXIT.notFound, `there is no ${what} ${escapedLine(name)}. ${next}`);
 }

@@ -2,7 +2,6 @@
 
 import type { ApiService } from "../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { matchService } from "../../api/find-named.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -44,7 +43,7 @@ export async function fullServiceName(context: CliContext, name: string): Promis
 export async function deployedService(context: CliContext, name: string): Promise<ApiService> {
   const { whole } = await matchService(context, name);
   if (whole !== undefined) return whole;
-  const message = advising`the project's service ${name} is not deployed. ${cmd`skep up`} deploys it`;
+  const message = `the project's service ${name} is not deployed. \`skep up\` deploys it`;
   throw new CliError(EXIT.notFound, message);
 }
 
@@ -57,7 +56,7 @@ async function servicesOf(context: CliContext, name: string): Promise<readonly A
   if (own !== undefined) return [await deployedService(context, own)];
   const service = loosely();
   if (service !== undefined) return [service];
-  const next = advising`${cmd`skep service ls`} lists the services`;
-  const message = advising`there is no service or stack ${escapedLine(name)}. ${next}`;
+  const next = "`skep service ls` lists the services";
+  const message = `there is no service or stack ${escapedLine(name)}. ${next}`;
   throw new CliError(EXIT.notFound, message);
 }

@@ -3,7 +3,6 @@
 import { existsSync } from "node:fs";
 import type { Command } from "commander";
 import { isBecause } from "../../../shared/util/error-reason.ts";
-import { advising, cmd, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
@@ -77,8 +76,8 @@ export async function readWholeProject(
   checkLimits(likelyFiles(file, envFile), envFile);
   // Compose's warnings concern a deploy, so its words are kept for a failure.
   let said = "";
-  const note = (text: Sentence): void => {
-    said = sentenceText(text);
+  const note = (text: string): void => {
+    said = text;
   };
   const config = (...profiles: readonly string[]): Promise<string> => {
     said = "";
@@ -176,6 +175,6 @@ export async function chosenStack(context: CliContext, choice: ProjectChoice): P
 export function noProject(): CliError {
   return new CliError(
     EXIT.usage,
-    advising`this folder has no Compose file. Name a stack: ${cmd`skep stack ls`} lists them`,
+    "this folder has no Compose file. Name a stack: `skep stack ls` lists them",
   );
 }

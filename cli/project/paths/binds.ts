@@ -6,7 +6,6 @@ import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { isAtOrIn, type PathNote } from "../../../shared/domain/volumes/folders.ts";
 import { isSystemPath } from "../../../shared/domain/volumes/system-paths.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { Remark } from "../remark.ts";
 import type { Facts, PackedFolder, Project, ProjectFile } from "./facts.ts";
 
@@ -109,11 +108,11 @@ export function obstacleAt(facts: Facts, nodeId: string, service: ServiceSpec): 
   return Availability === "active" ? undefined : `has the availability ${Availability}`;
 }
 
-export function notice(message: Sentence): Omit<Remark, "path"> {
+export function notice(message: string): Omit<Remark, "path"> {
   return { verdict: "notice", message };
 }
 
 /** `skep stack deploy` goes on, because a node may have the path although no deploy can see it. */
-export function lost(message: Sentence): Omit<Remark, "path"> {
+export function lost(message: string): Omit<Remark, "path"> {
   return { verdict: "lost", message };
 }

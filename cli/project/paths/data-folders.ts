@@ -8,8 +8,8 @@ import {
   folderVolumeName,
   spelledPath,
 } from "../../../shared/domain/volumes/folder-volumes.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { isInFolder } from "../../../shared/util/plain-path.ts";
-import { advising, bareCmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import {
   type Bind,
   hostnameOf,
@@ -53,10 +53,10 @@ export function existingVolume(facts: Facts, bind: Bind): VolumePlacing | undefi
   const path = withParents(own).find((one) => names.has(volumeOfFolder(facts.stack, one)));
   if (path === undefined) return undefined;
   const name = volumeOfFolder(facts.stack, path);
-  const message = joinSentences([
+  const message = [
     `the service uses the volume ${name}, and not what ${bind.source} has here. To give the `,
-    advising`volume up, remove its services and run ${bareCmd`skep volume rm ${name}`}`,
-  ]);
+    `volume up, remove its services and run ${sh`skep volume rm ${name}`}`,
+  ].join("");
   const remark = isUnused(facts, bind) ? undefined : notice(message);
   return { kind: "volume", path, subpath: relative(path, own), remark };
 }
@@ -104,7 +104,7 @@ export function innerMounts(facts: Facts, bind: Bind, paths: readonly string[]):
  * `stack rm` or a new name for the service. The cluster does not store the project's folder, so
  * only a person can tell.
  */
-export function earlierFolder(facts: Facts, bind: Bind, peers: Peers): Sentence | undefined {
+export function earlierFolder(facts: Facts, bind: Bind, peers: Peers): string | undefined {
   const own = relative(facts.folder, bind.source);
   const others = peers.flatMap(({ bind: other, kept }) =>
     kept ? kept.source : other.scope === "project" ? [] : other.source,
@@ -123,21 +123,21 @@ export function earlierFolder(facts: Facts, bind: Bind, peers: Peers): Sentence 
   const path = (home ?? mounted)?.path;
   if (path === undefined) return undefined;
   const steps = [
-    mounted && bareCmd`skep service rm ${mounted.service}`,
-    home && bareCmd`skep volume forget ${path}`,
+    mounted && sh`skep service rm ${mounted.service}`,
+    home && sh`skep volume forget ${path}`,
   ].filter((step) => step !== undefined);
-  return joinSentences([
+  return [
     `${path}${home ? ` on ${hostnameOf(facts, home.nodeId)}` : ""} may have its data. To use them, `,
-    advising`write that path into the file. To go on without them: ${joinSentences(steps, " && ")}`,
-  ]);
+    `write that path into the file. To go on without them: ${(steps).join(" && ")}`,
+  ].join("");
 }
 
 /** Names a node if the services of the folder can't run on the one that the CLI talks to. */
-export function importCommand(facts: Facts, bind: Bind, peers: Peers): Sentence {
+export function importCommand(facts: Facts, bind: Bind, peers: Peers): string {
   const users = peers.flatMap((one) => (one.bind.source === bind.source ? one.bind.service : []));
   const ids = [facts.ownNodeId, ...facts.nodes.map(({ id }) => id)];
   const node = ids.find((id) => users.every((one) => obstacleAt(facts, id, one) === undefined));
   const other = node && node !== facts.ownNodeId ? [hostnameOf(facts, node)] : [];
   const name = volumeOfFolder(facts.stack, relative(facts.folder, bind.source));
-  return bareCmd`skep volume import --node ${other} ${name} ${bind.source}`;
+  return sh`skep volume import --node ${other} ${name} ${bind.source}`;
 }

@@ -4,7 +4,6 @@ import { join, relative } from "node:path/posix";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { isAtOrIn, overlap } from "../../../shared/domain/volumes/folders.ts";
 import { isInFolder } from "../../../shared/util/plain-path.ts";
-import { advising, joinSentences } from "../../../shared/util/sentence.ts";
 import {
   type Bind,
   type BindPlacing,
@@ -62,16 +61,16 @@ export function asDataFolder(facts: Facts, bind: Bind, given: BindPlacing, peers
   const earlier = earlierFolder(facts, bind, peers);
   if (isUnused(facts, bind)) {
     if (earlier === undefined) return newVolume(facts, bind);
-    return { ...given, remark: lost(advising`${bind.source} has no content here, but ${earlier}`) };
+    return { ...given, remark: lost(`${bind.source} has no content here, but ${earlier}`) };
   }
   const command = importCommand(facts, bind, peers);
   const sentences = [
     given.remark?.message ?? "",
     earlier ?? "",
     bind.mount.ReadOnly ? "" : "With :ro, a folder is copied to every node",
-    advising`To copy its content into a volume, which the next deploy then uses, run: ${command}`,
+    `To copy its content into a volume, which the next deploy then uses, run: ${command}`,
   ];
-  return { ...given, remark: lost(joinSentences(sentences.filter(Boolean), ". ")) };
+  return { ...given, remark: lost(sentences.filter(Boolean).join(". ")) };
 }
 
 /**
@@ -101,7 +100,7 @@ export function asCopy(facts: Facts, bind: Bind, given: BindPlacing, peers: Peer
   // Its writer may be a service that this deploy leaves out, as under a profile.
   const earlier = isStored ? undefined : earlierFolder(facts, bind, peers);
   if (earlier !== undefined) {
-    return { ...given, remark: lost(advising`${source} is not copied, because ${earlier}`) };
+    return { ...given, remark: lost(`${source} is not copied, because ${earlier}`) };
   }
   const folder = facts.folders.get(source);
   if (folder === undefined) return { kind: "unread" };
@@ -114,9 +113,9 @@ export function asCopy(facts: Facts, bind: Bind, given: BindPlacing, peers: Peer
   if ("why" in folder) {
     const isWhole = relative(facts.folder, source) === "";
     const command = importCommand(facts, bind, peers);
-    const volume = advising`, or once into a volume, which the next deploy then uses: ${command}`;
-    const remedy = advising`Copy it into the image${isWhole || isPerNode(bind.service) ? "" : volume}`;
-    const remark = lost(advising`${source} can't be copied to the nodes: ${folder.why}. ${remedy}`);
+    const volume = `, or once into a volume, which the next deploy then uses: ${command}`;
+    const remedy = `Copy it into the image${isWhole || isPerNode(bind.service) ? "" : volume}`;
+    const remark = lost(`${source} can't be copied to the nodes: ${folder.why}. ${remedy}`);
     return { ...given, isMade: false, remark };
   }
   if (!isUnused(facts, bind)) return { kind: "folder", folder };

@@ -7,8 +7,8 @@ import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
 import { isAtOrIn, PATHS_LABEL, type PathNote } from "../../../shared/domain/volumes/folders.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import {
   type Bind,
   type BindPlacing,
@@ -88,7 +88,7 @@ function movedFromOtherStack(facts: Facts, bind: Bind): BindPlacing | undefined 
   const own = bind.service.Name?.slice(facts.stack.length) ?? "";
   const stack = writer.endsWith(own) ? writer.slice(0, -own.length) : "STACK";
   const fact = `${bind.source} is the folder that ${writer} uses as ${home.Name}, and ${bind.service.Name} would write it too`;
-  const message = advising`${fact}. If the project has moved, put "name: ${stack}" into the file, or run ${cmd`skep up -p ${stack}`}. Otherwise remove ${writer} first`;
+  const message = `${fact}. If the project has moved, put "name: ${stack}" into the file, or run \`${sh`skep up -p ${stack}`}\`. Otherwise remove ${writer} first`;
   const remark = { verdict: "refused", message } as const;
   return { kind: "bind", source: bind.source, isMade: isMade(bind.mount), remark };
 }
@@ -189,7 +189,7 @@ function remarkOf(
   if (plainPath(source) === plainPath(bind.source)) {
     return isPinned ? notice(`the service stays${place}, which has ${source}`) : undefined;
   }
-  const remove = cmd`docker service rm ${bind.service.Name ?? ""}`;
-  const next = advising`To change to ${bind.source}, move the data, run ${remove}, and deploy again`;
-  return notice(advising`the service keeps ${source}${place}, where it runs. ${next}`);
+  const remove = sh`docker service rm ${bind.service.Name ?? ""}`;
+  const next = `To change to ${bind.source}, move the data, run \`${remove}\`, and deploy again`;
+  return notice(`the service keeps ${source}${place}, where it runs. ${next}`);
 }

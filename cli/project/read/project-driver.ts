@@ -8,7 +8,6 @@ import { FileTooLarge, readInputFile, readInputText } from "../../../shared/node
 import { isBecause } from "../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import type { CliContext } from "../../context/context.ts";
 import { filesOf, variablesOf } from "../convert/convert.ts";
 import type { FileFact, Input } from "../convert/scope.ts";
@@ -163,8 +162,8 @@ async function readConfig(
   input: string | undefined,
 ): Promise<Config> {
   let warnings = "";
-  const note = (text: Sentence): void => {
-    warnings += sentenceText(text);
+  const note = (text: string): void => {
+    warnings += text;
   };
   try {
     const args = ["compose", ...flags, ...CONFIG];

@@ -1,7 +1,6 @@
 /** Puts a service's load and the last decision about its count into words. */
 
 import type { Service } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import {
   type Range,
   type SignalName,
@@ -9,15 +8,7 @@ import {
 } from "../../../shared/domain/specs/replica-range.ts";
 import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { ScaleReport, SignalState } from "../../../shared/features/autoscale/scale-report.ts";
-import {
-  advising,
-  bareCmd,
-  joinSentences,
-  reworded,
-  type Sentence,
-  sentenceText,
-  type WithSentences,
-} from "../../../shared/util/sentence.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { formatMebibytes } from "../../../shared/util/size.ts";
 import { timestamp } from "../../api/json.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -38,7 +29,7 @@ const WORDS: Readonly<Record<SignalName, (total: number, target: number) => [str
   promql: (total, target) => [`a result of ${short(total)}`, `${target}`],
 };
 
-function loadText({ signal, total, target, uncounted = 0, isActive, problem }: Reading): Sentence {
+function loadText({ signal, total, target, uncounted = 0, isActive, problem }: Reading): string {
   if (total === undefined) return problem ?? "no task runs";
   const [load, each] = WORDS[signal](total, target);
   const parts = [
@@ -46,16 +37,16 @@ function loadText({ signal, total, target, uncounted = 0, isActive, problem }: R
     Number.isFinite(target) ? `target ${each} a task` : "any request keeps one task",
     ...(problem ? [problem] : uncounted > 0 ? [`${uncounted} starting and not counted`] : []),
   ];
-  return joinSentences(parts, ", ");
+  return parts.join(", ");
 }
 
 /** Says why the count changes. */
 export function reasonOf({ decisive }: Decision): string {
   if (decisive === undefined) return "the count was outside the range";
-  return `${decisive.signal}: ${sentenceText(loadText(decisive))}`;
+  return `${decisive.signal}: ${loadText(decisive)}`;
 }
 
-function signalState(reading: Reading, replicas: number): WithSentences<SignalState> {
+function signalState(reading: Reading, replicas: number): SignalState {
   const { signal: Name, target, total, problem } = reading;
   const Wish = wishOf(reading, replicas);
   return {
@@ -72,7 +63,7 @@ function verdictOf(
   name: string,
   { now, range, running }: Situation,
   { replicas, wish, obstacle }: Decision,
-): readonly [state: string, sentence: Sentence] {
+): readonly [state: string, sentence: string] {
   const asks = `The load asks for ${wish}`;
   switch (obstacle?.kind) {
     case undefined:
@@ -82,8 +73,8 @@ function verdictOf(
         ? ["no task", "The count fits the load, but no task runs."]
         : ["steady", "The count fits the load."];
     case "pinned": {
-      const unpin = bareCmd`skep autoscale unpin ${name}`;
-      return ["pinned", advising`A user has pinned the count. To follow the load: ${unpin}`];
+      const unpin = sh`skep autoscale unpin ${name}`;
+      return ["pinned", `A user has pinned the count. To follow the load: ${unpin}`];
     }
     case "maximum":
       return ["at maximum", `${asks}, but the maximum is ${range.max}. Raise it in skep.scale.`];
@@ -96,14 +87,14 @@ function verdictOf(
     case "starting":
       return ["starting", `${asks}, but the count does not fall until the task has started.`];
     case "no-room": {
-      const why = storedSentence(obstacle.text);
-      return ["no room", advising`A task has no node, so the count does not rise: ${why}.`];
+      const why = obstacle.text;
+      return ["no room", `A task has no node, so the count does not rise: ${why}.`];
     }
     case "update":
       return ["updating", `${asks}, but the count does not fall until the update has ended.`];
     case "signal": {
-      const why = reworded(obstacle.text, (text) => text.replace(/\.$/, ""));
-      return ["no signal", advising`The count does not fall while a signal fails (${why}).`];
+      const why = obstacle.text.replace(/\.$/, "");
+      return ["no signal", `The count does not fall while a signal fails (${why}).`];
     }
     case "window": {
       const seconds = Math.ceil((obstacle.untilMs - now) / 1_000);
@@ -117,13 +108,13 @@ export function describeScale(
   service: Service,
   range: Range,
   scaled: ScaledService | undefined,
-): WithSentences<ScaleReport> {
+): ScaleReport {
   const { id: ID, spec, scale } = service;
   const Name = spec.Name ?? "";
   const { situation, decision } = scaled?.last ?? {};
   const unfit = whyNotSeveral(spec, range.max);
   const undecided = isStopped(service)
-    ? (["stopped", advising`${stoppedText(Name)} with this count.`] as const)
+    ? (["stopped", `${stoppedText(Name)} with this count.`] as const)
     : (["waiting", unfit ?? "The leader has not measured the load yet."] as const);
   const [State, Decision] =
     situation && decision ? verdictOf(Name, situation, decision) : undecided;
@@ -140,7 +131,7 @@ export function describeScale(
     State,
     Decision,
     ...(scale && {
-      LastChange: { At: timestamp(scale.sinceMs), Reason: storedSentence(scale.reason) },
+      LastChange: { At: timestamp(scale.sinceMs), Reason: scale.reason },
     }),
   };
 }

@@ -5,7 +5,6 @@ import type { TaskUsage } from "../../../shared/features/autoscale/signals-topic
 import type { LoadReport } from "../../../shared/features/sites/sites-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { Policy } from "./policy.ts";
 import type { Reading } from "./rule.ts";
 
@@ -85,7 +84,7 @@ export class RequestMeter {
     target: number,
     loads: ReadonlyMap<NodeId, LoadReport>,
     replicas: number,
-    problem: Sentence | undefined,
+    problem: string | undefined,
   ): Reading {
     let [total, isActive] = [0, false];
     for (const [edge, { open, held, total: count }] of loads) {

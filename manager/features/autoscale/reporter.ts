@@ -6,7 +6,6 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { Question } from "../../../shared/features/autoscale/signals-topic.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import type { SecretWrite } from "../../api/feature.ts";
 import { refuseInUse } from "../../control/in-use.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -90,10 +89,10 @@ export function checkServers(
     if (isNew && secretOf(tx, spec, secret) === undefined) {
       const how = isInStack(spec)
         ? "declare it in the stack's file"
-        : advising`${bareCmd`skep secret create`} makes one`;
+        : "skep secret create makes one";
       refuse(
         `Labels[${show(secretLabel)}]`,
-        advising`${show(secret)}: expected a secret that exists: ${how}`,
+        `${show(secret)}: expected a secret that exists: ${how}`,
       );
     }
     // The docker CLI creates a stack's services in any order.

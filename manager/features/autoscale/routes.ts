@@ -3,9 +3,8 @@
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import type { ScaleDetails, ScaleReport } from "../../../shared/features/autoscale/scale-report.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
-import { askToPassOn } from "../../api/ask-leader.ts";
+import { askLeader } from "../../api/ask-leader.ts";
 import { lookUp } from "../../api/lookup.ts";
 import type { GatewayPorts } from "../../api/ports.ts";
 import { idOf, json, type Route } from "../../api/route.ts";
@@ -39,15 +38,15 @@ function scaleAtLeader<Answer>(
   ports: GatewayPorts,
   subject: string,
   signal: AbortSignal,
-): Promise<WithSentences<Answer>> {
-  return askToPassOn(ports, { action: ACTION, subject, argumentsJson: new Uint8Array() }, signal);
+): Promise<Answer> {
+  return askLeader(ports, { action: ACTION, subject, argumentsJson: new Uint8Array() }, signal);
 }
 
 export async function explainScale(
   { Kind, Name }: Pick<WhyReport, "Kind" | "Name">,
   ports: GatewayPorts,
   signal: AbortSignal,
-): Promise<Partial<WithSentences<WhyReport>>> {
+): Promise<Partial<WhyReport>> {
   const [service] =
     Kind === "service" ? ports.store.view((tx) => tx.by("service", "name", Name)) : [];
   if (service === undefined || rangeOf(service.spec) === undefined) return {};

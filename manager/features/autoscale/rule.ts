@@ -8,7 +8,6 @@ import {
   withinRange,
 } from "../../../shared/domain/specs/replica-range.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { advising, type Sentence } from "../../../shared/util/sentence.ts";
 
 /** A load within this part of its target changes nothing. */
 export const TOLERANCE = 0.1;
@@ -31,7 +30,7 @@ export interface Reading {
   /** True if there is work that `total` does not show, such as a request between two samples. */
   readonly isActive?: boolean;
   /** Says why the load is unknown, or may be higher than `total`. */
-  readonly problem?: Sentence;
+  readonly problem?: string;
 }
 
 export interface Situation {
@@ -71,7 +70,7 @@ export interface Memory {
 export type Obstacle =
   | { readonly kind: "pinned" | "update" | "no-task" | "maximum" | "minimum" | "confirming" }
   | { readonly kind: "starting" }
-  | { readonly kind: "signal"; readonly text: Sentence }
+  | { readonly kind: "signal"; readonly text: string }
   | { readonly kind: "no-room"; readonly text: string }
   | { readonly kind: "window"; readonly untilMs: Instant };
 
@@ -174,7 +173,7 @@ function withPeak(peaks: readonly Wish[], last: Wish, windowMs: number): readonl
 function reasonToKeep({ readings, isUpdating }: Situation): Obstacle | undefined {
   const blind = readings.find(({ problem }) => problem !== undefined);
   if (blind?.problem !== undefined) {
-    return { kind: "signal", text: advising`${blind.signal}: ${blind.problem}` };
+    return { kind: "signal", text: `${blind.signal}: ${blind.problem}` };
   }
   return isUpdating ? { kind: "update" } : undefined;
 }

@@ -8,7 +8,6 @@ import type { Answer, TaskUsage } from "../../../shared/features/autoscale/signa
 import type { LoadReport } from "../../../shared/features/sites/sites-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { Policy, Query } from "./policy.ts";
@@ -30,7 +29,7 @@ export interface Reports {
   usageOf(task: Task): TaskUsage | undefined;
   requestsOf(id: ServiceId): ReadonlyMap<NodeId, LoadReport>;
   /** Says why some requests may be unknown. */
-  edgeProblem(): Sentence | undefined;
+  edgeProblem(): string | undefined;
   answerTo(service: Service, query: Query): Answer;
 }
 

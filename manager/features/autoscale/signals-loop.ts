@@ -20,7 +20,6 @@ import {
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type NodeId, newId, type ServiceId } from "../../../shared/util/ids.ts";
-import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { ActingPorts } from "../../api/feature.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
@@ -49,7 +48,7 @@ export class LeaderSignals implements Reports {
   #askingNodes: ReadonlySet<NodeId> = new Set();
   /** Sums up the nodes' present orders. */
   #ordered: string | undefined;
-  #edgeProblem: Sentence | undefined;
+  #edgeProblem: string | undefined;
 
   /** `onNews` is called for each report that could wake a service. */
   constructor(ports: ActingPorts, onNews: () => void, signal: AbortSignal) {
@@ -116,7 +115,7 @@ export class LeaderSignals implements Reports {
   }
 
   /** An edge that is down has no clients, and must not keep every service up until it is back. */
-  #findSilentEdge(tx: ReadTx): Sentence | undefined {
+  #findSilentEdge(tx: ReadTx): string | undefined {
     const reports = this.#ports.views.read(EDGE_REPORTS);
     const edges = [...tx.all("node")].filter(
       (node) => isEdge(node) && node.status.state !== "down",
@@ -124,10 +123,10 @@ export class LeaderSignals implements Reports {
     const silent = edges.find(({ id }) => reports?.stateOf(id) === undefined);
     if (silent) return `the edge ${silent.description?.hostname ?? silent.id} has not reported`;
     const runs = edges.some(({ id }) => reports?.stateOf(id)?.state === "running");
-    return runs ? undefined : advising`no edge runs: see ${bareCmd`skep http ls`}`;
+    return runs ? undefined : "no edge runs: see skep http ls";
   }
 
-  edgeProblem(): Sentence | undefined {
+  edgeProblem(): string | undefined {
     return this.#edgeProblem;
   }
 

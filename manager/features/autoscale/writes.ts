@@ -17,8 +17,8 @@ import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import { withReplicas } from "../../../shared/features/autoscale/count.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { integer, object, refuse, show } from "../../../shared/util/document.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { type ActionContext, type ServiceAction, serviceAction } from "../../api/action.ts";
 import type { Overruled } from "../../api/feature.ts";
 import type { WriteTx } from "../../store/types.ts";
@@ -50,8 +50,8 @@ export function keepCount(spec: ServiceSpec, stored: Service): Overruled | undef
   const why =
     `${FIELD}: ${asked} has no effect, because the service has the label ${RANGE_LABEL.name}=` +
     rangeText(range);
-  const command = bareCmd`skep autoscale pin ${spec.Name ?? ""} ${asked}`;
-  return { spec: kept, warnings: [advising`${why}. To set its count, use: ${command}`] };
+  const command = sh`skep autoscale pin ${spec.Name ?? ""} ${asked}`;
+  return { spec: kept, warnings: [`${why}. To set its count, use: ${command}`] };
 }
 
 /** Names a volume whose data only one replica, or only one node, would have. */
@@ -135,7 +135,7 @@ function unpin(tx: WriteTx, service: Service, { now }: ActionContext): void {
 export function rangeIn({ spec }: Service): Range {
   const { Name = "" } = spec;
   const expected = `expected a service with the label ${RANGE_LABEL.name}`;
-  const next = advising`To set its replicas, use: ${bareCmd`skep service scale ${Name}=N`}`;
-  const why = advising`${Name} does not follow its load: ${expected}. ${next}`;
+  const next = `To set its replicas, use: ${sh`skep service scale ${Name}=N`}`;
+  const why = `${Name} does not follow its load: ${expected}. ${next}`;
   return rangeOf(spec) ?? refuse("", why, "FAILED_PRECONDITION");
 }

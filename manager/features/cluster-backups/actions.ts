@@ -1,14 +1,12 @@
 /** What the leader does for `skep backup now` and `skep backup sheet`. */
 import { formatUnlockKey } from "../../../shared/domain/nodes/join-token.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import type { Sheet } from "../../../shared/features/cluster-backups/schedule-report.ts";
 import type {
   BackupProgress,
   BackupStart,
 } from "../../../shared/features/volume-backups/backup-report.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
@@ -60,14 +58,14 @@ export const followClusterBackup: AnsweringAction<BackupProgress> = (document) =
       return { answer: progressOf(views.read(CLUSTER_BACKUPS_VIEW)?.reportOf(run.nodeId, Run)) };
     if (outcome === undefined) refuse("Run", `${show(Run)}: no such backup`, "NOT_FOUND");
     // With a dense schedule, this may be the outcome of a later run.
-    const answer: WithSentences<BackupProgress> =
+    const answer: BackupProgress =
       outcome.error !== undefined || last === undefined
-        ? { State: "failed", Message: storedSentence(outcome.error ?? "") }
+        ? { State: "failed", Message: outcome.error ?? "" }
         : {
             State: "done",
             Snapshot: last.snapshot,
             TotalBytes: last.bytes,
-            ...(outcome.warning && { Message: storedSentence(outcome.warning) }),
+            ...(outcome.warning && { Message: outcome.warning }),
           };
     return { answer };
   };

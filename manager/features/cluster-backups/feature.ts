@@ -1,7 +1,7 @@
 /** Backs up the cluster's state and built images with restic, by a schedule (README.md). */
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import type { BackupProgress } from "../../../shared/features/volume-backups/backup-report.ts";
-import { asking, askToPassOn } from "../../api/ask-leader.ts";
+import { asking, askLeader } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { backupFamilies } from "../volume-backups/metrics.ts";
@@ -16,7 +16,7 @@ const showSchedule: HandlerOf<"GET /skep/v1/backup/schedule"> = ({ signal, now }
 const followRun: HandlerOf<"GET /skep/v1/backup/run"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Run: query.get("run") });
   const asked = { action: "follow-cluster-backup", argumentsJson };
-  return json(await askToPassOn<BackupProgress>(ports, asked, signal));
+  return json(await askLeader<BackupProgress>(ports, asked, signal));
 };
 
 const ROUTES: readonly Route[] = [

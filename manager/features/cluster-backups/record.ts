@@ -13,7 +13,6 @@ import {
 } from "../../../shared/features/volume-backups/repository.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import { bareCmd, joinSentences, reworded } from "../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import { placeOf } from "../volume-backups/place.ts";
@@ -27,16 +26,13 @@ export function backupOf(tx: ReadTx): ClusterBackup | undefined {
 }
 
 /** `skep backup schedule` alone gets this answer too, so it shows whole commands. */
-const NO_SCHEDULE = joinSentences(
-  [
-    "the cluster has no schedule of backups. To set one, store a restic repository's address and " +
-      "its password as secrets. Storage with keys, like S3, also needs --credentials:",
-    bareCmd`skep secret create backup_url URL_FILE`,
-    bareCmd`skep secret create backup_password PASSWORD_FILE`,
-    bareCmd`skep backup schedule @hourly --repository backup_url --password backup_password`,
-  ],
-  "\n  ",
-);
+const NO_SCHEDULE = [
+  "the cluster has no schedule of backups. To set one, store a restic repository's address and " +
+    "its password as secrets. Storage with keys, like S3, also needs --credentials:",
+  "skep secret create backup_url URL_FILE",
+  "skep secret create backup_password PASSWORD_FILE",
+  "skep backup schedule @hourly --repository backup_url --password backup_password",
+].join("\n  ");
 
 export function requireSchedule(tx: ReadTx): ClusterBackup {
   return backupOf(tx) ?? refuse("", NO_SCHEDULE, "NOT_FOUND");
@@ -78,6 +74,6 @@ export function clusterAccess(tx: ReadTx, secrets: BackupSecrets): RepositoryAcc
     return accessOf(tx, secrets, CLUSTER_REPOSITORY);
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
-    throw new ClusterError(error.code, reworded(error.sentence, inOptions));
+    throw new ClusterError(error.code, inOptions(error.message));
   }
 }

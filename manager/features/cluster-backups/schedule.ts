@@ -5,7 +5,6 @@ import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { BackupSecrets, ClusterBackup } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import type {
   ScheduleChange,
   ScheduleReport,
@@ -15,7 +14,6 @@ import { storageWarnings } from "../../../shared/features/volume-backups/reposit
 import type { Instant } from "../../../shared/util/clock.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
 
-import { advising, bareCmd, cmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import { bareText } from "../../../shared/util/typed-text.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import type { SecretWrite } from "../../api/feature.ts";
@@ -66,8 +64,8 @@ function cleanOption(field: string, label: Label, typed: string | undefined): st
   if (typed === undefined) return undefined;
   const clean = cleanValue(label, typed);
   if (typeof clean === "string" && label.parse(clean) !== undefined) return clean.trim();
-  const why = typeof clean === "string" ? "" : advising`; ${clean.problem}`;
-  return refuse(field, advising`${show(typed)}: expected ${label.expected}${why}`);
+  const why = typeof clean === "string" ? "" : `; ${clean.problem}`;
+  return refuse(field, `${show(typed)}: expected ${label.expected}${why}`);
 }
 
 /** The schedule's text may name the time zone too. */
@@ -183,20 +181,16 @@ export const removeSchedule: AnsweringAction<Done> = () => (tx) => {
   if (servesTeams || servesStacks) {
     const users = servesTeams ? "teams" : "stacks";
     const close = servesTeams
-      ? cmd`skep backup schedule --no-teams`
-      : cmd`skep backup schedule --no-stacks`;
-    const remedy = advising`To end those too, first run ${close}`;
-    refuse("", advising`${users}' backups use its place. ${remedy}`, "FAILED_PRECONDITION");
+      ? "`skep backup schedule --no-teams`"
+      : "`skep backup schedule --no-stacks`";
+    const remedy = `To end those too, first run ${close}`;
+    refuse("", `${users}' backups use its place. ${remedy}`, "FAILED_PRECONDITION");
   }
   tx.remove("clusterBackup", id);
   return { answer: {} };
 };
 
-export function reportOf(
-  tx: ReadTx,
-  record: ClusterBackup,
-  now: Instant,
-): WithSentences<ScheduleReport> {
+export function reportOf(tx: ReadTx, record: ClusterBackup, now: Instant): ScheduleReport {
   const { schedule, keep, secrets, run, outcome, lastNodeId } = record;
   const last = lastInPlace(tx, record);
   const node = last && lastNodeId && tx.get("node", lastNodeId);
@@ -217,8 +211,8 @@ export function reportOf(
       },
     }),
     ...(node && { Node: hostnameOf(node) }),
-    ...(outcome?.error && { Error: storedSentence(outcome.error) }),
-    ...(outcome?.warning && { Warning: storedSentence(outcome.warning) }),
+    ...(outcome?.error && { Error: outcome.error }),
+    ...(outcome?.warning && { Warning: outcome.warning }),
   };
 }
 
@@ -232,12 +226,12 @@ export function checkSecret(tx: ReadTx, write: SecretWrite): void {
       nameKey(Name) === nameKey(secrets.password) &&
       utf8Text(write.data).trim() !== passwordOf(tx, secrets);
     const [risk] = isNewKey ? stacksAtStake(tx, secrets) : [];
-    const change = bareCmd`skep backup schedule --password SECRET`;
-    const remedy = advising`So keep this secret, and name another: ${change}`;
-    if (risk) refuse("", advising`secret '${Name}': ${risk}. ${remedy}`, "FAILED_PRECONDITION");
+    const change = "skep backup schedule --password SECRET";
+    const remedy = `So keep this secret, and name another: ${change}`;
+    if (risk) refuse("", `secret '${Name}': ${risk}. ${remedy}`, "FAILED_PRECONDITION");
     return;
   }
-  const schedule = cmd`skep backup schedule`;
-  const remedy = advising`Give ${schedule} another one first, or remove the schedule`;
-  refuse("", advising`secret '${Name}' is in use by the cluster's backups. ${remedy}`);
+  const schedule = "`skep backup schedule`";
+  const remedy = `Give ${schedule} another one first, or remove the schedule`;
+  refuse("", `secret '${Name}' is in use by the cluster's backups. ${remedy}`);
 }

@@ -13,9 +13,9 @@ import type {
   TrialPeer,
   TrialReport,
 } from "../../../shared/features/encryption/trial-topic.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 /** The nodes of this level can try tunnels, and switch a network whose containers run. */
@@ -52,23 +52,23 @@ function carries(tx: ReadTx, node: Node, networks: readonly Network[]): boolean 
     );
 }
 
-export function nodeObstacles(tx: ReadTx, networks: readonly Network[]): readonly Sentence[] {
-  return membersOf(tx).flatMap((node): readonly Sentence[] => {
+export function nodeObstacles(tx: ReadTx, networks: readonly Network[]): readonly string[] {
+  return membersOf(tx).flatMap((node): readonly string[] => {
     const name = hostnameOf(node);
     const { skepVersion, wireguardPublicKey, runtime } = node.description ?? {};
-    const orRemove = isUnreachable(node) ? advising`, or run ${cmd`skep node rm ${name}`}` : "";
+    const orRemove = isUnreachable(node) ? `, or run \`${sh`skep node rm ${name}`}\`` : "";
     if (skepVersion && levelOf(node) < SWITCH_LEVEL) {
       const upgrade = `Upgrade it to ${releaseOf(SWITCH_LEVEL)}`;
-      return [advising`${name} runs Skep ${skepVersion}. ${upgrade}${orRemove}`];
+      return [`${name} runs Skep ${skepVersion}. ${upgrade}${orRemove}`];
     }
     if (wireguardPublicKey !== undefined || !carries(tx, node, networks)) return [];
     if (runtime === "process") {
       const why = `${name} runs tasks as processes, whose traffic can't be encrypted`;
-      return [advising`${why}. Give it a container engine, or drain it`];
+      return [`${why}. Give it a container engine, or drain it`];
     }
     const install =
       "Install wireguard-tools there, and wireguard-go if its kernel has no WireGuard";
-    return [advising`${name} has no WireGuard. ${install}, and restart skepd${orRemove}`];
+    return [`${name} has no WireGuard. ${install}, and restart skepd${orRemove}`];
   });
 }
 
@@ -101,13 +101,13 @@ export function planTrials(
   return new Map(orders.filter(([, { peers }]) => peers.length + absent.length > 0));
 }
 
-export function trialObstacles(tx: ReadTx, reports: TrialReports): readonly Sentence[] {
+export function trialObstacles(tx: ReadTx, reports: TrialReports): readonly string[] {
   const hasTried = (id: NodeId): boolean => {
     const report = reports.get(id);
     return report !== undefined && report.error === undefined;
   };
   // Both ends of a pair report its loss, so each pair has one key.
-  const obstacles = new Map<string, Sentence>();
+  const obstacles = new Map<string, string>();
   for (const [id, report] of reports) {
     const node = tx.get("node", id);
     if (node === undefined) continue;
@@ -122,13 +122,13 @@ export function trialObstacles(tx: ReadTx, reports: TrialReports): readonly Sent
   return [...obstacles.values()];
 }
 
-function untriedText(node: Node, error: string | undefined): Sentence {
+function untriedText(node: Node, error: string | undefined): string {
   const name = hostnameOf(node);
   if (error === undefined) return `${name} has not answered in time. Try again`;
   return `${name} could not set up its tunnel: ${plainLine(error, MAX_ERROR_LENGTH)}`;
 }
 
-function lossText(node: Node, peer: Node, loss: LostPeer["loss"]): Sentence {
+function lossText(node: Node, peer: Node, loss: LostPeer["loss"]): string {
   const pair = `${hostnameOf(node)} and ${hostnameOf(peer)}`;
   const both = [node, peer].map(({ description }) => `${description?.wireguardPort}/udp`);
   const ports = [...new Set(both)].join(" and ");

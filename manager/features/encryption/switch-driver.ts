@@ -2,7 +2,6 @@
 import { isPlainByDefault, withEncryption } from "../../../shared/domain/network/encrypted.ts";
 import type { Network } from "../../../shared/domain/objects.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import { AskFirst } from "../../api/action.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { NO_VIEWS, type ViewReader } from "../../topics/duty-views.ts";
@@ -55,7 +54,7 @@ export class EncryptionSwitch {
   }
 }
 
-function refuseFor(obstacles: readonly Sentence[]): void {
+function refuseFor(obstacles: readonly string[]): void {
   if (obstacles.length === 0) return;
   const more = obstacles.length - MAX_OBSTACLES;
   const lines = [
@@ -63,5 +62,5 @@ function refuseFor(obstacles: readonly Sentence[]): void {
     ...obstacles.slice(0, MAX_OBSTACLES),
     ...(more > 0 ? [`and ${more} more`] : []),
   ];
-  refuse("", joinSentences(lines, "\n  "), "FAILED_PRECONDITION");
+  refuse("", lines.join("\n  "), "FAILED_PRECONDITION");
 }

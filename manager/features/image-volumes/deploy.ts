@@ -25,9 +25,9 @@ import {
 } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { lastingName } from "../../../shared/node/lasting-name.ts";
 import { cached } from "../../../shared/util/cached.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { adoptVolumes, specOfTask } from "../../image-volumes/adopt.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -234,12 +234,12 @@ function checkSeen(tx: ReadTx, stored: Service, paths: readonly string[], seen: 
   if (path === undefined || node === undefined) return;
   // `--renew-anon-volumes` is no way out, because it takes the data of all services.
   const [which, how] = hasUncheckedVolumes
-    ? ["last", advising`run ${cmd`skep start --discard-anon-volumes ${spec.Name ?? ""}`}`]
+    ? ["last", `run \`${sh`skep start --discard-anon-volumes ${spec.Name ?? ""}`}\``]
     : ["running", `give the service the label ${IMAGE_VOLUMES_LABEL.name}=discard`];
   const doubt =
     `${hostnameOf(node)} has not said which volume the ${which} task has at ${path}, so its data ` +
     "would be lost. Deploy again when that node answers";
-  refuse("", advising`${doubt}. To start without the data, ${how}`, "UNAVAILABLE");
+  refuse("", `${doubt}. To start without the data, ${how}`, "UNAVAILABLE");
 }
 
 function noticesOf(spec: ServiceSpec, added: readonly Mount[]): readonly string[] {

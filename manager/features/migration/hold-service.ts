@@ -1,7 +1,6 @@
 /** Creates a service that starts no task, or replaces the spec of one that is still held. */
 
 import type { Migration, Service } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import {
@@ -15,7 +14,6 @@ import {
 } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { completeSpec, labelsOf, type ManagerFeature } from "../../api/feature.ts";
 import { NO_BYTES, type UpdateRequest } from "../../api/requests.ts";
@@ -91,10 +89,8 @@ export function warnOfHold(
   _tx: ReadTx,
   { Name }: ServiceSpec,
   stored: Service | undefined,
-): readonly Sentence[] {
-  return stored !== undefined && isHeldForMigration(stored)
-    ? [storedSentence(`${Name} ${HELD_REASON}`)]
-    : [];
+): readonly string[] {
+  return stored !== undefined && isHeldForMigration(stored) ? [`${Name} ${HELD_REASON}`] : [];
 }
 
 function withoutHoldWarning(feature: ManagerFeature): ManagerFeature {
@@ -120,7 +116,7 @@ function requireHeld({ spec: { Name }, migration }: Service): void {
   }
   if (migration.stage === "held") return;
   const why = `service ${Name} has left the Swarm, or is on its way`;
-  refuse("", advising`${why}: see ${cmd`skep migrate status`}`, "FAILED_PRECONDITION");
+  refuse("", `${why}: see \`skep migrate status\``, "FAILED_PRECONDITION");
 }
 
 /** No earlier spec has run, and a rollback to one would drop the volumes that a move has kept. */

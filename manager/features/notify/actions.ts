@@ -8,6 +8,7 @@ import type {
   AddedReceiver,
   ReceiverFormat,
 } from "../../../shared/features/notify/receiver-report.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import {
   boolean,
   choice,
@@ -17,7 +18,6 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
-import { advising, bareCmd, cmd } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -91,19 +91,15 @@ export const addReceiver: AnsweringAction<AddedReceiver> = (document) => {
 function checkIsNew(others: readonly Receiver[], name: string, url: URL): void {
   const twin = others.find((other) => other.url === url.href);
   if (twin !== undefined) {
-    const remedy = advising`To change it, remove it first: ${bareCmd`skep notify rm ${twin.name}`}`;
-    refuse(
-      "",
-      advising`the receiver ${twin.name} has this URL already. ${remedy}`,
-      "ALREADY_EXISTS",
-    );
+    const remedy = `To change it, remove it first: ${sh`skep notify rm ${twin.name}`}`;
+    refuse("", `the receiver ${twin.name} has this URL already. ${remedy}`, "ALREADY_EXISTS");
   }
   if (others.some((other) => other.name === name)) {
     refuse("Name", `${show(name)}: another receiver has this name`, "ALREADY_EXISTS");
   }
   if (others.length >= MAX_RECEIVERS) {
     const most = `a cluster has at most ${MAX_RECEIVERS} receivers`;
-    refuse("", advising`${most}. Remove one with ${cmd`skep notify rm`}`, "FAILED_PRECONDITION");
+    refuse("", `${most}. Remove one with \`skep notify rm\``, "FAILED_PRECONDITION");
   }
 }
 
@@ -132,10 +128,8 @@ function showName(name: string): string {
 
 export function findReceiver(tx: ReadTx, name: string): Receiver {
   const found = [...tx.all("receiver")].find((receiver) => receiver.name === name);
-  const hint = advising`${cmd`skep notify ls`} lists the names`;
-  return (
-    found ?? refuse("", advising`no receiver is named ${showName(name)}. ${hint}`, "NOT_FOUND")
-  );
+  const hint = "`skep notify ls` lists the names";
+  return found ?? refuse("", `no receiver is named ${showName(name)}. ${hint}`, "NOT_FOUND");
 }
 
 export const removeReceiver: AnsweringAction<Pick<AddedReceiver, "Name">> =

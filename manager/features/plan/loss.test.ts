@@ -3,7 +3,7 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
-import { sentenceCommands } from "../../../shared/util/sentence.ts";
+import { inProd } from "../../../test/lib/addressed.ts";
 import { META } from "../../../test/lib/objects.ts";
 import { on } from "../../../test/lib/volume-cases.ts";
 import { mounting, VolumeCluster } from "../../../test/lib/volume-cluster.ts";
@@ -305,5 +305,5 @@ test("says so if the node is unknown, or down already", async () => {
   await cluster.setState("c", "down");
   const { headline } = await without("c");
   expect(String(headline)).toContain("host-c is down already");
-  expect(sentenceCommands(headline)).toMatchObject([{ command: "skep status" }]);
+  expect(inProd(headline)).toContain("`skep --context prod status`");
 });

@@ -3,14 +3,12 @@
 import { passesCheck, serveOf } from "../../../shared/domain/labels/check-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import type { Cost, LossReport } from "../../../shared/features/plan/loss.ts";
 import { edgesWith } from "../../../shared/features/sites/floating/address-report.ts";
 import { formatAge, formatExactDuration } from "../../../shared/util/duration.ts";
-import { advising, cmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { LossQuestion } from "../../api/ports.ts";
 import { failoverMsOf } from "../../orchestrator/failover.ts";
@@ -33,7 +31,7 @@ interface Loss {
   readonly node: Node;
   /** The longest wait for a failover. Undefined if no quorum is left to replace a task. */
   readonly waitMs: number | undefined;
-  report(after: ReadTx, jobs: readonly Cost[]): WithSentences<LossReport>;
+  report(after: ReadTx, jobs: readonly Cost[]): LossReport;
 }
 
 /** Notes what the node has before its loss. */
@@ -82,10 +80,10 @@ export function expectLoss(
     const verdict = isIndispensable
       ? `can't lose ${name}`
       : `can lose ${name}${registry}${fewer}${writes}`;
-    const past = advising`the node ${name} is down already, and ${cmd`skep status`} says what that costs`;
+    const past = `the node ${name} is down already, and \`skep status\` says what that costs`;
     const headline = node.status.state === "down" ? past : `${who} ${verdict}`;
     // A cost may quote a task's error, or why an image or a restore has failed.
-    const told = costs.map((cost) => ({ ...cost, text: storedSentence(cost.text) }));
+    const told = costs.map((cost) => ({ ...cost, text: cost.text }));
     return { nodeId: node.id, headline, isIndispensable, costs: told };
   };
   const waitMs = Math.max(0, ...guests.map((one) => one.waitMs).filter(Number.isFinite));

@@ -6,7 +6,6 @@
 import { setMaxListeners } from "node:events";
 import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
-import { withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import type { PlanReport, WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import type { Access, Service, UpdateStatus } from "../../../shared/domain/objects.ts";
 import { localDataOf } from "../../../shared/domain/volumes/plain-folders.ts";
@@ -47,7 +46,6 @@ import { JumpingClock } from "./jumping-clock.ts";
 import { expectLoss, jobCosts } from "./loss.ts";
 import { startPlannedAgents } from "./planned-agents.ts";
 import { reportOn } from "./report.ts";
-import { type SentAnswer, toSent } from "./sent-answer.ts";
 import { sightOf, silenced } from "./stakes.ts";
 import { isWaiting } from "./waiting.ts";
 import { explainName } from "./why.ts";
@@ -133,8 +131,8 @@ export class PlannedCluster {
     };
   }
 
-  async ask(question: PlanQuestion): Promise<SentAnswer> {
-    return toSent(await this.#questions.run(() => this.#ask(question)).catch(refused));
+  ask(question: PlanQuestion): Promise<ApiAnswer> {
+    return this.#questions.run(() => this.#ask(question)).catch(refused);
   }
 
   close(): void {
@@ -147,7 +145,7 @@ export class PlannedCluster {
     if (question.kind === "why") {
       const { name } = question;
       const why = this.#store.view((tx) => explainName(tx, name, now, this.#memory, visible(tx)));
-      return withStoredTexts(json<WhyReport>(why));
+      return json<WhyReport>(why);
     }
     // The copy's jobs end as soon as it begins to run.
     const jobs =
@@ -166,7 +164,7 @@ export class PlannedCluster {
           rightsOf(tx, question.caller, now),
         ),
       );
-      return withStoredTexts(json<PlanReport>({ Objects, Finished: this.#finished }));
+      return json<PlanReport>({ Objects, Finished: this.#finished });
     }
     if (question.lists)
       this.#views.publish(VOLUME_LISTS, listsFrom(question.lists), this.#life.signal);
@@ -296,12 +294,6 @@ function updatesGoOn(tx: ReadTx, log: ChangeLog): boolean {
     goOn ||= waits && log.of("service").has(id);
   });
   return goOn;
-}
-
-/** For an answer that consists of tasks' errors, updates' messages and other texts of the store. */
-function withStoredTexts(answer: ApiAnswer): ApiAnswer {
-  if (answer.kind !== "json") return answer;
-  return { ...answer, value: withCommands(answer.value, undefined) };
 }
 
 function refused(error: unknown): ApiAnswer {

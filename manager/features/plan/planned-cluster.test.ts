@@ -1,6 +1,5 @@
 import { describe, expect, test } from "vitest";
 import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
-import { COMMANDS_HEADER } from "../../../shared/domain/api/listed-commands.ts";
 import type {
   PlannedService,
   PlanReport,
@@ -11,14 +10,12 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { node, revision, service, task } from "../../../test/lib/objects.ts";
 import type { PlanQuestion } from "../../api/ports.ts";
 import type { ApiAnswer } from "../../api/route.ts";
-import { replyOf } from "../../gateway/reply.ts";
 import { clusterForTest, NODE_ID, nodeForTest } from "../../gateway/testing/gateway.ts";
 import { FEATURES } from "../../process/features.ts";
 import type { StateImage } from "../../raft/consensus.ts";
 import type { RaftStore } from "../../store/store.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { PlannedCluster } from "./planned-cluster-driver.ts";
-import { fromSent } from "./sent-answer.ts";
 
 const NOW = 1_700_000_000_000;
 
@@ -324,26 +321,6 @@ test("why names each node's reason, and the slot's earlier tasks", async () => {
   ]);
   const unknown = await plan.ask({ kind: "why", caller: SKEPD, name: "nobody" });
   expect(unknown).toMatchObject({ status: 404 });
-  plan.close();
-});
-
-test("answers and refusals keep their commands on the way out of the thread", async () => {
-  const err = "it has no home (`skep volume ls`)";
-  const store = await storeOf({
-    nodes: [node("a")],
-    services: [service("web", web())],
-    tasks: [task("t1", "web", { nodeId: "a", state: "running", err })],
-  });
-  const plan = await openPlan(store);
-  const commandsOf = async (question: PlanQuestion) => {
-    const answer = fromSent(structuredClone(await plan.ask(question)));
-    const listed = JSON.parse(replyOf(answer).headers[COMMANDS_HEADER]);
-    return [answer.status, ...listed.map(({ command }) => command)];
-  };
-  const stored = [200, "skep volume ls"];
-  expect(await commandsOf({ kind: "why", caller: SKEPD, name: "web.1" })).toEqual(stored);
-  const removal = call("DELETE", "/skep/v1/receivers/nobody");
-  expect(await commandsOf(removal)).toEqual([404, "skep notify ls"]);
   plan.close();
 });
 

@@ -32,7 +32,6 @@ import { membersDespite } from "../problems/quorum.ts";
 import { type AskNode, throughLeader } from "../volumes/plan-looks-driver.ts";
 import { indispensableIn, tiesIn } from "./indispensable.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";
-import { fromSent, type SentAnswer } from "./sent-answer.ts";
 import type { Tie } from "./stakes.ts";
 import { sightOf } from "./stakes.ts";
 
@@ -60,7 +59,7 @@ export type FromPlan =
   | { readonly kind: "pull" | "open" }
   | { readonly kind: "failed"; readonly message: string }
   | { readonly kind: "look"; readonly seq: number; readonly look: Look }
-  | { readonly kind: "answer"; readonly seq: number; readonly answer: SentAnswer };
+  | { readonly kind: "answer"; readonly seq: number; readonly answer: ApiAnswer };
 
 /** Each takes as much memory as the manager's own state. */
 const MAX_OPEN = 4;
@@ -74,7 +73,7 @@ const FREE_WORK_MS = 20;
 const MAX_PAUSE_MS = 5 * 60_000;
 
 interface OpenPlan {
-  ask(question: PlanQuestion): Promise<SentAnswer>;
+  ask(question: PlanQuestion): Promise<ApiAnswer>;
   close(): void;
 }
 
@@ -133,10 +132,9 @@ export class PlanThreads implements Plans {
     entry.idle.cancel();
     try {
       const isWrite = question.kind === "request" && question.method !== "GET";
-      if (!isWrite || entry.lists !== undefined)
-        return fromSent(await (await entry.plan).ask(question));
+      if (!isWrite || entry.lists !== undefined) return await (await entry.plan).ask(question);
       entry.lists = this.#volumeLists();
-      return fromSent(await (await entry.plan).ask({ ...question, lists: await entry.lists }));
+      return await (await entry.plan).ask({ ...question, lists: await entry.lists });
     } finally {
       entry.idle.cancel();
       if (this.#open.has(id)) entry.idle = this.#closeLater(id);
@@ -251,7 +249,7 @@ function openThread(origin: PlanOrigin, image: StateImage, askNode: AskNode): Pr
   const chunks = image.chunks()[Symbol.iterator]();
   const asked = new Map<
     number,
-    { resolve: (answer: SentAnswer) => void; reject: (error: Error) => void }
+    { resolve: (answer: ApiAnswer) => void; reject: (error: Error) => void }
   >();
   let seq = 0;
   let gone: Error | undefined;

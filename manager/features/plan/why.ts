@@ -12,7 +12,6 @@ import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
 import { timestamp } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";
 import { absenceExplainer, isOutOfTouch } from "../../orchestrator/failover.ts";
@@ -42,7 +41,7 @@ export function explainName(
   now: Instant,
   memory?: ManagersMemory,
   visible: ReadTx = tx,
-): WithSentences<WhyReport> {
+): WhyReport {
   const { service, slot, tasks } = find(visible, name);
   const view = SchedulerView.of(tx, now);
   const isCurrent = (task: Task): boolean => task.jobIteration === service.jobIteration;

@@ -12,7 +12,6 @@ import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { advising, quotedCommand } from "../../../shared/util/sentence.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
@@ -97,7 +96,7 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
       { text: "No old snapshot is removed until the size recovers, or you accept it" },
     ],
     next: {
-      text: advising`Check the data. If they are lost, run ${quotedCommand(restore)}. If the smaller size is right, accept it.`,
+      text: `Check the data. If they are lost, run \`${restore}\`. If the smaller size is right, accept it.`,
       command: accept,
       intro: "Check the data.",
       alternatives: [
@@ -134,7 +133,7 @@ function lapseFinding(
   return {
     ...aboutVolume(scene, "backup-lapse", id),
     title: `Volume ${namesOf([id])} is ${last === undefined ? "not" : "no longer"} backed up`,
-    cause: advising`No backup runs, because ${reasonText(lapse.reason)}`,
+    cause: `No backup runs, because ${reasonText(lapse.reason)}`,
     startedMs: lapse.sinceMs,
     // The home is well, so its upgrade must not wait for this problem.
     nodes: [],
@@ -195,7 +194,7 @@ function stallFindings(
         ...aboutVolume(scene, "backup-stall", id, owners),
         aliases: ofRun.map((record) => `backup ${record.id}`),
         title: `The backup of ${namesOf(ofRun.map(nameOf))} makes no progress`,
-        cause: advising`On ${subject.name}: ${reasonText(message)}`,
+        cause: `On ${subject.name}: ${reasonText(message)}`,
         startedMs: run.startedMs,
         consequences: ofRun.map(lastBackupOf),
         next: {
@@ -250,7 +249,7 @@ function failureFindings(
       cause:
         error === ""
           ? "No backup has run since it was due."
-          : advising`The last try failed: ${reasonText(error)}`,
+          : `The last try failed: ${reasonText(error)}`,
       startedMs: error === "" ? now - overdueMs(first, now) : (first.outcome?.endedMs ?? now),
       evidence: printedIn(error),
       consequences: records.map(lastBackupOf),

@@ -2,7 +2,6 @@
 
 import type { ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { advising, quotedCommand } from "../../../shared/util/sentence.ts";
 import type { Finding } from "./finding.ts";
 
 /** Follows each finding's `explainedBy` to the first cause. Of a circle, one finding stays. */
@@ -59,12 +58,9 @@ function withEffect(cause: Finding, effect: Finding): Finding {
   const [first, second] = effect.services;
   const consequence = { text: effect.title, ...(first && !second && { service: first.id }) };
   // An effect on other nodes may have a second cause, so it keeps its advice.
-  const { text: step, command, runsOn } = effect.next;
-  const advice =
-    command === undefined ? step : advising`${step} Run ${quotedCommand(command, runsOn)}.`;
-  const text = overlap(cause.nodes, effect.nodes)
-    ? effect.cause
-    : advising`${effect.cause} ${advice}`;
+  const { text: step, command } = effect.next;
+  const advice = command === undefined ? step : `${step} Run \`${command}\`.`;
+  const text = overlap(cause.nodes, effect.nodes) ? effect.cause : `${effect.cause} ${advice}`;
   // It has the last error, or the place of the failing tasks. Teams read all of a quorum's effects.
   const detail = first !== undefined && cause.kind !== "quorum" ? [{ text }] : [];
   const own = cause.services.map((one) => ({

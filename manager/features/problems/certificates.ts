@@ -6,7 +6,6 @@ import type { Node } from "../../../shared/domain/objects.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { advising, cmd, sentenceText } from "../../../shared/util/sentence.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import { type HostStatus, renewAdvice } from "../sites/certificates/status.ts";
@@ -43,12 +42,11 @@ export function siteCertificateFindings(
     if (!(isBad || endsSoon) || !scene.hasLasted("certificate", `site ${host}`, SITE_MS)) return [];
     const ends = `it ${State === "expired" ? "expired" : "expires"} at ${formatMinute(endMs ?? 0)}`;
     // The next step says how to renew it.
-    const isJustOld =
-      Problem === undefined || sentenceText(Problem) === sentenceText(renewAdvice(Secret));
+    const isJustOld = Problem === undefined || Problem === renewAdvice(Secret);
     return { host, status, reason: isJustOld ? ends : Problem, owner: ownerOf(host) };
   });
   const groups = groupBy(troubled, ({ host, status, reason, owner }) =>
-    keyFor(owner, `${status.State} ${gistOf(sentenceText(reason).replaceAll(host, ""))}`),
+    keyFor(owner, `${status.State} ${gistOf(reason.replaceAll(host, ""))}`),
   );
   return [...groups].flatMap(([gist, alike]) => {
     const [first] = alike;
@@ -72,7 +70,7 @@ export function siteCertificateFindings(
               command: sh`skep http ls`,
             }
           : {
-              text: advising`Pass a file with a new certificate and its key to ${cmd`skep secret set ${Secret}`}.`,
+              text: `Pass a file with a new certificate and its key to \`${sh`skep secret set ${Secret}`}\`.`,
               command: sh`skep http ls`,
             },
       nodes: [],

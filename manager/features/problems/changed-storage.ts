@@ -12,9 +12,7 @@ import type { ChangedMount } from "../../../shared/features/problems/changed-sto
 import { inOrder, sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
-import type { FoundNotice, FoundStep } from "./advised.ts";
 import { type Finding, nodeSubject, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 
 /** The nodes' last reports. */
@@ -56,23 +54,23 @@ export function changedStorageFindings(scene: Scene): readonly Finding[] {
   );
 }
 
-export function changedStorageNotices(scene: Scene): readonly FoundNotice[] {
+export function changedStorageNotices(scene: Scene): readonly Notice[] {
   const harmless = changesIn(scene).filter((changed) => !isHarmful(scene, changed));
   return byService(harmless, (first, all) => ({
     kind: "outdated-mount",
-    text: advising`${causeOf(first)} ${adviceOf(first)}`,
+    text: `${causeOf(first)} ${adviceOf(first)}`,
     ...subjectsOf(first.service, all),
   }));
 }
 
-function adviceOf({ change, service }: Changed): Sentence {
-  const restart = cmd`skep service restart ${service.spec.Name ?? ""}`;
-  if (change !== "options" && change !== "plain") return advising`To use those: ${restart}.`;
-  return joinSentences([
+function adviceOf({ change, service }: Changed): string {
+  const restart = sh`skep service restart ${service.spec.Name ?? ""}`;
+  if (change !== "options" && change !== "plain") return `To use those: \`${restart}\`.`;
+  return [
     "To keep these data, give the volume in your file the options that the node's volume has. ",
-    advising`To switch to the storage that the file names, which copies nothing: ${restart}. `,
+    `To switch to the storage that the file names, which copies nothing: \`${restart}\`. `,
     "If the service still keeps the volume, as a job does, give the volume a new name.",
-  ]);
+  ].join("");
 }
 
 function isHarmful(scene: Scene, changed: Changed): boolean {
@@ -154,7 +152,7 @@ function causeOf({ change, source, node, service, movedTo, now = "missing" }: Ch
   return `${who} started with ${source}, but that storage ${fate}. A new task would find ${NEXT_FINDS[now]} at ${source}.`;
 }
 
-function nextStepOf(changed: Changed): FoundStep {
+function nextStepOf(changed: Changed): NextStep {
   const { change, source, node, service, movedTo = "" } = changed;
   const restart = sh`skep service restart ${service.spec.Name ?? ""}`;
   const orRestart =
@@ -163,7 +161,7 @@ function nextStepOf(changed: Changed): FoundStep {
     case "options":
     case "plain":
       return {
-        text: advising`Its replicas don't share their data. ${adviceOf(changed)}`,
+        text: `Its replicas don't share their data. ${adviceOf(changed)}`,
         command: sh`skep service ps ${service.spec.Name ?? ""}`,
       };
     case "deleted":

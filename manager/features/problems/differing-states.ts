@@ -1,7 +1,6 @@
 /** Finds managers whose states differ, by their last comparison. */
 
 import { sh } from "../../../shared/util/command-line.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import type { LastComparison } from "../../consistency/messages.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { Finding, Scene } from "./finding.ts";
@@ -34,7 +33,7 @@ export function differingStateFindings(scene: Scene): readonly Finding[] {
     evidence: {},
     consequences: [{ text: "A new leader may undo changes" }],
     next: {
-      text: advising`See which manager is right, and run ${bareCmd`skep raft repair --from`} with its name.`,
+      text: "See which manager is right, and run skep raft repair --from with its name.",
       command: sh`skep raft check`,
     },
     services: [],

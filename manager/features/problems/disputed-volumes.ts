@@ -2,7 +2,7 @@
 
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { paragraphOf } from "../../../shared/util/sentence.ts";
+import { paragraphOf } from "../../../shared/util/plain-text.ts";
 import { disputeAdvice, whoHas } from "../../volumes/advice.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";

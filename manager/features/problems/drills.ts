@@ -1,7 +1,6 @@
 /** Finds a drill of the backups that has failed. */
 
 import { sh } from "../../../shared/util/command-line.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { drillOf } from "../cluster-backups/drill/plan-drill.ts";
 import type { Finding, Scene } from "./finding.ts";
 import { printedIn, reasonText, sentence } from "./wording.ts";
@@ -21,7 +20,7 @@ export function drillFindings({ tx }: Scene): readonly Finding[] {
       evidence: printedIn(error),
       consequences: [{ text: "A recovery from these backups may fail too" }],
       next: {
-        text: advising`${cmd`skep backup drill --last`} shows all that it found. Fix the cause, then drill again.`,
+        text: "`skep backup drill --last` shows all that it found. Fix the cause, then drill again.",
         command: sh`skep backup drill`,
       },
       services: [],

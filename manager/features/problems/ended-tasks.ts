@@ -9,7 +9,6 @@ import { isConnectedTo } from "../../../shared/domain/verdict/role.ts";
 import { isShort } from "../../../shared/domain/verdict/verdict.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
-import { advising, quotedCommand } from "../../../shared/util/sentence.ts";
 import { isJob, mayHaveDoneTheWork, restartRulesOf } from "../../orchestrator/policy.ts";
 import { causeOf, readLogs } from "./failure-cause.ts";
 import { failureOf, upMsOf } from "./streak.ts";
@@ -72,7 +71,7 @@ export function givenUpTrouble(scene: ServiceScene): Trouble | undefined {
     ...cause,
     kind: isJob(facts.mode) ? "failed-job" : "missing-replicas",
     says: [isJob(facts.mode) ? what : `${what} and is not restarted`],
-    cause: advising`${cause.cause} Its restart policy allows ${allowed}.`,
+    cause: `${cause.cause} Its restart policy allows ${allowed}.`,
     sinceMs: failure.atMs,
     needsAction: true,
     next: {
@@ -120,7 +119,7 @@ export function endedTrouble(scene: ServiceScene): Trouble | undefined {
       : {
           ...readLogs(
             scene,
-            advising`Read its log. If it is a server, run ${quotedCommand(restart)}. If it was to run once, ${ifOnce}.`,
+            `Read its log. If it is a server, run \`${restart}\`. If it was to run once, ${ifOnce}.`,
           ),
           alternatives: [
             readLogs(scene, `Read its log. If it was to run once, ${ifOnce}.`),

@@ -8,9 +8,7 @@ import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import type { EngineFault } from "../../../shared/features/problems/engine-topic.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
-import type { FoundStep } from "./advised.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
 import { avoidanceOf, SICK_AFTER_MS } from "./sickness.ts";
 import { counted, reasonText } from "./wording.ts";
@@ -45,7 +43,7 @@ export function engineFaultFindings(scene: Scene, silent: ReadonlySet<NodeId>): 
 }
 
 /** Returns undefined unless the node has reported a fault of its engine. */
-export function repairOfEngine(scene: Scene, node: Node): FoundStep | undefined {
+export function repairOfEngine(scene: Scene, node: Node): NextStep | undefined {
   const faults = scene.views.read(ENGINE_FAULTS)?.get(node.id);
   const [processes, rules] = [faults?.get("processes"), faults?.get("rules")];
   return processes ? noProcesses(node, processes).next : rules && repairOf(scene, node, rules);
@@ -59,7 +57,7 @@ function noProcesses(node: Node, { error = "" }: EngineFault): Words & Pick<Find
     key: `engine processes ${node.id}`,
     kind: "engine",
     title: `The container engine of ${name} cannot start processes`,
-    cause: advising`A container that belongs to no task fails too: ${reasonText(error)}`,
+    cause: `A container that belongs to no task fails too: ${reasonText(error)}`,
     consequences: [
       { text: "Tasks there run on and keep their traffic, but no command checks their health" },
       ...avoidanceOf([node]),

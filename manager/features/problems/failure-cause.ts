@@ -7,7 +7,6 @@ import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { type AdvisedCommand, type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { formatRoundedDuration } from "../../../shared/util/duration.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
-import { advising, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { stackOf } from "../stacks/members.ts";
 import { cannotStart } from "./start-errors.ts";
@@ -41,7 +40,7 @@ export function causeOf(scene: ServiceScene, failure: Failure): FailureCause {
   };
 }
 
-export function readLogs<Text extends Sentence>(
+export function readLogs<Text extends string>(
   { name }: ServiceScene,
   text: Text,
 ): AdvisedCommand & { readonly text: Text } {
@@ -119,7 +118,7 @@ function endOfRun(scene: ServiceScene, failure: Failure): Explanation {
     cause:
       reason?.kind === "exit" && reason.detail === undefined
         ? `Its process exits with code ${exitCode} ${when}.`
-        : advising`Its task fails ${when}: ${reasonText(err || "no reason given")}`,
+        : `Its task fails ${when}: ${reasonText(err || "no reason given")}`,
     next: readLogs(scene, "Read its log."),
   };
 }

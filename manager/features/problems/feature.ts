@@ -1,10 +1,8 @@
 /** Offers the list of problems and the nodes' disks. README.md has the picture. */
 
-import { listCommands, withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes/shutdown-topic.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { OOM_KILLS_TOPIC } from "../../../shared/domain/tasks/oom-topic.ts";
 import type { Rows, Topic } from "../../../shared/domain/topic.ts";
 import {
@@ -39,7 +37,6 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
-import { sentenceText, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
@@ -256,7 +253,7 @@ function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] 
   ];
 }
 
-function statusOf(keeper: ProblemKeeper, store: Store): WithSentences<ProblemList> {
+function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
   const services = keeper.verdicts().toSorted((a, b) => compareNames(a.name, b.name));
   const list = keeper.list();
   // The ledger keeps a problem for some seconds, and this one advises a removal that is done.
@@ -265,29 +262,22 @@ function statusOf(keeper: ProblemKeeper, store: Store): WithSentences<ProblemLis
     nodes.length > 0 &&
     store.view((tx) => nodes.every((one) => tx.get("node", one.id as NodeId) === undefined)) &&
     !services.some(({ problem }) => problem === id);
-  return {
-    ...keeper.withAdvice({ ...list, problems: list.problems.filter((one) => !isRemoved(one)) }),
-    // A reason may quote a task's error, or the message of an update or a hold.
-    services: services.map((one) => ({ ...one, reason: storedSentence(one.reason) })),
-  };
+  return { ...list, problems: list.problems.filter((one) => !isRemoved(one)), services };
 }
 
 function findingsFor(
   { Kind, Name }: Pick<WhyReport, "Kind" | "Name">,
   views: ViewReader | undefined,
-): Partial<WithSentences<WhyReport>> {
+): Partial<WhyReport> {
   const service = Kind === "service" ? Name : Name.slice(0, Name.lastIndexOf("."));
-  const keeper = views?.read(PROBLEMS_VIEW);
-  const list = keeper?.list();
-  const { notices = [], problems = [] } = list ?? {};
+  const { notices = [], problems = [] } = views?.read(PROBLEMS_VIEW)?.list() ?? {};
   const own = notices.filter(({ services }) => services.some(({ name }) => name === service));
   // The advice is about a problem's first service. The others may be those of another team.
   const update = problems.find((one) => one.kind === "update" && one.services[0]?.name === service);
-  const findings = {
+  return {
     ...(own.length > 0 && { Notices: own.map(({ text }) => text) }),
     ...(update && { Next: adviceOf(update.next) }),
   };
-  return withCommands(findings, listCommands(list && keeper?.withAdvice(list)));
 }
 
 export const PROBLEMS: ManagerFeature = {
@@ -307,7 +297,7 @@ export const PROBLEMS: ManagerFeature = {
       handler: async ({ query, caller, signal }, ports) => {
         const { views, store, plans } = ports;
         const list = statusOf(keeperOf(views), store);
-        const isLost = list.problems.some(({ id }) => sentenceText(id).startsWith(QUORUM_LOST));
+        const isLost = list.problems.some(({ id }) => id.startsWith(QUORUM_LOST));
         if (isLost || query.get("indispensable") !== "1") return json(list);
         const soleImages = await askSoleImages(ports, signal);
         return json({ ...list, indispensable: plans?.indispensable(caller, soleImages) });

@@ -2,23 +2,27 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
-import type { Problem, ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
+import type {
+  Consequence,
+  NextStep,
+  Problem,
+  ProblemKind,
+  Subject,
+} from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import { commonOwner } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
 import type { StackHistory } from "../stacks/versions.ts";
-import type { FoundConsequence, FoundStep } from "./advised.ts";
 
 /** Something that is wrong now. The ledger gives it an id, or finds the problem that it continues. */
 export interface Finding
   extends Omit<Problem, "id" | "endedMs" | "cause" | "consequences" | "next"> {
-  readonly cause: Sentence;
-  readonly consequences: readonly FoundConsequence[];
-  readonly next: FoundStep;
+  readonly cause: string;
+  readonly consequences: readonly Consequence[];
+  readonly next: NextStep;
   /** Equal causes have equal keys. */
   readonly key: string;
   /**

@@ -5,7 +5,6 @@ import {
   edgesWith,
 } from "../../../shared/features/sites/floating/address-report.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { joinSentences } from "../../../shared/util/sentence.ts";
 import { sitesIn } from "../../store/sites.ts";
 import { edgeProblems, reportAddresses } from "../sites/floating/report.ts";
 import type { Finding, Scene } from "./finding.ts";
@@ -42,7 +41,7 @@ export function floatingAddressFindings(scene: Scene): readonly Finding[] {
 function tell(status: AddressStatus): Told | undefined {
   const [address] = status.Address.split("/");
   const holders = edgesWith(status, "holding");
-  const causes = joinSentences(edgeProblems(status.Edges).map(sentence), " ");
+  const causes = edgeProblems(status.Edges).map(sentence).join(" ");
   if (holders.length > 1) {
     return {
       severity: "critical",

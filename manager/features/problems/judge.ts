@@ -43,7 +43,7 @@ import { frozenTaskFindings } from "./frozen-tasks.ts";
 import { diskFindings } from "./full-disks.ts";
 import { withImpacts } from "./impact.ts";
 import { ipv4OnlyNotices } from "./ipv4-only.ts";
-import { type Ledger, record, recordNotices } from "./ledger.ts";
+import { fewNotices, type Ledger, record } from "./ledger.ts";
 import { leftDataFindings } from "./left-data.ts";
 import { localBackupFindings } from "./local-backups.ts";
 import { fullAuditFindings, waitingLoginFindings } from "./logins.ts";
@@ -198,14 +198,10 @@ export class Judge {
     ]);
     const disks = Object.fromEntries([...this.#disks].slice(0, MAX_INHERITED));
     // A new leader keeps the last one's notices until the nodes have reported.
-    const {
-      needReboot = [],
-      notices = [],
-      noticeCommands = [],
-    } = this.#isSettled
+    const { needReboot = [], notices = [] } = this.#isSettled
       ? {
           needReboot: nodesNeedingReboot(scene),
-          ...recordNotices([
+          notices: fewNotices([
             ...plainNetworkNotices(scene),
             ...observed.notices,
             ...restoreNotices(scene),
@@ -218,7 +214,7 @@ export class Judge {
         }
       : this.#ledger;
     const streaks = this.#streaksOf(troubled);
-    this.#ledger = { open, ended, disks, streaks, needReboot, notices, noticeCommands };
+    this.#ledger = { open, ended, disks, streaks, needReboot, notices };
     return this.#ledger;
   }
 

@@ -3,13 +3,12 @@
  * ledger and the other managers copy it, so the next leader goes on with the same problems.
  */
 
-import { listCommands, withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import {
+  type Consequence,
   type Evidence,
   type Notice,
   type Problem,
   type ProblemKind,
-  type ProblemList,
   SEVERITIES,
   type Subject,
   withAlternatives,
@@ -18,8 +17,6 @@ import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts"
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { advising, sentenceText, type WithSentences } from "../../../shared/util/sentence.ts";
-import { type FoundConsequence, type FoundNotice, plainStep, withPlainText } from "./advised.ts";
 import { type Finding, keyFor } from "./finding.ts";
 import type { Streak } from "./streak.ts";
 import { hashOf } from "./wording.ts";
@@ -28,8 +25,6 @@ export interface Entry {
   readonly key: string;
   readonly aliases: readonly string[];
   readonly problem: Problem;
-  /** What the problem's texts advise, from `listCommands`. Absent from a leader before 0.6.0. */
-  readonly commands?: string;
   /** The `Finding.failure` that the problem's evidence belongs to. */
   readonly failure?: string;
   /** Since when the checks don't find the problem. */
@@ -45,8 +40,6 @@ export interface Ledger {
   readonly disks: Readonly<Record<string, readonly NodeDisk[]>>;
   readonly needReboot?: readonly Subject[];
   readonly notices?: readonly Notice[];
-  /** For each notice, what `Entry.commands` is for a problem. */
-  readonly noticeCommands?: readonly string[];
 }
 
 export const EMPTY_LEDGER: Ledger = { open: [], ended: [], streaks: {}, disks: {} };
@@ -128,8 +121,7 @@ export function record(
     if (earlier !== undefined) left.delete(earlier);
     const problem = problemOf(finding, earlier, before.ended, now);
     const { failure } = problem.evidence === earlier?.problem.evidence ? earlier : finding;
-    const commands = listCommands([finding.cause, fewOf(finding.consequences), finding.next]);
-    return { key: finding.key, aliases, problem, commands, failure } as Entry;
+    return { key: finding.key, aliases, problem, failure } as Entry;
   });
   const ended = [...before.ended];
   for (const entry of left) {
@@ -161,11 +153,10 @@ function problemOf(
   return {
     id: earlier?.problem.id ?? prefix + startedMs.toString(36),
     ...told,
-    cause: sentenceText(told.cause),
     startedMs,
     evidence: evidenceOf(finding, same),
-    next: withAlternatives(plainStep(told.next)),
-    consequences: fewOf(told.consequences).map(withPlainText),
+    next: withAlternatives(told.next),
+    consequences: fewOf(told.consequences),
     services: told.services.slice(0, MAX_SUBJECTS),
     nodes: told.nodes.slice(0, MAX_SUBJECTS),
   };
@@ -191,48 +182,21 @@ function evidenceOf(finding: Finding, earlier: Entry | undefined): Evidence {
   return { ...evidence, ...(deploy && { deploy }) };
 }
 
-function fewOf(all: readonly FoundConsequence[]): readonly FoundConsequence[] {
+function fewOf(all: readonly Consequence[]): readonly Consequence[] {
   if (all.length <= MAX_CONSEQUENCES) return all;
   const shown = all.slice(0, MAX_CONSEQUENCES - 1);
   return [...shown, { text: `and ${all.length - shown.length} more` }];
 }
 
-/**
- * Gives the list's texts their commands back, for an answer. Each problem and each notice gets only
- * its own, so a team's part of the list tells nothing of the rest.
- */
-export function withAdvice(list: ProblemList, ledger: Ledger): WithSentences<ProblemList> {
-  const { open, notices = [], noticeCommands = [] } = ledger;
-  const ofProblems = new Map(open.map(({ problem, commands }) => [problem.id, commands]));
-  const ofNotices = new Map(notices.map(({ text }, at) => [text, noticeCommands[at]]));
-  return {
-    ...list,
-    problems: list.problems.map((one) => withCommands(one, ofProblems.get(one.id))),
-    ...(list.notices && {
-      notices: list.notices.map((one) => withCommands(one, ofNotices.get(one.text))),
-    }),
-  };
-}
-
-export function recordNotices(
-  found: readonly FoundNotice[],
-): Required<Pick<Ledger, "notices" | "noticeCommands">> {
-  const few = fewNotices(found);
-  const noticeCommands = few.map(({ text }) => listCommands(text));
-  return { notices: few.map(withPlainText), noticeCommands };
-}
-
 /** Keeps a team's first few notices of each kind, and counts the others. */
-function fewNotices(notices: readonly FoundNotice[]): readonly FoundNotice[] {
-  const sorted = notices.toSorted((a, b) =>
-    compareNames(sentenceText(a.text), sentenceText(b.text)),
-  );
+export function fewNotices(notices: readonly Notice[]): readonly Notice[] {
+  const sorted = notices.toSorted((a, b) => compareNames(a.text, b.text));
   return [...groupBy(sorted, ({ kind, owner }) => keyFor(owner, kind)).values()].flatMap((alike) =>
     alike.slice(0, MAX_OF_A_KIND).map((notice, at) => {
       const more = at === MAX_OF_A_KIND - 1 ? alike.length - MAX_OF_A_KIND : 0;
       return {
         ...notice,
-        text: more > 0 ? advising`${notice.text} (And ${more} more like it.)` : notice.text,
+        text: more > 0 ? `${notice.text} (And ${more} more like it.)` : notice.text,
         services: notice.services.slice(0, MAX_SUBJECTS),
         nodes: notice.nodes.slice(0, MAX_SUBJECTS),
       };

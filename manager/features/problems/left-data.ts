@@ -2,7 +2,6 @@
 
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
-import { advising, joinSentences, quotedCommand } from "../../../shared/util/sentence.ts";
 import { STORAGE_LOOKS } from "../../volumes/mounts/looks.ts";
 import { leftDataOf, type Split, splitsOf } from "../../volumes/mounts/separated.ts";
 import {
@@ -66,13 +65,13 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
     kind: "left-data",
     severity: record ? "critical" : "warning",
     title: `${namesOf(who)} ${runs} on new data while ${its} earlier data are elsewhere`,
-    cause: joinSentences(causes.slice(0, MAX_CAUSES).map(sentence), " "),
+    cause: causes.slice(0, MAX_CAUSES).map(sentence).join(" "),
     startedMs: record?.meta.createdMs ?? now,
     evidence: {},
     consequences: [],
     next: use
       ? {
-          text: advising`Take it to the earlier data, or accept the new ones with ${quotedCommand(accept)}.`,
+          text: `Take it to the earlier data, or accept the new ones with \`${accept}\`.`,
           command: use,
           alternatives: [
             {
@@ -84,9 +83,9 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
           ],
         }
       : {
-          text: advising`${back}. Or accept the new data.`,
+          text: `${back}. Or accept the new data.`,
           command: accept,
-          intro: advising`${back}.`,
+          intro: `${back}.`,
           alternatives: [acceptance],
         },
     services: [subject],

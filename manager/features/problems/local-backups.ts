@@ -4,7 +4,6 @@ import { onSkepd } from "../../../shared/domain/advice.ts";
 import { NOT_TRIED } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import { type Finding, nodeSubject, type Scene } from "./finding.ts";
 import { reasonText } from "./wording.ts";
@@ -37,7 +36,7 @@ export function localBackupFindings(scene: Scene): readonly Finding[] {
       explainedBy: ["failing-disk"],
       severity: "warning",
       title: `The local backups of ${subject.name} fail`,
-      cause: error === NOT_TRIED ? NO_NEWS : advising`The last try failed: ${reasonText(error)}`,
+      cause: error === NOT_TRIED ? NO_NEWS : `The last try failed: ${reasonText(error)}`,
       startedMs: scene.now - FAILING_MS,
       evidence: {},
       consequences: [{ text: "The backups on that manager lack the latest changes" }],

@@ -2,7 +2,6 @@
 
 import { TRIM_ACTION } from "../../../shared/features/audit/api.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Finding, Scene } from "./finding.ts";
@@ -24,7 +23,8 @@ export function waitingLoginFindings({ tx, now }: Scene): readonly Finding[] {
   const [kind, startedMs] = ["waiting-logins", succession?.atMs ?? now] as const;
   const title = "Logins are refused until root confirms them";
   const cause = `The cluster has gone back to an older state, which lacks any later removal or change of ${namesOf(names)}.`;
-  const text = advising`Remove those that should be gone with ${bareCmd`skep access rm`}. Then confirm the others, as root on a manager or over ssh.`;
+  const text =
+    "Remove those that should be gone with skep access rm. Then confirm the others, as root on a manager or over ssh.";
   const next = {
     text,
     command: sh`skep access confirm`,
@@ -42,7 +42,8 @@ export function fullAuditFindings({ tx, now }: Scene): readonly Finding[] {
   const [kind, startedMs] = ["full-audit", losses[0].atMs] as const;
   const title = "The audit is full, and has cut records before their time";
   const cause = `It has shortened or removed the newest records of ${namesOf(names)}, who took the most room.`;
-  const text = advising`See what has filled it. If that is ordinary work, save the records, and keep them for less time with ${bareCmd`skep audit --keep`}.`;
+  const text =
+    "See what has filled it. If that is ordinary work, save the records, and keep them for less time with skep audit --keep.";
   const next = { text, command: sh`skep audit --who ${names[0] ?? ""}` };
   return [{ ...WARNING, key: kind, kind, title, cause, startedMs, next }];
 }

@@ -12,14 +12,7 @@ import { lifeOf } from "../../../shared/node/pki.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { plainLine } from "../../../shared/util/plain-text.ts";
-import {
-  advising,
-  bareCmd,
-  cmd,
-  paragraphOf,
-  type Sentence,
-} from "../../../shared/util/sentence.ts";
+import { paragraphOf, plainLine } from "../../../shared/util/plain-text.ts";
 import { SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
@@ -31,7 +24,6 @@ import { REPLICATED_LABEL } from "../../volumes/labels.ts";
 import type { VolumeRecords } from "../../volumes/records.ts";
 import { rejoinedAs } from "../../volumes/recovery.ts";
 import { answeringText } from "../../volumes/sole-writers.ts";
-import type { FoundStep } from "./advised.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "./finding.ts";
 import { isOldManager, willStop } from "./second-cluster.ts";
 import type { CheckedService } from "./service-check.ts";
@@ -190,15 +182,14 @@ function findingOf(
 function choiceFor(
   records: VolumeRecords,
   given: readonly VolumeHome[] | undefined,
-  start: Sentence,
+  start: string,
   hasOthers: boolean,
-): Omit<FoundStep, "text"> | undefined {
+): Omit<NextStep, "text"> | undefined {
   const homes = [...new Set(given)];
   const advice = recoveryAdvice(records, homes);
   if (advice === undefined || advice.alternatives.length === 0) return undefined;
   const choice = dataChoice(records, homes, advice);
-  const others =
-    hasOthers && advising`${cmd`skep volume ls`} has the choices for the other services.`;
+  const others = hasOthers && "`skep volume ls` has the choices for the other services.";
   const sentences = [advice.safeCommand === undefined && start, others, choice.intro];
   return { ...choice, intro: paragraphOf(sentences) };
 }
@@ -221,7 +212,7 @@ function expiryOf(
   const names = namesOf(expired.map(({ name }) => name));
   const isOld = expired.some(({ node }) => levelOf(node) < SUCCESSION_LEVEL);
   const upgrade = isOld ? "upgrade Skep to 0.4.0 or later, and then " : "";
-  const orElse = advice?.text ?? advising`If it is gone for good, see ${bareCmd`skep volume ls`}.`;
+  const orElse = advice?.text ?? "If it is gone for good, see skep volume ls.";
   const join = {
     text: `On ${names}, ${upgrade}run the join command that this prints. A node returns as the same node, with its volumes.`,
     command: sh`skep join-token worker`,
@@ -232,11 +223,11 @@ function expiryOf(
   };
   return {
     cause: `The certificate of ${first.name} expired at ${formatMinute(first.endMs)}, if this manager's clock is right.`,
-    next: { ...join, text: advising`${join.text} ${orElse}`, alternatives: [join, list] },
+    next: { ...join, text: `${join.text} ${orElse}`, alternatives: [join, list] },
   };
 }
 
-function causeOf(node: Node, them: string): Sentence {
+function causeOf(node: Node, them: string): string {
   const message = withoutWitness(node.status.message);
   if (message !== "" && nodeReasonIn(message)?.kind !== "no-heartbeat") return sentence(message);
   const why = isAnswering(node)
@@ -272,9 +263,9 @@ function startAdvice(tx: ReadTx, node: Node): string {
 }
 
 /** That command shows its plan and asks, and nobody can paste it without naming a machine. */
-function replaceAdvice(tx: ReadTx, node: Node): Sentence | undefined {
+function replaceAdvice(tx: ReadTx, node: Node): string | undefined {
   if (isOldManager(tx, node)) return undefined;
-  return advising`To put a new machine in its place, run ${bareCmd`skep node replace ${argumentFor(node)} USER@HOST`}.`;
+  return `To put a new machine in its place, run ${sh`skep node replace ${argumentFor(node)} USER@HOST`}.`;
 }
 
 function argumentFor(node: Node): string {
@@ -314,15 +305,14 @@ function nextStepOf(
   start: string,
   restore: string | undefined,
   advice: VolumeAdvice | undefined,
-): FoundStep {
+): NextStep {
   if (advice?.safeCommand !== undefined) return { text: advice.text, command: advice.safeCommand };
-  if (advice !== undefined)
-    return { text: advising`${start} ${advice.text}`, command: sh`skep volume ls` };
+  if (advice !== undefined) return { text: `${start} ${advice.text}`, command: sh`skep volume ls` };
   if (restore !== undefined) return { text: `${start} ${restore}`, command: sh`skep volume ls` };
   if (node.manager !== undefined) {
     const text = `${start} If it is gone for good, demote and remove it, and add another manager.`;
     return { text, command: sh`skep raft status` };
   }
-  const text = advising`${start} If it is gone for good, remove it with ${bareCmd`skep node rm`}.`;
+  const text = `${start} If it is gone for good, remove it with skep node rm.`;
   return { text, command: sh`skep node ps ${argumentFor(node)}` };
 }

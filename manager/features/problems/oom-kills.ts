@@ -6,13 +6,12 @@
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import type { OomKills } from "../../../shared/domain/tasks/oom-topic.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
-import type { FoundNotice } from "./advised.ts";
 import { nodeSubject, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 import { specOfTask } from "./service-tasks.ts";
 import { namesOf } from "./wording.ts";
@@ -27,7 +26,7 @@ interface TaskKills extends OomKills {
   readonly node: Node;
 }
 
-export function oomKillNotices({ tx, views }: Scene): readonly FoundNotice[] {
+export function oomKillNotices({ tx, views }: Scene): readonly Notice[] {
   const all: TaskKills[] = [];
   for (const [nodeId, reports] of views.read(OOM_KILLS) ?? []) {
     const node = tx.get("node", nodeId);
@@ -44,7 +43,7 @@ export function oomKillNotices({ tx, views }: Scene): readonly FoundNotice[] {
   });
 }
 
-function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskKills[]): FoundNotice {
+function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskKills[]): Notice {
   const total = kills.reduce((sum, { count }) => sum + count, 0);
   const processes = total === 1 ? "1 process" : `${total} processes`;
   const tasks = kills.map(({ task }) => task);
@@ -53,7 +52,7 @@ function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskKills[]): Fo
   const state = tasks.length === 1 ? "The task is still running" : "The tasks are still running";
   return {
     kind: "oom-kills",
-    text: advising`Out of memory: the kernel has killed ${processes} in ${where}. ${state}. ${adviceFor(tx, tasks)}`,
+    text: `Out of memory: the kernel has killed ${processes} in ${where}. ${state}. ${adviceFor(tx, tasks)}`,
     services: [serviceSubject(service)],
     nodes,
     ...ownedBy([service.owner]),
@@ -61,12 +60,12 @@ function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskKills[]): Fo
 }
 
 /** The kernel's count does not tell a task's own limit from a node that has run out of memory. */
-function adviceFor(tx: ReadTx, tasks: readonly Task[]): Sentence {
+function adviceFor(tx: ReadTx, tasks: readonly Task[]): string {
   const limit = tasks
     .map((task) => specOfTask(tx, task).TaskTemplate?.Resources?.Limits?.MemoryBytes)
     .find(Boolean);
-  const top = cmd`skep top`;
+  const top = "`skep top`";
   return limit === undefined
-    ? advising`The service has no memory limit, so see what fills the node with ${top}.`
-    : advising`Raise the memory limit of ${formatBytes(limit)}, or see what uses the memory with ${top}.`;
+    ? `The service has no memory limit, so see what fills the node with ${top}.`
+    : `Raise the memory limit of ${formatBytes(limit)}, or see what uses the memory with ${top}.`;
 }

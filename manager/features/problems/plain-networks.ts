@@ -4,21 +4,19 @@
  * is a notice that the headline shows.
  */
 import { ENCRYPT_COMMAND, exposedAmong } from "../../../shared/domain/network/public-links.ts";
-import { PLAIN_NETWORKS } from "../../../shared/domain/verdict/problem.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
+import { type Notice, PLAIN_NETWORKS } from "../../../shared/domain/verdict/problem.ts";
 import { clusterLinksIn } from "../../ca/cluster-links.ts";
-import type { FoundNotice } from "./advised.ts";
 import type { Scene } from "./finding.ts";
 import { namesOf } from "./wording.ts";
 
-export function plainNetworkNotices({ tx }: Pick<Scene, "tx">): readonly FoundNotice[] {
+export function plainNetworkNotices({ tx }: Pick<Scene, "tx">): readonly Notice[] {
   const { spec, plainNetworks, addresses } = clusterLinksIn(tx);
   const exposed = plainNetworks.length === 0 ? [] : exposedAmong(addresses, spec);
   if (exposed.length === 0) return [];
   const names = namesOf(plainNetworks);
   const subject = plainNetworks.length === 1 ? `network ${names} is` : `networks ${names} are`;
   const title = `The ${subject} not encrypted between public addresses`;
-  const trust = cmd`skep settings set trusted-links RANGES`;
-  const text = advising`${title}: whoever is on the way to ${namesOf(exposed, "or")} can read and forge the traffic. ${ENCRYPT_COMMAND} encrypts it, and restarts no task. If you trust those links, say so with ${trust}.`;
+  const trust = "`skep settings set trusted-links RANGES`";
+  const text = `${title}: whoever is on the way to ${namesOf(exposed, "or")} can read and forge the traffic. ${ENCRYPT_COMMAND} encrypts it, and restarts no task. If you trust those links, say so with ${trust}.`;
   return [{ kind: PLAIN_NETWORKS, title, text, services: [], nodes: [] }];
 }

@@ -20,7 +20,6 @@ import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { sentenceText, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx, Store, Subscription } from "../../store/types.ts";
@@ -32,7 +31,7 @@ import { CommitWatch, type WriteProgress } from "./evidence/commit-watch.ts";
 import { STALLED_MS } from "./evidence/commits.ts";
 import { PLANNED } from "./impact.ts";
 import { Judge } from "./judge.ts";
-import { EMPTY_LEDGER, type Ledger, withAdvice } from "./ledger.ts";
+import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
 import { type OutputPorts, TaskOutputs } from "./output-driver.ts";
 import { Patience } from "./patience.ts";
 import { quorumLost } from "./quorum.ts";
@@ -143,8 +142,8 @@ export class ProblemsLoop implements ProblemKeeper {
     };
   }
 
-  withAdvice(list: ProblemList): WithSentences<ProblemList> {
-    return withAdvice(list, this.#ledger);
+  withAdvice(list: ProblemList): ProblemList {
+    return list;
   }
 
   ended(): readonly Problem[] {
@@ -203,7 +202,7 @@ export class ProblemsLoop implements ProblemKeeper {
   /** The list is not settled while this loop fails, and no other loop can say why. */
   #ownNotices(): readonly Notice[] {
     if (this.#lastError === "") return [];
-    const reason = sentenceText(reasonText(this.#lastError));
+    const reason = reasonText(this.#lastError);
     const text = `This manager cannot list the problems: ${reason}`;
     return [{ kind: "failing-loop", text, services: [], nodes: [] }];
   }

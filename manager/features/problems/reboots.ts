@@ -14,7 +14,6 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { LeaderTopic } from "../../topics/leader-topic.ts";
@@ -138,7 +137,7 @@ function findingOf(
     title: isExpected
       ? `The node ${name} ${step === "queued" ? "waits for its reboot" : "is being rebooted"}`
       : `The reboot of ${name} has not ended`,
-    cause: advising`${bareCmd`skep node reboot`} is at the step "${step}". ${time} ${formatMinute(untilMs)}.`,
+    cause: `skep node reboot is at the step "${step}". ${time} ${formatMinute(untilMs)}.`,
     startedMs: now,
     ...(isExpected && { isExpected }),
     evidence: {},

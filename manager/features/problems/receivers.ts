@@ -2,7 +2,6 @@
 
 import { sh } from "../../../shared/util/command-line.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import type { Finding, Scene } from "./finding.ts";
 import { reasonText } from "./wording.ts";
 
@@ -17,7 +16,7 @@ export function receiverFindings({ tx, now }: Scene): readonly Finding[] {
     kind: "notifications",
     severity: "warning",
     title: `Notifications don't reach ${plainLine(name)}`,
-    cause: advising`The last attempts failed: ${reasonText(failed?.reason ?? "no reason given")}`,
+    cause: `The last attempts failed: ${reasonText(failed?.reason ?? "no reason given")}`,
     startedMs: failed?.atMs ?? now,
     evidence: {},
     consequences: [],

@@ -2,11 +2,10 @@
 
 import { rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
 import type { MoveLoss, Service, VolumeMove } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
-import { adviceOf } from "../../../shared/domain/verdict/problem.ts";
+import { adviceOf, type Notice } from "../../../shared/domain/verdict/problem.ts";
 import { formatSecond } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { advising, cmd, paragraphOf, sentenceText } from "../../../shared/util/sentence.ts";
+import { paragraphOf } from "../../../shared/util/plain-text.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { isFault } from "../restore-on-loss/decide.ts";
@@ -15,7 +14,6 @@ import { namesIn } from "../restore-on-loss/groups.ts";
 import { ASSESSMENTS } from "../restore-on-loss/restores-loop.ts";
 import { MANUAL } from "../volume-backups/labels.ts";
 import { copiesLeftBy, namesOf as volumesOf } from "../volume-moves/transfers.ts";
-import { type FoundNotice, plainStep } from "./advised.ts";
 import { type Finding, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 import {
   homeOf,
@@ -76,12 +74,12 @@ function withOutlooks(finding: Finding, lost: readonly Assessment[]): Finding {
     const isOneTeams = others.every(({ owner }) => owner === service?.owner);
     return text === undefined
       ? []
-      : { text: storedSentence(text), ...(service && isOneTeams && { service: service.id }) };
+      : { text, ...(service && isOneTeams && { service: service.id }) };
   });
   if (outlooks.length === 0) return finding;
   const { next } = finding;
   const told = outlooks.slice(0, MAX_OUTLOOKS).map(({ text }) => reasonText(text));
-  const choice = next.alternatives === undefined && adviceOf(plainStep(next));
+  const choice = next.alternatives === undefined && adviceOf(next);
   return {
     ...finding,
     consequences: [...finding.consequences, ...outlooks],
@@ -116,7 +114,7 @@ function faultFinding(scene: Scene, one: Assessment): Finding | undefined {
   const title = sentence(`${volumesText(names)} can't be restored automatically`);
   return {
     ...about(scene, key, names, group.services),
-    title: sentenceText(title).slice(0, -1),
+    title: title.slice(0, -1),
     cause: sentence(REASONS[verdict](one)),
     startedMs: scene.now,
     ...(verdict === "no-target" && isRebooting && { isExpected: true }),
@@ -175,7 +173,7 @@ function newsFinding(scene: Scene, move: Restore): Finding {
 }
 
 /** A notice ends when a person has deleted or taken the old copies, or with the move's record. */
-export function restoreNotices(scene: Scene): readonly FoundNotice[] {
+export function restoreNotices(scene: Scene): readonly Notice[] {
   const { tx, volumes: records } = scene;
   return restoresIn(scene).flatMap((move) => {
     const source = tx.get("node", move.sourceId);
@@ -186,7 +184,7 @@ export function restoreNotices(scene: Scene): readonly FoundNotice[] {
     const done = `At ${formatSecond(move.releasedMs ?? 0)} Skep restored ${volumesText(names)} on ${move.targetHostname}, and ${lostText(move.loss)} were lost.`;
     const kept =
       copy &&
-      advising`${cmd`skep volume discard ${copy.volume} --copy ${copy.id}`} deletes the old copy of ${copy.volume}.`;
+      `\`${sh`skep volume discard ${copy.volume} --copy ${copy.id}`}\` deletes the old copy of ${copy.volume}.`;
     return {
       kind: "restored-volumes",
       text: paragraphOf([done, lossSentences(move), kept]),

@@ -7,7 +7,7 @@ import type { Node } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { advising, bareCmd, paragraphOf, type Sentence } from "../../../shared/util/sentence.ts";
+import { paragraphOf } from "../../../shared/util/plain-text.ts";
 import { isFormerManager, SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -115,19 +115,19 @@ function formerManagerFindings(scene: Scene): readonly Finding[] {
 }
 
 /** After a restore on an old manager's machine, its name is that of the cluster's only manager. */
-export function adviceFor(tx: ReadTx, nodes: readonly Node[]): Sentence {
+export function adviceFor(tx: ReadTx, nodes: readonly Node[]): string {
   const managers = tx.by("node", "role", "manager").filter(({ manager }) => manager !== undefined);
   const taken = new Set(managers.map(hostnameOf));
   const namesakes = nodes.filter((node) => taken.has(hostnameOf(node)));
   const others = nodes.filter((node) => !namesakes.includes(node));
   const sentences = namesakes.map(
     (node) =>
-      advising`A manager of this cluster is called ${hostnameOf(node)} too: don't wipe that one. If it is the same machine, or the old one is gone, run ${bareCmd`skep node rm ${node.id}`}.`,
+      `A manager of this cluster is called ${hostnameOf(node)} too: don't wipe that one. If it is the same machine, or the old one is gone, run ${sh`skep node rm ${node.id}`}.`,
   );
   return paragraphOf([others.length > 0 && adviceForOthers(tx, others), ...sentences]);
 }
 
-function adviceForOthers(tx: ReadTx, nodes: readonly Node[]): Sentence {
+function adviceForOthers(tx: ReadTx, nodes: readonly Node[]): string {
   const homes = new Set([...tx.all("volumeHome")].filter(binds).map(({ nodeId }) => nodeId));
   // A node that is off counts as ready until it has missed its heartbeats, so its state is no guide.
   const isInUse = ({ id }: Node): boolean =>
@@ -135,12 +135,10 @@ function adviceForOthers(tx: ReadTx, nodes: readonly Node[]): Sentence {
   const named = (some: readonly Node[]): string => namesOf(some.map(hostnameOf));
   const [used, spare] = [nodes.filter(isInUse), nodes.filter((node) => !isInUse(node))];
   const [them, theNodes] = spare.length === 1 ? ["it", "the node"] : ["them", "the nodes"];
-  const demote = spare.some(({ role }) => role === "manager")
-    ? advising`${bareCmd`skep node demote`} and `
-    : "";
+  const demote = spare.some(({ role }) => role === "manager") ? "skep node demote and " : "";
   const sentences = [
     spare.length > 0 &&
-      advising`Keep ${named(spare)} off, or wipe ${them} once this cluster has all that you need, and then remove ${theNodes} with ${demote}${bareCmd`skep node rm`}.`,
+      `Keep ${named(spare)} off, or wipe ${them} once this cluster has all that you need, and then remove ${theNodes} with ${demote}skep node rm.`,
     used.length > 0 && `Don't wipe ${named(used)}: this cluster has volumes or tasks there.`,
     nodes.every((node) => willStop(tx, node))
       ? "An old manager that reaches this cluster stops managing, and skep info there says how it joins again."

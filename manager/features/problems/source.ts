@@ -3,7 +3,6 @@
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { ProblemSource } from "../../api/problem-source.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { CommitWatch } from "./evidence/commit-watch.ts";
@@ -33,7 +32,7 @@ export interface ProblemKeeper extends ProblemSource {
   noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void;
   copy(known: string): LedgerCopy;
   /** Returns the list, or a part of it, with the commands that its problems and notices advise. */
-  withAdvice(list: ProblemList): WithSentences<ProblemList>;
+  withAdvice(list: ProblemList): ProblemList;
 }
 
 /** Unlike a duty's view, a follower has this one too. */

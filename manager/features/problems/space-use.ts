@@ -1,14 +1,12 @@
 /** Says what takes a full disk's space, and what to do about the largest user. */
 
 import { type Alternative, onSystem } from "../../../shared/domain/advice.ts";
-import { adviceOf, type Subject } from "../../../shared/domain/verdict/problem.ts";
+import { adviceOf, type NextStep, type Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { SpaceKind, SpaceUser } from "../../../shared/features/problems/space-users.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { type FoundStep, plainStep } from "./advised.ts";
 
 const MAX_SHOWN = 5;
 /** A user with less than this part of the largest one's size explains nothing. */
@@ -40,7 +38,7 @@ export function spaceUse(
   users: readonly SpaceUser[],
   node: Subject,
   diskPath: string,
-): { readonly text: string; readonly next: FoundStep } | undefined {
+): { readonly text: string; readonly next: NextStep } | undefined {
   const named = users.slice(0, MAX_SHOWN).map((user) => ({
     ...user,
     service: tx.get("service", user.serviceId as ServiceId)?.spec.Name,
@@ -54,8 +52,8 @@ export function spaceUse(
   // Skep never empties the build cache, because it is the user's too.
   if (!shown.slice(1).some(({ kind }) => kind === "build-cache")) return { text, next };
   const cache = emptyBuildCache(node);
-  const also = advising`${next.text} \`${cache.command}\` on ${node.name} empties the build cache.`;
-  const alternatives = [...adviceOf(plainStep(next)).alternatives, cache];
+  const also = `${next.text} \`${cache.command}\` on ${node.name} empties the build cache.`;
+  const alternatives = [...adviceOf(next).alternatives, cache];
   return { text, next: { ...next, text: also, alternatives } };
 }
 
@@ -67,7 +65,7 @@ function emptyBuildCache(node: Subject): Alternative {
 }
 
 /** INVARIANT: no `command` can lose data. A text that names such a command says what is lost. */
-function stepFor(user: NamedUser, node: Subject, diskPath: string): FoundStep {
+function stepFor(user: NamedUser, node: Subject, diskPath: string): NextStep {
   const { kind, service, name, path } = user;
   const du = onSystem(node, sh`du -x -h -d 2 -- ${path || diskPath}`);
   switch (kind) {
@@ -102,7 +100,7 @@ function stepFor(user: NamedUser, node: Subject, diskPath: string): FoundStep {
       };
     case "old-copy":
       return {
-        text: advising`See which copies you still need. ${cmd`skep volume discard`} deletes an old one, with any writes that only it has.`,
+        text: "See which copies you still need. `skep volume discard` deletes an old one, with any writes that only it has.",
         command: sh`skep volume ls`,
       };
     case "images":

@@ -6,16 +6,11 @@
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { hasOneTask, RANGE_LABEL, rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
+import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { asksToSpread, sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import type { Storage } from "../../../shared/domain/volumes/storage.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import {
-  advising,
-  bareCmd,
-  cmd,
-  joinSentences,
-  type Sentence,
-} from "../../../shared/util/sentence.ts";
 import { modeOf } from "../../orchestrator/policy.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isLive } from "../../volumes/current-home.ts";
@@ -25,15 +20,14 @@ import { usedHomeOf } from "../../volumes/mounts/records.ts";
 import { keeperSlotOf } from "../../volumes/mounts/splits.ts";
 import { clusterWaits, waitsForHome } from "../../volumes/policy.ts";
 import { sharableVolumes, whyNotOnOneNode } from "../../volumes/sharing.ts";
-import type { FoundNotice } from "./advised.ts";
 import { nodeSubject, ownedBy, type Scene, serviceSubject } from "./finding.ts";
 import { namesOf } from "./wording.ts";
 
 /** The notice spells out so many copies, and leaves the others to the reader. */
 const MAX_COPIES = 4;
 
-export function splitVolumeNotices({ tx }: Scene): readonly FoundNotice[] {
-  const notices: FoundNotice[] = [];
+export function splitVolumeNotices({ tx }: Scene): readonly Notice[] {
+  const notices: Notice[] = [];
   tx.each("service", (service) => {
     const notice = couldShare(tx, service) ? noticeOf(tx, service) : undefined;
     if (notice !== undefined) notices.push(notice);
@@ -48,7 +42,7 @@ function couldShare(tx: ReadTx, { spec, files }: Service): boolean {
   return whyNotOnOneNode(spec) === undefined && waitsForHome(spec, clusterWaits(tx));
 }
 
-function noticeOf(tx: ReadTx, service: Service): FoundNotice | undefined {
+function noticeOf(tx: ReadTx, service: Service): Notice | undefined {
   const volumes = sharableVolumes(tx, service).filter(({ writes }) => writes);
   if (volumes.length === 0) return undefined;
   const [kept, ...others] = oneTaskPerEngine(tx, service, volumes);
@@ -59,18 +53,18 @@ function noticeOf(tx: ReadTx, service: Service): FoundNotice | undefined {
   const names = namesOf([...new Set(volumes.map(({ name }) => name))]);
   const scale =
     rangeOf(service.spec) === undefined
-      ? advising`Run ${cmd`skep service scale ${`${Name}=1`}`}`
+      ? `Run \`${sh`skep service scale ${`${Name}=1`}`}\``
       : `Deploy it with one replica, and without ${RANGE_LABEL.name}`;
   return {
     kind: "split-volume",
-    text: joinSentences([
+    text: [
       `The replicas of ${Name} don't see each other's files: ${namesOf(subjects.map(({ name }) => name))} `,
       `each have their own ${names}. If the program allows several writers, they can share one. `,
-      advising`1. While nothing writes, merge the files, which overwrites those of the same name: ${copies(volumes, kept, others)}. `,
-      advising`2. ${scale}. `,
-      advising`3. Add ${VOLUME_LABEL.name}=shared under deploy.labels, and run ${cmd`skep up`}. `,
+      `1. While nothing writes, merge the files, which overwrites those of the same name: ${copies(volumes, kept, others)}. `,
+      `2. ${scale}. `,
+      `3. Add ${VOLUME_LABEL.name}=shared under deploy.labels, and run \`skep up\`. `,
       `To keep a volume on each node, add ${VOLUME_LABEL.name}=anywhere instead.`,
-    ]),
+    ].join(""),
     services: [serviceSubject(service)],
     nodes: subjects,
     ...ownedBy([service.owner]),
@@ -98,13 +92,13 @@ function oneTaskPerEngine(
   return [...byEngine.values()].flatMap(([first]) => first ?? []);
 }
 
-function copies(volumes: readonly Storage[], kept: Task, others: readonly Task[]): Sentence {
+function copies(volumes: readonly Storage[], kept: Task, others: readonly Task[]): string {
   const all = others.flatMap((task) => volumes.map(({ target }) => ({ task, target })));
   const pipes = all.slice(0, MAX_COPIES).map(({ task, target }) => {
-    const from = bareCmd`docker cp ${`${slotName(task)}:${target}/.`} -`;
-    const to = bareCmd`docker cp - ${`${slotName(kept)}:${target}`}`;
-    return advising`\`${from} | ${to}\``;
+    const from = sh`docker cp ${`${slotName(task)}:${target}/.`} -`;
+    const to = sh`docker cp - ${`${slotName(kept)}:${target}`}`;
+    return `\`${from} | ${to}\``;
   });
   const rest = all.length > MAX_COPIES ? ["and so on for each node and volume"] : [];
-  return joinSentences([...pipes, ...rest], ", ");
+  return [...pipes, ...rest].join(", ");
 }

@@ -6,7 +6,6 @@ import { takenPortOf } from "../../../shared/domain/tasks/taken-port.ts";
 import type { Subject } from "../../../shared/domain/verdict/problem.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import { repairOfEngine } from "./engine-faults.ts";
 import { nodeSubject } from "./finding.ts";
 import type { Failure } from "./streak.ts";
@@ -39,7 +38,7 @@ export function cannotStart(scene: ServiceScene, failure: Failure): Omit<Trouble
   return {
     ...base,
     sharedKey: `start ${gistOf(err)}`,
-    cause: advising`Its task does not start on ${subject?.name ?? "its node"}: ${reasonText(err || "no reason given")}`,
+    cause: `Its task does not start on ${subject?.name ?? "its node"}: ${reasonText(err || "no reason given")}`,
     next: (node && repairOfEngine(scene, node)) ?? {
       text: "Fix what the error names.",
       command: showTasks(scene),

@@ -1,11 +1,9 @@
 /** What is wrong with one service, before services with one cause become one finding. */
 
 import type { Service } from "../../../shared/domain/objects.ts";
-import type { Evidence, ProblemKind } from "../../../shared/domain/verdict/problem.ts";
+import type { Evidence, NextStep, ProblemKind } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
-import type { FoundStep } from "./advised.ts";
 import type { Scene } from "./finding.ts";
 import type { ServiceTasks, TaskTally } from "./service-tasks.ts";
 import type { Standing, Verdicts } from "./verdicts.ts";
@@ -18,13 +16,13 @@ export interface Trouble {
   readonly needsSameOutput?: boolean;
   /** These follow the name of one service, and the names of several. */
   readonly says: readonly [one: string, several?: string];
-  readonly cause: Sentence;
+  readonly cause: string;
   readonly sinceMs: Instant;
   /** See `Problem`. */
   readonly needsAction?: true;
   /** It is a warning, also if no replica runs. */
   readonly isMild?: boolean;
-  readonly next: FoundStep;
+  readonly next: NextStep;
   readonly evidence?: Evidence;
   /** The task whose log and health check are evidence. */
   readonly witness?: TaskId;

@@ -18,7 +18,6 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import {
   awaitedAttempts,
   hasBegun,
@@ -150,9 +149,7 @@ function failedBecause(
     ...found,
     kind: "update",
     cause:
-      found.cause === ""
-        ? unexplained
-        : advising`${sentence(`${named} does not work`)} ${found.cause}`,
+      found.cause === "" ? unexplained : `${sentence(`${named} does not work`)} ${found.cause}`,
     // The tasks of an earlier version may have begun the trouble.
     sinceMs: Math.max(current?.sinceMs ?? scene.service.meta.updatedMs, origin?.first.sinceMs ?? 0),
     specVersion,

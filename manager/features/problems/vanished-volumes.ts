@@ -2,7 +2,6 @@
 
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { advising, quotedCommand } from "../../../shared/util/sentence.ts";
 import { recoveryAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
 import { clusterWaits, waitsForHome } from "../../volumes/policy.ts";
@@ -24,7 +23,7 @@ function findingOf({ tx, volumes }: Scene, home: VolumeHome): Finding | undefine
   const node = tx.get("node", nodeId);
   const advice = recoveryAdvice(volumes, [home]);
   const choice = advice?.alternatives[0] && dataChoice(volumes, [home], advice);
-  const afresh = quotedCommand(emptyStartOf(volumes, [id]));
+  const afresh = emptyStartOf(volumes, [id]);
   const since = fault === "replaced" ? ", and another one has its name now" : "";
   return {
     key: `vanished-volume ${id}`,
@@ -42,7 +41,7 @@ function findingOf({ tx, volumes }: Scene, home: VolumeHome): Finding | undefine
     next: {
       text: choice
         ? advice.text
-        : advising`Skep can offer no copy or backup of it now. To start afresh, which gives up its data: ${afresh}.`,
+        : `Skep can offer no copy or backup of it now. To start afresh, which gives up its data: \`${afresh}\`.`,
       command: sh`skep volume ls`,
       ...choice,
     },

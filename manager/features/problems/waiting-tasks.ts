@@ -20,20 +20,13 @@ import { errorOf, reasonOf } from "../../../shared/domain/task-reasons/reason-of
 import { faultSentence } from "../../../shared/domain/task-reasons/volumes.ts";
 import type { TaskError } from "../../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isTerminal } from "../../../shared/domain/task-state.ts";
+import type { NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { meansFolder } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import {
-  advising,
-  cmd,
-  joinSentences,
-  quotedCommand,
-  type Sentence,
-  sentenceText,
-} from "../../../shared/util/sentence.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
 import { binds, isTiedVolume } from "../../volumes/home.ts";
@@ -47,7 +40,6 @@ import { tieFactsOf, trackedVolumesOf } from "../../volumes/ties.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { MOVES, type Progress } from "../volume-moves/moves-loop.ts";
 import { waitText } from "../volume-moves/wait-text.ts";
-import type { FoundStep } from "./advised.ts";
 import { readLogs } from "./failure-cause.ts";
 import { subjectOfNode } from "./finding.ts";
 import { checkTheMount, mountKeyOf } from "./silent-mounts.ts";
@@ -221,11 +213,9 @@ function heldByMove(
   if (move === undefined && reason.kind === "earlier-writer") return undefined;
   const obstacle = wait === undefined ? err : waitText(wait);
   const { id } = scene.service;
-  if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, sentenceText(obstacle))) return undefined;
+  if (!scene.hasLasted("waiting-volume", id, OBSTACLE_MS, obstacle)) return undefined;
   const cause =
-    wait === undefined
-      ? `its task ${err}`
-      : advising`its task ${err}. That can't go on: ${obstacle}`;
+    wait === undefined ? `its task ${err}` : `its task ${err}. That can't go on: ${obstacle}`;
   if (!(wait === undefined ? isKind(reason, "copy-in-use", "outdated-copy") : isForContainer(wait)))
     return waitsForVolume(scene, task, cause);
   const text = "Stop and remove the container that uses the volume.";
@@ -238,7 +228,7 @@ function isForContainer(wait: MoveWait): boolean {
   return wait.kind === "container-end" || wait.kind === "outdated-copy";
 }
 
-function waitsForVolume({ name }: ServiceScene, task: Task, cause: Sentence): Trouble {
+function waitsForVolume({ name }: ServiceScene, task: Task, cause: string): Trouble {
   return {
     kind: "waiting-volume",
     says: ["waits for its volume", "wait for their volume"],
@@ -263,7 +253,7 @@ function volumeTrouble(scene: ServiceScene, task: Task, homes: readonly VolumeHo
   const isLostForGood = isGone || orphans.length > 0;
   return {
     ...base,
-    ...(isGone && { cause: advising`The ${reasonText(told)}` }),
+    ...(isGone && { cause: `The ${reasonText(told)}` }),
     ...(homes[0] && {
       sharedKey: `volume ${homes.map(({ id }) => id).join(" ")}`,
       nodeId: homes[0].nodeId,
@@ -292,7 +282,7 @@ function nextForVolume(
   advice: VolumeAdvice | undefined,
   gone: readonly string[] | undefined,
   orphans: readonly string[],
-): FoundStep {
+): NextStep {
   const { text = "", safeCommand, refillCommand, first, isPending } = advice ?? {};
   if (safeCommand !== undefined)
     return { text: "Use the volume on the node that has it now.", command: safeCommand };
@@ -312,19 +302,17 @@ function nextForVolume(
         ? "Skep can offer no copy or backup of it now. If the removed machine still has it, join that machine again."
         : "Bring it back: Skep can offer no copy or backup of it now.",
       ...(gone?.some(meansFolder)
-        ? [advising`If you have moved its project, run ${cmd`skep up`} in the new folder.`]
+        ? ["If you have moved its project, run `skep up` in the new folder."]
         : []),
       ...(lost.length > 0
-        ? [
-            advising`To start afresh, which gives up its data: ${quotedCommand(emptyStartOf(volumes, lost))}.`,
-          ]
+        ? [`To start afresh, which gives up its data: \`${emptyStartOf(volumes, lost)}\`.`]
         : []),
     ];
-    return { text: joinSentences(sentences, " "), command };
+    return { text: sentences.join(" "), command };
   }
   const loss =
     "If you can't bring the volume back, go on with that. It lacks what was written later.";
-  return { text: advising`${first.text} ${loss}`, command: first.command };
+  return { text: `${first.text} ${loss}`, command: first.command };
 }
 
 function noPlace(
@@ -336,7 +324,7 @@ function noPlace(
   const demands = plainLine(constraints.join(", "), MAX_CONSTRAINTS);
   const cause =
     reason.kind === "no-node" && reason.refusals.length > 0
-      ? advising`No node can take its task: ${reasonText(refusalsText(reason.refusals))}`
+      ? `No node can take its task: ${reasonText(refusalsText(reason.refusals))}`
       : sentence(err);
   const asksTooMuch = isRefusedBy(reason, "resources") && Resources?.Reservations !== undefined;
   const advice = asksTooMuch
@@ -347,7 +335,7 @@ function noPlace(
   return {
     sharedKey: `place ${gistOf(err)} ${demands}`,
     says: ["waits for a node", "wait for a node"],
-    cause: demands === "" ? cause : advising`${cause} It asks for ${demands}.`,
+    cause: demands === "" ? cause : `${cause} It asks for ${demands}.`,
     next: { text: advice, command: sh`skep why ${name}` },
   };
 }

@@ -1,17 +1,9 @@
 /** Builds the parts of sentences and commands that all kinds of problems share. */
 
-import { namedCommands } from "../../../shared/domain/old-texts/advice.ts";
 import { commandErrorIn } from "../../../shared/domain/old-texts/command.ts";
 import type { Evidence } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
-import {
-  reworded,
-  type Sentence,
-  sentenceCommands,
-  sentenceText,
-  toSentence,
-} from "../../../shared/util/sentence.ts";
 
 const MAX_NAMED = 3;
 const MAX_NAME = 100;
@@ -41,18 +33,15 @@ export function printedIn(error: string): Pick<Evidence, "logLines"> {
     : { logLines: lines.map((line) => abridgedLine(line, MAX_REASON)) };
 }
 
-/**
- * Makes the end of a sentence from an error, without what a user's command printed. Most errors
- * come from the store or from a node, so the result has the commands that the error names.
- */
-export function reasonText(error: Sentence): Sentence {
-  const line = abridgedLine(commandErrorIn(sentenceText(error)).summary.trim(), MAX_REASON);
-  const commands = [...sentenceCommands(error), ...namedCommands(line)];
-  return toSentence(/[.!?…]$/.test(line) ? line : `${line}.`, commands);
+/** Makes the end of a sentence from an error, without what a user's command printed. */
+export function reasonText(error: string): string {
+  const line = abridgedLine(commandErrorIn(error).summary.trim(), MAX_REASON);
+  return /[.!?…]$/.test(line) ? line : `${line}.`;
 }
 
-export function sentence(error: Sentence): Sentence {
-  return reworded(reasonText(error), (line) => line.charAt(0).toUpperCase() + line.slice(1));
+export function sentence(error: string): string {
+  const line = reasonText(error);
+  return line.charAt(0).toUpperCase() + line.slice(1);
 }
 
 const VARYING = new RegExp(

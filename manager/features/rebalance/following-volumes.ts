@@ -5,7 +5,6 @@ import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts"
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type NodeId, newId } from "../../../shared/util/ids.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
-import { isSentence, sentenceText } from "../../../shared/util/sentence.ts";
 import type { Move } from "../../scheduler/rebalance.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -64,7 +63,7 @@ export function beginVolumeMove(
   const request = { name, target: move.to, cause: "rebalance", causers: [[move.service]] } as const;
   const context = { now, newId: () => newId(rng) };
   const planned = planMove(tx, SchedulerView.of(tx, now), request, context);
-  if (isSentence(planned)) return `cannot move volume ${name}: ${sentenceText(planned)}`;
+  if (typeof planned === "string") return `cannot move volume ${name}: ${planned}`;
   tx.create("volumeMove", planned);
   return undefined;
 }

@@ -1,10 +1,8 @@
 /** Answers which tasks a rebalance would move, and how far the last rebalances got. */
 import type { Service } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { RebalancedService } from "../../../shared/features/rebalance/rebalance-report.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
 import { timestamp } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";
 import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
@@ -48,7 +46,7 @@ function whyNot(tx: ReadTx, service: Service, isNamed: boolean): string | undefi
 function renderService(
   { id, spec, rebalance }: Service,
   reason: string | undefined,
-): WithSentences<RebalancedService> {
+): RebalancedService {
   return {
     ID: id,
     Name: spec.Name ?? "",
@@ -58,7 +56,7 @@ function renderService(
         State: rebalance.state,
         StartedAt: timestamp(rebalance.startedMs),
         Moved: rebalance.moved,
-        Message: storedSentence(rebalance.message),
+        Message: rebalance.message,
       },
     }),
   };

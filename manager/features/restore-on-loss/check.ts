@@ -12,7 +12,6 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import { formatDuration, formatGoDuration } from "../../../shared/util/duration.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import type { ServiceCheck } from "../../api/feature.ts";
 import { neverFailsOver } from "../../orchestrator/failover.ts";
 import { mountersOfNames } from "../../store/mounters.ts";
@@ -85,9 +84,9 @@ export const checkRestoreLabel: ServiceCheck = (tx, spec, stored, now) => {
   for (const { other, volume } of lacking) {
     if (isAtRest(other) || (before && volumeNames(before).includes(volume))) continue;
     const name = shown(tx, "service", other.spec.Name);
-    const deploy = cmd`skep stack deploy`;
-    const remedy = advising`Give both the label in one ${deploy}, or stop ${name} until it has the label`;
-    refuse(FIELD, advising`${name} shares volume ${volume}, and lacks the label. ${remedy}`);
+    const deploy = "`skep stack deploy`";
+    const remedy = `Give both the label in one ${deploy}, or stop ${name} until it has the label`;
+    refuse(FIELD, `${name} shares volume ${volume}, and lacks the label. ${remedy}`);
   }
   const earlier = before ? warningsOf(tx, before.spec, now) : [];
   return [

@@ -7,7 +7,6 @@ import type { MoveLoss, Node, VolumeHome, VolumeMove } from "../../../shared/dom
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import { neverFailsOver } from "../../orchestrator/failover.ts";
 import { FAILOVER_LABEL } from "../../orchestrator/labels.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
@@ -190,7 +189,7 @@ export function planRestore(
   group: GuardedGroup,
   target: Node,
   context: { readonly now: Instant; readonly newId: () => string },
-): VolumeMove | Sentence {
+): VolumeMove | string {
   const given = new Map(
     group.volumes.map(({ home, secrets, backup }) => {
       const { snapshot: id = "", takenMs = 0, bytes = 0 } = backup ?? {};

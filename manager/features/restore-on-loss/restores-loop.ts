@@ -6,7 +6,6 @@ import type { Node, VolumeMove } from "../../../shared/domain/objects.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { newId, type ServiceId } from "../../../shared/util/ids.ts";
-import { isSentence, sentenceText } from "../../../shared/util/sentence.ts";
 import type { ActingPorts } from "../../api/feature.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { runDuty } from "../../store/duty.ts";
@@ -148,7 +147,7 @@ export class RestoresLoop {
       const target = targetOf(tx, scheduler, group);
       if (typeof target === "string" || isReachable(group.node)) return target;
       const move = planRestore(tx, scheduler, group, target, { now, newId: () => "" });
-      return isSentence(move) ? sentenceText(move) : target;
+      return typeof move === "string" ? move : target;
     };
     return guardedGroups(tx, view).map((group) => {
       const { id, nodeId } = group.volumes[0].home;
@@ -195,7 +194,7 @@ export class RestoresLoop {
     const { verdict, loss } = assess({ tx, view, now }, group, target, reach);
     if (verdict !== "restore") return undefined;
     const move = planRestore(tx, scheduler, group, target, { now, newId: () => newId(rng) });
-    if (isSentence(move)) return undefined;
+    if (typeof move === "string") return undefined;
     tx.create("volumeMove", { ...move, loss });
     return move;
   }

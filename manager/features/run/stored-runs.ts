@@ -3,14 +3,12 @@
 import { type Run, runOf } from "../../../shared/domain/labels/run-label.ts";
 import { isUnreachable } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import { INTERRUPTED } from "../../../shared/domain/tasks/interrupted.ts";
 import type { CreatedRun, RunStatus } from "../../../shared/features/run/api.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 export interface StoredRun {
@@ -50,7 +48,7 @@ export function mayHaveStarted({ status }: Task): boolean {
   return compareTaskStates(status.state, "starting") >= 0;
 }
 
-export function statusOf({ task }: StoredRun): WithSentences<RunStatus> {
+export function statusOf({ task }: StoredRun): RunStatus {
   if (task === undefined) return { Mark: "gone", State: "orphaned", Reason: "its node is gone" };
   const { state, message, err = "", container } = task.status;
   const reason = reasonOf(task.status);
@@ -62,7 +60,7 @@ export function statusOf({ task }: StoredRun): WithSentences<RunStatus> {
   return {
     Mark: `${task.meta.versionIndex}`,
     State: isDrained && !mayHaveStarted(task) ? "shutdown" : state,
-    Reason: storedSentence(Reason || fallback),
+    Reason: Reason || fallback,
     ...(reason && !isDrained && { SkepReason: reason }),
     ...(hasExited && { ExitCode: container?.exitCode ?? 0 }),
   };

@@ -14,7 +14,6 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { claimsIn, storeClaims } from "../../protections/claims.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
@@ -56,8 +55,8 @@ export const dropClaims: ClusterAction = (document) => {
 };
 
 export function refuseUnclaimed(place: string): never {
-  const expected = advising`expected a host or path that ${cmd`skep http claim ls`} lists`;
-  refuse("Places", advising`${show(place)}: ${expected}`, "NOT_FOUND");
+  const expected = "expected a host or path that `skep http claim ls` lists";
+  refuse("Places", `${show(place)}: ${expected}`, "NOT_FOUND");
 }
 
 const ACCESS_LOG = object({ Enabled: boolean });

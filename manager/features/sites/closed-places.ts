@@ -8,9 +8,9 @@ import { type HttpRoute, parseRoutePath } from "../../../shared/features/sites/r
 import { placeOf, waysTo } from "../../../shared/features/sites/route-text.ts";
 import { isPrivateSite } from "../../../shared/features/sites/rule-labels.ts";
 import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { claimsIn, type RouteClaim } from "../../protections/claims.ts";
 import { routedPlacesOf } from "../../protections/next-claims.ts";
 import { sitesIn } from "../../store/sites.ts";
@@ -73,14 +73,14 @@ export function closedWarnings(
   tx: ReadTx,
   claims: readonly RouteClaim[],
   spec?: ServiceSpec,
-): readonly Sentence[] {
+): readonly string[] {
   const own = spec && routedPlacesOf(spec);
   const isRouted = (place: string): boolean =>
     own ? own.includes(place) : ownerOf(tx, place) !== undefined;
   return claims
     .filter(({ place }) => !own?.includes(place) && waysTo(place).some(isRouted))
     .map(({ place }) => {
-      const drop = cmd`skep http claim rm ${place}`;
-      return advising`${place} stays closed, because a protected service had it. To open it: ${drop}`;
+      const drop = sh`skep http claim rm ${place}`;
+      return `${place} stays closed, because a protected service had it. To open it: \`${drop}\``;
     });
 }

@@ -4,8 +4,8 @@ import { EDGE_LABEL } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { EdgeStatus } from "../../../shared/features/sites/http-report.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { advising, bareCmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { EdgeReports } from "./edge-reports.ts";
 
 const MAX_NAMED_NODES = 3;
@@ -32,10 +32,10 @@ export function statusOfEdge(node: Node, reports: EdgeReports | undefined): Edge
 }
 
 /** Returns one sentence for all edges with the same problem. */
-export function edgeWarnings(edges: readonly EdgeStatus[]): readonly Sentence[] {
+export function edgeWarnings(edges: readonly EdgeStatus[]): readonly string[] {
   if (edges.length === 0) {
-    const label = bareCmd`docker node update --label-add ${EDGE_LABEL}=on NODE`;
-    return [advising`no node is an edge. Choose one: ${label}`];
+    const label = sh`docker node update --label-add ${EDGE_LABEL}=on NODE`;
+    return [`no node is an edge. Choose one: ${label}`];
   }
   const troubled = edges.filter(({ Problem }) => Problem !== "");
   return [...groupBy(troubled, ({ Problem }) => Problem)].map(([problem, alike]) => {

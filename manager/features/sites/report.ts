@@ -2,7 +2,6 @@
 
 import { failsCheck } from "../../../shared/domain/labels/check-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { wakes } from "../../../shared/domain/specs/replica-range.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
@@ -13,13 +12,8 @@ import { redirectsOf, routesOf, taskPortsOf } from "../../../shared/features/sit
 import { ROOT_PATH } from "../../../shared/features/sites/route.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import {
-  advising,
-  bareCmd,
-  type Sentence,
-  type WithSentences,
-} from "../../../shared/util/sentence.ts";
 import { edgesIn, sitesIn } from "../../store/sites.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -40,7 +34,7 @@ import {
 } from "./rules/report.ts";
 import { planSite } from "./site-order.ts";
 
-export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): WithSentences<HttpReport> {
+export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpReport {
   const reports = views.read(EDGE_REPORTS);
   const Trust = trustOf(tx);
   const claims = idleClaims(tx);
@@ -66,7 +60,7 @@ export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): WithSen
   return { Routes, Edges, ...settings, Warnings };
 }
 
-type ReportedRoute = WithSentences<RouteReport> & Pick<RouteReport, "Host" | "Path">;
+type ReportedRoute = RouteReport & Pick<RouteReport, "Host" | "Path">;
 
 interface Around {
   readonly reports: EdgeReports | undefined;
@@ -94,7 +88,7 @@ function reportSite(tx: ReadTx, service: Service, around: Around): readonly Repo
   };
   const problemOf = (
     place: string,
-    own: Sentence = "",
+    own: string = "",
   ): Pick<ReportedRoute, "Problem" | "TakenBy"> => {
     const owner = ownerOf(tx, place);
     if (owner?.id !== service.id) return takenBy(owner?.spec.Name ?? "");
@@ -132,15 +126,15 @@ export function takenBy(name: string): Pick<RouteReport, "Problem" | "TakenBy"> 
   return { Problem: `it belongs to ${owner}`, TakenBy: name };
 }
 
-function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): Sentence {
+function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): string {
   const { spec, waitsFor } = service;
   if (isStopped(service)) return stoppedText(spec.Name);
-  if (waitsFor !== undefined) return storedSentence(waitsFor);
+  if (waitsFor !== undefined) return waitsFor;
   const newest = tasks.toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
   const wanted = newest.filter(isWanted);
   if (service.scale?.isPinned && service.scale.replicas === 0) {
-    const unpin = bareCmd`skep autoscale unpin ${spec.Name ?? ""}`;
-    return advising`the service is pinned at 0 replicas. To end that: ${unpin}`;
+    const unpin = sh`skep autoscale unpin ${spec.Name ?? ""}`;
+    return `the service is pinned at 0 replicas. To end that: ${unpin}`;
   }
   if (wanted.length === 0 && wakes(spec)) return "";
   const running = wanted.filter(({ status }) => status.state === "running");
@@ -148,17 +142,17 @@ function whyNoTask(tx: ReadTx, service: Service, tasks: readonly Task[]): Senten
     if (running.every(failsCheck)) return "its tasks run, but none passes its traffic check";
     const isOnIngress = ({ networks }: Task): boolean =>
       networks.some(({ networkId }) => tx.get("network", networkId)?.spec.Ingress === true);
-    const replace = bareCmd`docker service update --force ${spec.Name ?? ""}`;
+    const replace = sh`docker service update --force ${spec.Name ?? ""}`;
     return running.some(isOnIngress)
       ? `its tasks run, but no edge reaches their port ${taskPortsOf(spec).join(" or ")}`
-      : advising`its tasks are older than its routes. Replace them: ${replace}`;
+      : `its tasks are older than its routes. Replace them: ${replace}`;
   }
   const [next] = wanted;
   if (next === undefined) return "the service has no tasks";
   const ended = newest.find(({ status }) => isTerminal(status.state));
   if (next.status.err === undefined && ended?.status.err !== undefined) {
-    return advising`its last task failed: ${storedSentence(ended.status.err)}`;
+    return `its last task failed: ${ended.status.err}`;
   }
   const { state, err } = next.status;
-  return err ? advising`its task is ${state}: ${storedSentence(err)}` : `its task is ${state}`;
+  return err ? `its task is ${state}: ${err}` : `its task is ${state}`;
 }

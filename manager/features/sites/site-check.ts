@@ -5,7 +5,6 @@ import { EXCEPTION_LABELS } from "../../../shared/features/sites/exception-label
 import { HTTP_LABEL, hasRoutes, routesOf } from "../../../shared/features/sites/labels.ts";
 import { HTTPS_PORT } from "../../../shared/features/sites/route.ts";
 import { RULE_LABELS } from "../../../shared/features/sites/rule-labels.ts";
-import { advising, type Sentence } from "../../../shared/util/sentence.ts";
 import type { ServiceCheck, WrittenCheck } from "../../api/feature.ts";
 import { edgesIn } from "../../store/sites.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -27,12 +26,12 @@ function changesRules(spec: ServiceSpec, before: ServiceSpec): boolean {
   return differs && hasRoutes(spec) && hasRoutes(before);
 }
 
-function ofEdges(tx: ReadTx, reports: EdgeReports | undefined): readonly Sentence[] {
+function ofEdges(tx: ReadTx, reports: EdgeReports | undefined): readonly string[] {
   return edgeWarnings(edgesIn(tx).map((node) => statusOfEdge(node, reports)));
 }
 
-const named = (spec: ServiceSpec, warnings: readonly Sentence[]): readonly Sentence[] =>
-  warnings.map((warning) => advising`${spec.Name ?? ""}: ${warning}`);
+const named = (spec: ServiceSpec, warnings: readonly string[]): readonly string[] =>
+  warnings.map((warning) => `${spec.Name ?? ""}: ${warning}`);
 
 /** People write the port of the site's URL, where the label wants the port of the tasks. */
 function tlsPortWarnings(spec: ServiceSpec): readonly string[] {
@@ -48,10 +47,7 @@ function protocolWarnings(spec: ServiceSpec): readonly string[] {
 }
 
 export const checkSite: ServiceCheck = (tx, spec, stored, now, views) => {
-  const warnings: Sentence[] = [
-    ...checkClaims(tx, spec, stored),
-    ...checkNewPorts(tx, spec, stored),
-  ];
+  const warnings: string[] = [...checkClaims(tx, spec, stored), ...checkNewPorts(tx, spec, stored)];
   warnings.push(...checkRules(tx, spec, stored, now, views));
   const isSet = setsRoutes(spec, stored?.spec);
   const portsChange = spec.EndpointSpec?.Ports?.length !== stored?.spec.EndpointSpec?.Ports?.length;

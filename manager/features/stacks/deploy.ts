@@ -10,9 +10,9 @@ import {
   withFileIds,
 } from "../../../shared/domain/specs/spec-parts.ts";
 import { withMounts } from "../../../shared/domain/volumes/kept-mounts.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { conform, refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import { advising, bareCmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterAct } from "../../api/action.ts";
 import { completeSpec, labelsOf, overruleSpec } from "../../api/feature.ts";
 import { timestamp } from "../../api/json.ts";
@@ -59,7 +59,7 @@ const RENEWAL_LENGTH = 8;
 
 export function deployStack(
   document: unknown,
-): ClusterAct<{ answer: WithSentences<StackResult> & { IsCheck: boolean } }> {
+): ClusterAct<{ answer: StackResult & { IsCheck: boolean } }> {
   const deploy = parseDeploy(document);
   const encryption = new EncryptionSwitch();
   return (tx, now, context) => {
@@ -74,11 +74,7 @@ export function deployStack(
   };
 }
 
-function apply(
-  write: StackWrite,
-  deploy: Deploy,
-  encryption: EncryptionSwitch,
-): WithSentences<StackResult> {
+function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch): StackResult {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
   refuseStaleRead(tx, deploy);
@@ -230,8 +226,8 @@ function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {
   if (spec.Name !== stored.Name) refuse("", "renaming services is not supported", "UNIMPLEMENTED");
   if (modeOf(spec) !== modeOf(stored)) {
     const why = `service mode change is not allowed, from ${modeOf(stored)} to ${modeOf(spec)}`;
-    const remove = bareCmd`skep service rm ${stored.Name ?? ""}`;
-    refuse("", advising`${why}. Remove the service first: ${remove}`, "UNIMPLEMENTED");
+    const remove = sh`skep service rm ${stored.Name ?? ""}`;
+    refuse("", `${why}. Remove the service first: ${remove}`, "UNIMPLEMENTED");
   }
 }
 

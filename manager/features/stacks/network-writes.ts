@@ -9,9 +9,9 @@ import { isNodeLocal, nodeLocalId } from "../../../shared/domain/network/node-lo
 import type { Network } from "../../../shared/domain/objects.ts";
 import type { NetworkSpec } from "../../../shared/domain/spec.ts";
 import { holdsAddresses, isNetworkAttachment } from "../../../shared/domain/tasks/task-networks.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
-import { advising, bareCmd } from "../../../shared/util/sentence.ts";
 import { isNodeLocalSpec, networkWarnings, parseNetworkSpec } from "../../control/network-rules.ts";
 import { createNetwork } from "../../control/network-writes.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
@@ -103,9 +103,9 @@ function refuseFixedChanges({ stack }: StackWrite, stored: Network, spec: Networ
   if (changes.length === 0) return;
   const fact = `a deployed network can't change ${changes.join(", or ")}`;
   const rename = "give the network another name in the file, which moves its services to a new one";
-  const remove = bareCmd`skep stack rm ${stack}`;
-  const next = advising`Undo that in the file, or ${rename}, or run ${remove} and deploy again`;
-  refuse("", advising`${fact}. ${next}`, "FAILED_PRECONDITION");
+  const remove = sh`skep stack rm ${stack}`;
+  const next = `Undo that in the file, or ${rename}, or run ${remove} and deploy again`;
+  refuse("", `${fact}. ${next}`, "FAILED_PRECONDITION");
 }
 
 function warnIfStaysEncrypted(

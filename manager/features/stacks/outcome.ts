@@ -9,7 +9,6 @@ import type {
 } from "../../../shared/domain/api/stack.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import type { Sentence, WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterActionContext } from "../../api/action.ts";
 import { renderServiceSpec } from "../../gateway/render-service.ts";
 import { WriteTooLarge } from "../../store/overlay.ts";
@@ -23,7 +22,7 @@ export interface StackWrite extends ClusterActionContext {
   readonly outcome: Outcome;
 }
 
-type Remark = Omit<StackRemark, "Message"> & { readonly Message: Sentence };
+type Remark = Omit<StackRemark, "Message"> & { readonly Message: string };
 
 class Outcome {
   readonly changes: StackChange[] = [];
@@ -40,7 +39,7 @@ class Outcome {
       if (!(error instanceof ClusterError) || error instanceof WriteTooLarge) throw error;
       const denied = error.code === "PERMISSION_DENIED" && { IsDenied: true };
       const reason = error.reason && { Reason: error.reason };
-      this.refusals.push({ Kind, Name, Message: error.sentence, ...reason, ...denied });
+      this.refusals.push({ Kind, Name, Message: error.message, ...reason, ...denied });
       return undefined;
     }
   }
@@ -57,11 +56,11 @@ class Outcome {
     this.changes.push({ Kind, ID, Name, Action });
   }
 
-  warn(Kind: StackObjectKind, Name: string, messages: readonly Sentence[]): void {
+  warn(Kind: StackObjectKind, Name: string, messages: readonly string[]): void {
     for (const Message of messages) this.warnings.push({ Kind, Name, Message });
   }
 
-  result(version: number | undefined): WithSentences<StackResult> {
+  result(version: number | undefined): StackResult {
     return {
       ...(version !== undefined && { Version: version }),
       Changes: this.changes,
@@ -85,7 +84,7 @@ export function specsOf(
  * Runs the steps, and undoes them if they have refused anything.
  * @param isCheck true to undo them in any case
  */
-export function allOrNothing<Result extends WithSentences<StackResult>>(
+export function allOrNothing<Result extends StackResult>(
   tx: WriteTx,
   context: ClusterActionContext,
   isCheck: boolean,

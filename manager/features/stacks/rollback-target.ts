@@ -4,8 +4,8 @@ import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import { nameOf } from "./members.ts";
 import { runsAsIn, type StackHistory, specIn } from "./versions.ts";
 
@@ -24,12 +24,12 @@ export function chooseTarget(stack: string, history: StackHistory, wanted?: numb
   const version =
     wanted === undefined ? versionBefore(history) : versions.find((one) => one.version === wanted);
   if (version === undefined && wanted !== undefined) {
-    const next = advising`${cmd`skep stack history ${stack}`} lists its versions`;
-    refuse("", advising`${stack} has no version ${wanted}. ${next}`);
+    const next = `\`${sh`skep stack history ${stack}`}\` lists its versions`;
+    refuse("", `${stack} has no version ${wanted}. ${next}`);
   }
   if (version === undefined) {
-    const next = advising`${cmd`skep service rollback`} takes a single service back to its previous spec`;
-    refuse("", advising`${stack} has no earlier version. ${next}`, "FAILED_PRECONDITION");
+    const next = "`skep service rollback` takes a single service back to its previous spec";
+    refuse("", `${stack} has no earlier version. ${next}`, "FAILED_PRECONDITION");
   }
   const scaled = running.services.filter(
     ({ spec }) => version !== deployed && !runsAsIn(deployed, spec) && isScaledFrom(deployed, spec),

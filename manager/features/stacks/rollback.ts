@@ -25,6 +25,7 @@ import {
 } from "../../../shared/domain/specs/spec-parts.ts";
 import { awaitedBy } from "../../../shared/domain/verdict/facts.ts";
 import { AUTH_LABEL } from "../../../shared/features/sites/rule-labels.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import {
   boolean,
   conform,
@@ -33,7 +34,6 @@ import {
   type TypeOf,
   uint64,
 } from "../../../shared/util/document.ts";
-import { advising, bareCmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterAct, ClusterAction } from "../../api/action.ts";
 import type { FileId } from "../../control/file-versions.ts";
 import { resolveNetworks } from "../../control/service-references.ts";
@@ -74,7 +74,7 @@ const ARGUMENTS = object({
   Undoes: object({ Version: uint64, Began: object({ Index: uint64, Count: uint64 }) }),
 });
 type Arguments = TypeOf<typeof ARGUMENTS>;
-type Answer = WithSentences<StackRollback>;
+type Answer = StackRollback;
 
 export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
 export const checkStackRollback: ClusterAction = (document) => rollingBack(document, true);
@@ -216,8 +216,8 @@ function wantedService(write: StackWrite, target: Target, then: StackService): W
   if (stored === undefined) return { spec, stored, login: then.registryAuth };
   if (modeOf(spec) !== modeOf(stored.spec)) {
     const why = "it had another mode in that version, and a step that still runs needs it";
-    const remove = bareCmd`skep service rm ${nameOf(stored)}`;
-    refuse("", advising`${why}. Wait, or remove it first: ${remove}`);
+    const remove = sh`skep service rm ${nameOf(stored)}`;
+    refuse("", `${why}. Wait, or remove it first: ${remove}`);
   }
   const scaled = target.scaled.has(nameOf(stored)) ? withReplicasOf(stored.spec, spec) : spec;
   const awaited = target.version.services.flatMap((one) => awaitedBy(one.spec));

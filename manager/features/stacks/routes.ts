@@ -2,7 +2,6 @@
 
 import { guardRefusal } from "../../../shared/domain/api/guard.ts";
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
-import { withCommands } from "../../../shared/domain/api/listed-commands.ts";
 import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { ServiceDifference } from "../../../shared/domain/api/settings-report.ts";
 import type { CommandStart, StackRollback } from "../../../shared/domain/api/stack.ts";
@@ -46,15 +45,14 @@ export function actingOnStack(action: string): Handler<JsonAnswer<StackResult> |
   return async (request, ports) => {
     const subject = idOf(request);
     const asked = { action, subject, argumentsJson: request.body };
-    const { answerJson, commands } = await ports.control.actOnCluster(asked, request.signal);
+    const { answerJson } = await ports.control.actOnCluster(asked, request.signal);
     const { IsCheck, ...result } = parseJson(answerJson) as StackResult & { IsCheck?: boolean };
     if (result.Refusals.length === 0 || IsCheck)
-      return json<StackResult>(withCommands(audited(ports, asked, result), commands));
+      return json<StackResult>(audited(ports, asked, result));
     const refusals = result.Refusals.filter(({ IsGuarded }) => !IsGuarded);
     const doubts = result.Refusals.map((one) => one.Message);
-    if (refusals.length === 0)
-      throw guardRefusal(withCommands(doubts, commands), "INVALID_ARGUMENT");
-    const message = withCommands(refusalText(subject, refusals), commands);
+    if (refusals.length === 0) throw guardRefusal(doubts, "INVALID_ARGUMENT");
+    const message = refusalText(subject, refusals);
     const reason = refusals.find(({ Reason }) => Reason?.kind === "overtaken")?.Reason;
     if (!result.Refusals.some(isDenial)) return refuse("", message, "INVALID_ARGUMENT", reason);
     // The audit would record a thrown text whole, and the other refusals may quote a variable.
@@ -81,9 +79,8 @@ const checkRollback: HandlerOf<"GET /skep/v1/stacks/:id/rollback"> = async (requ
   if (to !== null && !/^\d{1,15}$/.test(to)) refuse("to", `${show(to)}: expected a version`);
   const argumentsJson = jsonBytes(to === null ? {} : { To: Number(to) });
   const asked = { action: "check-stack-rollback", subject: idOf(request), argumentsJson };
-  const { answerJson, commands } = await write(ports.control.actOnCluster(asked, request.signal));
-  const result = audited(ports, asked, parseJson(answerJson) as StackRollback);
-  return json(withCommands(result, commands));
+  const { answerJson } = await write(ports.control.actOnCluster(asked, request.signal));
+  return json(audited(ports, asked, parseJson(answerJson) as StackRollback));
 };
 
 const listStacks: HandlerOf<"GET /skep/v1/stacks"> = (request, ports) =>

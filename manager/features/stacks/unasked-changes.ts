@@ -1,7 +1,6 @@
 /** Guards a stack's services against the changes that no edit of the file has asked for. */
 
 import type { StackResult } from "../../../shared/domain/api/stack.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import { emptiedCredentialDoubts } from "../../control/emptied-credentials.ts";
 import { lastImageOf, movedSinceRemovalDoubts, movedTagDoubts } from "../../control/moved-tag.ts";
 import { earlierIn } from "../../protections/earlier.ts";
@@ -43,14 +42,14 @@ export function withProtections(
   });
 }
 
-function raise({ outcome, guard }: StackWrite, Name: string, doubts: readonly Sentence[]): void {
+function raise({ outcome, guard }: StackWrite, Name: string, doubts: readonly string[]): void {
   if (guard === "accept") outcome.warn("service", Name, doubts);
   else
     for (const Message of doubts)
       outcome.refusals.push({ Kind: "service", Name, Message, IsGuarded: true });
 }
 
-function tagDoubts(write: StackWrite, { spec, stored, login }: WantedService): readonly Sentence[] {
+function tagDoubts(write: StackWrite, { spec, stored, login }: WantedService): readonly string[] {
   const { tx, guard } = write;
   if (stored !== undefined) return movedTagDoubts(tx, { stored, spec, login }, guard);
   const [created] = tx.by("service", "name", spec.Name ?? "");

@@ -9,7 +9,6 @@ import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
-import { sentenceText } from "../../../shared/util/sentence.ts";
 import { IF_IT_HANGS, LONG_ATTEMPT_MS } from "../../orchestrator/attempts.ts";
 import { chainOf, released, withHold } from "../../orchestrator/hold.ts";
 import { runsToAnEnd } from "../../orchestrator/one-shot.ts";
@@ -140,8 +139,7 @@ function obstacleOf(
   }
   if (meetsNow(tx, other, condition) || wantedReplicas(other) === 0) return undefined;
   // A server may be stopped for days, but a migration must have run before the new spec does.
-  if (isStopped(other))
-    return condition === "completed" ? stuck(sentenceText(stoppedText(name))) : undefined;
+  if (isStopped(other)) return condition === "completed" ? stuck(stoppedText(name)) : undefined;
   if (other.hold !== undefined) return { dependency };
   const failed = failedForGood(tx, other);
   if (failed !== undefined) {

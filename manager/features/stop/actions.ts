@@ -3,7 +3,6 @@
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import {
@@ -13,6 +12,7 @@ import {
 } from "../../../shared/domain/specs/stopped.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { Verb } from "../../../shared/features/stop/keeping.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import {
   boolean,
   choice,
@@ -24,7 +24,6 @@ import {
   type TypeOf,
 } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import { advising, cmd, type Sentence, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { ClusterAction, ClusterActionContext, ServiceAction } from "../../api/action.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { lookUp } from "../../api/lookup.ts";
@@ -78,7 +77,7 @@ function action(route: "stop" | "start" | "restart", act: Act): ClusterAction {
       const asked = idsOf(Services);
       for (const service of verb === "down" ? [] : read(tx, asked)) {
         const obstacle = obstacleOf(service);
-        if (obstacle) refuse("", advising`${nameOf(service)} ${obstacle}`, "FAILED_PRECONDITION");
+        if (obstacle) refuse("", `${nameOf(service)} ${obstacle}`, "FAILED_PRECONDITION");
       }
       const keeping = { ...context, verb, survey, isStrict, isCheck };
       const kept = settleVolumes(tx, keepersOf(tx, asked, route, request), keeping);
@@ -90,7 +89,7 @@ function action(route: "stop" | "start" | "restart", act: Act): ClusterAction {
         const Action = actions.get(service.id) ?? "none";
         return { ID: service.id, Name: nameOf(service), ...(Stack && { Stack }), Action };
       });
-      const answer: WithSentences<StopResult> = {
+      const answer: StopResult = {
         Services: rows,
         Notes: kept.notes,
         Warnings: kept.warnings,
@@ -121,14 +120,14 @@ function read(tx: ReadTx, ids: Iterable<ServiceId>): readonly Service[] {
 }
 
 /** Says why the service can't be stopped or started. */
-function obstacleOf(service: Service): Sentence | undefined {
+function obstacleOf(service: Service): string | undefined {
   // Skep can neither end a Swarm's tasks, nor may it start its own beside them.
   const { heading } = service.migration ?? {};
   if (heading === "skep" || heading === "swarm") return "is on its way between a Swarm and Skep";
-  if (isHeldForMigration(service)) return storedSentence(HELD_REASON);
+  if (isHeldForMigration(service)) return HELD_REASON;
   // A start would run its command a second time.
   if (runOf(service.spec) === undefined) return undefined;
-  return advising`is a one-off run. ${cmd`skep service rm ${nameOf(service)}`} ends it`;
+  return `is a one-off run. \`${sh`skep service rm ${nameOf(service)}`}\` ends it`;
 }
 
 export const stopServices: ClusterAction = action("stop", (tx, services, context) => {
@@ -188,9 +187,12 @@ function refuseUnfinished(tx: ReadTx, service: Service): void {
     isPaused(service) || isHeld(service) || tx.by("task", "service", service.id).some(isOutdated);
   if (!isUnfinished || isOnlyRestarted(tx, service)) return;
   const name = nameOf(service);
-  const [resume, abort] = [cmd`skep update resume ${name}`, cmd`skep update abort ${name}`];
-  const next = advising`Wait for its end, or run ${resume} or ${abort}`;
-  refuse("", advising`the update of ${name} has not finished. ${next}`, "FAILED_PRECONDITION");
+  const [resume, abort] = [
+    `\`${sh`skep update resume ${name}`}\``,
+    `\`${sh`skep update abort ${name}`}\``,
+  ];
+  const next = `Wait for its end, or run ${resume} or ${abort}`;
+  refuse("", `the update of ${name} has not finished. ${next}`, "FAILED_PRECONDITION");
 }
 
 function withDependencies(tx: ReadTx, services: readonly Service[]): readonly ServiceId[] {

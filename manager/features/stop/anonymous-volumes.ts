@@ -15,7 +15,6 @@ import {
 } from "../../../shared/features/stop/keeping.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { ActionContext } from "../../api/action.ts";
 import { participation } from "../../orchestrator/global.ts";
 import { isPerNode, modeOf } from "../../orchestrator/policy.ts";
@@ -38,7 +37,7 @@ export interface Kept {
   /** The services whose next start must ask their nodes. */
   readonly unchecked: readonly ServiceId[];
   readonly notes: readonly string[];
-  readonly warnings: readonly Sentence[];
+  readonly warnings: readonly string[];
 }
 
 /** Replaces no task, but may give the services new versions. So read them again afterwards. */
@@ -47,7 +46,7 @@ export function settleVolumes(tx: WriteTx, services: readonly Service[], keeping
   const questions = services.flatMap((service) => questionFor(tx, service, verb) ?? []);
   const unchecked: ServiceId[] = [];
   const notes: string[] = [];
-  const doubts: Sentence[] = [];
+  const doubts: string[] = [];
   for (const { service, witness, answer } of survey.answers(tx, views, questions)) {
     const verdict = decideKeeping({
       verb,

@@ -2,7 +2,6 @@
 
 import type { Done } from "../../../shared/contract/common.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -25,13 +24,6 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
-import {
-  advising,
-  cmd,
-  joinSentences,
-  type Sentence,
-  type WithSentences,
-} from "../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
@@ -64,17 +56,17 @@ function jobOf(tx: ReadTx, name: string): BackupJob {
   const { lapse: stored, serviceId = "" } = tx.get("volumeBackup", name) ?? {};
   // The stored words name the service.
   const isOthers = stored !== undefined && tx.hides("service", serviceId);
-  const told = stored && storedSentence(stored.reason);
+  const told = stored?.reason;
   const lapse = inSwarm ?? (isOthers ? "a service of another stack has it" : told);
   const reason = isNotLocal(tx, name) ? NOT_LOCAL : lapse;
   if (reason !== undefined) {
-    const message = advising`cannot back up ${titleOf(name)}, because ${reason}`;
+    const message = `cannot back up ${titleOf(name)}, because ${reason}`;
     refuse("", message, "FAILED_PRECONDITION");
   }
   if (tx.get("volumeHome", name)?.used !== true) {
     refuse(
       "",
-      advising`no task has run with ${titleOf(name)}; ${cmd`skep volume ls`} lists the volumes`,
+      `no task has run with ${titleOf(name)}; \`skep volume ls\` lists the volumes`,
       "NOT_FOUND",
     );
   }
@@ -118,11 +110,7 @@ export const acceptChange: AnsweringAction<Done> = (document) => {
     const name = homeNamed(tx, Name);
     const { drop, lapse, ...record } =
       tx.get("volumeBackup", name) ??
-      refuse(
-        "",
-        advising`${titleOf(name)} has no backups; ${cmd`skep volume ls`} lists them`,
-        "NOT_FOUND",
-      );
+      refuse("", `${titleOf(name)} has no backups; \`skep volume ls\` lists them`, "NOT_FOUND");
     if (Change === "size") {
       const problem = `the last backup of ${titleOf(name)} has no drop in size to accept`;
       if (drop === undefined) refuse("", problem, "FAILED_PRECONDITION");
@@ -140,7 +128,7 @@ export const acceptChange: AnsweringAction<Done> = (document) => {
 };
 
 /** Describes a run that is still stored as under way. */
-export function progressOf(report: BackupReport | undefined): WithSentences<BackupProgress> {
+export function progressOf(report: BackupReport | undefined): BackupProgress {
   const { state = "queued", doneBytes = 0, totalBytes = 0, message } = report ?? {};
   // The outcome counts only once it is stored.
   const State = state === "done" || state === "failed" ? "pruning" : state;
@@ -148,7 +136,7 @@ export function progressOf(report: BackupReport | undefined): WithSentences<Back
     State,
     DoneBytes: doneBytes,
     TotalBytes: totalBytes,
-    ...(State === state && message && { Message: storedSentence(message) }),
+    ...(State === state && message && { Message: message }),
   };
 }
 
@@ -169,11 +157,11 @@ export const followBackup: AnsweringAction<BackupProgress> = (document) => {
       (job && skippedCommand(job)) ?? "",
       ...othersDrops(tx, job, record.id),
     ];
-    const Message = joinSentences(warnings.filter(Boolean), "; ");
+    const Message = warnings.filter(Boolean).join("; ");
     // With a dense schedule, this may be the outcome of a later run.
-    const answer: WithSentences<BackupProgress> =
+    const answer: BackupProgress =
       outcome.error !== undefined || last === undefined
-        ? { State: "failed", Message: storedSentence(outcome.error ?? "") }
+        ? { State: "failed", Message: outcome.error ?? "" }
         : {
             State: "done",
             Snapshot: last.snapshot,
@@ -192,7 +180,7 @@ function skippedCommand({ service, settings }: BackupJob): string | undefined {
 }
 
 /** The command that backs up one volume backs up the others of its task too. */
-function othersDrops(tx: ReadTx, job: BackupJob | undefined, name: string): readonly Sentence[] {
+function othersDrops(tx: ReadTx, job: BackupJob | undefined, name: string): readonly string[] {
   return (job?.homes ?? []).flatMap(({ id }) => {
     const drop = id === name ? undefined : tx.get("volumeBackup", id)?.drop;
     return drop === undefined ? [] : dropWarning(id, dropText(drop));
@@ -222,7 +210,7 @@ export const listSnapshots: AnsweringAction<SnapshotList> = (document) => {
     // A manager that runs no tasks may lack restic, or the folder of the backups.
     const isStandIn = Node === undefined && node.id !== home?.nodeId && !report.snapshots?.length;
     const hint = isStandIn ? ". With --node, another node reads the repository" : "";
-    const message = storedSentence(`${hostnameOf(node)}: ${report.message}${hint}`);
+    const message = `${hostnameOf(node)}: ${report.message}${hint}`;
     if (report.state === "failed") return { answer: { Query: id, Error: message } };
     const Snapshots = (report.snapshots ?? []).map(({ id: ID, takenMs, bytes, series, how }) => ({
       ID,

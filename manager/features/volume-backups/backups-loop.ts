@@ -10,7 +10,6 @@ import {
 import { cached } from "../../../shared/util/cached.ts";
 import { type NodeId, newId, type ServiceId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import { sentenceText } from "../../../shared/util/sentence.ts";
 import type { ActingPorts } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";
 import type { Change } from "../../store/types.ts";
@@ -123,7 +122,7 @@ function concerns(
 
 function logOutcome(change: Change, logger: Logger): void {
   const ended = newOutcome(change);
-  const trouble = ended && (ended.outcome.error ?? sentenceText(warningOf(ended.record)));
+  const trouble = ended && (ended.outcome.error ?? warningOf(ended.record));
   if (ended === undefined || !trouble) return;
   const what = ended.outcome.error === undefined ? "a backup has a warning" : "a backup has failed";
   logger.warn({ volume: ended.record.id, reason: trouble }, what);

@@ -18,7 +18,6 @@ import { refuse, show } from "../../../shared/util/document.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { SecretWrite } from "../../api/feature.ts";
 import { refuseInUse } from "../../control/in-use.ts";
 import { mountersOfNames } from "../../store/mounters.ts";
@@ -41,8 +40,8 @@ const WITH_HOME =
   "a volume with a home that it may write: a local named volume of one replica or of replicas that share it, or one with {{.Task.Slot}} in its name";
 const TO_SHARE =
   "To let the replicas share a volume, first run one replica that has all files. Then add the others with the label skep.volume=shared";
-const BACK_UP = cmd`skep volume backup`;
-const NOW_MANUAL = advising`its backups now run only when you ask for one with ${BACK_UP}`;
+const BACK_UP = "`skep volume backup`";
+const NOW_MANUAL = `its backups now run only when you ask for one with ${BACK_UP}`;
 const UNCHECKED_PIPE =
   "skep.backup.command starts another shell for a pipeline, and a failure of its first parts would go unnoticed. Begin that shell's line with `set -o pipefail;`";
 
@@ -51,7 +50,7 @@ export function checkBackups(
   spec: ServiceSpec,
   stored: Service | undefined,
   now: Instant,
-): readonly Sentence[] {
+): readonly string[] {
   if (needsNoBackup(spec)) return [];
   const stopped = stored === undefined ? [] : stopWarnings(tx, spec, stored);
   const settings = settingsOf(spec);
@@ -89,12 +88,12 @@ export function checkBackups(
   ];
 }
 
-function named({ Name = "" }: ServiceSpec, warning: Sentence): Sentence {
-  return advising`${Name}: ${warning}`;
+function named({ Name = "" }: ServiceSpec, warning: string): string {
+  return `${Name}: ${warning}`;
 }
 
 /** Names the volumes that this spec writes, and that were backed up until their service was removed. */
-function heirWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service | undefined): Sentence[] {
+function heirWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service | undefined): string[] {
   const service = { id: stored?.id ?? ("ID" as ServiceId), spec };
   return writtenBy(tx, service)
     .filter((name) => isOrphaned(tx, tx.get("volumeBackup", name)))
@@ -102,7 +101,7 @@ function heirWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service | undefined
 }
 
 /** Names each volume that has a job now, and will have none with this spec. */
-function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly Sentence[] {
+function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly string[] {
   const jobs = jobsOf(tx, [stored]);
   if (jobs.length === 0) return [];
   const next = { ...stored, spec };
@@ -125,7 +124,7 @@ function stopWarnings(tx: ReadTx, spec: ServiceSpec, stored: Service): readonly 
     .map(({ id: name }) => {
       const reason = whyNotBackedUp(tx, next, name);
       const hasBackup = tx.get("volumeBackup", name)?.last !== undefined;
-      const withoutBackup = advising`${titleOf(name)} will get no backup, because ${reason}`;
+      const withoutBackup = `${titleOf(name)} will get no backup, because ${reason}`;
       return named(spec, hasBackup ? stopWarning(name, reason, true) : withoutBackup);
     });
 }
@@ -135,7 +134,7 @@ function repositoryWarnings(
   spec: ServiceSpec,
   stored: Service | undefined,
   names: readonly string[],
-): readonly Sentence[] {
+): readonly string[] {
   const [first = ""] = names;
   const before = stored && settingsOf(stored.spec);
   const owner = stored ? stored.owner : expectedOwner(tx, spec);
@@ -156,7 +155,7 @@ function repositoryWarnings(
 }
 
 /** The secrets' data may have changed while the labels stay, as from a folder to SFTP without a key. */
-export function accessWarnings(tx: ReadTx, service: Service): readonly Sentence[] {
+export function accessWarnings(tx: ReadTx, service: Service): readonly string[] {
   const [name] = settingsOf(service.spec) === undefined ? [] : volumesToBackUp(service);
   if (name === undefined) return [];
   const secrets = secretsOfService(tx, service);
@@ -165,11 +164,9 @@ export function accessWarnings(tx: ReadTx, service: Service): readonly Sentence[
     if (fault === undefined) accessOf(tx, secrets, name);
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
-    fault = error.sentence;
+    fault = error.message;
   }
-  return fault === undefined
-    ? []
-    : [named(service.spec, advising`its backups will fail: ${fault}`)];
+  return fault === undefined ? [] : [named(service.spec, `its backups will fail: ${fault}`)];
 }
 
 /** A new service gets its owner only when it is stored. A login's may lack its stack's label. */

@@ -1,12 +1,10 @@
 /** Tells `docker events` of the start and the end of each backup. */
 
 import type { BackupOutcome, VolumeBackup } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { dropWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
-import { joinSentences, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import type { EventAttributes, FeatureEvent } from "../../api/event.ts";
 import type { Change } from "../../store/types.ts";
 
@@ -22,12 +20,9 @@ export function newOutcome({
 }
 
 /** Returns all that is wrong with the record's last backup, which has succeeded. */
-export function warningOf({ id, drop, outcome }: VolumeBackup): Sentence {
-  const warnings = [
-    storedSentence(outcome?.warning ?? ""),
-    drop ? dropWarning(id, dropText(drop)) : "",
-  ];
-  return joinSentences(warnings.filter(Boolean), "; ");
+export function warningOf({ id, drop, outcome }: VolumeBackup): string {
+  const warnings = [outcome?.warning ?? "", drop ? dropWarning(id, dropText(drop)) : ""];
+  return warnings.filter(Boolean).join("; ");
 }
 
 export function backupEvent(change: Change): FeatureEvent | undefined {
@@ -48,7 +43,7 @@ export function backupEvent(change: Change): FeatureEvent | undefined {
     return event({ backup: isFailure ? "failed" : "cancelled", error });
   }
   const snapshot = shortSnapshotId(after.last?.snapshot ?? "");
-  const warning = sentenceText(warningOf(after));
+  const warning = warningOf(after);
   const isSame = after.last?.snapshot === before?.last?.snapshot && { unchanged: "true" };
   return event({ backup: "complete", snapshot, ...isSame, ...(warning && { warning }) });
 }

@@ -16,7 +16,6 @@ import type { Refusal } from "../../../shared/util/errors.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
-import { advising, reworded } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { askLeader } from "../../api/ask-leader.ts";
 import type { HandlerOf } from "../../api/route.ts";
@@ -76,6 +75,6 @@ export const extract: HandlerOf<"GET /skep/v1/volumes/extract"> = async (
   }
   stream.destroy();
   const code = failure.status === 404 ? "NOT_FOUND" : "FAILED_PRECONDITION";
-  const why = reworded(failure.message, (text) => plainLine(text, MAX_MESSAGE_LENGTH));
-  return refuse("", advising`${hostname}: ${why}`, code);
+  const why = plainLine(failure.message, MAX_MESSAGE_LENGTH);
+  return refuse("", `${hostname}: ${why}`, code);
 };

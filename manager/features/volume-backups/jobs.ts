@@ -22,7 +22,6 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isLive } from "../../volumes/current-home.ts";
@@ -217,16 +216,16 @@ export function homeObstacle(tx: ReadTx, job: BackupJob): string | undefined {
 
 /** The snapshot of an outdated copy would count as the newest one, and push out those with newer data. */
 function refuseOutdated(tx: ReadTx, { service, task, homes }: BackupJob): void {
-  const deny = (why: Sentence): never => refuse("", why, "FAILED_PRECONDITION");
+  const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
   for (const home of homes) {
     const title = titleOf(home.id);
     const team = service.owner === undefined ? undefined : volumeOwnerOn(tx, home.id, home.nodeId);
     if (team && !home.isBound && isForeign(team, home.identity))
-      deny(advising`${home.hostname} has ${foreignText(home.id, team)}`);
+      deny(`${home.hostname} has ${foreignText(home.id, team)}`);
     const rival = tx.by("volumeCopy", "volume", home.id).find(({ isDisputed }) => isDisputed);
     if (rival !== undefined) {
-      const remedy = advising`Choose one first; ${cmd`skep volume ls`} says how`;
-      deny(advising`${rival.hostname} has a copy of ${title} that may be newer. ${remedy}`);
+      const remedy = "Choose one first; `skep volume ls` says how";
+      deny(`${rival.hostname} has a copy of ${title} that may be newer. ${remedy}`);
     }
     const node = task && hasRun(task) ? tx.get("node", task.nodeId) : undefined;
     if (task === undefined || node === undefined || isOnEveryNode(home)) continue;

@@ -17,7 +17,6 @@ import {
   BACKUP_LABEL_NAME,
   needsNoBackup,
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
-import { advising, cmd, type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { mayTouch } from "../../volumes/owner.ts";
@@ -109,10 +108,10 @@ export function lapseOf(
   const former = heir ?? ownerOf(tx, record);
   // The label speaks only for its own service, and another one may write the volume too.
   const owner = former && needsNoBackup(former.spec) ? heirOf(tx, record.id) : former;
-  return owner && { owner, reason: sentenceText(whyNotBackedUp(tx, owner, record.id)) };
+  return owner && { owner, reason: whyNotBackedUp(tx, owner, record.id) };
 }
 
-export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): Sentence {
+export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): string {
   const { id, spec } = service;
   const Name = shown(tx, "service", spec.Name);
   if (settingsOf(spec) === undefined) return `${Name} has no label ${BACKUP_LABEL_NAME}`;
@@ -121,7 +120,7 @@ export function whyNotBackedUp(tx: ReadTx, service: Described, name: string): Se
   if (!volume.writes) return `${Name} mounts it read-only`;
   if (!needsHome(spec, volume)) return severalTasks(Name);
   if (isHeldForMigration(service))
-    return advising`the Docker Swarm runs ${Name} until ${cmd`skep migrate move`}`;
+    return `the Docker Swarm runs ${Name} until \`skep migrate move\``;
   return isNotLocal(tx, name) ? NOT_LOCAL : "it has no home where a task has run";
 }
 

@@ -10,8 +10,8 @@ import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { FolderRepository } from "../../../shared/features/volume-backups/backup-report.ts";
 import type { Neighbour } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
@@ -28,14 +28,11 @@ export function placeOf(tx: ReadTx, secrets: BackupSecrets): string {
 }
 
 /** Returns undefined unless the service names no secret, and the cluster's place is closed to it. */
-export function whyNoPlace(
-  secrets: BackupSecrets,
-  owner: string | undefined,
-): Sentence | undefined {
+export function whyNoPlace(secrets: BackupSecrets, owner: string | undefined): string | undefined {
   if (Object.keys(secrets).length > 0) return undefined;
   const users = owner === undefined ? "stacks" : "teams";
-  const open = cmd`skep backup schedule --stacks${users === "stacks"} --teams${users === "teams"}`;
-  return advising`expected a secret for skep.backup.repository too, or a place for ${users}, which an admin opens with ${open}`;
+  const open = sh`skep backup schedule --stacks${users === "stacks"} --teams${users === "teams"}`;
+  return `expected a secret for skep.backup.repository too, or a place for ${users}, which an admin opens with \`${open}\``;
 }
 
 export function isInFolder(tx: ReadTx, secrets: BackupSecrets): boolean {

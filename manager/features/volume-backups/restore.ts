@@ -20,7 +20,6 @@ import {
   show,
   string,
 } from "../../../shared/util/document.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -109,15 +108,15 @@ function refuseFolder(
     source === name && isBoundSeries(series) && VolumeView.of(tx).mountersOf(name).length === 0;
   if (folder === undefined && !isBoundNow && !wasBound) return;
   const which = isBoundNow
-    ? advising`binds a folder, which ${cmd`docker volume inspect`} names`
+    ? "binds a folder, which `docker volume inspect` names"
     : "bound a folder when this backup was made";
   const what = folder
     ? `${folder.path} is a folder, and Skep restores only volumes`
-    : advising`volume ${name} ${which}, and Skep restores only plain volumes`;
+    : `volume ${name} ${which}, and Skep restores only plain volumes`;
   const { team } = secretsOfService(tx, findJob(tx, source)?.service ?? { spec: {} });
   const command = `restic -r REPOSITORY/${repositoryName(source, team)} restore ${id.slice(0, 8)} --target FOLDER`;
   const remedy = `Stop its services, run \`${command}\`, and move the result into its place`;
-  refuse("", advising`${what}. ${remedy}`);
+  refuse("", `${what}. ${remedy}`);
 }
 
 /** Nothing can stop a task on a node that is cut off, so only a person can rule out a second server. */

@@ -2,14 +2,14 @@
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import type { BackupProgress } from "../../../shared/features/volume-backups/backup-report.ts";
 import { EXTRACT_PATH } from "../../../shared/features/volume-backups/extract.ts";
-import { asking, askToPassOn } from "../../api/ask-leader.ts";
+import { asking, askLeader } from "../../api/ask-leader.ts";
 import { type HandlerOf, json, type Route } from "../../api/route.ts";
 import { extract } from "./extract-driver.ts";
 
 const followBackup: HandlerOf<"GET /skep/v1/volumes/backup"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Name: query.get("name"), Run: query.get("run") });
   const asked = { action: "follow-backup", argumentsJson };
-  return json(await askToPassOn<BackupProgress>(ports, asked, signal));
+  return json(await askLeader<BackupProgress>(ports, asked, signal));
 };
 
 export const BACKUP_ROUTES: readonly Route[] = [

@@ -6,6 +6,7 @@ import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { migrationObstacle } from "../../../shared/features/migration/swarm-volumes.ts";
 import type { DeletionReport } from "../../../shared/features/volume-copies/copy-report.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import {
   boolean,
   conform,
@@ -16,7 +17,6 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import type { ErrorReason } from "../../../shared/util/error-reason.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterActionContext } from "../../api/action.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { WriteTx } from "../../store/types.ts";
@@ -32,7 +32,7 @@ import { lookUpCopy, lookUpLiveNode, requireAnswering, requireVolumeName } from 
 const DISCARD = object({ Copies: list(string) });
 const REMOVE = object({ Node: string, DryRun: boolean });
 
-function blocked(message: Sentence, reason?: ErrorReason): never {
+function blocked(message: string, reason?: ErrorReason): never {
   return refuse("", message, "FAILED_PRECONDITION", reason);
 }
 
@@ -89,7 +89,7 @@ export const discardOldCopies: AnsweringAction<DeletionReport> = () => {
     const old = copiesOf(view, subject).filter((one) => one.role === "old" && !awaitsSetAside(one));
     if (old.length === 0) {
       const message = `volume ${show(subject)} has no old copy that can be deleted yet`;
-      refuse("", advising`${message}; ${cmd`skep volume ls`} lists them`, "NOT_FOUND");
+      refuse("", `${message}; \`skep volume ls\` lists them`, "NOT_FOUND");
     }
     for (const copy of old) requireUnused(view, copy);
     onlyCopies.guard(view, old, context);
@@ -126,8 +126,8 @@ export const removeVolume: AnsweringAction<DeletionReport> = (document) => {
       blocked(`volume ${name} is in use by service ${service}; remove that first`, reason);
     }
     if (view.backups.get(name)?.run !== undefined) {
-      const cancel = cmd`skep volume backup --cancel ${name}`;
-      blocked(advising`a backup of ${name} is under way; ${cancel} ends it`);
+      const cancel = sh`skep volume backup --cancel ${name}`;
+      blocked(`a backup of ${name} is under way; \`${cancel}\` ends it`);
     }
     const copy = copyToRemove(tx, view, Node, context);
     requireUnused(view, copy);
@@ -171,8 +171,8 @@ function copyToRemove(
   const node = view.nodeOf(place.nodeId);
   if (!isReachable(node)) {
     const state = node === undefined ? "was removed" : "is down";
-    const forget = cmd`skep volume forget ${volume}`;
-    blocked(advising`${place.hostname} ${state}; ${forget} drops only the record`);
+    const forget = sh`skep volume forget ${volume}`;
+    blocked(`${place.hostname} ${state}; \`${forget}\` drops only the record`);
   }
   requireAnswering(node);
   const { nodeId, identity } = place;

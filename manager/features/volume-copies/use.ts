@@ -5,7 +5,6 @@ import type { MovedVolume, Node, VolumeCopy } from "../../../shared/domain/objec
 import { meansFolder, shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { UseReport } from "../../../shared/features/volume-copies/copy-report.ts";
 import { conform, list, object, refuse, show, string } from "../../../shared/util/document.ts";
-import { advising, cmd } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import type { WriteTx } from "../../store/types.ts";
 import { awaitsSetAside, copiesOf, isHomesCopy, settleDisputes } from "../../volumes/copies.ts";
@@ -89,8 +88,8 @@ function defaultCopy(
   const [only, second] = copies.filter(({ isTorn, fate }) => !isTorn && fate === undefined);
   if (second === undefined) return only;
   const ids = copies.map(({ id }) => id).join(", ");
-  const remedy = advising`add --copy with one of ${ids}; ${cmd`skep volume ls`} describes them`;
-  return refuse("", advising`${hostnameOf(target)} has several copies of ${show(name)}: ${remedy}`);
+  const remedy = `add --copy with one of ${ids}; \`skep volume ls\` describes them`;
+  return refuse("", `${hostnameOf(target)} has several copies of ${show(name)}: ${remedy}`);
 }
 
 function choiceOf(name: string, copy: VolumeCopy | undefined): Choice {

@@ -3,7 +3,6 @@
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
 import type { MoveReport, SizeReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { boolean, conform, object, refuse, show, string } from "../../../shared/util/document.ts";
-import { advising, cmd, type WithSentences } from "../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -43,7 +42,7 @@ function lookUpMove(tx: ReadTx, subject: string): VolumeMove {
     tx.get("volumeMove", subject) ?? tx.by("volumeMove", "volume", subject).find(isUnderWay);
   if (found !== undefined) return found;
   const message = `${show(subject)} is neither a move nor a volume that is on its way`;
-  return refuse("", advising`${message}; ${cmd`skep volume moves`} lists them`, "NOT_FOUND");
+  return refuse("", `${message}; \`skep volume moves\` lists them`, "NOT_FOUND");
 }
 
 const showMoves: AnsweringAction<MoveReport | readonly MoveReport[]> =
@@ -51,8 +50,7 @@ const showMoves: AnsweringAction<MoveReport | readonly MoveReport[]> =
   (tx, _now, { subject, views }) => {
     const moves = views.read(MOVES);
     const view = VolumeView.of(tx);
-    const report = (one: VolumeMove): WithSentences<MoveReport> =>
-      reportMove(view, one, moves?.progressOf(one));
+    const report = (one: VolumeMove): MoveReport => reportMove(view, one, moves?.progressOf(one));
     if (subject !== "") return { answer: report(lookUpMove(tx, subject)) };
     const all = [...tx.all("volumeMove")].filter(({ isDryRun }) => !isDryRun);
     return { answer: all.sort((a, b) => a.meta.createdMs - b.meta.createdMs).map(report) };

@@ -6,7 +6,6 @@ import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { advising } from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { MINUTE_MS } from "../../../shared/util/time-units.ts";
 import { isJob, modeOf, restartRulesOf } from "../../orchestrator/policy.ts";
@@ -194,7 +193,7 @@ function waitAtMost(
   if (now < until) return { kind: "wait", reason, until };
   const stalled = `it made no progress for ${Math.round(limitMs / MINUTE_MS)} minutes`;
   return write(
-    givenUp(move, reason === undefined ? stalled : advising`${stalled} (${waitText(reason)})`, now),
+    givenUp(move, reason === undefined ? stalled : `${stalled} (${waitText(reason)})`, now),
   );
 }
 

@@ -23,13 +23,6 @@ import {
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import {
-  advising,
-  cmd,
-  isSentence,
-  reworded,
-  type Sentence,
-} from "../../../shared/util/sentence.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { shown } from "../../store/shown.ts";
@@ -84,9 +77,9 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
   for (const name of request.given?.keys() ?? [request.name])
     checkName(view.volumes, { ...request, name });
   const move = planMove(tx, view, request, context);
-  if (isSentence(move)) {
+  if (typeof move === "string") {
     const verb = request.given === undefined ? "move" : request.cause;
-    refuse("", advising`cannot ${verb} volume ${request.name}: ${move}`, "FAILED_PRECONDITION");
+    refuse("", `cannot ${verb} volume ${request.name}: ${move}`, "FAILED_PRECONDITION");
   }
   const hasTask = ({ name }: MovedVolume): boolean =>
     view.volumes.usesOf(name).some(({ task }) => task.nodeId === move.sourceId && isOnNode(task));
@@ -97,13 +90,13 @@ export function beginMove(tx: WriteTx, request: MoveRequest, context: MoveContex
 
 function checkName(view: VolumeView, { name, given }: MoveRequest): void {
   if (meansFolder(name)) {
-    const use = cmd`skep volume use PATH NODE`;
-    const remedy = advising`stop its services, copy it yourself, and run ${use}`;
-    refuse("", advising`${show(name)} is a folder, and Skep moves only volumes; ${remedy}`);
+    const use = "`skep volume use PATH NODE`";
+    const remedy = `stop its services, copy it yourself, and run ${use}`;
+    refuse("", `${show(name)} is a folder, and Skep moves only volumes; ${remedy}`);
   }
   if (given === undefined && !binds(currentHome(view, name))) {
-    const remedy = advising`${cmd`skep volume ls`} lists them`;
-    refuse("", advising`volume ${show(name)} has no home; ${remedy}`, "NOT_FOUND");
+    const remedy = "`skep volume ls` lists them";
+    refuse("", `volume ${show(name)} has no home; ${remedy}`, "NOT_FOUND");
   }
   if (!isVolumeName(name)) refuse("", `${show(name)}: expected the name of a volume`);
 }
@@ -114,7 +107,7 @@ export function planMove(
   view: SchedulerView,
   request: MoveRequest,
   { now, newId }: MoveContext,
-): VolumeMove | Sentence {
+): VolumeMove | string {
   const { name, given, cause, isDryRun = false } = request;
   const { volumes } = view;
   const found = currentHome(volumes, name);
@@ -203,17 +196,17 @@ function teamObstacle(
   view: VolumeView,
   move: VolumeMove,
   { causers = [] }: MoveRequest,
-): Sentence | undefined {
+): string | undefined {
   const names = namesOf(move);
   const isEntitled = (causer: Service): boolean => {
     const sharers = sharersOf(view, names).map(({ service }) => service);
     return mayTouch(tx, [causer, ...sharers.filter(({ owner }) => owner === causer.owner)], names);
   };
   if (causers.every((some) => some.some(isEntitled))) return undefined;
-  return advising`a team's service would move another stack's volume. An admin moves it with ${cmd`skep volume move`}`;
+  return "a team's service would move another stack's volume. An admin moves it with `skep volume move`";
 }
 
-function busyObstacle(view: VolumeView, { volumes }: VolumeMove): Sentence | undefined {
+function busyObstacle(view: VolumeView, { volumes }: VolumeMove): string | undefined {
   for (const { name } of volumes) {
     const doomed = view.recordedCopiesOf(name).find(({ role, fate, nodeId }) => {
       return role === "other" && fate !== undefined && isReachable(view.nodeOf(nodeId));
@@ -227,7 +220,7 @@ function busyObstacle(view: VolumeView, { volumes }: VolumeMove): Sentence | und
 }
 
 /** Says what is wrong with the move's volumes or their services. It holds until the homes change. */
-export function volumeObstacle(view: VolumeView, move: VolumeMove): Sentence | undefined {
+export function volumeObstacle(view: VolumeView, move: VolumeMove): string | undefined {
   const homes = move.volumes.map(({ name }) => currentHome(view, name));
   for (const [at, volume] of move.volumes.entries()) {
     const { name, identity } = volume;
@@ -251,7 +244,7 @@ export function volumeObstacle(view: VolumeView, move: VolumeMove): Sentence | u
       view.servicesOf(name).some(({ spec }) => view.hides("service", spec.Name ?? ""))
     )
       return `${name} has copies that differ, and another stack uses it. Ask an admin`;
-    if (dispute !== undefined) return reworded(dispute.text, (text) => text.replace(/\.$/, ""));
+    if (dispute !== undefined) return dispute.text.replace(/\.$/, "");
     if (!home.used) return `no task has run with ${name} yet`;
     if (home.fault !== undefined) return faultText(name, home.fault, home.hostname);
     if (identity !== "" && home.identity !== identity) return `${name} was replaced`;

@@ -8,7 +8,6 @@ import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
 import { localVolumesOf } from "../../../shared/domain/volumes/local-volumes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { isSentence, sentenceText } from "../../../shared/util/sentence.ts";
 import { Dependents, maxWaitMs } from "../../orchestrator/stop-order.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -93,7 +92,7 @@ export function planDeparture(
   const choice = chooseTarget(tx, view, groupOf(volumes, home).sharers, isNew);
   if (choice.node === undefined) return gaveUp ?? stays(`no node can take it (${choice.refusal})`);
   const move = planMove(tx, view, { name: home.id, target: choice.node, cause, causers }, context);
-  return isSentence(move) ? stays(sentenceText(move)) : move;
+  return typeof move === "string" ? stays(move) : move;
 }
 
 /** True while the drained node has tasks that must end before the move stops the volume's services. */

@@ -10,9 +10,9 @@ import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { LocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { advising, cmd, type Sentence } from "../../../shared/util/sentence.ts";
 import { changeSince } from "../../orchestrator/dirty.ts";
 import { ANY_NODE } from "../../orchestrator/new-task.ts";
 import { isPaused } from "../../orchestrator/policy.ts";
@@ -134,7 +134,7 @@ export function groupOf(view: VolumeView, first: VolumeHome): Group {
 }
 
 /** Says why the volume's users can't be stopped and started with one copy of it. */
-export function sharingObstacle(view: VolumeView, name: string): Sentence | undefined {
+export function sharingObstacle(view: VolumeView, name: string): string | undefined {
   const run = tasksOf(view, [name]).find(
     (task) =>
       runOf(view.service(task.serviceId)?.spec) !== undefined &&
@@ -143,7 +143,7 @@ export function sharingObstacle(view: VolumeView, name: string): Sentence | unde
   )?.serviceName;
   if (run !== undefined) {
     const service = shown(view, "service", run);
-    return advising`the one-off run ${service} uses ${name}; wait for its end, or run ${cmd`skep service rm ${service}`}`;
+    return `the one-off run ${service} uses ${name}; wait for its end, or run \`${sh`skep service rm ${service}`}\``;
   }
   const other = view
     .mountersOf(name)
@@ -174,13 +174,13 @@ export function swarmObstacle(
   view: VolumeView,
   name: string,
   targetId: NodeId,
-): Sentence | undefined {
+): string | undefined {
   const waiting = tasksOf(view, [name])
     .filter(({ nodeId }) => nodeId !== targetId && isReachable(view.nodeOf(nodeId)))
     .find((task) => isActive(task) && awaitsSwarm(task));
   if (waiting === undefined) return undefined;
   const service = shown(view, "service", waiting.serviceName);
-  return advising`a Docker Swarm runs ${service} with ${name}; run ${cmd`skep migrate back ${service}`}, or scale it to 0 there`;
+  return `a Docker Swarm runs ${service} with ${name}; run \`${sh`skep migrate back ${service}`}\`, or scale it to 0 there`;
 }
 
 /** Says why the group's tasks can't leave their node. */

@@ -1,12 +1,10 @@
 /** Describes a move for clients. */
 
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { isOwnFailure } from "../../../shared/domain/tasks/interrupted.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import type { WithSentences } from "../../../shared/util/sentence.ts";
 import { timestamp } from "../../api/json.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
 import { lateTaskOf, startDeadline } from "./aftermath.ts";
@@ -16,11 +14,7 @@ import { canGiveUp } from "./steps.ts";
 import { namesOf } from "./transfers.ts";
 import { waitText } from "./wait-text.ts";
 
-export function reportMove(
-  view: VolumeView,
-  move: VolumeMove,
-  progress?: Progress,
-): WithSentences<MoveReport> {
+export function reportMove(view: VolumeView, move: VolumeMove, progress?: Progress): MoveReport {
   const { error, stoppedMs, startedMs } = move;
   const services = sharersOf(view, namesOf(move)).map(({ service }) => service.spec.Name ?? "");
   const TaskError =
@@ -44,8 +38,8 @@ export function reportMove(
       Waits: waitText(progress.waitsFor),
       WaitsFor: progress.waitsFor,
     }),
-    ...(error !== undefined && { Error: storedSentence(error) }),
-    ...(TaskError !== undefined && { TaskError: storedSentence(TaskError) }),
+    ...(error !== undefined && { Error: error }),
+    ...(TaskError !== undefined && { TaskError }),
     CanCancel: canGiveUp(move),
     ...(stoppedMs !== undefined &&
       startedMs !== undefined && { DowntimeMs: Math.max(0, startedMs - stoppedMs) }),

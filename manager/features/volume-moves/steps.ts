@@ -20,7 +20,6 @@ import type { MoveStep, VolumeMove } from "../../../shared/domain/objects.ts";
 import type { MoveWait } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { invariant } from "../../../shared/util/errors.ts";
-import { type Sentence, sentenceText } from "../../../shared/util/sentence.ts";
 
 export const EDGES: Readonly<Record<MoveStep, readonly MoveStep[]>> = {
   probing: ["copying", "probed", "failed"],
@@ -58,7 +57,7 @@ export function canGiveUp({ step }: VolumeMove): boolean {
   return step === "probing" || step === "adopting" || EDGES[step].includes("undoing");
 }
 
-export function givenUp(move: VolumeMove, why: Sentence, now: Instant): VolumeMove {
+export function givenUp(move: VolumeMove, why: string, now: Instant): VolumeMove {
   const step = move.step === "probing" ? "failed" : "undoing";
-  return { ...become(move, step, now), error: sentenceText(why), releasedMs: now };
+  return { ...become(move, step, now), error: why, releasedMs: now };
 }

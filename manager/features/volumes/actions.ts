@@ -6,6 +6,7 @@ import { compareTaskStates, isOnNode, isWanted } from "../../../shared/domain/ta
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { meansFolder, shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { expectedElsewhere } from "../../../shared/domain/volumes/volume-identity.ts";
+import { sh } from "../../../shared/util/command-line.ts";
 import {
   choice,
   conform,
@@ -16,7 +17,6 @@ import {
   string,
 } from "../../../shared/util/document.ts";
 import { plainPath } from "../../../shared/util/plain-path.ts";
-import { advising, cmd, distinctSentences, type Sentence } from "../../../shared/util/sentence.ts";
 import {
   type ActionContext,
   type ClusterAction,
@@ -71,7 +71,7 @@ export const forgetVolumes: ClusterAction = (document) => {
       for (const one of recordsOf(name)) endRecords(tx, one);
       if (!meansFolder(name) && view.mountersOf(name).length === 0) noteForgotten(tx, name);
     }
-    return distinctSentences(warnings);
+    return [...new Set(warnings)];
   };
 };
 
@@ -86,8 +86,8 @@ export const leaveVolumes: ClusterAction = (document) => {
       // No service has used the volume yet, but a node may have it from the time before Skep.
       const lists = views.read(VOLUME_LISTS);
       if (meansFolder(name) || ![...tx.all("node")].some(({ id }) => lists?.has(id, name))) {
-        const remedy = advising`${cmd`skep volume ls`} lists the volumes and folders`;
-        refuse("", advising`no service has data in ${show(name)}; ${remedy}`, "NOT_FOUND");
+        const remedy = "`skep volume ls` lists the volumes and folders";
+        refuse("", `no service has data in ${show(name)}; ${remedy}`, "NOT_FOUND");
       }
       noteForgotten(tx, name);
     }
@@ -137,18 +137,17 @@ function namesOf(view: VolumeView, typed: string): readonly string[] {
 }
 
 function refuseHomeless(kind: "volume" | "folder", name: string): never {
-  const remedy = advising`${cmd`skep volume ls`} lists them`;
-  return refuse("", advising`${kind} ${show(name)} has no home; ${remedy}`, "NOT_FOUND");
+  const remedy = "`skep volume ls` lists them";
+  return refuse("", `${kind} ${show(name)} has no home; ${remedy}`, "NOT_FOUND");
 }
 
-function forget(tx: WriteTx, view: VolumeView, name: string, word: Word): readonly Sentence[] {
+function forget(tx: WriteTx, view: VolumeView, name: string, word: Word): readonly string[] {
   const home = currentHome(view, name);
   if (home === undefined && !isDisputed(view, name)) refuseHomeless("volume", name);
   const move = view.movesOf(name).find(isUnderWay);
   if (move !== undefined) refuse("", underWayText(name, move), "FAILED_PRECONDITION");
   const stay = copiesOf(view, name).map(
-    ({ hostname }) =>
-      advising`${hostname} keeps a copy of ${name}; ${cmd`skep volume ls`} shows it`,
+    ({ hostname }) => `${hostname} keeps a copy of ${name}; \`skep volume ls\` shows it`,
   );
   if (home === undefined || home.nodeId === "") {
     settleDisputes(tx, name);
@@ -187,8 +186,8 @@ export function useFolders(
   for (const name of names) {
     const [home, awaited] = [currentHome(view, name), view.awaited.get(name)];
     if (awaited !== undefined && isHeld(view, awaited)) {
-      const remedy = advising`${cmd`skep recover`} says what to do`;
-      const why = advising`only the dump of ${titleOf(name)} is reliable. ${remedy}`;
+      const remedy = "`skep recover` says what to do";
+      const why = `only the dump of ${titleOf(name)} is reliable. ${remedy}`;
       refuse("", why, "FAILED_PRECONDITION");
     }
     if (home === undefined) refuseHomeless("folder", name);
@@ -197,7 +196,7 @@ export function useFolders(
     const uses = [...new Set([name, ...beside])].flatMap((one) => view.usesOf(one));
     for (const task of tasksAt(tx, view, home, uses)) {
       if (isReachable(view.nodeOf(task.nodeId)))
-        refuseIfStarted(tx, task, home, (service) => cmd`skep stop ${service}`);
+        refuseIfStarted(tx, task, home, (service) => `\`${sh`skep stop ${service}`}\``);
       endTask(tx, task, `${titleOf(name)} is on ${hostnameOf(target)} now`, word);
     }
     const behind = beside
@@ -234,11 +233,11 @@ function refuseIfStarted(
   tx: ReadTx,
   task: Task,
   { id, hostname }: VolumeHome,
-  stop = (service: string) => cmd`skep service scale ${service}=0`,
+  stop = (service: string) => `\`${sh`skep service scale ${service}=0`}\``,
 ): void {
   if (compareTaskStates(task.status.state, "preparing") <= 0) return;
-  const remedy = advising`stop it first, as with ${stop(shown(tx, "service", task.serviceName))}`;
-  const message = advising`${titleOf(id)} is in use by ${shownTask(tx, task, slotName(task))} on ${hostname}; ${remedy}`;
+  const remedy = `stop it first, as with ${stop(shown(tx, "service", task.serviceName))}`;
+  const message = `${titleOf(id)} is in use by ${shownTask(tx, task, slotName(task))} on ${hostname}; ${remedy}`;
   refuse("", message, "FAILED_PRECONDITION");
 }
 

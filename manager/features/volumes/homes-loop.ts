@@ -6,7 +6,6 @@
 import type { Task, VolumeCheck, VolumeHome } from "../../../shared/domain/objects.ts";
 import { compareTaskStates } from "../../../shared/domain/task-state.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { sentenceText } from "../../../shared/util/sentence.ts";
 import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { CHANGES_A_WRITE, type WriteTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
@@ -78,7 +77,7 @@ function newChecks(view: VolumeView, task: Task): readonly VolumeCheck[] | undef
   const isFaulty = homes.some(({ fault }) => fault !== undefined);
   const names = needs.map(({ name }) => name);
   const found = isFaulty ? (disputeAdvice(view, names) ?? recoveryAdvice(view, homes)) : undefined;
-  const advice = found && sentenceText(found.text);
+  const advice = found?.text;
   const checks = needs.map((need) => {
     const isHome = need.home !== undefined && isAt(need.home, task.nodeId, view.nodeOf);
     const check = checkOf(need.name, isHome ? need.home : undefined, need);

@@ -3,18 +3,11 @@
 import type { VolumeReport, VolumeState } from "../../../shared/domain/api/volume-report.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../shared/domain/old-texts/advice.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { BackupSummary } from "../../../shared/features/volume-backups/backup-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import {
-  advising,
-  paragraphOf,
-  quotedCommand,
-  type Sentence,
-  type WithSentences,
-} from "../../../shared/util/sentence.ts";
+import { paragraphOf } from "../../../shared/util/plain-text.ts";
 import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
 import { choiceOf, emptyStart, type WordedAdvice } from "../../volumes/alternatives.ts";
 import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";
@@ -29,7 +22,7 @@ import { reportCopy } from "./copy-report.ts";
 import { reportSource } from "./source-report.ts";
 
 export interface VolumeRow extends Omit<VolumeReport, "Advice" | "Choice"> {
-  readonly Advice?: Sentence;
+  readonly Advice?: string;
   readonly Choice?: WordedAdvice;
 }
 
@@ -49,23 +42,23 @@ export function reportVolumes(view: VolumeView, names: Iterable<string>): readon
   return [...rows.values()].sort((a, b) => compareNames(a.Name, b.Name));
 }
 
-export function withStoredCommands(report: VolumeRow): WithSentences<VolumeReport> {
+export function withStoredCommands(report: VolumeRow): VolumeReport {
   const { StaysBecause, Move, Backup } = report;
   return {
     ...report,
-    ...(StaysBecause && { StaysBecause: storedSentence(StaysBecause) }),
-    ...(Move?.Error && { Move: { ...Move, Error: storedSentence(Move.Error) } }),
+    ...(StaysBecause && { StaysBecause }),
+    ...(Move?.Error && { Move: { ...Move, Error: Move.Error } }),
     ...(Backup && { Backup: backupWithCommands(Backup) }),
   };
 }
 
-function backupWithCommands(summary: BackupSummary): WithSentences<BackupSummary> {
+function backupWithCommands(summary: BackupSummary): BackupSummary {
   const { Error: error, Warning, Stopped } = summary;
   return {
     ...summary,
-    ...(error && { Error: storedSentence(error) }),
-    ...(Warning && { Warning: storedSentence(Warning) }),
-    ...(Stopped && { Stopped: storedSentence(Stopped) }),
+    ...(error && { Error: error }),
+    ...(Warning && { Warning }),
+    ...(Stopped && { Stopped }),
   };
 }
 
@@ -162,11 +155,11 @@ function adviceOf(
   const names = lost.map(({ id }) => id);
   const advice = disputeAdvice(view, all) ?? recoveryAdvice(view, homes);
   const empty = waiting.length > 0 && !advice?.isPending ? emptyStart(view, names) : undefined;
-  const last = empty && advising`To start without the data: ${quotedCommand(empty.command)}.`;
+  const last = empty && `To start without the data: \`${empty.command}\`.`;
   const ways = paragraphOf([advice?.text, last]);
   if (ways === "") return {};
   return {
-    Advice: advising`${titleOf(name)} is out of reach. ${ways}`,
+    Advice: `${titleOf(name)} is out of reach. ${ways}`,
     Choice: choice("is out of reach", choiceOf(view, homes, advice, empty)),
   };
 }

@@ -5,7 +5,6 @@ import type { MountOutcome } from "../../../shared/domain/api/stack.ts";
 import type { MountRecord, Service } from "../../../shared/domain/objects.ts";
 import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import type { Place } from "../../../shared/domain/volumes/storage.ts";
-import type { Sentence } from "../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { VolumeLists } from "./lists.ts";
 
@@ -51,9 +50,9 @@ export interface MountVerdict {
   /** Absent if there is nothing to say. */
   readonly remark?: {
     readonly weight: "warning" | "guard" | "refusal";
-    readonly text: Sentence;
+    readonly text: string;
     /** Follows `text` while the request is refused. */
-    readonly ahead?: WayAhead | Sentence;
+    readonly ahead?: WayAhead | string;
   };
 }
 

@@ -7,13 +7,6 @@ import type { Content } from "../../../shared/domain/volumes/looks-topic.ts";
 import { type Place, storagesOf } from "../../../shared/domain/volumes/storage.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
-import {
-  advising,
-  cmd,
-  joinSentences,
-  quotedCommand,
-  type Sentence,
-} from "../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { shown } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -65,9 +58,9 @@ export function useCommand(
 }
 
 /** A whole sentence, without its full stop. */
-export function wayBack(tx: ReadTx, record: MountRecord): Sentence {
+export function wayBack(tx: ReadTx, record: MountRecord): string {
   const use = useCommand(tx, record);
-  if (use !== undefined) return advising`To use them: ${quotedCommand(use)}`;
+  if (use !== undefined) return `To use them: \`${use}\``;
   if (record.nodeIds !== undefined) return "To use them, let that machine join again";
   const part = record.subpath === "" ? "it" : `its folder ${record.subpath.slice(1)}`;
   if (record.needsImage)
@@ -102,20 +95,20 @@ export function leftAhead(
   service: Service,
   record: MountRecord,
   content: Content,
-): Sentence {
+): string {
   const example = content.example ? [`A container may have written ${content.example}`] : [];
   const line = isRenamedVolume(service, record)
     ? `, or give the new volume the line "name: ${record.name}" in the file`
     : "";
-  const leave = cmd`skep volume leave ${shownName(record.name)}`;
-  const without = advising`To go on without them, first run ${leave}, which deletes nothing`;
+  const leave = sh`skep volume leave ${shownName(record.name)}`;
+  const without = `To go on without them, first run \`${leave}\`, which deletes nothing`;
   const home = usedHomeOf(tx, record);
   // The data are at their home, and only the remaining replica is not.
   const back =
     home && record.nodeIds?.includes(home.nodeId)
-      ? advising`To use them, first run ${cmd`skep service scale ${`${record.service}=0`}`}`
-      : advising`${wayBack(tx, record)}${line}`;
-  return joinSentences([...example, back, without], ". ");
+      ? `To use them, first run \`${sh`skep service scale ${`${record.service}=0`}`}\``
+      : `${wayBack(tx, record)}${line}`;
+  return [...example, back, without].join(". ");
 }
 
 /** True if a stack's file has another plain volume in the place of the record's. */
@@ -172,14 +165,14 @@ export function writerText(
   return `${service}: ${what}. ${TWO_WRITERS}`;
 }
 
-export function writerAhead(tx: ReadTx, { spec }: Service, { other, sign }: OtherWriter): Sentence {
+export function writerAhead(tx: ReadTx, { spec }: Service, { other, sign }: OtherWriter): string {
   const [name, stack] = [shown(tx, "service", other.spec.Name), stackOf(other.spec)];
   if (sign !== "twin")
     return `To rename it, deploy with --prune: ${spec.Name} then starts when ${name} has ended. ${SHARING}`;
   if (name !== other.spec.Name) return SHARING;
   const isOtherStack = stack && stackOf(spec) && stack !== stackOf(spec);
   const sameStack = isOtherStack ? `To update ${name}, deploy under the stack name ${stack}. ` : "";
-  return advising`${sameStack}To replace it, first run ${cmd`skep service rm ${name}`}, which keeps the data. ${SHARING}`;
+  return `${sameStack}To replace it, first run \`${sh`skep service rm ${name}`}\`, which keeps the data. ${SHARING}`;
 }
 
 export function predecessorText({ name, storage }: Predecessor): string {

@@ -4,7 +4,6 @@ import { parseReason } from "../../util/error-reason.ts";
 import { ClusterError, type Refusal } from "../../util/errors.ts";
 import { reasonInText } from "../old-texts/refusal.ts";
 import { withoutRpcPrefix } from "../old-texts/rpc-prefix.ts";
-import { withCommands } from "./listed-commands.ts";
 
 export interface ApiVersion {
   readonly major: number;
@@ -25,11 +24,11 @@ export const AGENT_HEADER = "skep-agent";
 export const RESOLVE_IMAGE = "resolveImage";
 
 /** What the body of an error says, also when a proxy wrote it that does not know the API. */
-export function refusalIn(body: string, status: number, commands?: unknown): Refusal {
+export function refusalIn(body: string, status: number): Refusal {
   const sent = documentIn(body);
   const message = typeof sent.message === "string" ? sent.message : body.trim() || `HTTP ${status}`;
   const reason = parseReason(sent.reason) ?? reasonInText(withoutRpcPrefix(message).trimEnd());
-  return { status, message: withCommands(message, commands), reason };
+  return { status, message, reason };
 }
 
 function documentIn(body: string): { readonly message?: unknown; readonly reason?: unknown } {

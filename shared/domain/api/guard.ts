@@ -5,7 +5,6 @@
  */
 
 import { ClusterError, type ErrorCode } from "../../util/errors.ts";
-import { isSentence, joinSentences, type Sentence, sentenceText } from "../../util/sentence.ts";
 
 export const GUARD_PARAMETER = "guard";
 export const GUARDS = ["refuse", "accept"] as const;
@@ -14,39 +13,32 @@ export type Guard = (typeof GUARDS)[number];
 /** How to make a guarded change on purpose. Both are whole sentences without the full stop. */
 export interface WayAhead {
   /** For `skep` and the page: a line in the file, or a flag. */
-  readonly skep: Sentence;
+  readonly skep: string;
   /** For the docker CLI and other API clients: a line in the file, or a command to run first. */
-  readonly docker: Sentence;
+  readonly docker: string;
 }
 
 /** Adds the way ahead that this client can use, unless it has accepted the harm already. */
-export function doubtFor(
-  guard: Guard | undefined,
-  harm: Sentence,
-  ahead: WayAhead | Sentence,
-): Sentence {
+export function doubtFor(guard: Guard | undefined, harm: string, ahead: WayAhead | string): string {
   if (guard === "accept") return harm;
-  const { skep, docker } = isSentence(ahead) ? { skep: ahead, docker: ahead } : ahead;
-  return joinSentences([harm, guard === undefined ? docker : skep], ". ");
+  const { skep, docker } = typeof ahead === "string" ? { skep: ahead, docker: ahead } : ahead;
+  return [harm, guard === undefined ? docker : skep].join(". ");
 }
 
 export function guardRefusal(
-  doubts: readonly Sentence[],
+  doubts: readonly string[],
   code: ErrorCode = "FAILED_PRECONDITION",
 ): ClusterError {
   const lines = ["nothing was changed, because of what would follow:", ...doubts];
-  const reason = { kind: "guarded", doubts: doubts.map(sentenceText) } as const;
-  return new ClusterError(code, joinSentences(lines, "\n  "), { reason });
+  const reason = { kind: "guarded", doubts } as const;
+  return new ClusterError(code, lines.join("\n  "), { reason });
 }
 
 /** An error's text must fit into the headers of gRPC. */
 const MAX_DOUBTS = 5;
 
 /** Throws unless the request accepts the doubts. Returns them, for the client to show. */
-export function passGuard(
-  doubts: readonly Sentence[],
-  guard: Guard | undefined,
-): readonly Sentence[] {
+export function passGuard(doubts: readonly string[], guard: Guard | undefined): readonly string[] {
   if (guard !== "accept" && doubts.length > 0) throw guardRefusal(doubts.slice(0, MAX_DOUBTS));
   return doubts;
 }

@@ -2,7 +2,6 @@
 
 import type { ErrorReason } from "../../util/error-reason.ts";
 import { ClusterError } from "../../util/errors.ts";
-import { advising, type Sentence } from "../../util/sentence.ts";
 
 export const ON_A_WORKER =
   "This node is not a swarm manager. Worker nodes can't be used to view or modify cluster state.";
@@ -54,8 +53,8 @@ const KINDS: Readonly<Partial<Record<SwarmText, ErrorReason>>> = {
 };
 
 /** @param more follows Swarm's text */
-export function unavailable(text: SwarmText, more: Sentence = "", cause?: unknown): ClusterError {
-  const message = more === "" ? SWARM_TEXTS[text] : advising`${SWARM_TEXTS[text]} ${more}`;
+export function unavailable(text: SwarmText, more: string = "", cause?: unknown): ClusterError {
+  const message = more === "" ? SWARM_TEXTS[text] : `${SWARM_TEXTS[text]} ${more}`;
   return new ClusterError("UNAVAILABLE", message, { cause, reason: KINDS[text] });
 }
 

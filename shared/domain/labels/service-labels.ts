@@ -3,7 +3,6 @@
  * stack file. label-values.ts reads such labels, and unknown-labels.ts judges all others.
  */
 import { parseDuration, respellDuration } from "../../util/duration.ts";
-import type { WithSentences } from "../../util/sentence.ts";
 import { parseSize } from "../../util/size.ts";
 import { lettersOf } from "../../util/spelling.ts";
 import { parseSwitch, type Unclear } from "../../util/typed-text.ts";
@@ -58,7 +57,7 @@ export interface LabelValues<Value> {
    * It gets the text without surrounding spaces and quotes. It returns the text itself if `parse`
    * reads that correctly, or if it can't make sense of it.
    */
-  readonly respell?: (text: string) => string | WithSentences<Unclear>;
+  readonly respell?: (text: string) => string | Unclear;
 }
 
 export interface Label<Value = unknown> extends LabelValues<Value> {

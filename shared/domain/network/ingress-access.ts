@@ -7,7 +7,6 @@
  */
 
 import { refuse, show } from "../../util/document.ts";
-import { advising, cmd, type Sentence } from "../../util/sentence.ts";
 import { isHostImage } from "../images/host-image.ts";
 import type { ServiceSpec, SwarmSpec } from "../spec.ts";
 
@@ -34,10 +33,10 @@ export function checkIngressLabel(spec: SwarmSpec, stored: SwarmSpec): void {
 export function whyIngressIsOpen(
   cluster: SwarmSpec | undefined,
   spec: ServiceSpec,
-): Sentence | undefined {
+): string | undefined {
   if (ingressAccessOf(cluster) === "open") {
-    const close = cmd`skep settings set network-ingress closed`;
-    return advising`the ingress network is open: close it with ${close}`;
+    const close = "`skep settings set network-ingress closed`";
+    return `the ingress network is open: close it with ${close}`;
   }
   if (isHostImage(spec.TaskTemplate?.ContainerSpec?.Image)) {
     return "its tasks are processes, whose ports are open on their machines: use a container's image";

@@ -4,7 +4,7 @@
  * A packet crosses the internet if it goes to a public address. So only the nodes' data addresses
  * count, and one public end makes a link public: the other end may be behind a NAT.
  */
-import { advising, cmd, type Sentence } from "../../util/sentence.ts";
+import { sh } from "../../util/command-line.ts";
 import type { NetworkSpec, SwarmSpec } from "../spec.ts";
 import { isPlainByDefault } from "./encrypted.ts";
 import { trustedLinksOf, untrustedAmong } from "./trusted-links.ts";
@@ -33,7 +33,7 @@ export interface ClusterLinks {
   readonly formerAddresses: readonly string[];
 }
 
-export const ENCRYPT_COMMAND: Sentence = cmd`skep settings set network-encryption on`;
+export const ENCRYPT_COMMAND: string = "`skep settings set network-encryption on`";
 
 /** Returns the names of the overlays that are not encrypted, unless they say `encrypted=false`. */
 export function plainNetworksAmong(
@@ -71,7 +71,7 @@ export function withEncryptionFor(founder: Newcomer, spec: SwarmSpec): SwarmSpec
  *
  * Rows D and F let a cluster that an upgrade or a migration has left plain replace its nodes.
  */
-export function whyJoinIsRefused(newcomer: Newcomer, cluster: ClusterLinks): Sentence | undefined {
+export function whyJoinIsRefused(newcomer: Newcomer, cluster: ClusterLinks): string | undefined {
   const { address, overlays } = newcomer;
   const { spec, plainNetworks, addresses, formerAddresses } = cluster;
   const exposed = exposedAmong([...addresses, address], spec);
@@ -91,13 +91,13 @@ export function whyJoinIsRefused(newcomer: Newcomer, cluster: ClusterLinks): Sen
 const INSTALL_WIREGUARD =
   "Install wireguard-tools, and wireguard-go if the kernel has no WireGuard";
 
-function plainRefusal({ spec, plainNetworks }: ClusterLinks, exposed: readonly string[]): Sentence {
+function plainRefusal({ spec, plainNetworks }: ClusterLinks, exposed: readonly string[]): string {
   const networks = plainNetworks.length === 0 ? "new networks" : plainNetworks.join(", ");
-  return advising`containers' traffic on ${networks} would go unencrypted to the public ${exposed.length === 1 ? "address" : "addresses"} ${exposed.join(" and ")}. Run ${ENCRYPT_COMMAND} on a manager, and join again. Every node needs WireGuard for that: install wireguard-tools, and restart skepd. If you trust the links between these machines, run ${trustCommand(spec, exposed)} instead`;
+  return `containers' traffic on ${networks} would go unencrypted to the public ${exposed.length === 1 ? "address" : "addresses"} ${exposed.join(" and ")}. Run ${ENCRYPT_COMMAND} on a manager, and join again. Every node needs WireGuard for that: install wireguard-tools, and restart skepd. If you trust the links between these machines, run ${trustCommand(spec, exposed)} instead`;
 }
 
 /** The command keeps what the cluster trusts already. */
-function trustCommand(spec: SwarmSpec, addresses: readonly string[]): Sentence {
+function trustCommand(spec: SwarmSpec, addresses: readonly string[]): string {
   const ranges = [trustedLinksOf(spec), ...addresses].filter((range) => range !== "none");
-  return cmd`skep settings set trusted-links ${ranges.join(",")}`;
+  return `\`${sh`skep settings set trusted-links ${ranges.join(",")}`}\``;
 }

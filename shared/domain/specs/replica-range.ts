@@ -1,7 +1,6 @@
 /** Reads the label `skep.scale`, and says how many replicas a service has. */
 
 import { HTTP_LABEL } from "../../features/sites/labels.ts";
-import { advising, bareCmd, type WithSentences } from "../../util/sentence.ts";
 import type { Unclear } from "../../util/typed-text.ts";
 import { labelOf } from "../labels/label-values.ts";
 import type { Label } from "../labels/service-labels.ts";
@@ -78,7 +77,7 @@ function parseRange(text: string): Range | undefined {
   return range.min <= range.max ? range : undefined;
 }
 
-function respellRange(text: string): string | WithSentences<Unclear> {
+function respellRange(text: string): string | Unclear {
   if (/^\d{1,7}$/.test(text)) {
     return { problem: `write both ends, like 1..${Math.max(2, Number(text))}` };
   }
@@ -87,7 +86,7 @@ function respellRange(text: string): string | WithSentences<Unclear> {
   const [min, max] = [Number(ends[1]), Number(ends[2])];
   if (min > max) return { problem: `the smaller number comes first: write ${max}..${min}` };
   if (max > 0) return rangeText({ min, max });
-  return { problem: advising`to stop the service, use ${bareCmd`skep autoscale pin SERVICE 0`}` };
+  return { problem: "to stop the service, use skep autoscale pin SERVICE 0" };
 }
 
 function whyNotScalable({ Mode = {}, Labels = {} }: ServiceSpec): string | undefined {

@@ -1,5 +1,5 @@
 /** What managers and clients share about `skep stop`, `start` and `restart`. */
-import { advising, cmd, type Sentence } from "../../util/sentence.ts";
+import { sh } from "../../util/command-line.ts";
 import type { Service } from "../objects.ts";
 
 /** The body of the three routes. */
@@ -40,6 +40,6 @@ export function isStopped({ stoppedMs }: Pick<Service, "stoppedMs">): boolean {
   return stoppedMs !== undefined;
 }
 
-export function stoppedText(name = ""): Sentence {
-  return advising`${name} is stopped. ${cmd`skep start ${name}`} starts it`;
+export function stoppedText(name = ""): string {
+  return `${name} is stopped. \`${sh`skep start ${name}`}\` starts it`;
 }

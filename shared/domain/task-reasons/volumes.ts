@@ -3,8 +3,8 @@
  * users do. The name of a folder's home would tell which service it belongs to.
  */
 
-import { shellWord } from "../../util/plain-text.ts";
-import { advising, cmd, paragraphOf, type Sentence } from "../../util/sentence.ts";
+import { sh } from "../../util/command-line.ts";
+import { paragraphOf, shellWord } from "../../util/plain-text.ts";
 import { shownName, titleOf } from "../volumes/folders.ts";
 import type { VolumeFault } from "../volumes/volume-identity.ts";
 import type { FilterName } from "./placement.ts";
@@ -112,11 +112,11 @@ export function faultText(
   name: string,
   fault: VolumeFault,
   hostname: string,
-  advice?: Sentence,
-): Sentence {
+  advice?: string,
+): string {
   const volumes = [shownName(name)];
   const fact = faultSentence({ kind: "volume-fault", volumes, fault, hostname });
-  const remedy = advising`${remedyOf(fault)} with ${cmd`skep volume forget ${volumes}`}`;
+  const remedy = `${remedyOf(fault)} with \`${sh`skep volume forget ${volumes}`}\``;
   return paragraphOf([fact, advice, remedy]);
 }
 

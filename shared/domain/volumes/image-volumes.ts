@@ -3,7 +3,6 @@
  * mount puts a named volume there instead. manager/features/image-volumes decides who gets one.
  */
 
-import { advising, type Sentence } from "../../util/sentence.ts";
 import { parseEngineOptions } from "../devices/engine-options.ts";
 import { LABELS } from "../gen/labels.ts";
 import { labelOf } from "../labels/label-values.ts";
@@ -147,7 +146,7 @@ export function covers(spec: ServiceSpec, path: string): boolean {
  * Warns of the data that end with their task.
  * @param paths those of the image's `VOLUME`
  */
-export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): readonly Sentence[] {
+export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): readonly string[] {
   if (discardsImageVolumes(spec) || isSingleReplica(spec)) return [];
   const ofFirst = mountsOf(spec).filter((mount) => originOf(mount) === "image");
   return paths.flatMap((path) => {
@@ -155,7 +154,7 @@ export function unkeptWarnings(spec: ServiceSpec, paths: readonly string[]): rea
     if (covers(spec, path) && !isKeptOnce) return [];
     const whose = isKeptOnce ? "in all replicas but the first, the data" : "the data";
     return [
-      advising`${whose} in the image's VOLUME ${path} end with their task. To keep them, mount a volume there. ${DISCARD_ADVICE}`,
+      `${whose} in the image's VOLUME ${path} end with their task. To keep them, mount a volume there. ${DISCARD_ADVICE}`,
     ];
   });
 }

@@ -14,7 +14,7 @@
  * - `shared`: it lies on a network's file system, or is a socket or a device.
  */
 
-import { advising, bareCmd, type Sentence } from "../../util/sentence.ts";
+import { sh } from "../../util/command-line.ts";
 import type { VolumeCheck } from "../objects.ts";
 import type { PathReport } from "./path-report.ts";
 
@@ -104,9 +104,9 @@ export function isForeign(team: VolumeOwner | undefined, found: string): boolean
   return !team.identities.some((one) => isSameVolume(one, found));
 }
 
-export function foreignText(name: string, { stack }: VolumeOwner): Sentence {
-  const handOver = bareCmd`skep access hand-over ${stack} --volume ${name}`;
-  return advising`a volume ${name} that Skep has not made for ${stack}. An admin gives it to the stack with: ${handOver}`;
+export function foreignText(name: string, { stack }: VolumeOwner): string {
+  const handOver = sh`skep access hand-over ${stack} --volume ${name}`;
+  return `a volume ${name} that Skep has not made for ${stack}. An admin gives it to the stack with: ${handOver}`;
 }
 
 export type VolumeFault = "missing" | "replaced";

@@ -3,7 +3,6 @@
 import { ACCESS_ROLES, type AccessRole } from "../../domain/objects.ts";
 import { sh } from "../../util/command-line.ts";
 import { isLoopback, parseIpAddress } from "../../util/ip.ts";
-import { advising, commandSentence, type Sentence } from "../../util/sentence.ts";
 
 export const LOGINS_PATH = "/skep/v1/access/logins";
 export const CONFIRM_PATH = "/skep/v1/access/confirm";
@@ -98,9 +97,9 @@ export interface LoginReport extends SelfReport {
   readonly Waits?: boolean | undefined;
 }
 
-export function waitsText(name: string): Sentence {
-  const confirm = commandSentence(sh`skep access confirm`, { kind: "manager-root" });
-  return advising`the login ${name} waits, since the cluster has gone back to an older state. Root confirms it on a manager: ${confirm}`;
+export function waitsText(name: string): string {
+  const confirm = sh`skep access confirm`;
+  return `the login ${name} waits, since the cluster has gone back to an older state. Root confirms it on a manager: ${confirm}`;
 }
 
 export interface CheckedLogin extends LoginReport {

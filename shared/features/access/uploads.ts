@@ -3,7 +3,6 @@
 import { isHostImage } from "../../domain/images/host-image.ts";
 import { taggedImage } from "../../domain/images/image-name.ts";
 import { refuse, show } from "../../util/document.ts";
-import { advising, bareCmd, type Sentence } from "../../util/sentence.ts";
 
 export const UPLOADS_PATH = "/skep/v1/uploads";
 /** Only skepd calls this route of its manager, once it has checked and stored the image. */
@@ -65,9 +64,9 @@ export function parseUploadName(given: string): string {
   return name;
 }
 
-export function notTeamsText(stack: string): Sentence {
-  const ways = advising`${bareCmd`skep access create`} or ${bareCmd`skep access hand-over`}`;
-  return advising`stack ${stack} not found among the stacks of teams. An admin gives it to a login with ${ways}`;
+export function notTeamsText(stack: string): string {
+  const ways = "skep access create or skep access hand-over";
+  return `stack ${stack} not found among the stacks of teams. An admin gives it to a login with ${ways}`;
 }
 
 export function pinOfUpload({ Name, Digest }: Upload): string {

@@ -1,7 +1,6 @@
 /** Words the notice of `skep status` and the page: what has no backup. */
 import type { Instant } from "../../util/clock.ts";
 import { formatAge } from "../../util/duration.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../util/sentence.ts";
 
 export interface BackupCoverage {
   /** The volumes and folders that have a home, or that a service writes. */
@@ -26,9 +25,9 @@ export interface BackupCoverage {
 
 const MAX_NAMED = 10;
 
-export function coverageText(coverage: BackupCoverage, now: Instant): Sentence {
+export function coverageText(coverage: BackupCoverage, now: Instant): string {
   const parts = [volumesText(coverage), stoppedText(coverage)].filter((part) => part !== undefined);
-  return joinSentences([...parts, clusterText(coverage, now)], "; ");
+  return [...parts, clusterText(coverage, now)].join("; ");
 }
 
 function volumesText({
@@ -51,16 +50,16 @@ function stoppedText({ stopped }: BackupCoverage): string | undefined {
   return `${stopped} ${stopped === 1 ? "volume is" : "volumes are"} no longer backed up`;
 }
 
-function clusterText({ cluster, isClusterScheduled }: BackupCoverage, now: Instant): Sentence {
+function clusterText({ cluster, isClusterScheduled }: BackupCoverage, now: Instant): string {
   if (cluster === undefined) {
     const none = "the cluster has no backup off its machines";
-    return isClusterScheduled ? `${none} yet` : advising`${none} (${cmd`skep backup schedule`})`;
+    return isClusterScheduled ? `${none} yet` : `${none} (\`skep backup schedule\`)`;
   }
   const age = `${formatAge(Math.max(0, now - cluster.takenMs))} old`;
   const text = cluster.mayBeOnCluster
     ? `the cluster's backup is ${age}, but may be stored on its own machines`
     : `the cluster's backup off its machines is ${age}`;
   return cluster.lacksVolumes
-    ? advising`${text}, and lacks the newest volumes (${cmd`skep backup now`})`
+    ? `${text}, and lacks the newest volumes (\`skep backup now\`)`
     : text;
 }

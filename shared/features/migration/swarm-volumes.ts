@@ -3,8 +3,8 @@
 import type { Service } from "../../domain/objects.ts";
 import { mountsOf } from "../../domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../domain/volumes/local-volumes.ts";
+import { sh } from "../../util/command-line.ts";
 import type { NodeId } from "../../util/ids.ts";
-import { advising, cmd, type Sentence } from "../../util/sentence.ts";
 
 /** False once the service has arrived in Skep, and until it begins to go back. */
 function mayRunInSwarm({ migration }: Service): boolean {
@@ -44,11 +44,11 @@ export function migrationObstacle(
   services: Iterable<Service>,
   name: string,
   shown: (service?: string) => string,
-): Sentence | undefined {
+): string | undefined {
   for (const service of services) {
     if (!mayRunInSwarm(service) || !volumesOfSlots(service).includes(name)) continue;
     const Name = shown(service.spec.Name);
-    return advising`the Docker Swarm may run ${Name} with ${name}; complete ${cmd`skep migrate move ${Name}`} first`;
+    return `the Docker Swarm may run ${Name} with ${name}; complete \`${sh`skep migrate move ${Name}`}\` first`;
   }
   return undefined;
 }

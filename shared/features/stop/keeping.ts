@@ -31,7 +31,7 @@ import {
   type VolumesByPath,
 } from "../../domain/volumes/image-volumes.ts";
 import { isUnnamed, mountsOf, targetOf } from "../../domain/volumes/kept-mounts.ts";
-import { advising, cmd, type Sentence } from "../../util/sentence.ts";
+import { sh } from "../../util/command-line.ts";
 
 /** `down` and `restore` are stops that a removal or a restore follows. */
 export type Verb = "stop" | "start" | "restart" | "down" | "restore";
@@ -69,7 +69,7 @@ export type KeepVerdict =
   | { readonly kind: "later" }
   | { readonly kind: "keep"; readonly volumes: VolumesByPath }
   | { readonly kind: "guard"; readonly text: string; readonly ahead: WayAhead }
-  | { readonly kind: "refuse"; readonly text: Sentence };
+  | { readonly kind: "refuse"; readonly text: string };
 
 export function decideKeeping(facts: KeepFacts): KeepVerdict {
   const { answer } = facts;
@@ -84,7 +84,7 @@ function decideUnseen(facts: KeepFacts, { why, imagePaths }: Silence): KeepVerdi
   const doubt = `cannot tell whether ${spec.Name} has data in an anonymous volume: ${why}`;
   const isOnlyDoubt = hasVolume === undefined && (isStopped || verb === "stop" || verb === "start");
   if (isOnlyDoubt || !isStrict) return guarded(facts, `${doubt}. If so, they are lost`);
-  const text = advising`${doubt}. Try again when its node answers. ${wayAhead(facts)}`;
+  const text = `${doubt}. Try again when its node answers. ${wayAhead(facts)}`;
   return { kind: "refuse", text };
 }
 
@@ -102,7 +102,7 @@ function decideSeen(facts: KeepFacts, { volumes, areEmpty }: Sighting): KeepVerd
   const isKeptOnce = paths.every((path) => covers(spec, path));
   if (isKeptOnce || !isStrict) return guarded(facts, `${spec.Name} loses ${loss}. ${remedy}`);
   const danger = `${spec.Name} would lose ${loss}`;
-  return { kind: "refuse", text: advising`${danger}. ${remedy}. ${wayAhead(facts)}` };
+  return { kind: "refuse", text: `${danger}. ${remedy}. ${wayAhead(facts)}` };
 }
 
 function guarded(facts: KeepFacts, text: string): KeepVerdict {
@@ -122,11 +122,11 @@ function getsAnonymousVolume(
 }
 
 /** Names the one service, because the flag on a whole stack gives up the others' data too. */
-function wayAhead({ spec, verb }: KeepFacts): Sentence {
+function wayAhead({ spec, verb }: KeepFacts): string {
   const alone = verb === "down" || verb === "restore" ? "stop" : verb;
   const how = verb === "restart" ? "restart it apart from the others, with" : "first run";
-  const discard = cmd`skep ${alone} --discard-anon-volumes ${spec.Name ?? ""}`;
-  return advising`If the data may go, ${how} ${discard}`;
+  const discard = sh`skep ${alone} --discard-anon-volumes ${spec.Name ?? ""}`;
+  return `If the data may go, ${how} \`${discard}\``;
 }
 
 /** A job's data end with its run anyway, and a process has no image. */

@@ -2,7 +2,6 @@
 
 import { titleOf } from "../../domain/volumes/folders.ts";
 import { type CommandLine, sh } from "../../util/command-line.ts";
-import { advising, quotedCommand, type Sentence } from "../../util/sentence.ts";
 import { CLUSTER_REPOSITORY } from "./repository.ts";
 
 /** Like "volume data", or "the cluster". */
@@ -23,15 +22,15 @@ export function acceptCommand(change: "size" | "stop", name: string): CommandLin
 }
 
 /** @param drop as `dropText` returns it */
-export function dropWarning(name: string, drop: string): Sentence {
-  const accept = quotedCommand(acceptCommand("size", name));
-  const remedy = advising`Old snapshots stay until the size recovers, or you accept it with ${accept}`;
-  return advising`the backup of ${name} is far smaller than before: ${drop}. ${remedy}`;
+export function dropWarning(name: string, drop: string): string {
+  const accept = acceptCommand("size", name);
+  const remedy = `Old snapshots stay until the size recovers, or you accept it with \`${accept}\``;
+  return `the backup of ${name} is far smaller than before: ${drop}. ${remedy}`;
 }
 
-export function stopWarning(name: string, reason: Sentence, hadBackup: boolean): Sentence {
-  const remedy = advising`If that is intended, say so with ${quotedCommand(acceptCommand("stop", name))}`;
-  return advising`${titleOf(name)} is ${hadBackup ? "no longer" : "not"} backed up, because ${reason}. ${remedy}`;
+export function stopWarning(name: string, reason: string, hadBackup: boolean): string {
+  const remedy = `If that is intended, say so with \`${acceptCommand("stop", name)}\``;
+  return `${titleOf(name)} is ${hadBackup ? "no longer" : "not"} backed up, because ${reason}. ${remedy}`;
 }
 
 export function ownSourceText(name: string): string {

@@ -2,7 +2,6 @@
 
 import type { IncomingMessage } from "node:http";
 import { refusalIn } from "../../domain/api/docker-api.ts";
-import { COMMANDS_HEADER } from "../../domain/api/listed-commands.ts";
 import type { Refusal } from "../../util/errors.ts";
 
 export interface SizeLimit {
@@ -33,9 +32,5 @@ export async function readText(answer: IncomingMessage, limit?: SizeLimit): Prom
 
 /** Reads Docker's `{"message": …}`, or the plain text of a proxy that does not know the API. */
 export async function readRefusal(answer: IncomingMessage, limit?: SizeLimit): Promise<Refusal> {
-  return refusalIn(
-    await readText(answer, limit),
-    statusOf(answer),
-    answer.headers[COMMANDS_HEADER],
-  );
+  return refusalIn(await readText(answer, limit), statusOf(answer));
 }

@@ -3,7 +3,6 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http2";
 import type { ServiceError, StatusObject } from "@grpc/grpc-js";
 import { Metadata } from "@grpc/grpc-js";
-import { COMMANDS_HEADER, listCommands, withCommands } from "../../domain/api/listed-commands.ts";
 import { reasonInText } from "../../domain/old-texts/refusal.ts";
 import { PROTOCOL_VERSION, SKEP_VERSION } from "../../domain/version.ts";
 import { type ErrorReason, parseReason } from "../../util/error-reason.ts";
@@ -21,22 +20,18 @@ export function toTrailers(error: ClusterError | undefined): OutgoingHttpHeaders
   if (error === undefined) return { "grpc-status": "0" };
   const message = encodeURI(error.message.slice(0, MAX_MESSAGE_CHARACTERS).toWellFormed());
   const reason = error.reason && Buffer.from(JSON.stringify(error.reason)).toString("base64");
-  // A cut may go through a line of commands. Without a list, the receiver finds those that are left.
-  const isCut = error.message.length > MAX_MESSAGE_CHARACTERS;
-  const commands = isCut ? "" : listCommands(error.sentence);
   const room = MAX_TRAILER_BYTES - message.length - (reason?.length ?? 0);
   return {
     "grpc-status": String(error.grpcStatus),
     "grpc-message": message,
     ...(reason !== undefined && room >= 0 && { [REASON_TRAILER]: reason }),
-    ...(room >= commands.length && { [COMMANDS_HEADER]: commands }),
     ...(error.leaderAddr !== undefined && { [LEADER_TRAILER]: error.leaderAddr }),
   };
 }
 
 export function fromStatus(status: ServiceError | StatusObject): ClusterError {
   const leader = status.metadata?.get(LEADER_TRAILER)[0];
-  const message = withCommands(worded(status.details), status.metadata?.get(COMMANDS_HEADER)[0]);
+  const message = worded(status.details);
   return new ClusterError(codeFromGrpcStatus(status.code), message, {
     cause: status instanceof Error ? status : undefined,
     leaderAddr: typeof leader === "string" && leader !== "" ? leader : undefined,

@@ -5,7 +5,6 @@ import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { CALLER_HEADER, formatApiCaller } from "../../domain/api/api-caller.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
-import { sentenceText } from "../../util/sentence.ts";
 import { isRefusal, readRefusal, readText, type SizeLimit } from "../docker-client/answers.ts";
 import type { ApiAddress } from "../docker-client/connections.ts";
 import { type ApiRequest, DockerClient } from "../docker-client/docker-client.ts";
@@ -91,7 +90,7 @@ export function unreachable(cause: unknown): ClusterError {
 
 async function refusalOf(answer: IncomingMessage): Promise<ApiRefusal> {
   const { status, message } = await readRefusal(answer, JSON_LIMIT);
-  return new ApiRefusal(status, sentenceText(message));
+  return new ApiRefusal(status, message);
 }
 
 export function describeError(error: unknown): {

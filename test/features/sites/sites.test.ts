@@ -4,9 +4,9 @@ import { NetworkView } from "../../../manager/dispatcher/network-view.ts";
 import { EDGE_REPORTS } from "../../../manager/features/sites/edge-reports.ts";
 import { checkFirstSite } from "../../../manager/features/sites/site-check.ts";
 import { REPLACEMENT_MS, SETTLE_MS } from "../../../manager/features/sites/site-order.ts";
-import { listCommands } from "../../../shared/domain/api/listed-commands.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { EDGE_KEY, loadKey, tasksKey } from "../../../shared/features/sites/sites-topic.ts";
+import { inProd } from "../../lib/addressed.ts";
 import { member } from "../../lib/order-cluster.ts";
 import { serving, site, world } from "./scripted-edges.ts";
 
@@ -148,8 +148,7 @@ test("nobody waits for a site that is pinned at zero, and the list says why", as
   await cluster.store.update((tx) => tx.update("service", { ...cluster.service("web"), scale }));
   await cluster.run(10);
   expect(orderOf()).toMatchObject({ wakes: false, holds: false });
-  expect(String(list().Routes[0].Problem)).toContain("skep autoscale unpin s_web");
-  expect(listCommands(list())).toContain('"skep autoscale unpin s_web"');
+  expect(inProd(list().Routes[0].Problem)).toContain("skep --context prod autoscale unpin s_web");
 });
 
 test("the edges learn which site scales by itself", async () => {

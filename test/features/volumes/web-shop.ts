@@ -6,7 +6,6 @@ import { splitVolumeNotices } from "../../../manager/features/problems/split-vol
 import { changedService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { NO_VIEWS } from "../../../manager/topics/duty-views.ts";
-import { sentenceText } from "../../../shared/util/sentence.ts";
 import { app, openShop } from "./shop.ts";
 
 export function web(Replicas, { mounts = ["up:/up"], Placement, EndpointSpec, ...rest } = {}) {
@@ -58,7 +57,6 @@ export async function open(policy?) {
       }),
     nodes: () => cluster.nodesOf("shop_web"),
     atHome: (count, name = "up") => Array(count).fill(cluster.homes()[name] ?? "no home"),
-    notices: () =>
-      cluster.store.view((tx) => splitVolumeNotices({ tx }).map(({ text }) => sentenceText(text))),
+    notices: () => cluster.store.view((tx) => splitVolumeNotices({ tx }).map(({ text }) => text)),
   };
 }

@@ -6,7 +6,6 @@ import type { MoveCause, MoveStep } from "../../../shared/domain/objects.ts";
 import { movingIn } from "../../../shared/domain/old-texts/volume.ts";
 import { dropWarning, stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
-import { sentenceText } from "../../../shared/util/sentence.ts";
 import type { Tone } from "../../service-state.ts";
 import { capitalized } from "../service/change-words.ts";
 import { byTrouble } from "../trouble-first.ts";
@@ -72,9 +71,8 @@ function notesOf(volume: VolumeReport): readonly string[] {
     Warning,
     Choice ? undefined : Advice,
     StaysBecause ?? (Move?.Error && `The volume did not get to ${Move.To}: ${Move.Error}`),
-    Backup?.Stopped &&
-      capitalized(sentenceText(stopWarning(Name, Backup.Stopped, Backup.Last !== undefined))),
-    Backup?.Drop && capitalized(sentenceText(dropWarning(Name, Backup.Drop))),
+    Backup?.Stopped && capitalized(stopWarning(Name, Backup.Stopped, Backup.Last !== undefined)),
+    Backup?.Drop && capitalized(dropWarning(Name, Backup.Drop)),
     Backup?.Error && `The last backup failed: ${Backup.Error}`,
     Backup?.Warning && `The last backup succeeded, but ${Backup.Warning}`,
   ].flatMap((text) => text || []);

@@ -14,8 +14,8 @@ import {
 } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import type { RepositoryAccess } from "../../../../shared/features/volume-backups/repository.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { isInFolder } from "../../../../shared/util/plain-path.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { type PathJob, pathJob } from "../../../paths/jobs-driver.ts";
 import { reach } from "../../../paths/look-driver.ts";
@@ -96,12 +96,12 @@ export async function restoreFolder(
   if (note === undefined && hasFiles) {
     // A path would stand for the home of the service that has got its files too.
     const name = earlier === undefined ? shownName(job.name) : job.name;
-    const forget = advising`go on with them: ${cmd`skep volume forget ${name}`}`;
+    const forget = `go on with them: \`${sh`skep volume forget ${name}`}\``;
     const what =
       earlier === undefined
-        ? advising`which may be newer than the backup. Move them away, or ${forget}`
-        : advising`from snapshot ${shortSnapshotId(earlier)}, and another service may run on them. Stop it and move them away, or ${forget}`;
-    throw refusal(advising`${path} has files on this machine, ${what}`);
+        ? `which may be newer than the backup. Move them away, or ${forget}`
+        : `from snapshot ${shortSnapshotId(earlier)}, and another service may run on them. Stop it and move them away, or ${forget}`;
+    throw refusal(`${path} has files on this machine, ${what}`);
   }
   if (note === undefined || !(isStaged || hasFiles)) {
     await HOST_DISK.removeFile(noteFile);

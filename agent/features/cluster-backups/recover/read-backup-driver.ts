@@ -1,7 +1,6 @@
 /** Reads the cluster's backups from their repositories, for a recovery or a drill. It changes none. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import type {
   Inventory,
   InventoryVolume,
@@ -124,8 +123,7 @@ export async function inventoryOf(
   const options = { input, signal, limitMs: INVENTORY_LIMIT_MS, runsAs: "bulk" } as const;
   const { code, stdout, stderr } = await runProgram(words, options);
   signal.throwIfAborted();
-  if (code !== 0)
-    throw refusal(storedSentence(stderr.trim()) || `cannot read the state: exit code ${code}`);
+  if (code !== 0) throw refusal(stderr.trim() || `cannot read the state: exit code ${code}`);
   return JSON.parse(stdout);
 }
 

@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import type { AnswerOf } from "../../../../shared/contract/lookup.ts";
-import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import type {
   Inventory,
@@ -19,7 +18,6 @@ import { sleep } from "../../../../shared/node/sleep.ts";
 import { Slots } from "../../../../shared/node/slots.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
-import { advising, cmd, type WithSentences } from "../../../../shared/util/sentence.ts";
 import type { RecoveryCalls } from "../../../engine-proxy/adapters/exchange.ts";
 import type { Images } from "../../../images/images-driver.ts";
 import type { NodeLife } from "../../../membership/lifecycle.ts";
@@ -82,7 +80,7 @@ async function survey(
   host: RecoveryHost,
   request: BackupRequest,
   signal: AbortSignal,
-): Promise<WithSentences<Survey>> {
+): Promise<Survey> {
   const { access, isDryRun } = request;
   if (host.life.status().state === "inactive" || (isDryRun && access !== undefined)) {
     const { backup, inventory } = await openBackup(host, request, signal);
@@ -120,7 +118,7 @@ async function openBackup(
     return { restic, backup, ...(await readState(restic, backup, signal)) };
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;
-    throw refusal(advising`${error.sentence}${earlierBackups(backups, backup)}`);
+    throw refusal(`${error.message}${earlierBackups(backups, backup)}`);
   }
 }
 
@@ -144,7 +142,7 @@ async function presentInventory(
   }
   throw new ClusterError(
     "UNAVAILABLE",
-    advising`this node has not reported its volumes yet. ${cmd`skep status`} may say why`,
+    "this node has not reported its volumes yet. `skep status` may say why",
   );
 }
 
@@ -157,7 +155,7 @@ async function describe(
   inventory: Inventory,
   { take }: BackupRequest,
   signal: AbortSignal,
-): Promise<WithSentences<Survey>> {
+): Promise<Survey> {
   const { nodes, volumes } = inventory;
   const [listings, probes] = [new Slots(LISTINGS_AT_ONCE), new Slots(PROBES_AT_ONCE)];
   const taken = nodes.filter(({ standing }) => standing === "heard").map(({ Addr }) => Addr);
@@ -196,7 +194,7 @@ async function describeVolume(
   volume: InventoryVolume,
   wanted: string | undefined,
   signal: AbortSignal,
-): Promise<WithSentences<MissingVolume>> {
+): Promise<MissingVolume> {
   const found = await findSnapshot(
     host,
     volume,
@@ -214,7 +212,7 @@ async function describeVolume(
     ...(choices && { Choices: choices.map(reportOf) }),
     ...(repository && { Secrets: repository.secrets }),
     ...(Dump && { Dump }),
-    ...(note !== undefined && { Note: storedSentence(note) }),
+    ...(note !== undefined && { Note: note }),
     ...(isFaulty && { IsFaulty: true }),
     ...(volume.moveId !== undefined && { Move: volume.moveId }),
   };
@@ -269,8 +267,7 @@ async function recoverFolder(
     { backupMs: 0, wanted },
     signal,
   );
-  if (snapshot === undefined || repository === undefined)
-    throw refusal(storedSentence(note ?? "it has no backup"));
+  if (snapshot === undefined || repository === undefined) throw refusal(note ?? "it has no backup");
   const { access } = repository;
   const identity = {
     notes: join(notes, `${restored?.atMs}`),

@@ -1,7 +1,7 @@
 /** Builds a project's images for a team's stack, and uploads them. */
 import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
 import type { Upload } from "../../../../shared/features/access/uploads.ts";
-import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 import {
@@ -74,9 +74,9 @@ async function servicesToBuild(
         : await isFound(image));
     if (source !== "build" && (await isThere())) continue;
     if (flag === false) {
-      const push = bareCmd`skep image push ${image} --stack ${project.name}`;
-      const remedy = advising`Deploy without --no-build, or run ${push}`;
-      throw new CliError(EXIT.failed, advising`${name}: found no image ${image}. ${remedy}`);
+      const push = sh`skep image push ${image} --stack ${project.name}`;
+      const remedy = `Deploy without --no-build, or run ${push}`;
+      throw new CliError(EXIT.failed, `${name}: found no image ${image}. ${remedy}`);
     }
     names.push(name);
   }

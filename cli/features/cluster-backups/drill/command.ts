@@ -7,7 +7,6 @@ import {
 } from "../../../../shared/features/cluster-backups/drills-topic.ts";
 import { formatAge } from "../../../../shared/util/duration.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { joinLines, table } from "../../../base/output.ts";
@@ -92,8 +91,8 @@ async function drill(context: CliContext, options: DrillOptions): Promise<void> 
 async function follow(context: CliContext, first: DrillStatus): Promise<DrillStatus> {
   const show = progressPrinter(context);
   const { signal } = context;
-  const last = cmd`skep backup drill --last`;
-  const goesOn = advising`the drill goes on; ${last} shows it, and --cancel ends it`;
+  const last = "`skep backup drill --last`";
+  const goesOn = `the drill goes on; ${last} shows it, and --cancel ends it`;
   const isOver = ({ Run }: DrillStatus): boolean => Run === undefined || Run.ID !== first.Run?.ID;
   const meanwhile = ({ Run }: DrillStatus): void => {
     if (Run?.Step) show(Run.Step, `${Run.Node}: ${Run.Step}`);

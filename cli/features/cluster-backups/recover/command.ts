@@ -9,7 +9,6 @@ import type {
 import type { SecretTexts } from "../../../../shared/features/volume-backups/repository.ts";
 import { readInputText } from "../../../../shared/node/input-file.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { reasonOf } from "../../../base/system-errors.ts";
 import { usageError } from "../../../base/units.ts";
@@ -213,7 +212,7 @@ export async function recover(
     });
     context.write("Restored the state: this machine is the cluster's only manager.\n");
     await warnOfRestoredLogins(context);
-    if (survey.HasAutolock) say(context, advising`${UNLOCK_KEY_NOTE}\n`);
+    if (survey.HasAutolock) say(context, `${UNLOCK_KEY_NOTE}\n`);
     survey = await callRecovery(context, "survey", { Take });
   }
   return takeOver(context, survey, agreed, options);

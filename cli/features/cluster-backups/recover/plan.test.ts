@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sentenceCommands } from "../../../../shared/util/sentence.ts";
+import { inProd } from "../../../../test/lib/addressed.ts";
 import { checkChoices, planNodes, planVolumes, sourceOf, withOwnBackups } from "./plan.ts";
 import { bringVolumesBack } from "./volumes-driver.ts";
 import { closingText, dumpText, managerObstacle, planText } from "./words.ts";
@@ -143,15 +143,11 @@ test("the closing text keeps the commands of its steps, and of the volumes that 
   const survey = { Self: { ID: "n" }, Nodes, Hosts: [], FloatingAddresses: [], Unsaved: [] };
   const waiting = [{ volume: volume("data"), reason: dumpText(volume("data")) }];
   const text = closingText(survey, planNodes(Nodes, {}), ["x", "y"], waiting, String);
-  expect(sentenceCommands(text).map(({ command }) => command)).toEqual([
-    "docker volume inspect data",
-    "skep recover --start data",
-    "skep recover",
-    "skep volume forget NAME",
-    "docker swarm join-token manager",
-    "docker node update --label-rm x --label-rm y n",
-    "docker node rm b c",
-    "skep status",
+  expect(inProd(text).match(/\w+ --context prod [^`\n]*/g)).toEqual([
+    "docker --context prod volume inspect data",
+    "skep --context prod recover --start data",
+    "skep --context prod recover",
+    "skep --context prod volume forget NAME",
   ]);
 });
 

@@ -10,7 +10,6 @@ import {
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import type { Sentence } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { EXIT, RefusalError } from "../../../base/exit.ts";
 import type { AnswerAt } from "../../../connection/api-client.ts";
@@ -54,11 +53,11 @@ export async function bringVolumesBack(
   const waiting = new Map<string, Waiting>();
   const attempt = async (
     { volume }: VolumeStep,
-    work: () => Promise<Sentence | undefined>,
+    work: () => Promise<string | undefined>,
   ): Promise<void> => {
     const reason = await work().catch((error: unknown) => {
       if (!(error instanceof RefusalError) || error.exitCode === EXIT.unavailable) throw error;
-      return error.sentence;
+      return error.message;
     });
     if (reason !== undefined) waiting.set(volume.Name, { volume, reason });
   };
@@ -90,7 +89,7 @@ async function prepare(
   job: VolumesJob,
   step: VolumeStep,
   waiting: ReadonlyMap<string, Waiting>,
-): Promise<Sentence | undefined> {
+): Promise<string | undefined> {
   const { Name, Path: path, Snapshot } = step.volume;
   if (step.kind === "wait") return step.reason;
   if (step.kind === "ask") return choiceText(step.volume, context.now());
@@ -115,7 +114,7 @@ async function take(
   context: CliContext,
   job: VolumesJob,
   step: VolumeStep,
-): Promise<Sentence | undefined> {
+): Promise<string | undefined> {
   const { volume, kind } = step;
   const { Name, Snapshot, Secrets, Move, Dump } = volume;
   const Start = job.mayStart(volume);

@@ -8,15 +8,8 @@ import type {
   Survey,
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { escapedLine, shellWord } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  cmd,
-  isSentence,
-  joinSentences,
-  reworded,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { joinLines, table } from "../../../base/output.ts";
 import { formatAgo } from "../../../base/units.ts";
@@ -24,7 +17,7 @@ import { type NodePlan, twinOf, type VolumeStep, withOwnBackups } from "./plan.t
 
 export interface Waiting {
   readonly volume: MissingVolume;
-  readonly reason: Sentence;
+  readonly reason: string;
 }
 
 const NODE_COLUMNS = { Hostname: "OLD NODE", Addr: "ADDRESS", Found: "FOUND", Plan: "PLAN" };
@@ -62,25 +55,25 @@ function unsavedText(mounts: Survey["Unsaved"]): string {
   return `These mounts have no home and no backup, and no task waits for them. Put their files in place: ${each}`;
 }
 
-export function choiceText({ Name, Note, Choices = [] }: MissingVolume, now: number): Sentence {
+export function choiceText({ Name, Note, Choices = [] }: MissingVolume, now: number): string {
   const each = Choices.map(({ ID, Time, Bytes }) => {
     const choice = `${shownName(Name)}=${shortSnapshotId(ID)}`;
-    const command = cmd`skep recover --take ${choice}`;
+    const command = sh`skep recover --take ${choice}`;
     const age = Date.parse(Time) > now ? Time : formatAgo(Time, now);
-    return advising`${command} (${age}, ${formatBytes(Bytes)})`;
+    return `\`${command}\` (${age}, ${formatBytes(Bytes)})`;
   });
-  return joinSentences([`${Note}. Choose `, joinSentences(each, " or ")]);
+  return [`${Note}. Choose `, each.join(" or ")].join("");
 }
 
-export function dumpText({ Name, Path, Snapshot }: MissingVolume): Sentence {
-  const start = cmd`skep recover --start ${shownName(Name)}`;
+export function dumpText({ Name, Path, Snapshot }: MissingVolume): string {
+  const start = sh`skep recover --start ${shownName(Name)}`;
   if (Snapshot === undefined)
-    return advising`its files come from a backup that paused no task, of which only the dump is reliable. Check them, and run ${start}`;
-  const place = Path ?? advising`the folder that ${cmd`docker volume inspect ${Name}`} names`;
-  return joinSentences([
+    return `its files come from a backup that paused no task, of which only the dump is reliable. Check them, and run \`${start}\``;
+  const place = Path ?? `the folder that \`${sh`docker volume inspect ${Name}`}\` names`;
+  return [
     "it is restored, but its backup paused no task, so only the dump of skep.backup.command is reliable. ",
-    advising`Copy the dump out of ${place}, delete the database's files, run ${start}, and load the dump`,
-  ]);
+    `Copy the dump out of ${place}, delete the database's files, run \`${start}\`, and load the dump`,
+  ].join("");
 }
 
 export function planText(
@@ -156,7 +149,7 @@ export function managerObstacle({ awaited }: NodePlan): string | undefined {
   );
 }
 
-function awaitedText({ awaited }: NodePlan, addr: string, address: Address): readonly Sentence[] {
+function awaitedText({ awaited }: NodePlan, addr: string, address: Address): readonly string[] {
   if (awaited.length === 0) return [];
   const answering = awaited.filter(({ State }) => State === "answers").map((one) => one.Hostname);
   return [
@@ -167,26 +160,26 @@ function awaitedText({ awaited }: NodePlan, addr: string, address: Address): rea
         ? `  ${Hostname}: run the command that \`${address("skep join-token worker")}\` prints here. Its volumes stay`
         : `  ${Hostname}: run \`skep reconnect ${addr}\` there. Its volumes stay, and its tasks go on`,
     ),
-    advising`Then run ${cmd`skep recover`} here again.`,
+    "Then run `skep recover` here again.",
     ...(answering.length > 0
-      ? [advising`If they are gone for good: ${cmd`skep recover --lost ${answering}`}`]
+      ? [`If they are gone for good: \`${sh`skep recover --lost ${answering}`}\``]
       : []),
   ];
 }
 
-function waitingText(waiting: readonly Waiting[]): readonly Sentence[] {
+function waitingText(waiting: readonly Waiting[]): readonly string[] {
   if (waiting.length === 0) return [];
   return [
     "",
     "The tasks of these wait:",
     ...waiting.map(({ volume: { Name, Services }, reason }) => {
       const users = Services.length === 0 ? "" : ` (used by ${Services.join(", ")})`;
-      return advising`  ${titleOf(Name)}${users}: ${reason}`;
+      return `  ${titleOf(Name)}${users}: ${reason}`;
     }),
-    joinSentences([
-      advising`${cmd`skep recover`} tries again, and takes several --take and --start at once. `,
-      advising`To start without the data of one: ${cmd`skep volume forget NAME`}`,
-    ]),
+    [
+      "`skep recover` tries again, and takes several --take and --start at once. ",
+      "To start without the data of one: `skep volume forget NAME`",
+    ].join(""),
   ];
 }
 
@@ -196,32 +189,32 @@ export function closingText(
   labels: readonly string[],
   waiting: readonly Waiting[],
   address: Address,
-): Sentence {
+): string {
   const { Self: { ID = "", Addr = "" } = {}, Nodes, Hosts, FloatingAddresses } = survey;
   const lost = Nodes.filter((node) => !nodes.awaited.includes(node));
   // A node that turns up after all may have the only copy of a volume that waits.
   const spent = lost.filter(
     (node) => !waiting.some(({ volume }) => volume.NodeIDs.includes(node.ID)),
   );
-  const unlabel = cmd`docker node update --label-rm ${labels} ${ID}`;
-  const remove = cmd`docker node rm ${spent.map((node) => node.ID)}`;
+  const unlabel = sh`docker node update --label-rm ${labels} ${ID}`;
+  const remove = sh`docker node rm ${spent.map((node) => node.ID)}`;
   const steps = [
     Hosts.length > 0 && `Point the names of the sites at this machine: ${Hosts.join(", ")}`,
     FloatingAddresses.length > 0 &&
       `Remove the floating addresses that this network lacks: ${FloatingAddresses.join(", ")}`,
     survey.Unsaved.length > 0 && unsavedText(survey.Unsaved),
-    advising`Add machines: ${cmd`docker swarm join-token manager`}, or \`worker\``,
+    "Add machines: `docker swarm join-token manager`, or `worker`",
     labels.length > 0 &&
-      advising`This machine meets the old nodes' constraints. When other nodes do: ${unlabel}`,
-    spent.length > 0 && advising`Keep ${namesOf(spent)} off, or wipe them. Then: ${remove}`,
-    advising`See how the services are: ${cmd`skep status`}`,
-  ].filter(isSentence);
+      `This machine meets the old nodes' constraints. When other nodes do: \`${unlabel}\``,
+    spent.length > 0 && `Keep ${namesOf(spent)} off, or wipe them. Then: \`${remove}\``,
+    "See how the services are: `skep status`",
+  ].filter((line) => typeof line === "string");
   const isWhole = waiting.length + nodes.awaited.length === 0;
   const texts = [
     ...(isWhole ? ["", "The cluster is recovered, and no task waits for its data."] : []),
     ...awaitedText(nodes, Addr, address),
     ...waitingText(waiting),
-    ...(nodes.awaited.length > 0 ? [] : ["", "Next:", ...steps.map((step) => advising`  ${step}`)]),
+    ...(nodes.awaited.length > 0 ? [] : ["", "Next:", ...steps.map((step) => `  ${step}`)]),
   ];
-  return joinSentences(texts.map((text) => advising`${reworded(text, escapedLine)}\n`));
+  return texts.map((text) => `${escapedLine(text)}\n`).join("");
 }

@@ -1,7 +1,6 @@
 /** Finds what can move, but needs a look first. */
 
 import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
-import type { Sentence } from "../../../../shared/util/sentence.ts";
 import { whyIdle } from "../swarm/choice.ts";
 import { subnetCaution } from "../swarm/network-spec.ts";
 import type { Remark } from "../swarm/obstacles.ts";
@@ -15,7 +14,7 @@ import {
 } from "../swarm/snapshot.ts";
 
 export function cautionsOf(swarm: SwarmSnapshot): readonly Remark[] {
-  const about = (kind: Remark["kind"], name: string, texts: readonly (Sentence | false)[]) =>
+  const about = (kind: Remark["kind"], name: string, texts: readonly (string | false)[]) =>
     texts.filter((text) => text !== false).map((text): Remark => ({ kind, name, text }));
   return [
     ...swarm.nodes.flatMap((node) =>
@@ -31,7 +30,7 @@ export function cautionsOf(swarm: SwarmSnapshot): readonly Remark[] {
   ];
 }
 
-function networkCautions(swarm: SwarmSnapshot, network: ApiNetwork): readonly (Sentence | false)[] {
+function networkCautions(swarm: SwarmSnapshot, network: ApiNetwork): readonly (string | false)[] {
   const options = Object.keys(network.Options ?? {});
   if (network.Ingress === true) {
     const own = options.filter((name) => name === "encrypted" || name.endsWith(".mtu"));

@@ -1,11 +1,5 @@
 /** Words the report of `skep migrate check` for people. */
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  bareCmd,
-  joinSentences,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { table } from "../../../base/output.ts";
 import { type Remark, remarkLine } from "../swarm/obstacles.ts";
 import type { CheckReport, GroupRow, ServiceRow } from "./report.ts";
@@ -22,7 +16,7 @@ const NODE_COLUMNS = {
 const SERVICE_COLUMNS = { name: "SERVICE", way: "MOVES BY", gap: "GAP", why: "BECAUSE IT" };
 const WAYS = { overlap: "running in both", restart: "stop and start", idle: "its spec alone" };
 
-export function reportText(report: CheckReport): Sentence {
+export function reportText(report: CheckReport): string {
   const { nodes, stacks, secrets, registryLogins, groups, obstacles, cautions } = report;
   const stackRows = stacks.map(({ name, services }) => ({ name, count: services.length }));
   const parts = [
@@ -38,10 +32,7 @@ export function reportText(report: CheckReport): Sentence {
     cautions.length === 0 ? "" : listText("Look at these first:", cautions),
     nextText(report),
   ];
-  return joinSentences(
-    parts.filter((part) => part !== ""),
-    "\n",
-  );
+  return parts.filter((part) => part !== "").join("\n");
 }
 
 function groupText({ name, networks, canMove, services }: GroupRow): string {
@@ -62,18 +53,18 @@ function gapText({ gap: { expectedMs, atMostMs } }: ServiceRow): string {
   return `${Math.ceil(expectedMs / 1000)} to ${Math.ceil(atMostMs / 1000)} s`;
 }
 
-function listText(heading: string, remarks: readonly Remark[]): Sentence {
-  const lines = remarks.map((one) => advising`- ${remarkLine(one)}\n`);
-  return advising`${heading}\n${joinSentences(lines)}`;
+function listText(heading: string, remarks: readonly Remark[]): string {
+  const lines = remarks.map((one) => `- ${remarkLine(one)}\n`);
+  return `${heading}\n${(lines).join("")}`;
 }
 
-function nextText({ nodes, sideBySide: { settings, init, join, ports } }: CheckReport): Sentence {
+function nextText({ nodes, sideBySide: { settings, init, join, ports } }: CheckReport): string {
   const outside = nodes.filter(({ inSkep }) => !inSkep).map(({ hostname }) => plainLine(hostname));
-  const next = bareCmd`skep migrate import`;
-  if (outside.length === 0) return advising`Skep runs on all nodes. Next: ${next}\n`;
+  const next = "skep migrate import";
+  if (outside.length === 0) return `Skep runs on all nodes. Next: ${next}\n`;
   const isNew = outside.length === nodes.length;
   const pairs = Object.entries(settings).map(([key, value]) => `"${key}": ${value}`);
-  const steps: readonly (readonly Sentence[])[] = [
+  const steps: readonly (readonly string[])[] = [
     ["Open these ports:", ...ports.map(({ port, between }) => `${port} ${between}`)],
     [
       "Install Skep, add this to /etc/skep/skepd.json, and run `systemctl restart skepd`:",
@@ -85,6 +76,6 @@ function nextText({ nodes, sideBySide: { settings, init, join, ports } }: CheckR
       : [["On each other node, with the token of `skep join-token worker`:", join]]),
     ["On this machine:", next],
   ];
-  const lines = steps.map((step, at) => advising`${at + 1}. ${joinSentences(step, "\n     ")}\n`);
-  return advising`To start Skep beside the Swarm on ${outside.join(", ")}:\n${joinSentences(lines)}`;
+  const lines = steps.map((step, at) => `${at + 1}. ${(step).join("\n     ")}\n`);
+  return `To start Skep beside the Swarm on ${outside.join(", ")}:\n${(lines).join("")}`;
 }

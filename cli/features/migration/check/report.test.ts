@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { sentenceCommands } from "../../../../shared/util/sentence.ts";
+import { inProd } from "../../../../test/lib/addressed.ts";
 import { file, network, node, service, swarmOf, task } from "../swarm/testing.ts";
 import { reportOf } from "./report.ts";
 import { reportText } from "./report-text.ts";
@@ -124,7 +124,5 @@ test.each([
   expect(text).toContain(`WireGuard is missing on ${host}. Install wireguard-tools`);
   expect(text).toContain("on back: can't move");
   expect(String(reportText(check(swarm)))).toContain("Everything can move");
-  expect(sentenceCommands(reportText(check(swarm)))).toMatchObject([
-    { command: "skep migrate import" },
-  ]);
+  expect(inProd(reportText(check(swarm)))).toContain("skep --context prod migrate import");
 });

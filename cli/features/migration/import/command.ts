@@ -2,7 +2,6 @@
 import type { Command } from "commander";
 import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { advising, cmd, joinSentences, reworded } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { parsePairs } from "../../../base/units.ts";
 import { type CliContext, gather, say } from "../../../context/context.ts";
@@ -31,23 +30,23 @@ export function registerImport(migrate: Command, context: CliContext): void {
           subnets,
           signal: AbortSignal.any([context.signal, lost]),
           onChange: ({ kind, name, text }) =>
-            say(context, advising`${reworded(advising`${kind} ${name}: ${text}`, plainLine)}\n`),
+            say(context, `${plainLine(`${kind} ${name}: ${text}`)}\n`),
         }),
       );
-      for (const one of warnings) context.note(advising`warning: ${remarkLine(one)}\n`);
+      for (const one of warnings) context.note(`warning: ${remarkLine(one)}\n`);
       if (left.length > 0) {
         const lines = [
           "these were not imported:",
-          ...left.map((one) => advising`  ${remarkLine(one)}`),
-          advising`Their groups can't move yet. Fix what is named, and run ${cmd`skep migrate import`} again.`,
+          ...left.map((one) => `  ${remarkLine(one)}`),
+          "Their groups can't move yet. Fix what is named, and run `skep migrate import` again.",
         ];
-        throw new CliError(EXIT.failed, joinSentences(lines, "\n"));
+        throw new CliError(EXIT.failed, lines.join("\n"));
       }
       say(
         context,
         changes === 0
           ? "Nothing has changed: Skep has everything of the Swarm.\n"
-          : advising`Skep has everything of the Swarm. No service starts before ${cmd`skep migrate move`}.\n`,
+          : "Skep has everything of the Swarm. No service starts before `skep migrate move`.\n",
       );
     });
 }

@@ -2,7 +2,6 @@
 
 import type { SwarmSpec } from "../../../../shared/domain/spec.ts";
 import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { type ConnectedNode, connectNodes } from "../nodes-driver.ts";
@@ -137,10 +136,10 @@ async function readSkep(
 /** With a wrong `--host`, the import would hand the Swarm's secrets to an unrelated cluster. */
 function requireSameMachines(swarm: SwarmSnapshot, nodes: readonly ConnectedNode[]): void {
   if (nodes.some(({ swarmId }) => swarmId === swarm.manager.nodeId)) return;
-  const next = advising`${cmd`skep migrate check`} says how to start Skep beside the Swarm`;
+  const next = "`skep migrate check` says how to start Skep beside the Swarm";
   throw new CliError(
     EXIT.failed,
-    advising`no node of this Skep cluster runs on the engine of the Swarm's manager. ${next}`,
+    `no node of this Skep cluster runs on the engine of the Swarm's manager. ${next}`,
   );
 }
 
@@ -149,7 +148,7 @@ async function lockWarnings(skep: ApiClient, { cluster }: SwarmSnapshot): Promis
   const isLocked = ({ EncryptionConfig }: SwarmSpec): boolean =>
     !!EncryptionConfig?.AutoLockManagers;
   if (!isLocked(cluster.Spec) || isLocked(Spec)) return [];
-  const lock = cmd`skep settings set autolock on`;
-  const text = advising`has autolock, and Skep has not. To lock Skep's managers too, run ${lock}`;
+  const lock = "`skep settings set autolock on`";
+  const text = `has autolock, and Skep has not. To lock Skep's managers too, run ${lock}`;
   return [{ kind: "cluster", name: cluster.ID, text }];
 }

@@ -3,7 +3,6 @@
 import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
 import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
-import type { Sentence } from "../../../../shared/util/sentence.ts";
 import { usageError } from "../../../base/units.ts";
 import {
   networkSpecOf,
@@ -31,7 +30,7 @@ export function planNetworks(sides: Sides): Plan {
 
 function planNetwork(sides: Sides, network: ApiNetwork, spec: NetworkSpec): Partial<Plan> {
   const { swarm, skep } = sides;
-  const about = (text: Sentence): Remark => ({ kind: "network", name: network.Name, text });
+  const about = (text: string): Remark => ({ kind: "network", name: network.Name, text });
   const obstacle = networkObstacle(network);
   if (obstacle !== undefined) return { left: [about(obstacle)] };
   const subnets = subnetsOf(spec).join(", ");

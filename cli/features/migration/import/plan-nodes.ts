@@ -3,7 +3,6 @@
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { LABEL_PREFIX } from "../../../../shared/domain/labels/service-labels.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { isWindows, type Remark } from "../swarm/obstacles.ts";
 import { hostnameOf } from "../swarm/snapshot.ts";
 import { joined, type Plan, type Sides, type SkepNode } from "./plan.ts";
@@ -18,8 +17,8 @@ export function planNodes({ swarm, skep }: Sides): Plan {
       .map((theirs) => {
         const ours = skep.nodes.find(({ swarmId }) => swarmId === theirs.ID);
         if (ours !== undefined) return planNode(theirs, ours);
-        const check = cmd`skep migrate check`;
-        const text = advising`is not in Skep, or does not answer. ${check} says how it joins`;
+        const check = "`skep migrate check`";
+        const text = `is not in Skep, or does not answer. ${check} says how it joins`;
         const remark: Remark = { kind: "node", name: hostnameOf(theirs), text };
         return theirs.Status.State === "down" ? { warnings: [remark] } : { left: [remark] };
       }),

@@ -11,7 +11,6 @@ import {
   STAGES_PATH,
 } from "../../../../shared/features/migration/api.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { framesOf } from "../../../base/frames.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
@@ -81,10 +80,8 @@ export async function look(clusters: Clusters, group: Group, to?: ClusterName): 
     const own = imported.find(({ Migration }) => Migration.swarmId === ID);
     const theirs = services.find((service) => service.ID === ID);
     if (own && theirs) return { own, theirs, way };
-    const why = theirs
-      ? advising`is not imported: run ${cmd`skep migrate import`}`
-      : "is gone from the Swarm";
-    throw new CliError(EXIT.failed, advising`${Spec.Name} ${why}`);
+    const why = theirs ? "is not imported: run `skep migrate import`" : "is gone from the Swarm";
+    throw new CliError(EXIT.failed, `${Spec.Name} ${why}`);
   });
   const [swarmTasks, skepTasks] = await Promise.all([
     swarm.call("/tasks", filtered({ service: swarmIds })),

@@ -1,7 +1,6 @@
 /** `skep migrate move`, `back`, `finish` and `status`. */
 import type { Command } from "commander";
 import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
-import { advising, cmd, sentenceText } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../../base/output.ts";
 import { type CliContext, parsed, say, withOutput } from "../../../context/context.ts";
@@ -76,8 +75,8 @@ async function alone(
     await locked(context.api(), (lost) => work(AbortSignal.any([context.signal, lost])));
   } catch (error) {
     if (!context.signal.aborted) throw error;
-    const next = advising`${cmd`skep migrate status`} says how to go on`;
-    throw new CliError(EXIT.interrupted, advising`interrupted. Services may be stopped: ${next}`);
+    const next = "`skep migrate status` says how to go on";
+    throw new CliError(EXIT.interrupted, `interrupted. Services may be stopped: ${next}`);
   }
 }
 
@@ -95,9 +94,9 @@ async function status(context: CliContext, options: EngineOption & OutputOptions
     context.write("No migration is under way: this machine's engine is in no Swarm.\n");
     return;
   }
-  const { advise = sentenceText } = context;
-  const textOf = (options.format ?? "table") === "table" ? advise : sentenceText;
+  const { advise = String } = context;
+  const textOf = (options.format ?? "table") === "table" ? advise : String;
   const cells = rows.map((row) => ({ ...row, Description: textOf(row.Description) }));
   context.write(renderRows(cells, COLUMNS, rows, options));
-  if (isForPeople) say(context, advising`\n${adviceOf(rows)}\n`);
+  if (isForPeople) say(context, `\n${adviceOf(rows)}\n`);
 }

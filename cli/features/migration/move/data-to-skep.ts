@@ -6,8 +6,8 @@ import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import { isKept, mountsOf, withKeptMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { FoundHome } from "../../../../shared/features/migration/api.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { faultOfHome, holdersOf, homeOf, hostnamesOf, lastNodeOf, storesOf } from "./homes.ts";
 import { withoutKeptVolumes } from "./kept-volumes.ts";
@@ -87,16 +87,16 @@ function placesOf(facts: Facts, movers: readonly Mover[]): readonly VolumePlaces
 }
 
 /** Says why Skep's tasks would get other data than the Swarm's have, now or at their next start. */
-export function whyNotTakeData(facts: Facts, movers: readonly Mover[]): Sentence | undefined {
+export function whyNotTakeData(facts: Facts, movers: readonly Mover[]): string | undefined {
   return firstOf(placesOf(facts, movers), ({ name, nodes, where }) => {
     const home = homeOf(facts, name);
     if (home === undefined || nodes.some(({ id }) => id === home.NodeID))
       return faultOfHome(facts, name);
-    return joinSentences([
+    return [
       `the Swarm has ${titleOf(name)} for ${where}, but Skep last had its data on ${home.Node}. `,
       `If those are the right data, give the service a constraint for ${home.Node} in the Swarm, and import again. `,
-      advising`To go on with the Swarm's: ${cmd`skep volume forget ${shownName(name)}`}`,
-    ]);
+      `To go on with the Swarm's: \`${sh`skep volume forget ${shownName(name)}`}\``,
+    ].join("");
   });
 }
 

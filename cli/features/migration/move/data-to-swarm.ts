@@ -10,8 +10,8 @@ import {
   withMounts,
 } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { type Facts, type Member, nodeOf, wantedTasks } from "./facts.ts";
 import {
   faultOfHome,
@@ -32,14 +32,14 @@ import { replicasOf, settled } from "./swarm-spec.ts";
 export interface WayBack {
   readonly places: readonly MigrationPlace[];
   /** Why the Swarm can't start a slot on its data. */
-  readonly obstacle?: Sentence | undefined;
+  readonly obstacle?: string | undefined;
 }
 
 /** Where one of a slot's volumes is, or why nobody can tell. */
 interface Finding {
   readonly title: string;
   readonly nodeId?: string | undefined;
-  readonly obstacle?: Sentence | undefined;
+  readonly obstacle?: string | undefined;
 }
 
 /** It asks about the volumes of the Swarm's spec, which Skep's may no longer mount. */
@@ -76,7 +76,7 @@ export function faultOfPlaces(
   facts: Facts,
   member: Member,
   places: readonly MigrationPlace[],
-): Sentence | undefined {
+): string | undefined {
   return firstOf(places, (place) => {
     const spec = withKeptVolumes(settled(member.swarm.spec), [place], (id) => id);
     const stores = storesOf(member, spec, place.slot).filter(({ isSingle }) => isSingle);
@@ -118,8 +118,8 @@ export function wayOfSlot(
   const each = findings.flatMap(({ title, nodeId: id }) =>
     id === undefined ? [] : `${title} on ${nodeOf(facts, id)?.hostname ?? id}`,
   );
-  const remedy = advising`bring them to one node with ${cmd`skep volume move`}`;
-  const apart = advising`${name}.${slot} needs ${each.join(" and ")}: ${remedy}`;
+  const remedy = "bring them to one node with `skep volume move`";
+  const apart = `${name}.${slot} needs ${each.join(" and ")}: ${remedy}`;
   return {
     places: nodeId === undefined ? [] : [{ ...place, nodeId: nodeId as NodeId }],
     obstacle: firstOf(findings, (one) => one.obstacle) ?? (nodeIds.length > 1 ? apart : undefined),
@@ -179,8 +179,8 @@ function find(
   }
   if (isAtLast) return { title, nodeId: last };
   if (holders.length <= 1) return { title, nodeId: holders[0]?.id };
-  const use = cmd`skep volume use ${shownName(name)} NODE`;
-  const unknown = advising`${title} has no home, and ${hostnamesOf(holders)} each have one: choose with ${use}`;
+  const use = sh`skep volume use ${shownName(name)} NODE`;
+  const unknown = `${title} has no home, and ${hostnamesOf(holders)} each have one: choose with \`${use}\``;
   return { title, obstacle: isSingle ? unknown : undefined };
 }
 
@@ -189,16 +189,16 @@ export function whyClosed(
   facts: Facts,
   { name, swarm }: Member,
   { slot, nodeId }: MigrationPlace,
-): Sentence | undefined {
+): string | undefined {
   const own = nodeOf(facts, nodeId);
   const node = facts.swarmNodes.find(({ ID }) => ID === own?.swarmId);
   const data = `the data of ${name}.${slot} are on ${own?.hostname ?? "a node that was removed"}`;
-  const remedy = advising`Change that, or bring the data to another node with ${cmd`skep volume move`}`;
-  if (node === undefined) return advising`${data}, which is not in the Swarm. ${remedy}`;
+  const remedy = "Change that, or bring the data to another node with `skep volume move`";
+  if (node === undefined) return `${data}, which is not in the Swarm. ${remedy}`;
   const { ID, Spec, Status, Description } = node;
   if (!isOpen(node)) {
     const fact = `${data}, whose availability in the Swarm is ${Spec.Availability}`;
-    return advising`${fact}. ${remedy}`;
+    return `${fact}. ${remedy}`;
   }
   const description = {
     hostname: Description?.Hostname,
@@ -210,7 +210,7 @@ export function whyClosed(
   const seen = { id: ID, spec: Spec, role: Spec.Role, status, description } as ConstrainedNode;
   const constraints = settled(swarm.spec).TaskTemplate?.Placement?.Constraints ?? [];
   const unmet = constraints.find((one) => !nodeMeets([one], seen));
-  return unmet && advising`${data}, which does not meet the Swarm's constraint ${unmet}. ${remedy}`;
+  return unmet && `${data}, which does not meet the Swarm's constraint ${unmet}. ${remedy}`;
 }
 
 /** Says how the Swarm, or a scale-down in Skep, has left data that the way back would not use. */

@@ -1,6 +1,6 @@
 /** Which data and which spec the side that takes over gets. Skep's homes are given by hand. */
 import { describe, expect, test } from "vitest";
-import { sentenceCommands } from "../../../../shared/util/sentence.ts";
+import { inProd } from "../../../../test/lib/addressed.ts";
 import { drive, moveGroup } from "./group-loop.ts";
 import { planLines } from "./plan-text.ts";
 import { onlyInSkep, withRedeployed } from "./redeployed.ts";
@@ -13,7 +13,6 @@ import { nextToSwarm, planBack, refusalOfBack } from "./to-swarm.ts";
 const TIMEOUT_MS = 120_000;
 const volume = (Source, Target = "/data") => ({ Type: "volume", Source, Target });
 const DB = spec("db", { Mounts: [volume("data")] });
-const commandsOf = (sentence) => sentenceCommands(sentence).map(({ command }) => command);
 
 const home = (Name, Node, more = {}) => ({
   Name,
@@ -215,7 +214,7 @@ describe("a service that only Skep has", () => {
     expect(String(refusalOfBack(facts, false))).toMatch(
       /^the Swarm can't take back new, .*service rm new.*--force/,
     );
-    expect(commandsOf(refusalOfBack(facts, false))).toEqual(["skep service rm new"]);
+    expect(inProd(refusalOfBack(facts, false))).toContain("skep --context prod service rm new");
     expect(refusalOfBack(facts, true)).toBeUndefined();
     expect(planLines(facts, "swarm").at(-1)).toContain("new  stays in Skep");
   });
@@ -259,7 +258,7 @@ describe("a way back that an earlier run has begun", () => {
     const step = next(facts);
     expect(step.kind).toBe("fail");
     expect(String(step.reason)).toContain(reason);
-    expect(commandsOf(step.reason)).toEqual([expect.stringMatching(/^skep volume forget/)]);
+    expect(inProd(step.reason)).toContain("skep --context prod volume forget");
   });
 
   test("starts no further slot once a volume is gone", async () => {
@@ -417,7 +416,7 @@ describe("a move", () => {
     const named = expect.stringContaining("Image (app in the Swarm, app:2 in Skep)");
     const { kind, reason } = await moveGroup(world.ports, TIMEOUT_MS);
     expect([kind, String(reason)]).toEqual(["refused", named]);
-    expect(commandsOf(reason)).toEqual(["skep migrate import"]);
+    expect(inProd(reason)).toContain("skep --context prod migrate import");
     expect(await moveGroup(world.ports, TIMEOUT_MS, true)).toEqual({ kind: "moved" });
     expect(refusalOfBack(world.look(), false)).toEqual(named);
   });

@@ -7,7 +7,6 @@ import {
   STAGES_PATH,
   type StageChange,
 } from "../../../../shared/features/migration/api.ts";
-import { advising, cmd, joinSentences } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, say } from "../../../context/context.ts";
@@ -80,8 +79,8 @@ async function prepare(
       await containerNames(swarm, nodes),
     );
     if (reasons.length === 0) return swarm;
-    const lines = ["the engines stay in the Swarm:", ...reasons.map((one) => advising`  ${one}`)];
-    throw new CliError(EXIT.failed, joinSentences(lines, "\n"));
+    const lines = ["the engines stay in the Swarm:", ...reasons.map((one) => `  ${one}`)];
+    throw new CliError(EXIT.failed, lines.join("\n"));
   };
   const swarm = await check();
   const stamp = new Date(context.now()).toISOString().replace(/[-:]|\.\d+/g, "");
@@ -90,9 +89,9 @@ async function prepare(
   const lines = [
     `The Swarm's state is saved in ${file}. Then its ${swarm.nodes.length} engines leave it.`,
     ...(isLocked ? ["The copy needs the key that `docker swarm unlock-key` prints now."] : []),
-    advising`After that, ${cmd`skep migrate back`} no longer works.`,
+    "After that, `skep migrate back` no longer works.",
   ];
-  say(context, advising`${joinSentences(lines, "\n")}\n`);
+  say(context, `${(lines).join("\n")}\n`);
   if (asks) {
     await confirm(context, "Go on?");
     await check();

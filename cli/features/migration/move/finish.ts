@@ -1,7 +1,6 @@
 /** Decides whether the engines may leave the Swarm, and in which order. */
 
 import type { ApiTask, SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
-import { advising, type Sentence } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ConnectedNode } from "../nodes-driver.ts";
 import { hostnameOf, isLive, type SwarmSnapshot } from "../swarm/snapshot.ts";
@@ -17,7 +16,7 @@ export function whyNotFinish(
   rows: readonly StatusRow[],
   nodes: readonly Pick<ConnectedNode, "swarmId" | "hostname" | "trouble">[],
   containerNames: ReadonlyMap<string, string> = new Map(),
-): readonly Sentence[] {
+): readonly string[] {
   const troubled = nodes.filter(({ trouble }) => trouble !== undefined);
   const unjoined = swarm.nodes.filter(
     (node) =>
@@ -33,9 +32,7 @@ export function whyNotFinish(
     return `${containerNames.get(id) ?? id.slice(0, 12)} on ${node ? hostnameOf(node) : task.NodeID}`;
   });
   return [
-    ...rows
-      .filter((row) => !isSettled(row))
-      .map((row) => advising`${row.Service} is ${row.Description}`),
+    ...rows.filter((row) => !isSettled(row)).map((row) => `${row.Service} is ${row.Description}`),
     ...troubled.map(({ hostname, trouble }) => `${hostname} ${trouble}`),
     ...unjoined.map((node) => `${hostnameOf(node)} has not joined Skep's cluster`),
     ...down.map((node) => `${hostnameOf(node)} is down in the Swarm: start it, or remove it there`),

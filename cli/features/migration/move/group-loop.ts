@@ -2,7 +2,6 @@
 
 import { formatAge } from "../../../../shared/util/duration.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
-import { advising, type Sentence } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ClusterName, Facts, PlacedContainer } from "./facts.ts";
 import type { Step, Write } from "./steps.ts";
@@ -19,17 +18,17 @@ export interface GroupPorts {
   /** Milliseconds on a clock that never jumps. */
   readonly now: () => number;
   /** Gets a line of progress. The lines of one wait have the same `phase`. */
-  readonly say: (text: Sentence, phase?: string) => void;
+  readonly say: (text: string, phase?: string) => void;
   readonly signal: AbortSignal;
 }
 
 export type MoveOutcome =
   | { readonly kind: "moved" }
   /** Nothing was changed. */
-  | { readonly kind: "refused"; readonly reason: Sentence }
-  | { readonly kind: "returned"; readonly reason: Sentence }
+  | { readonly kind: "refused"; readonly reason: string }
+  | { readonly kind: "returned"; readonly reason: string }
   /** The way back has failed too, for the reason `after`. */
-  | { readonly kind: "stuck"; readonly reason: Sentence; readonly after: Sentence };
+  | { readonly kind: "stuck"; readonly reason: string; readonly after: string };
 
 const POLL_MS = 200;
 /** A write that does not show in the facts would otherwise be repeated for ever. */
@@ -52,7 +51,7 @@ export async function moveGroup(
   if (facts?.members.every(({ migration }) => migration.heading !== "skep")) {
     return { kind: "refused", reason };
   }
-  ports.say(advising`going back, because ${reason}`);
+  ports.say(`going back, because ${reason}`);
   // The way back removes Skep's containers with their logs. The newer facts may show a service that
   // keeps crashing as healthy, between two crashes.
   for (const { name, container } of decidedOn === undefined ? [] : unhealthyOf(decidedOn)) {
@@ -71,7 +70,7 @@ export async function drive(
   to: ClusterName,
   timeoutMs: number,
   isForced = false,
-): Promise<Sentence | undefined> {
+): Promise<string | undefined> {
   const waits = new Map<string, number>();
   const repeats = new Map<string, number>();
   const waited = (key: string): number => waits.get(key) ?? 0;
@@ -113,7 +112,7 @@ async function attempt(ports: GroupPorts, decide: (facts: Facts) => Step): Promi
     return step;
   } catch (error) {
     if (!(error instanceof CliError) || ports.signal.aborted) throw error;
-    if (!isPassing(error)) return { kind: "fail", reason: error.sentence };
+    if (!isPassing(error)) return { kind: "fail", reason: error.message };
     return { kind: "wait", key: "an answer", text: `an answer: ${error.message}` };
   }
 }

@@ -21,7 +21,8 @@ import {
   UNMARKED,
 } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { SeenHome } from "../../../../shared/features/migration/api.ts";
-import { advising, cmd, paragraphOf, type Sentence } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
+import { paragraphOf } from "../../../../shared/util/plain-text.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { foldersOf } from "./places.ts";
 import { firstOf } from "./steps.ts";
@@ -98,24 +99,24 @@ export function lastNodeOf(
  * Says why the home does not have the data. Its state shows only what Skep's last task found.
  * @param nodeId where the next task starts. Away from the home, any volume of the name will do
  */
-export function faultOfHome(facts: Facts, name: string, nodeId?: string): Sentence | undefined {
+export function faultOfHome(facts: Facts, name: string, nodeId?: string): string | undefined {
   const home = homeOf(facts, name);
   if (home === undefined) return undefined;
   const { State, Node, NodeID, Identity = "", Copies, Advice } = home;
   const node = nodeOf(facts, nodeId ?? NodeID);
   const isHome = (node?.id ?? nodeId ?? NodeID) === NodeID;
-  const advice = Copies && advising`${cmd`skep volume ls`} lists its other copies.`;
+  const advice = Copies && "`skep volume ls` lists its other copies.";
   // A node that is drained in Skep, or has joined again, still has its volumes for the Swarm.
   const answers = node !== undefined && node.trouble === undefined;
   if (isHome && State !== "ready" && !(State.startsWith("node ") && answers)) {
     if (State === "missing" || State === "replaced") return faultText(name, State, Node, advice);
     if (State === "node removed" && Advice) return `${Node} was removed, and ${Advice}`;
-    const forget = advising`To go on without its data: ${cmd`skep volume forget ${shownName(name)}`}`;
+    const forget = `To go on without its data: \`${sh`skep volume forget ${shownName(name)}`}\``;
     const fact = `${titleOf(name)} has its home on ${Node} (${State}).`;
     // The managers advise nothing if the home's machine is known to have joined again.
     const hasCopy = State === "node removed" && holdersOf(facts, name).length > 0;
-    const use = cmd`skep volume forget ${name} && skep volume use ${name} NODE`;
-    const copy = hasCopy && advising`To go on with a node's copy: ${use}.`;
+    const use = sh`skep volume forget ${name} && skep volume use ${name} NODE`;
+    const copy = hasCopy && `To go on with a node's copy: \`${use}\`.`;
     return paragraphOf([fact, advice, copy, forget]);
   }
   if (node?.engineVolumes === undefined || parseFolderName(name) !== undefined) return undefined;
@@ -144,18 +145,18 @@ function namesOf(member: Member): readonly string[] {
 }
 
 /** Names a volume whose home is about to change, or that a restored cluster is in doubt about. */
-export function unsettledVolume(facts: Facts, member: Member): Sentence | undefined {
+export function unsettledVolume(facts: Facts, member: Member): string | undefined {
   return firstOf(namesOf(member), (name) => {
     const report = reportOf(facts, name);
     if (report?.State === "disputed") {
-      const forget = cmd`skep volume forget ${name}`;
+      const forget = sh`skep volume forget ${name}`;
       return member.migration.stage === "held"
-        ? advising`the cluster's record of volume ${name} is older than its data. To go on with the Swarm's: ${forget}`
+        ? `the cluster's record of volume ${name} is older than its data. To go on with the Swarm's: \`${forget}\``
         : report.Advice;
     }
     if (report?.Move === undefined || report.Move.Error !== undefined) return undefined;
-    const remedy = advising`wait for the end of that, or run ${cmd`skep volume move --cancel ${name}`}`;
-    return advising`volume ${name} is ${report.State}: ${remedy}`;
+    const remedy = `wait for the end of that, or run \`${sh`skep volume move --cancel ${name}`}\``;
+    return `volume ${name} is ${report.State}: ${remedy}`;
   });
 }
 

@@ -1,7 +1,7 @@
 /** Says why a group must not begin to move, or to go back. */
 
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { isJob as isJobSpec } from "../../../api/api-verdict.ts";
 import { hostnameOf, isLive } from "../swarm/snapshot.ts";
 import { imageOf, lossesOfBack, pinOf, specDifferences } from "./differences.ts";
@@ -23,7 +23,7 @@ import { isNoted, specDigest } from "./swarm-spec.ts";
 import { neededTasks, replicasIn, stateOf } from "./waits.ts";
 
 /** A node that does not answer may run a task that nobody can stop. */
-export function troubleOfNodes(facts: Facts): Sentence | undefined {
+export function troubleOfNodes(facts: Facts): string | undefined {
   const silent = facts.nodes.filter(({ id }) => nodeOf(facts, id)?.trouble !== undefined);
   return (
     firstOf(facts.swarmNodes, (node) =>
@@ -36,32 +36,32 @@ export function troubleOfNodes(facts: Facts): Sentence | undefined {
   );
 }
 
-function silenceOf({ nodes }: Facts, { id, hostname, trouble }: NodeFacts): Sentence {
+function silenceOf({ nodes }: Facts, { id, hostname, trouble }: NodeFacts): string {
   const hasNamesake = nodes.some((one) => one.hostname === hostname && !one.trouble);
   if (!hasNamesake) return `${hostname} ${trouble}`;
-  return joinSentences([
+  return [
     `node ${id} ${trouble}, and may be another machine than the ${hostname} that answers. `,
-    advising`If it is the same one, or is off for good: ${cmd`skep node rm ${id}`}`,
-  ]);
+    `If it is the same one, or is off for good: \`${sh`skep node rm ${id}`}\``,
+  ].join("");
 }
 
-export function changeInSwarm({ name, swarm, migration }: Member): Sentence | undefined {
+export function changeInSwarm({ name, swarm, migration }: Member): string | undefined {
   if (specDigest(swarm.spec) === migration.swarmDigest) return undefined;
-  return advising`${name} has changed in the Swarm since the import: run ${cmd`skep migrate import`} again`;
+  return `${name} has changed in the Swarm since the import: run \`skep migrate import\` again`;
 }
 
 /** Somebody has started, or removed, what a run had left in the other cluster. */
-export function whyOutOfStep({ name, swarm, migration }: Member): Sentence | undefined {
+export function whyOutOfStep({ name, swarm, migration }: Member): string | undefined {
   if (migration.heading !== undefined) return undefined;
   if (migration.stage !== "held") {
-    return advising`${name} runs in both clusters: scale it to 0 in the Swarm, or run ${cmd`skep migrate back`}`;
+    return `${name} runs in both clusters: scale it to 0 in the Swarm, or run \`skep migrate back\``;
   }
   if (!isNoted(swarm.spec)) return undefined;
   return `an earlier move has stopped ${name} in the Swarm: deploy it there again, or remove it`;
 }
 
 /** A tag without a digest may name another image by now, such as a database's next version. */
-export function changeOfImage(facts: Facts, member: Member): Sentence | undefined {
+export function changeOfImage(facts: Facts, member: Member): string | undefined {
   const { name, swarm, skep } = member;
   if (wayOf(member) !== "restart" || isNoted(swarm.spec)) return undefined;
   const theirs = containersWith(facts, SERVICE_ID_LABEL, swarm.id).filter(mayWrite);
@@ -74,21 +74,21 @@ export function changeOfImage(facts: Facts, member: Member): Sentence | undefine
   const remedy =
     pinOf(skep.spec) === pinOf(swarm.spec)
       ? "update the service in the Swarm to the image that you want"
-      : advising`a deploy to Skep has pinned another one. Run ${cmd`skep migrate import`} first`;
-  return advising`on ${other.node.hostname}, ${imageOf(swarm.spec)} is no longer the image that ${name} runs: ${remedy}`;
+      : "a deploy to Skep has pinned another one. Run `skep migrate import` first";
+  return `on ${other.node.hostname}, ${imageOf(swarm.spec)} is no longer the image that ${name} runs: ${remedy}`;
 }
 
 /** A deploy to the held service, or `back --force`, has left another spec in Skep. */
-export function otherSpecInSkep(facts: Facts, member: Member): Sentence | undefined {
+export function otherSpecInSkep(facts: Facts, member: Member): string | undefined {
   const { name, migration } = member;
   if (migration.stage !== "held" && migration.stage !== "prepared") return undefined;
   const fields = specDifferences(facts, member, "skep");
   if (fields.length === 0) return undefined;
-  const first = migration.heading === undefined ? "" : advising`${cmd`skep migrate back`} and `;
-  return joinSentences([
+  const first = migration.heading === undefined ? "" : "`skep migrate back` and ";
+  return [
     `${name} has another spec in Skep than the Swarm runs: ${fields.join(", ")}. `,
-    advising`To run the Swarm's spec, run ${first}${cmd`skep migrate import`} first. To run Skep's, add --force`,
-  ]);
+    `To run the Swarm's spec, run ${first}\`skep migrate import\` first. To run Skep's, add --force`,
+  ].join("");
 }
 
 export function otherSpecInSwarm(facts: Facts, member: Member): string | undefined {

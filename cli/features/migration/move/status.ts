@@ -1,6 +1,5 @@
 /** Says where each service stands, and what keeps the engines from leaving the Swarm. */
 import type { MigratingService } from "../../../../shared/features/migration/api.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { Group } from "../swarm/groups.ts";
 import { liveTasksOf, type SwarmService, type SwarmSnapshot, stackOf } from "../swarm/snapshot.ts";
@@ -18,16 +17,16 @@ export type State =
   | "orphan"
   | "leaving";
 
-const STATES: Readonly<Record<State, Sentence>> = {
-  "not-imported": advising`not imported: run ${cmd`skep migrate import`}`,
-  changed: advising`changed in the Swarm: run ${cmd`skep migrate import`} again`,
+const STATES: Readonly<Record<State, string>> = {
+  "not-imported": "not imported: run `skep migrate import`",
+  changed: "changed in the Swarm: run `skep migrate import` again",
   swarm: "in the Swarm",
   "to-skep": "on its way to Skep",
   "to-swarm": "on its way back to the Swarm",
   skep: "in Skep",
   both: "in Skep, and the Swarm runs it again: scale it to 0 there, or go back",
   removed: "removed from Skep after its move",
-  orphan: advising`held in Skep, but gone from the Swarm: remove it with ${cmd`skep service rm`}`,
+  orphan: "held in Skep, but gone from the Swarm: remove it with `skep service rm`",
   leaving: "in Skep; the engines are leaving the Swarm",
 };
 
@@ -35,7 +34,7 @@ export interface StatusRow {
   readonly Group: string;
   readonly Service: string;
   readonly State: State;
-  readonly Description: Sentence;
+  readonly Description: string;
 }
 
 /** @param swarm undefined once the engines have begun to leave */
@@ -85,17 +84,15 @@ export function isSettled({ State }: StatusRow): boolean {
   return State === "skep" || State === "removed" || State === "leaving";
 }
 
-export function adviceOf(rows: readonly StatusRow[]): Sentence {
+export function adviceOf(rows: readonly StatusRow[]): string {
   const has = (...states: State[]): boolean => rows.some(({ State }) => states.includes(State));
-  if (has("leaving")) return advising`Run ${cmd`skep migrate finish`} again.`;
+  if (has("leaving")) return "Run `skep migrate finish` again.";
   if (has("to-skep", "to-swarm")) {
-    return advising`Unless a command still runs, go on with ${cmd`skep migrate move`} or ${cmd`skep migrate back`}.`;
+    return "Unless a command still runs, go on with `skep migrate move` or `skep migrate back`.";
   }
-  if (has("not-imported", "changed")) return advising`Next: ${cmd`skep migrate import`}.`;
-  if (has("swarm")) return advising`Next: ${cmd`skep migrate move`}.`;
-  return rows.every(isSettled)
-    ? advising`Next: ${cmd`skep migrate finish`}.`
-    : "Fix what is named above.";
+  if (has("not-imported", "changed")) return "Next: `skep migrate import`.";
+  if (has("swarm")) return "Next: `skep migrate move`.";
+  return rows.every(isSettled) ? "Next: `skep migrate finish`." : "Fix what is named above.";
 }
 
 /** @param names of stacks, services or groups; none for all groups */
@@ -105,8 +102,8 @@ export function chooseGroups(groups: readonly Group[], names: readonly string[])
     group.members.some(({ service }) => [stackOf(service), service.Spec.Name].includes(name));
   const unknown = names.find((name) => !groups.some((group) => isNamed(group, name)));
   if (unknown !== undefined) {
-    const next = advising`${cmd`skep migrate status`} lists them`;
-    const message = advising`the Swarm has no stack or service "${unknown}". ${next}`;
+    const next = "`skep migrate status` lists them";
+    const message = `the Swarm has no stack or service "${unknown}". ${next}`;
     throw new CliError(EXIT.notFound, message);
   }
   return groups.filter((group) => names.length === 0 || names.some((one) => isNamed(group, one)));

@@ -2,7 +2,6 @@
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { NodeSpec, ServiceSpec } from "../../../../shared/domain/spec.ts";
 import type { HeldService, StageChange } from "../../../../shared/features/migration/api.ts";
-import type { Sentence } from "../../../../shared/util/sentence.ts";
 import type { Member } from "./facts.ts";
 
 /** The Swarm refuses an update if the object has another version by now. */
@@ -40,7 +39,7 @@ export type Step =
       readonly text: string;
       readonly extraMs?: number;
     }
-  | { readonly kind: "fail"; readonly reason: Sentence }
+  | { readonly kind: "fail"; readonly reason: string }
   | { readonly kind: "done" };
 
 /** Says how long this run has waited with the key. */
@@ -78,7 +77,7 @@ export function writing(writes: readonly Write[], text?: string): Step | undefin
   return writes.length === 0 ? undefined : { kind: "write", writes, ...(text && { text }) };
 }
 
-export function failing(reason: Sentence | undefined): Step | undefined {
+export function failing(reason: string | undefined): Step | undefined {
   return reason === undefined ? undefined : { kind: "fail", reason };
 }
 

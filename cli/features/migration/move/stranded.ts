@@ -4,8 +4,8 @@
  * only a home counts, which the operator can change in this state, or else `--force`.
  */
 import type { MigrationPlace } from "../../../../shared/domain/objects.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { hasData, type WayBack, wayOfSlot, whyClosed } from "./data-to-swarm.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { holdersOf, homeOf, storesOf } from "./homes.ts";
@@ -17,7 +17,7 @@ import { isNoted, isStopped, settled } from "./swarm-spec.ts";
 
 interface NewPlaces extends WayBack {
   /** Says what `--force` would accept. */
-  readonly doubt?: Sentence | undefined;
+  readonly doubt?: string | undefined;
 }
 
 export function isStranded({ migration }: Member, nodes: readonly { id: string }[]): boolean {
@@ -74,7 +74,7 @@ function ofSlot(facts: Facts, member: Member, place: MigrationPlace): NewPlaces 
     return { places: at(place, node), doubt: isSure ? undefined : doubt };
   }
   const holders = stores.flatMap((store) => holdersOf(facts, store.name));
-  const closed = (node: NodeFacts): Sentence | undefined =>
+  const closed = (node: NodeFacts): string | undefined =>
     whyClosed(facts, member, { ...place, nodeId: node.id as NodeId });
   const open = [...holders, ...facts.nodes].filter((one) => closed(one) === undefined);
   const node = nodeOf(facts, places[0]?.nodeId) ?? open.find((n) => isFree(member, n)) ?? open[0];
@@ -85,11 +85,11 @@ function ofSlot(facts: Facts, member: Member, place: MigrationPlace): NewPlaces 
     .filter(({ isSingle }) => isSingle)
     .filter((store) => holdersOf(facts, store.name).length > 0)
     .map((store) => store.name);
-  const choice = advising` (to choose a copy: ${cmd`skep volume use ${uses} NODE`})`;
+  const choice = ` (to choose a copy: \`${sh`skep volume use ${uses} NODE`}\`)`;
   const doubt = `${lost}, and would start on ${node.hostname} with what that has, if anything`;
   return {
     places: at(place, node),
     obstacle: obstacle ?? closed(node),
-    doubt: homeless.length === 0 ? undefined : advising`${doubt}${uses.length > 0 ? choice : ""}`,
+    doubt: homeless.length === 0 ? undefined : `${doubt}${uses.length > 0 ? choice : ""}`,
   };
 }

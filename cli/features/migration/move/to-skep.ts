@@ -1,7 +1,6 @@
 /** Decides the next step of a group's move to Skep. README.md lists the steps. */
 import type { Migration } from "../../../../shared/domain/objects.ts";
 import type { FoundHome } from "../../../../shared/features/migration/api.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import {
   foundHomes,
   type Mover,
@@ -85,13 +84,13 @@ export function nextToSkep(facts: Facts, waited: Waited, isForced = false): Step
 }
 
 /** Says why the move would be refused now. Nothing has been written then. */
-export function refusalOfMove(facts: Facts, isForced = false): Sentence | undefined {
+export function refusalOfMove(facts: Facts, isForced = false): string | undefined {
   const movers = moversOf(facts);
   const stranded = facts.members.find((member) => isStranded(member, facts.nodes));
   return (
     troubleOfNodes(facts) ??
     (stranded &&
-      advising`a node of ${stranded.name} was removed on its way: run ${cmd`skep migrate back`} first`) ??
+      `a node of ${stranded.name} was removed on its way: run \`skep migrate back\` first`) ??
     firstOf(facts.members, changeInSwarm) ??
     firstOf(facts.members, whyOutOfStep) ??
     firstOf(facts.members, (member) => unsettledVolume(facts, member)) ??
@@ -102,9 +101,9 @@ export function refusalOfMove(facts: Facts, isForced = false): Sentence | undefi
 }
 
 /** `--force` overrules all doubts at once, so the refusal names them all. */
-function doubtsOf(facts: Facts, movers: readonly Mover[]): Sentence | undefined {
+function doubtsOf(facts: Facts, movers: readonly Mover[]): string | undefined {
   const specs = facts.members.flatMap((member) => otherSpecInSkep(facts, member) ?? []);
-  return joinSentences([...specs, ...splitVolumes(facts, movers)], ". Also, ") || undefined;
+  return [...specs, ...splitVolumes(facts, movers)].join(". Also, ") || undefined;
 }
 
 function moversOf(facts: Facts): readonly Mover[] {
@@ -160,7 +159,7 @@ export function planOf(facts: Facts, member: Member): Migration {
 }
 
 /** Until the Swarm has stopped a member, it may change the spec, or replace a task with its data. */
-function whyNotGoOn(facts: Facts, member: Member): Sentence | undefined {
+function whyNotGoOn(facts: Facts, member: Member): string | undefined {
   const { name, swarm, migration } = member;
   if (isNoted(swarm.spec)) return changeInSwarm(member);
   const places = renumbered(survey(facts, swarm));

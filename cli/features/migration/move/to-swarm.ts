@@ -1,6 +1,6 @@
 /** Decides the next step of a group's way back to the Swarm, from any point of its move. */
 import type { Migration } from "../../../../shared/domain/objects.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import type { Way } from "../swarm/choice.ts";
 import { faultOfPlaces, hasData, otherDataOf, wayBackOf } from "./data-to-swarm.ts";
 import { leftInSkep, lossesOfBack } from "./differences.ts";
@@ -82,7 +82,7 @@ function isInSwarm({ migration }: Pick<Member, "migration">): boolean {
 }
 
 /** Says why the way back would be refused now. Nothing has been written then. */
-export function refusalOfBack(facts: Facts, isForced: boolean): Sentence | undefined {
+export function refusalOfBack(facts: Facts, isForced: boolean): string | undefined {
   const moved = facts.members.filter(
     (member) => member.migration.heading === undefined && !isInSwarm(member),
   );
@@ -110,16 +110,16 @@ export function refusalOfBack(facts: Facts, isForced: boolean): Sentence | undef
   if (losses.length === 0) return undefined;
   const starts = restarting.flatMap((member) => startOfResting(facts, member) ?? []);
   const anyway = "To go back anyway, add --force";
-  return joinSentences([joinSentences(losses, "; "), anyway, ...starts], ". ");
+  return [losses.join("; "), anyway, ...starts].join(". ");
 }
 
 /** A service that is created in the Swarm first would run beside Skep's, or on other data. */
-function whyLeft(names: readonly string[]): Sentence {
-  return joinSentences([
+function whyLeft(names: readonly string[]): string {
+  return [
     `the Swarm can't take back ${names.join(", ")}, which would stay in Skep without this group: `,
-    advising`run ${cmd`skep service rm ${names}`} first, and deploy to the Swarm afterwards, `,
+    `run \`${sh`skep service rm ${names}`}\` first, and deploy to the Swarm afterwards, `,
     "with a constraint for the node of any data",
-  ]);
+  ].join("");
 }
 
 /** The Swarm knows no homes, so a service that went back with 0 replicas could start anywhere later. */

@@ -2,14 +2,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { MIGRATING_PATH } from "../../../../shared/features/migration/api.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  cmd,
-  joinSentences,
-  reworded,
-  type Sentence,
-  sentenceText,
-} from "../../../../shared/util/sentence.ts";
 import { asCliError, CliError, EXIT, isBrokenOff } from "../../../base/exit.ts";
 import { joinLines } from "../../../base/output.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
@@ -49,7 +41,7 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
   const skep = context.api();
   const imported = await skep.call(MIGRATING_PATH);
   if (imported.some(({ Migration }) => Migration.heading === "out")) {
-    const message = advising`the engines are leaving the Swarm: run ${cmd`skep migrate finish`} again`;
+    const message = "the engines are leaving the Swarm: run `skep migrate finish` again";
     throw new CliError(EXIT.failed, message);
   }
   const nodes = await connectNodes(skep);
@@ -85,7 +77,7 @@ export async function travel(context: CliContext, asked: Travel): Promise<void> 
   if (to === "swarm") return;
   const after = await readSwarm(swarm);
   const counterparts = await counterpartsOf(skep, after.services);
-  say(context, advising`${adviceOf(statusOf(after, groupsOf(after), counterparts))}\n`);
+  say(context, `${adviceOf(statusOf(after, groupsOf(after), counterparts))}\n`);
 }
 
 async function announce(
@@ -96,25 +88,25 @@ async function announce(
 ): Promise<void> {
   const lines: string[] = [];
   // `--force` holds for all groups, so each must say what it would give up.
-  const refusals: Sentence[] = [];
+  const refusals: string[] = [];
   for (const group of groups) {
     const facts = await look(clusters, group);
     const refusal = to === "skep" ? refusalOfMove(facts, isForced) : refusalOfBack(facts, isForced);
     const title = `${group.name} ${to === "skep" ? "moves" : "goes back"} to ${TITLES[to]}:`;
     if (refusal === undefined) lines.push(title, ...planLines(facts, to));
-    else refusals.push(refused(group, refusal).sentence);
+    else refusals.push(refused(group, refusal).message);
   }
-  if (refusals.length > 0) throw new CliError(EXIT.failed, joinSentences(refusals, "\n"));
+  if (refusals.length > 0) throw new CliError(EXIT.failed, refusals.join("\n"));
   context.write(joinLines(lines));
   if (asks && groups.length > 0) await confirm(context, "Go on?");
 }
 
-function refused({ name }: Group, reason: Sentence): CliError {
-  return new CliError(EXIT.failed, advising`${name} stays where it is: ${oneLine(reason)}`);
+function refused({ name }: Group, reason: string): CliError {
+  return new CliError(EXIT.failed, `${name} stays where it is: ${oneLine(reason)}`);
 }
 
-function oneLine(sentence: Sentence): Sentence {
-  return reworded(sentence, plainLine);
+function oneLine(sentence: string): string {
+  return plainLine(sentence);
 }
 
 async function take(
@@ -122,13 +114,13 @@ async function take(
   group: Group,
   { to, timeoutMs, isForced }: Travel,
 ): Promise<void> {
-  const stuck = (reason: Sentence): CliError =>
+  const stuck = (reason: string): CliError =>
     new CliError(
       EXIT.notConverged,
-      joinSentences([
-        advising`${group.name} is not back in the Swarm yet: ${oneLine(reason)}\n`,
-        advising`Fix that, and go on with ${cmd`skep migrate back`} or ${cmd`skep migrate move`}.`,
-      ]),
+      [
+        `${group.name} is not back in the Swarm yet: ${oneLine(reason)}\n`,
+        "Fix that, and go on with `skep migrate back` or `skep migrate move`.",
+      ].join(""),
     );
   if (to === "swarm") {
     const reason = await drive(ports, to, timeoutMs, isForced);
@@ -142,7 +134,7 @@ async function take(
   if (outcome.kind === "stuck") throw stuck(outcome.after);
   if (outcome.kind === "moved") return;
   const reason = oneLine(outcome.reason);
-  const message = advising`${group.name} did not move, and runs in the Swarm: ${reason}`;
+  const message = `${group.name} did not move, and runs in the Swarm: ${reason}`;
   throw new CliError(EXIT.failed, message);
 }
 
@@ -164,11 +156,11 @@ function portsFor(
     logOf: (container) => logOf(clusters, container),
     sleep: (ms) => pause(ms),
     now: () => performance.now(),
-    say: (sentence, phase = sentenceText(sentence)) => {
-      const text = sentenceText(sentence);
+    say: (sentence, phase = sentence) => {
+      const text = sentence;
       const at = performance.now();
       if (text === last.text || (phase === last.phase && at - last.at < LINE_MS)) return;
-      context.note(advising`  ${oneLine(sentence)}\n`);
+      context.note(`  ${oneLine(sentence)}\n`);
       last = { text, phase, at };
     },
   };

@@ -4,8 +4,8 @@ import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import { SWARM_SUBNETS_LABEL } from "../../../../shared/domain/network/swarm-subnets.ts";
 import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { contains, parseCidr } from "../../../../shared/util/ip.ts";
-import { cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { SwarmSnapshot } from "./snapshot.ts";
 
 /** The Swarm writes the network's number among its options. */
@@ -77,7 +77,7 @@ export function subnetsOf({ IPAM }: NetworkSpec): readonly string[] {
 }
 
 /** Returns a remark's text if the network's user has chosen its addresses. */
-export function subnetCaution(swarm: SwarmSnapshot, network: ApiNetwork): Sentence | undefined {
+export function subnetCaution(swarm: SwarmSnapshot, network: ApiNetwork): string | undefined {
   if (isPhysical(network) || network.ConfigFrom?.Network) {
     return (
       "keeps its addresses, which an engine gives to one network at a time. " +
@@ -86,9 +86,9 @@ export function subnetCaution(swarm: SwarmSnapshot, network: ApiNetwork): Senten
   }
   const fixed = fixedSubnetsOf(swarm, network).join(", ");
   if (fixed === "") return undefined;
-  return joinSentences([
+  return [
     `can't keep its subnet ${fixed}, which the Swarm holds on the same engines. `,
     "Change what names these addresses. To choose the new subnet and its size: ",
-    cmd`skep migrate import --subnet ${network.Name}=CIDR`,
-  ]);
+    `\`${sh`skep migrate import --subnet ${network.Name}=CIDR`}\``,
+  ].join("");
 }

@@ -4,7 +4,6 @@ import type { ApiNetwork, ApiNode } from "../../../../shared/domain/api/api-type
 import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
 import { NODE_LOCAL_DRIVERS } from "../../../../shared/domain/network/node-local.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { advising, reworded, type Sentence } from "../../../../shared/util/sentence.ts";
 import {
   hostnameOf,
   isPredefined,
@@ -28,12 +27,12 @@ export interface Remark {
   readonly kind: ObjectKind;
   readonly name: string;
   /** Continues a sentence after the object's kind and name. */
-  readonly text: Sentence;
+  readonly text: string;
 }
 
-export function remarkLine({ kind, name, text }: Remark): Sentence {
+export function remarkLine({ kind, name, text }: Remark): string {
   const subject = kind === "cluster" ? "the Swarm" : `${kind} ${name}`;
-  return reworded(advising`${subject} ${text}`, plainLine);
+  return plainLine(`${subject} ${text}`);
 }
 
 export function obstaclesOf(swarm: SwarmSnapshot): readonly Remark[] {

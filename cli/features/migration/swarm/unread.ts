@@ -1,7 +1,7 @@
 /** Says which secrets and logins the Raft files did not give, and what to do about each. */
 
 import type { ApiFile } from "../../../../shared/domain/api/api-types.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import type { Remark } from "./obstacles.ts";
 import type { HiddenRead } from "./raft/raft-driver.ts";
 import type { SwarmService, SwarmSnapshot } from "./snapshot.ts";
@@ -19,8 +19,8 @@ export function unreadSecret({ Spec }: ApiFile): Remark {
     : "was not read from the Raft files";
   const command = Templating?.Name
     ? `\`docker secret create --template-driver ${Templating.Name} ${name} FILE\` at skepd's socket`
-    : cmd`skep secret set ${name} FILE`;
-  return { kind: "secret", name, text: advising`${why}. Give it to Skep with ${command}` };
+    : `\`${sh`skep secret set ${name} FILE`}\``;
+  return { kind: "secret", name, text: `${why}. Give it to Skep with ${command}` };
 }
 
 export function readingWarnings(swarm: SwarmSnapshot, hidden: HiddenRead): readonly Remark[] {

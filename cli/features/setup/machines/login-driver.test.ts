@@ -55,8 +55,8 @@ afterAll(() => {
 });
 
 function logIn(name, file, use, given = {}) {
-  const { signal = new AbortController().signal, notes = [], onAnswer } = given;
-  const context = { signal, onAnswer, interactive: false, note: (text) => notes.push(text) };
+  const { signal = new AbortController().signal, notes = [] } = given;
+  const context = { signal, interactive: false, note: (text) => notes.push(text) };
   const options = file ? { sudoPasswordFile: join(folder, file) } : {};
   return withMachines(context, [parseMachineAddress(name)], options, async ([one]) => use(one));
 }
@@ -84,13 +84,6 @@ test.each([
 
 test("an answer of skepd counts although ssh has ended before it arrives", async () => {
   expect(await logIn("hasty", undefined, (box) => box.api.call("/_ping"))).toBe("skep up");
-});
-
-test("the context gets an answer of a machine's skepd, with its list of commands", async () => {
-  const answers = [];
-  const onAnswer = (...answer) => answers.push(answer);
-  await logIn("hasty", undefined, (box) => box.api.call("/_ping"), { onAnswer });
-  expect(answers).toEqual([["skep up", "[]"]]);
 });
 
 test("warns if ssh's configuration has accepted an unknown key", async () => {

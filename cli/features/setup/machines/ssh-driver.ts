@@ -76,16 +76,16 @@ export class SshMachine implements Machine {
   /**
    * @param controlPath of the shared connection's socket, in a folder that only the user can open
    */
-  constructor(address: MachineAddress, controlPath: string, { signal, onAnswer }: CliContext) {
+  constructor(address: MachineAddress, controlPath: string, { signal }: CliContext) {
     this.address = address;
     this.#controlPath = controlPath;
     this.#signal = signal;
     // Every command and request that is under way listens.
     setMaxListeners(0, signal, this.#closed.signal);
-    this.api = new ApiClient(
-      { name: address.text, address: { kind: "dial", dial: () => this.#dial() } },
-      { onAnswer },
-    );
+    this.api = new ApiClient({
+      name: address.text,
+      address: { kind: "dial", dial: () => this.#dial() },
+    });
   }
 
   /** Opens the shared connection, which ends with this process, however that ends. */

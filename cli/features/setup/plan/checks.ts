@@ -1,14 +1,8 @@
 /** Decides from their facts which machines can't be used. Each reason has a cause and a fix. */
 
 import { METRICS_PORT } from "../../../../shared/domain/nodes/default-ports.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { formatGoDuration } from "../../../../shared/util/duration.ts";
-import {
-  advising,
-  cmd,
-  isSentence,
-  joinSentences,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { architectureOf } from "../packages/layout.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Surveyed } from "../survey/survey.ts";
@@ -29,7 +23,7 @@ const MIN_FREE_BYTES = 2 * GIB;
 
 export interface Checked {
   /** By login. */
-  readonly refusals: ReadonlyMap<string, Sentence>;
+  readonly refusals: ReadonlyMap<string, string>;
   readonly warnings: readonly string[];
 }
 
@@ -44,7 +38,7 @@ export function checkMachines(
     (one, at, all) => !twinOf(one, all.slice(0, at)),
   );
   const referenceMs = referenceClock(distinct);
-  const refusals = new Map<string, Sentence>();
+  const refusals = new Map<string, string>();
   const warnings: string[] = [];
   for (const [at, machine] of machines.entries()) {
     const { login, facts } = machine;
@@ -70,8 +64,8 @@ export function checkMachines(
           facts.hasSnapDocker && SNAP,
           portFault(facts, cluster),
           facts.addresses.length === 0 && "it has no address that others could reach. Give it one",
-        ].filter(isSentence);
-    if (faults.length > 0) refusals.set(login, joinSentences(faults, ". Also, "));
+        ].filter((line) => typeof line === "string");
+    if (faults.length > 0) refusals.set(login, faults.join(". Also, "));
     else warnings.push(...cautions(facts).map((text) => `${login}: ${text}`));
   }
   if (Math.abs(referenceMs) > MAX_CLOCK_OFFSET_MS) {
@@ -136,7 +130,7 @@ function nameFault(
   { name }: Facts,
   others: readonly Surveyed[],
   cluster: ClusterFacts | undefined,
-): Sentence | undefined {
+): string | undefined {
   const isSame = (other: string): boolean => other.toLowerCase() === name.toLowerCase();
   const rename = "Rename it with `hostnamectl set-hostname NAME`";
   const namesake = others.find(({ facts }) => isSame(facts.name));
@@ -147,8 +141,8 @@ function nameFault(
   if (node === undefined) return undefined;
   const remove = node.isReady
     ? ""
-    : advising`, or remove the old node with ${cmd`skep node rm ${name}`}`;
-  return advising`the cluster has a node with its name, ${name}. ${rename}${remove}`;
+    : `, or remove the old node with \`${sh`skep node rm ${name}`}\``;
+  return `the cluster has a node with its name, ${name}. ${rename}${remove}`;
 }
 
 /** The offset of the clock that most others agree with. In a tie, this computer is right. */

@@ -9,7 +9,6 @@ import { isPublicAddress } from "../../../../shared/domain/network/public-addres
 import { whyJoinIsRefused } from "../../../../shared/domain/network/public-links.ts";
 import { untrustedAmong } from "../../../../shared/domain/network/trusted-links.ts";
 import { formatCidr, type IpNetwork } from "../../../../shared/util/ip.ts";
-import { advising, cmd, isSentence, type Sentence } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import type { Facts } from "../survey/facts.ts";
 import { type ClusterFacts, nodeOf, type Probe, type Surveyed } from "../survey/survey.ts";
@@ -58,8 +57,8 @@ export interface Plan {
   /** Of a new cluster, unless the default will do. */
   readonly pool: string | undefined;
   /** The machines that are left out, by login. */
-  readonly refusals: ReadonlyMap<string, Sentence>;
-  readonly warnings: readonly Sentence[];
+  readonly refusals: ReadonlyMap<string, string>;
+  readonly warnings: readonly string[];
   /** What the firewalls must let through, also for machines that are left out. */
   readonly firewall: { readonly ips: readonly string[]; readonly ports: readonly string[] };
 }
@@ -92,7 +91,7 @@ function planAll(
   wanted: Wanted,
 ): Plan {
   const { network, version, recovers = false } = wanted;
-  const refusals = new Map<string, Sentence>();
+  const refusals = new Map<string, string>();
   const newcomers = all.flatMap((machine) => {
     if (nodeOf(machine, cluster) !== undefined) return [];
     const { login, facts } = machine;
@@ -181,7 +180,7 @@ function joinFault(
   { ip, facts, installsSkep }: MachinePlan,
   cluster: ClusterFacts | undefined,
   { version, recovers }: Wanted,
-): Sentence | undefined {
+): string | undefined {
   const { skepVersion = "" } = facts;
   if (skepVersion.localeCompare(version, "en", { numeric: true }) > 0) {
     return `it has Skep ${skepVersion}, which is newer than ${version}. Use that version's skep, or run \`apt remove skep\` there`;
@@ -196,7 +195,7 @@ function joinFault(
   const versions = new Set(cluster.nodes.flatMap((one) => (one.isManager ? one.version : [])));
   if (!versions.has(version)) {
     const theirs = [...versions].join(" and ") || "0.2.0";
-    return advising`it would get Skep ${version}, but the managers run ${theirs}. Run ${cmd`skep upgrade`} first, or give their version with --package`;
+    return `it would get Skep ${version}, but the managers run ${theirs}. Run \`skep upgrade\` first, or give their version with --package`;
   }
   const subnet = cluster.subnets.find((one) => isWithin(one, ip));
   if (subnet !== undefined) {
@@ -223,11 +222,11 @@ function cautions(
   cluster: ClusterFacts | undefined,
   { managers: wanted, version, replaces }: Wanted,
   isExposed: boolean,
-): readonly Sentence[] {
+): readonly string[] {
   const staying = cluster?.nodes.filter(({ id }) => id !== replaces) ?? [];
   const nodes = [...staying, ...joining];
   const managers = nodes.filter(({ isManager }) => isManager).length;
-  const roles = advising`${cmd`skep node promote`} and \`demote\` change roles`;
+  const roles = "`skep node promote` and `demote` change roles";
   const isFew = wanted === undefined && managers === 1 && nodes.length >= DEFAULT_MANAGERS;
   const isOlder = (one: string): boolean => one.localeCompare(version, "en", { numeric: true }) < 0;
   const older = staying.filter((node) => node.version !== "" && isOlder(node.version));
@@ -245,17 +244,16 @@ function cautions(
       `the engine of ${oldBuilders.map(({ facts }) => facts.name).join(", ")} is the old Docker 20.10. To use COPY --link or here-documents there, a Dockerfile needs the first line \`# syntax=docker/dockerfile:1\`. Debian 13 has a newer engine`,
     wanted !== undefined &&
       managers !== wanted &&
-      advising`the number of managers is ${managers}, not ${wanted}. ${roles}`,
+      `the number of managers is ${managers}, not ${wanted}. ${roles}`,
     joining.length > 0 &&
       managers % 2 === 0 &&
-      advising`${managers} managers survive no more failures than ${managers - 1}. ${roles}`,
+      `${managers} managers survive no more failures than ${managers - 1}. ${roles}`,
     joining.length > 0 &&
       isFew &&
-      advising`with one manager, no change is possible while it is down. ${roles}`,
+      `with one manager, no change is possible while it is down. ${roles}`,
     joining.length > 0 &&
       isExposed &&
       `the machines use public addresses, and ${plainNetworksText(cluster)} not encrypted`,
-    older.length > 0 &&
-      advising`some nodes run a version before ${version}. ${cmd`skep upgrade`} changes that`,
-  ].filter(isSentence);
+    older.length > 0 && `some nodes run a version before ${version}. \`skep upgrade\` changes that`,
+  ].filter((line) => typeof line === "string");
 }

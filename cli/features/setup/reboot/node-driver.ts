@@ -7,7 +7,6 @@ import {
   rebootOf,
 } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { reworded } from "../../../../shared/util/sentence.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
@@ -263,7 +262,7 @@ export class NodeReboot implements Turn<Facts> {
     if (node.ManagerStatus && hasFewManagers(facts) && !hasFewManagers(this.#run.agreed))
       throw new CliError(EXIT.failed, "the cluster has fewer than three managers now");
     const obstacle = obstacleTo(facts, node, this.#reboot.step !== "queued");
-    if (obstacle !== undefined) throw new CliError(EXIT.failed, reworded(obstacle, escapedLine));
+    if (obstacle !== undefined) throw new CliError(EXIT.failed, escapedLine(obstacle));
     return node;
   }
 

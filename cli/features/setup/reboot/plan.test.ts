@@ -7,7 +7,7 @@ import {
   rebootOf,
   withReboot,
 } from "../../../../shared/domain/nodes/node-reboot.ts";
-import { sentenceCommands } from "../../../../shared/util/sentence.ts";
+import { inProd } from "../../../../test/lib/addressed.ts";
 import { rebootAt } from "../../../../test/lib/reboot.ts";
 import { verdictsOf } from "../../../api/api-verdict.ts";
 import {
@@ -167,7 +167,7 @@ describe("a run", () => {
       { ...ALL, upgrade: true },
       [],
     );
-    expect(obstacles.flatMap(sentenceCommands)).toMatchObject([{ command: "skep status" }]);
+    expect(inProd(obstacles.join("\n"))).toContain("`skep --context prod status`");
   });
 
   test("leaves out a node that is down, and refuses it by name", () => {

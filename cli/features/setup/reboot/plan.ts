@@ -18,12 +18,6 @@ import type { SoleImage } from "../../../../shared/features/plan/loss.ts";
 import type { AddressStatus } from "../../../../shared/features/sites/floating/address-report.ts";
 import { formatExactDuration } from "../../../../shared/util/duration.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  cmd,
-  distinctSentences,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { DAY_MS } from "../../../../shared/util/time-units.ts";
 import { isJob, managersLevel } from "../../../api/api-verdict.ts";
 import { joinLines } from "../../../base/output.ts";
@@ -46,7 +40,7 @@ export interface RebootOptions extends RebootRequest, LoginOptions {
 }
 
 interface Choice extends Record<"nodes" | "down", readonly ApiNode[]> {
-  readonly obstacles: readonly Sentence[];
+  readonly obstacles: readonly string[];
   /** The label of the nodes until their turn. */
   readonly queued: Reboot;
 }
@@ -85,7 +79,7 @@ export function choose(
     named.length === 0 &&
       nodes.length === 0 &&
       `An earlier run has left only nodes that are down: ${down.map(nameOf).join(", ")}. Start them to finish it, or name the nodes to reboot.`,
-    ...distinctSentences(judged.flatMap((node) => obstacleTo(cluster, node) ?? [])),
+    ...[...new Set(judged.flatMap((node) => obstacleTo(cluster, node) ?? []))],
   ].flatMap((text) => text || []);
   const blank = { availability: "active", waits: [], keeps: [], enough: {} } as const;
   const queued: Reboot = {
@@ -142,12 +136,12 @@ export function hasFewManagers({ nodes }: Cluster): boolean {
 }
 
 /** Says why the node must not go now. */
-export function obstacleTo(cluster: Cluster, node: ApiNode, isBegun = false): Sentence | undefined {
+export function obstacleTo(cluster: Cluster, node: ApiNode, isBegun = false): string | undefined {
   const { nodes } = cluster;
   const others = nodes.filter(({ ID }) => ID !== node.ID);
   const busy = (isBegun ? others : nodes).find(({ Spec }) => rebootOf(Spec));
   if (busy)
-    return advising`Another command reboots ${nameOf(busy)}. ${cmd`skep status`} says how to finish it.`;
+    return `Another command reboots ${nameOf(busy)}. \`skep status\` says how to finish it.`;
   // The managers would keep this task running, while the node's other tasks are down already.
   const short = cluster.verdicts.find(
     ({ id, ready, wanted }) =>

@@ -7,7 +7,6 @@ import {
   rebootOf,
   withReboot,
 } from "../../../../shared/domain/nodes/node-reboot.ts";
-import { advising, cmd, isSentence, type Sentence } from "../../../../shared/util/sentence.ts";
 import { getNode } from "../../../api/node-calls.ts";
 import { poll } from "../../../base/poll.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
@@ -23,7 +22,7 @@ import { LOGIN_PAUSE_MS, NodeReboot, says } from "./node-driver.ts";
 import { choose, hasFewManagers, inRebootOrder, planText, type RebootOptions } from "./plan.ts";
 import { HAS_REBOOTED, NEEDS_REBOOT, PURPOSE } from "./scripts.ts";
 
-export const refuse: (obstacles: readonly Sentence[]) => void = refusing("reboot");
+export const refuse: (obstacles: readonly string[]) => void = refusing("reboot");
 
 export async function reboot(
   context: CliContext,
@@ -44,14 +43,14 @@ export async function reboot(
     everyMs: LOGIN_PAUSE_MS,
     deadline: context.now() + options.timeoutMs,
     ask: () => withNodeMachines(context, { ...logIn, nodes: away }, async (all) => all),
-    until: (all) => [...all.values()].every((one) => !isSentence(one)),
+    until: (all) => [...all.values()].every((one) => typeof one !== "string"),
   });
   await withNodeMachines(context, { ...logIn, nodes }, async (reached) => {
-    const [machines, unusable] = [new Map<string, Machine>(), [] as Sentence[]];
+    const [machines, unusable] = [new Map<string, Machine>(), [] as string[]];
     for (const node of nodes) {
       const one = reached.get(node.ID) ?? "";
       const isSure = !options.ifNeeded || options.upgrade || queuedRebootOf(node.Spec);
-      if (isSentence(one)) unusable.push(advising`${nameOf(node)}: ${one}.`);
+      if (typeof one === "string") unusable.push(`${nameOf(node)}: ${one}.`);
       else if (isSure || (await says(one, NEEDS_REBOOT))) machines.set(node.ID, one);
     }
     refuse(unusable);
@@ -125,5 +124,5 @@ async function carryOut(
       return machine === undefined ? [] : new NodeReboot(context, run, node, machine);
     }),
   );
-  say(context, advising`Done. ${cmd`skep rebalance`} spreads the tasks that have moved.\n`);
+  say(context, "Done. `skep rebalance` spreads the tasks that have moved.\n");
 }

@@ -10,26 +10,26 @@ import type {
 } from "../../../../shared/features/volume-backups/backup-report.ts";
 import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
 import { formatSecond } from "../../../../shared/util/clock.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { nameOf } from "../nodes.ts";
 import { type ClusterFacts, homesOn, isFolder, servicesOn, usersOf } from "../retire/facts.ts";
 import { isDataPath, type LeftData, mountsOf } from "../retire/left-data.ts";
 
 /** What a volume's repository has answered. */
 export type Reading =
-  | { readonly snapshot: SnapshotReport; readonly doubt?: Sentence | undefined }
-  | { readonly error: Sentence };
+  | { readonly snapshot: SnapshotReport; readonly doubt?: string | undefined }
+  | { readonly error: string };
 
 export type VolumeStep = { readonly volume: VolumeReport } & (
   | { readonly kind: "refill" | "abandon" }
   | { readonly kind: "use"; readonly copy: Extract<VolumeSource, { Kind: "copy" }> }
   | { readonly kind: "restore"; readonly snapshot: SnapshotReport }
   /** The data have a backup, which only a person can bring back. The home stays, so its tasks wait. */
-  | { readonly kind: "leave"; readonly why: Sentence }
-  | { readonly kind: "obstacle"; readonly why: Sentence }
+  | { readonly kind: "leave"; readonly why: string }
+  | { readonly kind: "obstacle"; readonly why: string }
 );
 
-const FOLLOW_ADVICE = advising`Run the command that ${cmd`skep volume ls`} advises first.`;
+const FOLLOW_ADVICE = "Run the command that `skep volume ls` advises first.";
 
 /** The volumes whose repository `volumeSteps` must have read. */
 export function backedUp(facts: ClusterFacts): readonly VolumeReport[] {
@@ -48,11 +48,11 @@ export function volumeSteps(
 
 function stepOf(volume: VolumeReport, reading: Reading | undefined): VolumeStep | undefined {
   const { Name, Source } = volume;
-  const obstacle = (why: Sentence): VolumeStep => ({ volume, kind: "obstacle", why });
+  const obstacle = (why: string): VolumeStep => ({ volume, kind: "obstacle", why });
   switch (Source?.Kind) {
     case undefined:
       return obstacle(
-        advising`The managers are older than 0.6.0, and don't name the source of ${Name}. ${FOLLOW_ADVICE}`,
+        `The managers are older than 0.6.0, and don't name the source of ${Name}. ${FOLLOW_ADVICE}`,
       );
     case "unknown":
       return obstacle(`A node still measures its copy of ${Name}. Try again in a moment.`);
@@ -71,18 +71,18 @@ function stepOf(volume: VolumeReport, reading: Reading | undefined): VolumeStep 
 
 function backupStep(volume: VolumeReport, reading: Reading | undefined): VolumeStep {
   const { Name } = volume;
-  const restore = cmd`skep volume restore ${Name}`;
-  const leave = (why: Sentence): VolumeStep => ({ volume, kind: "leave", why });
+  const restore = sh`skep volume restore ${Name}`;
+  const leave = (why: string): VolumeStep => ({ volume, kind: "leave", why });
   if (isFolder(volume)) {
-    const use = advising`then run ${cmd`skep volume use ${Name} NODE`}`;
-    return leave(advising`Skep restores no folders. ${restore} says how to; ${use}`);
+    const use = `then run \`${sh`skep volume use ${Name} NODE`}\``;
+    return leave(`Skep restores no folders. \`${restore}\` says how to; ${use}`);
   }
   if (volume.Services.length === 0)
-    return leave(advising`no service uses it. ${restore} brings it back`);
+    return leave(`no service uses it. \`${restore}\` brings it back`);
   if (reading === undefined || "error" in reading) {
-    const remedy = advising`Fix that, or give ${Name} up with ${cmd`skep volume forget ${Name}`}.`;
+    const remedy = `Fix that, or give ${Name} up with \`${sh`skep volume forget ${Name}`}\`.`;
     const error = reading?.error ?? `the backups of ${Name} were not read`;
-    return { volume, kind: "obstacle", why: advising`There is a backup, but ${error}. ${remedy}` };
+    return { volume, kind: "obstacle", why: `There is a backup, but ${error}. ${remedy}` };
   }
   if (reading.doubt !== undefined) return leave(reading.doubt);
   return { volume, kind: "restore", snapshot: reading.snapshot };
@@ -186,23 +186,23 @@ export function anchorOf(
 export function stepObstacles(
   facts: ClusterFacts,
   steps: readonly VolumeStep[],
-): readonly Sentence[] {
+): readonly string[] {
   const bringing = steps.filter(({ kind }) => kind === "use" || kind === "restore");
   const hasty = new Set(bringing.flatMap(({ volume }) => volume.FailsOver ?? []));
   return [
     ...steps.flatMap((step) => (step.kind === "obstacle" ? step.why : [])),
     ...[...hasty].map((name) =>
-      joinSentences([
+      [
         `${name} does not wait for its volumes, and would start empty on the new machine. Run `,
-        cmd`skep service update --detach --label-add skep.volume=home ${name}`,
+        `\`${sh`skep service update --detach --label-add skep.volume=home ${name}`}\``,
         " first.",
-      ]),
+      ].join(""),
     ),
     ...groupsOf(bringing).flatMap((group) => anchorObstacle(facts, group) ?? []),
   ];
 }
 
-function anchorObstacle(facts: ClusterFacts, group: readonly VolumeStep[]): Sentence | undefined {
+function anchorObstacle(facts: ClusterFacts, group: readonly VolumeStep[]): string | undefined {
   const anchor = anchorOf(facts, group);
   const node = facts.others.find(({ ID }) => ID === anchor?.NodeID);
   if (node === undefined || group.some(({ volume }) => volume.Moving)) return undefined;
@@ -215,7 +215,7 @@ function anchorObstacle(facts: ClusterFacts, group: readonly VolumeStep[]): Sent
   const why = isSpread
     ? "are on several nodes"
     : `belong on ${nameOf(node)}, where their services can't run`;
-  return advising`The newest data of ${names.join(", ")} ${why}. ${FOLLOW_ADVICE}`;
+  return `The newest data of ${names.join(", ")} ${why}. ${FOLLOW_ADVICE}`;
 }
 
 export function lostRepository({ Volume, Secret }: FolderRepository): LeftData {

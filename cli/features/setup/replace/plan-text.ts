@@ -4,7 +4,6 @@ import { isPublicAddress } from "../../../../shared/domain/network/public-addres
 import { STAND_IN_PREFIX } from "../../../../shared/domain/nodes/stand-in.ts";
 import { shortSnapshotId } from "../../../../shared/features/volume-backups/backups-topic.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { isDown, isManager, nameOf } from "../nodes.ts";
 import type { MachinePlan } from "../plan/plan.ts";
@@ -17,7 +16,7 @@ import type { Inheritance } from "./place.ts";
 /** What becomes of the old node's data. */
 export interface DataPlan {
   /** No flag overrides these. */
-  readonly obstacles: readonly Sentence[];
+  readonly obstacles: readonly string[];
   readonly left: readonly LeftData[];
   /** Only for a node that is down. The volumes of any other are moved. */
   readonly steps: readonly VolumeStep[];
@@ -31,7 +30,7 @@ export interface Replacement extends DataPlan {
   readonly contexts: readonly string[];
 }
 
-export function replacementText(plan: Replacement): Sentence {
+export function replacementText(plan: Replacement): string {
   const { facts, machine, left, contexts } = plan;
   const [old, isLost] = [nameOf(facts.node), isDown(facts.node)];
   const demotion = isManager(facts.node) ? [`Demote ${old}.`] : [];
@@ -57,7 +56,7 @@ export function replacementText(plan: Replacement): Sentence {
     ...(waiting.length > 0 ? ["Left for you to do:", ...bullets(waiting)] : []),
     ...[...edgeText(plan), ...(isLost ? [caution] : [])].map(escapedLine),
   ];
-  return advising`${joinSentences(lines, "\n")}\n`;
+  return `${(lines).join("\n")}\n`;
 }
 
 function entryText({ facts, machine, inheritance }: Replacement): readonly string[] {
@@ -114,11 +113,11 @@ function stepText(step: VolumeStep, target: string): string | undefined {
   }
 }
 
-export function leftText(step: VolumeStep): readonly Sentence[] {
+export function leftText(step: VolumeStep): readonly string[] {
   if (step.kind !== "leave") return [];
   const { Services } = step.volume;
   const waits = Services.length > 0 ? `, so ${Services.join(", ")} will wait` : "";
-  return [advising`The ${titleOf(step.volume)} stays in its backup${waits}: ${step.why}.`];
+  return [`The ${titleOf(step.volume)} stays in its backup${waits}: ${step.why}.`];
 }
 
 function edgeText({ facts, machine }: Replacement): readonly string[] {

@@ -4,7 +4,6 @@ import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { witnessIn } from "../../../../shared/domain/old-texts/node.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { getNode } from "../../../api/node-calls.ts";
 import { surveyCopies } from "../../../api/survey.ts";
@@ -78,7 +77,7 @@ export async function replace(
   const facts = await readCluster(context, old.ID);
   const { readings, ...data } = await planData(context, facts);
   const refusal = refusalOf(data, () => options.abandonData === true);
-  if (refusal.length > 0) throw unchanged(old, advising`\n${joinSentences(refusal, "\n")}`);
+  if (refusal.length > 0) throw unchanged(old, `\n${(refusal).join("\n")}`);
   const members = await readMembers(context.api(), context.signal);
   // The new machine may have a lost one's name and address.
   const nodes = members.nodes.filter(({ id }) => !isLost || id !== old.ID);
@@ -115,9 +114,9 @@ export async function replace(
   }
 }
 
-function unchanged(old: ApiNode, why: Sentence): CliError {
+function unchanged(old: ApiNode, why: string): CliError {
   const head = `cannot replace ${escapedLine(nameOf(old))}, and nothing was changed:`;
-  return new CliError(EXIT.failed, advising`${head}${why}`);
+  return new CliError(EXIT.failed, `${head}${why}`);
 }
 
 function stillAnswers({ Status }: ApiNode): boolean {
@@ -141,8 +140,8 @@ async function findOld(
   if (member === undefined) return old;
   if (old !== undefined && old.ID !== member.ID && isMeant(old, name)) return old;
   const state = `${login} is the node ${nameOf(member)}, and the cluster has no other node ${name}`;
-  const next = advising`${cmd`skep status`} shows its services`;
-  say(context, advising`Nothing to change: ${escapedLine(state)}. ${next}.\n`);
+  const next = "`skep status` shows its services";
+  say(context, `Nothing to change: ${escapedLine(state)}. ${next}.\n`);
   return undefined;
 }
 
@@ -256,10 +255,7 @@ async function awaitNode(
   const node = await pollPatiently(context, AGAIN, { ask, until, deadline });
   if (until(node)) return;
   const late = `timed out: ${escapedLine(nameOf(node))} ${otherwise}`;
-  throw new CliError(
-    EXIT.notConverged,
-    advising`${late}. See ${cmd`skep raft status`}, and ${AGAIN}`,
-  );
+  throw new CliError(EXIT.notConverged, `${late}. See \`skep raft status\`, and ${AGAIN}`);
 }
 
 interface TakeOver {
@@ -305,14 +301,12 @@ async function awaitServices(
   timeoutMs: number,
 ): Promise<void> {
   const show = progressPrinter(context);
-  const status = cmd`skep status`;
+  const status = "`skep status`";
   const { trouble } = await awaitSteady(context, {
     steadyMs: STEADY_MS,
     timeoutMs,
     look: async () => {
-      const list = await askPatiently(context, advising`see ${status}`, () =>
-        readProblems(context),
-      );
+      const list = await askPatiently(context, `see ${status}`, () => readProblems(context));
       const late = list.services?.find(({ id, isOk }) => !isOk && ids.includes(id));
       const text = list.settling ? "the list of problems" : late && describeVerdict(late);
       return { trouble: text === undefined ? undefined : { text } };
@@ -321,5 +315,5 @@ async function awaitServices(
   }).finally(() => show("", ""));
   if (trouble === undefined) return;
   const late = `the node is replaced, but ${escapedLine(trouble.text)}`;
-  throw new CliError(EXIT.notConverged, advising`timed out: ${late}. See ${status}`);
+  throw new CliError(EXIT.notConverged, `timed out: ${late}. See ${status}`);
 }

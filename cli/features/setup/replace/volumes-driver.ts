@@ -3,13 +3,6 @@
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  distinctSentences,
-  joinSentences,
-  reworded,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { surveyCopies } from "../../../api/survey.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
@@ -55,7 +48,7 @@ async function readBackup(context: CliContext, { Name, Source }: VolumeReport): 
     return { snapshot, doubt: doubt?.isRisky ? doubt.text : undefined };
   } catch (error) {
     if (!isOwnFailure(error)) throw error;
-    return { error: error.sentence };
+    return { error: error.message };
   }
 }
 
@@ -81,7 +74,7 @@ export async function bringVolumesBack(
 ): Promise<readonly VolumeStep[]> {
   // The new machine may be the old one, with the volumes still on its disk.
   await askPatiently(context, AGAIN, () => surveyCopies(context, undefined, SURVEY_MS));
-  const failures = new Map<string, Sentence>();
+  const failures = new Map<string, string>();
   // Each step takes at least one volume off the node.
   const maxSteps = homesOn(await lookAtRest(context, job.nodeId)).length;
   for (let taken = 0; ; taken++) {
@@ -91,15 +84,13 @@ export async function bringVolumesBack(
       kind !== "leave" && !failures.has(volume.Name);
     const [group] = groupsOf(steps.filter(isOpen));
     if (group === undefined) {
-      const errors = distinctSentences(
-        steps.flatMap(({ volume }) => failures.get(volume.Name) ?? []),
-      );
+      const errors = [...new Set(steps.flatMap(({ volume }) => failures.get(volume.Name) ?? []))];
       if (errors.length === 0) return steps;
       const stays = `${escapedLine(nameOf(facts.node))} stays in the cluster`;
-      const lines = errors.map((error) => reworded(error, escapedLine));
+      const lines = errors.map((error) => escapedLine(error));
       throw new CliError(
         EXIT.failed,
-        advising`${joinSentences(lines, "\n")}\n${stays}. When that is fixed, ${AGAIN}.`,
+        `${(lines).join("\n")}\n${stays}. When that is fixed, ${AGAIN}.`,
       );
     }
     if (taken >= maxSteps)
@@ -108,7 +99,7 @@ export async function bringVolumesBack(
       await takeStep(context, job, facts, group);
     } catch (error) {
       if (!isOwnFailure(error)) throw error;
-      for (const { volume } of group) failures.set(volume.Name, error.sentence);
+      for (const { volume } of group) failures.set(volume.Name, error.message);
     }
   }
 }

@@ -68,7 +68,7 @@ async function findManager(
   retiredId: string,
   successorId: string | undefined,
 ): Promise<{ readonly login: string; readonly api: ApiClient } | undefined> {
-  const { signal, onAnswer } = context;
+  const { signal } = context;
   const nodes = await context.api().call("/nodes", { signal });
   const logins = readKnownClusters(process.env).machines;
   const managers = nodes
@@ -77,7 +77,7 @@ async function findManager(
   for (const { ID } of managers) {
     const login = logins[ID];
     if (ID === retiredId || login === undefined) continue;
-    const api = new ApiClient(targetFrom(contextHostOf(login)), { onAnswer });
+    const api = new ApiClient(targetFrom(contextHostOf(login)));
     try {
       if ((await selfId({ ...context, api: () => api })) === ID) return { login, api };
       warn(context, `${login} is no longer the node ${ID}`);

@@ -11,7 +11,7 @@ import { boundFolderOf, isLocalDriver } from "../../../../shared/domain/volumes/
 import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts";
 import { CREATOR_LABEL } from "../../../../shared/domain/volumes/volume-identity.ts";
 import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import {
   type ClusterFacts,
@@ -27,7 +27,7 @@ export interface LeftData {
   /** Stays the same while the command runs, so that it notices data that the user has not seen. */
   readonly key: string;
   /** Whole sentences. */
-  readonly text: Sentence;
+  readonly text: string;
   /** True if the cluster may have these data nowhere else. They need `--abandon-data`. */
   readonly isOnlyCopy: boolean;
 }
@@ -64,8 +64,8 @@ function leftCopy(found: NodeCopy): readonly LeftData[] {
     return [{ key, text: `${copy} has nothing that its home lacks.`, isOnlyCopy: false }];
   if (Role === "other" && PrecedesBackup)
     return [{ key, text: `${copy} is no newer than the last backup.`, isOnlyCopy: false }];
-  const discard = cmd`skep volume discard ${Volume} --copy ${ID}`;
-  const text = advising`${copy} has writes that exist nowhere else. ${discard} deletes it.`;
+  const discard = sh`skep volume discard ${Volume} --copy ${ID}`;
+  const text = `${copy} has writes that exist nowhere else. \`${discard}\` deletes it.`;
   return [{ key, text, isOnlyCopy: true }];
 }
 
@@ -107,10 +107,10 @@ function unusedFolders(facts: ClusterFacts): readonly LeftData[] {
     .filter((home) => isFolder(home) && home.Services.length === 0)
     .map(({ Name }) => ({
       key: `folder ${Name}`,
-      text: joinSentences([
+      text: [
         `The folder ${Name} has the data of a former service, and Skep moves no folders. `,
-        advising`${cmd`skep volume forget ${Name}`} gives it up.`,
-      ]),
+        `\`${sh`skep volume forget ${Name}`}\` gives it up.`,
+      ].join(""),
       isOnlyCopy: true,
     }));
 }
@@ -148,10 +148,10 @@ function anonymousVolumes(
     .filter(({ Name }) => !facts.volumes.some((volume) => volume.Name === Name))
     .map(({ Destination }) => ({
       key: `anonymous ${ID} ${Destination}`,
-      text: joinSentences([
+      text: [
         `${Spec.Name} has an anonymous volume at ${Destination}, which ends with its task.`,
-        isSingle ? advising` Run ${cmd`skep upgrade`} to keep it.` : "",
-      ]),
+        isSingle ? " Run `skep upgrade` to keep it." : "",
+      ].join(""),
       isOnlyCopy: isSingle,
     }));
 }

@@ -6,13 +6,8 @@ import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
-import {
-  advising,
-  cmd,
-  joinSentences,
-  paragraphOf,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
+import { paragraphOf } from "../../../../shared/util/plain-text.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { tooOldAmong } from "../../../api/node-versions.ts";
 import { capital } from "../../../base/output.ts";
@@ -30,37 +25,37 @@ import {
 } from "./facts.ts";
 
 /** With one of these, the node's holdings can't be read, or must not be trusted. */
-export function obstaclesToAsking(facts: ClusterFacts): readonly Sentence[] {
+export function obstaclesToAsking(facts: ClusterFacts): readonly string[] {
   const { node, others } = facts;
   if (!isReady(node)) return [absenceText(facts)];
   return tooOldAmong([node, ...others.filter(isManager)]);
 }
 
-function absenceText(facts: ClusterFacts): Sentence {
+function absenceText(facts: ClusterFacts): string {
   const { node } = facts;
   const homes = homesOn(facts).map(({ Name }) => Name);
   const single = servicesOn(facts)
     .filter(({ Spec }) => Spec.Labels?.[LABELS.failover.name] === "never")
     .map(({ Spec }) => Spec.Name);
-  const demote = isManager(node) ? advising`${cmd`skep node demote ${node.ID}`}, then ` : "";
+  const demote = isManager(node) ? `\`${sh`skep node demote ${node.ID}`}\`, then ` : "";
   const sentences = [
     `${nameOf(node)} is ${node.Status.State}, so Skep can neither move its data nor stop its tasks.`,
     homes.length > 0 && `It is the home of ${homes.join(", ")}, which would be lost.`,
     single.length > 0 &&
       `If it still runs, its removal starts a second task of ${single.join(", ")}.`,
-    advising`Start it again. If it is off for good: ${demote}${cmd`skep node rm ${node.ID}`}.`,
-    advising`${cmd`skep node replace`} puts another machine in its place.`,
+    `Start it again. If it is off for good: ${demote}\`${sh`skep node rm ${node.ID}`}\`.`,
+    "`skep node replace` puts another machine in its place.",
   ];
   return paragraphOf(sentences);
 }
 
 /** What the cluster needs the node for, whatever it stores. */
-export function roleObstacles(facts: ClusterFacts): readonly Sentence[] {
+export function roleObstacles(facts: ClusterFacts): readonly string[] {
   const obstacles = [managerObstacle(facts), edgeObstacle(facts)];
   return obstacles.filter((one) => one !== undefined);
 }
 
-function managerObstacle({ node, others, selfId }: ClusterFacts): Sentence | undefined {
+function managerObstacle({ node, others, selfId }: ClusterFacts): string | undefined {
   if (!isManager(node)) return undefined;
   const name = nameOf(node);
   const staying = others.filter(({ Spec }) => Spec.Role === "manager");
@@ -68,9 +63,9 @@ function managerObstacle({ node, others, selfId }: ClusterFacts): Sentence | und
   if (staying.length === 0) {
     const next = others.find(isReady);
     const remedy = next
-      ? advising`Run ${cmd`skep node promote ${nameOf(next)}`}, and then this command at that node.`
+      ? `Run \`${sh`skep node promote ${nameOf(next)}`}\`, and then this command at that node.`
       : "Add another node first.";
-    return advising`${name} is the last manager, and has the only copy of the cluster's state. ${remedy}`;
+    return `${name} is the last manager, and has the only copy of the cluster's state. ${remedy}`;
   }
   if (up.length * 2 <= staying.length) {
     const away = staying.filter((one) => !up.includes(one)).map(nameOf);
@@ -86,26 +81,26 @@ function managerObstacle({ node, others, selfId }: ClusterFacts): Sentence | und
   );
 }
 
-function edgeObstacle({ node, http: { Routes, Edges } }: ClusterFacts): Sentence | undefined {
+function edgeObstacle({ node, http: { Routes, Edges } }: ClusterFacts): string | undefined {
   if (!Edges.some(({ NodeID }) => NodeID === node.ID)) return undefined;
   if (Edges.some(({ NodeID, State }) => NodeID !== node.ID && State === "running"))
     return undefined;
   const hosts = [...new Set(Routes.map(({ Host }) => Host))];
-  const label = cmd`skep node update --label-add skep.edge=on NODE`;
-  const remedy = advising`Make one with ${label}, and check it with ${cmd`skep http edges`}.`;
-  return advising`No other edge than ${nameOf(node)} serves ${hosts.join(", ")}. ${remedy}`;
+  const label = "`skep node update --label-add skep.edge=on NODE`";
+  const remedy = `Make one with ${label}, and check it with \`skep http edges\`.`;
+  return `No other edge than ${nameOf(node)} serves ${hosts.join(", ")}. ${remedy}`;
 }
 
-export function homeObstacles(facts: ClusterFacts, { refusals }: Rehearsal): readonly Sentence[] {
+export function homeObstacles(facts: ClusterFacts, { refusals }: Rehearsal): readonly string[] {
   const folders = homesOn(facts).filter(isFolder);
   const used = folders.filter(({ Services }) => Services.length > 0);
   return [
     ...used.map(({ Name, Services }) =>
-      joinSentences([
+      [
         `The folder ${Name} has the data of ${Services.join(", ")}, and Skep moves no folders. `,
         "Stop the service, copy the folder to another node, ",
-        advising`run ${cmd`skep volume forget ${Name}`}, and deploy with a constraint for that node.`,
-      ]),
+        `run \`${sh`skep volume forget ${Name}`}\`, and deploy with a constraint for that node.`,
+      ].join(""),
     ),
     ...refusals.map((refusal) => `${capital(refusal)}.`),
   ];
@@ -120,7 +115,7 @@ export function oldCopyObstacles(
   facts: ClusterFacts,
   oldCopies: readonly NodeCopy[],
   { services = [] }: ProblemList,
-): readonly Sentence[] {
+): readonly string[] {
   const failing = services.filter(
     ({ isOk, state }) => !isOk && state !== "starting" && state !== "updating",
   );
@@ -129,13 +124,13 @@ export function oldCopyObstacles(
     const users = usersOf(facts, [Volume]);
     const verdict = failing.find(({ id }) => users.some((user) => user.ID === id));
     if (verdict === undefined) return [];
-    const use = cmd`skep volume use ${Volume} ${name} --copy ${ID}`;
-    const discard = cmd`skep volume discard ${Volume} --copy ${ID}`;
-    return joinSentences([
+    const use = sh`skep volume use ${Volume} ${name} --copy ${ID}`;
+    const discard = sh`skep volume discard ${Volume} --copy ${ID}`;
+    return [
       `${describeVerdict(verdict)}. Its volume ${Volume} has moved away from ${name}, which has `,
       "the copy from before the move. ",
-      advising`Fix the service, go back with ${use}, or give that copy up with ${discard}.`,
-    ]);
+      `Fix the service, go back with \`${use}\`, or give that copy up with \`${discard}\`.`,
+    ].join("");
   });
 }
 
@@ -182,7 +177,7 @@ export function imageObstacles(
   { node, services }: ClusterFacts,
   { builtImages, keptImages }: Holdings,
   rehearsal: Rehearsal,
-): readonly Sentence[] {
+): readonly string[] {
   const name = nameOf(node);
   const built = services.flatMap(({ ID, Spec }) => {
     const image = Spec.TaskTemplate?.ContainerSpec?.Image ?? "";
@@ -193,18 +188,18 @@ export function imageObstacles(
     const lacking = planned.flatMap(({ To }) => (To && !holders.includes(To) ? To : []));
     if (holders.length > 0 && lacking.length === 0) return [];
     const lack = holders.length === 0 ? "no other node has it" : `${lacking[0]} lacks it`;
-    const update = cmd`skep service update --image ${image} ${Spec.Name ?? ID}`;
-    return joinSentences([
+    const update = sh`skep service update --image ${image} ${Spec.Name ?? ID}`;
+    return [
       `${Spec.Name} runs the image ${image}, which was built on ${name}, and ${lack}. `,
-      advising`Build or load it on a manager, then run ${update}.`,
-    ]);
+      `Build or load it on a manager, then run \`${update}\`.`,
+    ].join("");
   });
   const kept = keptImages.map((image) =>
-    joinSentences([
+    [
       `${name} keeps the image ${image} for the cluster, and the manager that answers has no copy `,
       "yet. Managers fetch it automatically if their disks have room; ",
-      advising`${cmd`skep image ls`} shows it then.`,
-    ]),
+      "`skep image ls` shows it then.",
+    ].join(""),
   );
   return [...built, ...kept];
 }

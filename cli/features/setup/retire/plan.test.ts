@@ -3,7 +3,7 @@ import type { PlannedService } from "../../../../shared/domain/api/plan-report.t
 import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
-import { sentenceCommands } from "../../../../shared/util/sentence.ts";
+import { inProd } from "../../../../test/lib/addressed.ts";
 import { DOWN, manager, problem, service, task, UNREACHABLE, worker } from "../upgrade/testing.ts";
 import { awaitedAfterDrain, baselineOf, unwellServices } from "./awaited.ts";
 import {
@@ -231,10 +231,9 @@ test("a refusal keeps the commands of its obstacles and of the data that it woul
     refusals: [],
     services: [],
   });
-  expect(refusalOf(plan, () => false).flatMap(sentenceCommands)).toMatchObject([
-    { command: "skep volume forget '/srv/my pg'" },
-    { command: "skep volume discard data --copy c1" },
-  ]);
+  const text = inProd(refusalOf(plan, () => false).join("\n"));
+  expect(text).toContain("skep --context prod volume forget '/srv/my pg'");
+  expect(text).toContain("skep --context prod volume discard data --copy c1");
 });
 
 test("a manager of 0.5.0 can't say what a node has", () => {

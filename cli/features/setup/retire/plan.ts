@@ -5,12 +5,6 @@ import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { NodeSpec } from "../../../../shared/domain/spec.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  joinSentences,
-  reworded,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { volumesText } from "../../volume-moves/move-progress.ts";
 import { isManager, nameOf } from "../nodes.ts";
@@ -29,7 +23,7 @@ export interface Retirement {
   readonly facts: ClusterFacts;
   readonly rehearsal: Rehearsal;
   /** No flag overrides these. */
-  readonly obstacles: readonly Sentence[];
+  readonly obstacles: readonly string[];
   /** True if all obstacles end when the manager that answers has fetched the images. */
   readonly awaitsImages?: boolean;
   readonly left: readonly LeftData[];
@@ -64,7 +58,7 @@ export function planRetirement(
 export function refusalOf(
   { obstacles, left }: Pick<Retirement, "obstacles" | "left">,
   isAbandoned: (data: LeftData) => boolean,
-): readonly Sentence[] {
+): readonly string[] {
   const lost = left.filter((data) => data.isOnlyCopy && !isAbandoned(data));
   if (lost.length === 0) return bullets(obstacles);
   return [
@@ -80,12 +74,12 @@ export function asPlainWorker(spec: NodeSpec): NodeSpec {
   return { ...spec, ...(edge === "on" && { Labels }), Role: "worker" };
 }
 
-export function bullets(texts: readonly Sentence[]): readonly Sentence[] {
-  return texts.map((text) => advising`  - ${reworded(text, escapedLine)}`);
+export function bullets(texts: readonly string[]): readonly string[] {
+  return texts.map((text) => `  - ${escapedLine(text)}`);
 }
 
 /** @param moves as their dry runs have measured them */
-export function planText(plan: Retirement, moves: readonly MoveReport[]): Sentence {
+export function planText(plan: Retirement, moves: readonly MoveReport[]): string {
   const { facts, left } = plan;
   const name = nameOf(facts.node);
   const steps = [
@@ -102,7 +96,7 @@ export function planText(plan: Retirement, moves: readonly MoveReport[]): Senten
     ...(left.length > 0 ? ["Left behind:", ...bullets(left.map(({ text }) => text))] : []),
     ...(edge === undefined ? [] : [escapedLine(edgeText(name, edge.Addr))]),
   ];
-  return advising`${joinSentences(lines, "\n")}\n`;
+  return `${(lines).join("\n")}\n`;
 }
 
 function edgeText(name: string, address: string): string {

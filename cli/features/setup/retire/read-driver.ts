@@ -7,7 +7,6 @@ import type { FolderRepository } from "../../../../shared/features/volume-backup
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import type { Prefix } from "../../../api/node-calls.ts";
 import { updateNode } from "../../../api/node-calls.ts";
 import { surveyCopies } from "../../../api/survey.ts";
@@ -103,11 +102,8 @@ async function readCopies(context: CliContext, { node }: ClusterFacts): Promise<
     Copies.filter(({ NodeID }) => NodeID === node.ID).map((copy) => ({ ...copy, Volume })),
   );
   if (survey.IsDone || copies.every(({ Role }) => Role === "current")) return copies;
-  const hint = advising`Try again when ${cmd`skep volume ls`} shows their sizes`;
-  throw new CliError(
-    EXIT.unavailable,
-    advising`the nodes still measure the copies of volumes. ${hint}`,
-  );
+  const hint = "Try again when `skep volume ls` shows their sizes";
+  throw new CliError(EXIT.unavailable, `the nodes still measure the copies of volumes. ${hint}`);
 }
 
 async function readMounts(context: CliContext, facts: ClusterFacts): Promise<Holdings["mounts"]> {

@@ -10,12 +10,6 @@ import type { ProblemList } from "../../../../shared/domain/verdict/problem.ts";
 import type { MoveReport } from "../../../../shared/features/volume-moves/move-report.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  joinSentences,
-  reworded,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { getNode, updateNode } from "../../../api/node-calls.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { capital } from "../../../base/output.ts";
@@ -61,17 +55,17 @@ export async function retire(own: CliContext, name: string, options: RetireOptio
   const { context } = detour;
   const plan = await examine(context, node.ID);
   const hostname = escapedLine(nameOf(plan.facts.node));
-  const refuse = (lines: readonly Sentence[]): void => {
+  const refuse = (lines: readonly string[]): void => {
     if (lines.length === 0) return;
     const head = `cannot retire ${hostname}, and nothing was changed:`;
-    throw new CliError(EXIT.failed, joinSentences([head, ...lines], "\n"));
+    throw new CliError(EXIT.failed, [head, ...lines].join("\n"));
   };
   refuse(refusalOf(plan, () => options.abandonData));
   const { moves, obstacles } = await probeMoves(context, plan.rehearsal.moves);
   const problems = await readProblems(context);
   const ofCopies = oldCopyObstacles(plan.facts, plan.oldCopies, problems);
   refuse(refusalOf({ obstacles: [...ofCopies, ...obstacles], left: [] }, () => true));
-  say(context, advising`${planText(plan, moves)}${detour.text}`);
+  say(context, `${planText(plan, moves)}${detour.text}`);
   for (const unwell of unwellServices(problems)) warn(context, unwell);
   if (options.dryRun) return;
   if (!options.yes) await confirm(context, `Retire ${hostname}?`);
@@ -106,13 +100,13 @@ export async function handOver(own: CliContext, handover: Handover): Promise<voi
     look: async () => {
       const plan = await askPatiently(context, AGAIN, () => examine(context, node.ID, successorId));
       const lines = refusalOf(plan, (data) => isAmong(left, data));
-      const text = joinSentences(lines, "\n");
+      const text = lines.join("\n");
       return { plan, trouble: lines.length === 0 ? undefined : { text } };
     },
     show: () => show("wait", "waiting until the new node can take over"),
   }).finally(() => show("", ""));
   const head = `cannot retire ${escapedLine(nameOf(node))} yet. When this is fixed, ${AGAIN}:`;
-  if (trouble) throw new CliError(EXIT.failed, advising`${head}\n${trouble.text}`);
+  if (trouble) throw new CliError(EXIT.failed, `${head}\n${trouble.text}`);
   await detour.begin();
   const baseline = baselineOf(plan.facts, await readProblems(context), plan.oldCopies);
   await new Run(context, plan, baseline, { timeoutMs, successorId }).finish();
@@ -167,15 +161,15 @@ async function followMovesUnderWay(context: CliContext, first: ClusterFacts): Pr
 async function probeMoves(
   context: CliContext,
   planned: readonly MoveReport[],
-): Promise<{ readonly moves: readonly MoveReport[]; readonly obstacles: readonly Sentence[] }> {
+): Promise<{ readonly moves: readonly MoveReport[]; readonly obstacles: readonly string[] }> {
   const moves: MoveReport[] = [];
-  const obstacles: Sentence[] = [];
+  const obstacles: string[] = [];
   for (const one of planned) {
     try {
       moves.push(await move(context, one, true));
     } catch (error) {
       if (!(error instanceof CliError) || error.exitCode !== EXIT.failed) throw error;
-      obstacles.push(advising`${reworded(error.sentence, capital)}.`);
+      obstacles.push(`${capital(error.message)}.`);
     }
   }
   return { moves, obstacles };
@@ -242,7 +236,7 @@ class Run {
       if (this.#context.signal.aborted)
         throw new CliError(EXIT.interrupted, `interrupted; ${AGAIN}`);
       if (!(error instanceof CliError)) throw error;
-      throw new CliError(error.exitCode, advising`${error.sentence}\n${await this.#undoDrain()}`);
+      throw new CliError(error.exitCode, `${error.message}\n${await this.#undoDrain()}`);
     }
   }
 
@@ -261,7 +255,7 @@ class Run {
     const lines = refusalOf(plan, (data) => isAmong(this.#first.left, data));
     if (lines.length === 0) return plan;
     const head = `cannot retire ${escapedLine(nameOf(plan.facts.node))} any more:`;
-    throw new CliError(EXIT.failed, joinSentences([head, ...lines], "\n"));
+    throw new CliError(EXIT.failed, [head, ...lines].join("\n"));
   }
 
   /** Resolves with true after the last step. */

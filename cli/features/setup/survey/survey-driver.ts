@@ -1,6 +1,5 @@
 /** Examines the machines and their cluster, and changes nothing. */
 
-import type { Sentence } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { readKnownClusters } from "../../../connection/known-clusters.ts";
@@ -26,7 +25,7 @@ export interface Survey {
   readonly cluster: Cluster | undefined;
   readonly probes: readonly Probe[];
   /** The others, by login. */
-  readonly refusals: ReadonlyMap<string, Sentence>;
+  readonly refusals: ReadonlyMap<string, string>;
   /** The logins of those that are in another cluster, or in a Swarm. */
   readonly foreign: readonly string[];
   readonly warnings: readonly string[];
@@ -48,10 +47,10 @@ export async function surveyMachines(
   accepts: typeof isMeant = isMeant,
 ): Promise<Survey> {
   const known = readKnownClusters(process.env).machines;
-  const refusals = new Map<string, Sentence>();
+  const refusals = new Map<string, string>();
   const names = logins.map(({ address }) => address.text);
   const progress = new MachineProgress(context, names, "checking");
-  const refuse = (login: string, reason: Sentence): void => {
+  const refuse = (login: string, reason: string): void => {
     if (!names.includes(login)) return;
     refusals.set(login, reason);
     progress.set(login, "cannot be used", "failed");

@@ -3,7 +3,6 @@
 import type { ApiNode, SwarmInfo } from "../../../../shared/domain/api/api-types.ts";
 import { rebootOf } from "../../../../shared/domain/nodes/node-reboot.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, type Sentence } from "../../../../shared/util/sentence.ts";
 import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import type { ApiClient } from "../../../connection/api-client.ts";
 import { readKnownClusters, updateKnownClusters } from "../../../connection/known-clusters.ts";
@@ -126,14 +125,14 @@ function strangerText({ NodeID, LocalNodeState }: Partial<SwarmInfo>): string {
 /** What a command asks of a machine. */
 export interface Purpose {
   /** How the operator names a machine's address. */
-  readonly naming: Sentence;
+  readonly naming: string;
   /** A script, and the obstacle that its output tells of. */
   readonly probe: string;
   readonly obstacleIn: (output: string) => string | undefined;
 }
 
 /** By node id: the machine, or a sentence on why the command can't take the node. */
-export type NodeMachines = ReadonlyMap<string, Machine | Sentence>;
+export type NodeMachines = ReadonlyMap<string, Machine | string>;
 
 /** Logs in to those of the nodes that the command line does not name. */
 export function withNodeMachines<Result>(
@@ -161,7 +160,7 @@ export function withNodeMachines<Result>(
     });
   const addresses = guesses.map(({ address }) => address);
   return withReached(context, addresses, options, async (guessed) => {
-    const checked = nodes.map(async (node): Promise<[string, Machine | Sentence]> => {
+    const checked = nodes.map(async (node): Promise<[string, Machine | string]> => {
       const reached =
         given.find(({ info }) => info.NodeID === node.ID) ??
         guessed[guesses.findIndex(({ id }) => id === node.ID)];
@@ -175,15 +174,15 @@ async function check(
   node: ApiNode,
   reached: Reached | MachineError | undefined,
   { naming, probe, obstacleIn }: Purpose,
-): Promise<Machine | Sentence> {
-  const hint = advising`To name its address: \`${naming}\``;
-  if (reached === undefined) return advising`its address is unknown. ${hint}`;
-  if (reached instanceof MachineError) return advising`${reached.message}. ${hint}`;
+): Promise<Machine | string> {
+  const hint = `To name its address: \`${naming}\``;
+  if (reached === undefined) return `its address is unknown. ${hint}`;
+  if (reached instanceof MachineError) return `${reached.message}. ${hint}`;
   const { machine, info } = reached;
   // A locked manager tells no id. The run that has rebooted it has proved its address.
   const isAwaited = info.LocalNodeState === "locked" && rebootOf(node.Spec) !== undefined;
   if (info.NodeID !== node.ID && !isAwaited) {
-    return advising`${machine.address.text} is not ${escapedLine(nameOf(node))}: ${strangerText(info)}. ${hint}`;
+    return `${machine.address.text} is not ${escapedLine(nameOf(node))}: ${strangerText(info)}. ${hint}`;
   }
   const probed = await orMachineError(outputOf(machine, "cannot examine the machine", probe));
   if (probed instanceof CliError) return probed.message;

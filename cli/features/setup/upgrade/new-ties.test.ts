@@ -1,5 +1,4 @@
 import { expect, test } from "vitest";
-import { sentenceText } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { newTiesText } from "./new-ties.ts";
 import { findNewTies } from "./new-ties-driver.ts";
@@ -74,7 +73,7 @@ test.for([
 
 test("names the data, the node and the label that undoes the wait", () => {
   const tie = { service: "db", hostname: "w1", folders: ["/srv/pg"], volumes: ["/cache"] };
-  const text = sentenceText(newTiesText([tie]));
+  const text = newTiesText([tie]);
   expect(text).toMatch(/^db +w1 +folder \/srv\/pg, VOLUME \/cache$/m);
   expect(text).toContain("`skep service update --label-add skep.volume=anywhere SERVICE`");
   expect(newTiesText([])).toBe("");

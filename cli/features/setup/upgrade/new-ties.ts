@@ -13,9 +13,9 @@ import {
   localVolumesOf,
 } from "../../../../shared/domain/volumes/local-volumes.ts";
 import { mayTie, plainFoldersOf } from "../../../../shared/domain/volumes/plain-folders.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { table } from "../../../base/output.ts";
 import type { Cluster } from "./plan.ts";
 
@@ -91,7 +91,7 @@ function rankOf({ Status, Version }: ApiTask): number {
 
 const COLUMNS = { Service: "SERVICE", Node: "NODE", Data: "DATA" };
 
-export function newTiesText(ties: readonly NewTie[]): Sentence {
+export function newTiesText(ties: readonly NewTie[]): string {
   if (ties.length === 0) return "";
   const rows = ties.map(({ service, hostname, folders, volumes }) => ({
     Service: escapedLine(service),
@@ -106,8 +106,8 @@ export function newTiesText(ties: readonly NewTie[]): Sentence {
   const intro =
     "From now on, these services wait for their node once they have data there. " +
     "So far they started on another node without those data:";
-  const one = cmd`skep service update --label-add ${label} SERVICE`;
-  const all = cmd`skep settings set volume-policy anywhere`;
-  const undo = advising`To let a service fail over as before, put the label ${label} under deploy.labels in its file, or run ${one}. For all services: ${all}.`;
-  return advising`\n${intro}\n${table(rows, COLUMNS)}${undo}\n`;
+  const one = `\`${sh`skep service update --label-add ${label} SERVICE`}\``;
+  const all = "`skep settings set volume-policy anywhere`";
+  const undo = `To let a service fail over as before, put the label ${label} under deploy.labels in its file, or run ${one}. For all services: ${all}.`;
+  return `\n${intro}\n${table(rows, COLUMNS)}${undo}\n`;
 }

@@ -10,14 +10,6 @@ import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  cmd,
-  isSentence,
-  joinSentences,
-  reworded,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { table } from "../../../base/output.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { seriesAfter, stepBetween } from "./versions.ts";
@@ -46,10 +38,10 @@ export function needsUpgrade(node: ApiNode, version: string): boolean {
 }
 
 /** A node that is down counts too: it must work with the others when it returns. */
-export function versionObstacles(nodes: readonly ApiNode[], version: string): readonly Sentence[] {
+export function versionObstacles(nodes: readonly ApiNode[], version: string): readonly string[] {
   return nodes.flatMap((node) => {
     const own = versionOf(node);
-    if (isTooOld(own)) return advising`${tooOldText(nameOf(node), own)}. ${stepFor(node)}.`;
+    if (isTooOld(own)) return `${tooOldText(nameOf(node), own)}. ${stepFor(node)}.`;
     const runs = `${nameOf(node)} runs Skep ${own}`;
     const step = stepBetween(own, version);
     if (step === undefined) return `${runs}, which can't be compared with ${version}.`;
@@ -64,12 +56,12 @@ export function versionObstacles(nodes: readonly ApiNode[], version: string): re
 }
 
 /** This command takes no node that is too old, whichever package it is given. */
-function stepFor(node: ApiNode): Sentence {
+function stepFor(node: ApiNode): string {
   if (node.Status.State === "down")
-    return advising`If it is gone for good: ${removalOf({ ...nodeFrom(node), status: { state: "down" } })}`;
+    return `If it is gone for good: ${removalOf({ ...nodeFrom(node), status: { state: "down" } })}`;
   const byHand = "Install each package by hand";
   if (stepBetween(versionOf(node), PREVIOUS_RELEASE) !== "next") return byHand;
-  return advising`${byHand}, or run ${cmd`skep upgrade`} with the skep of ${PREVIOUS_RELEASE}`;
+  return `${byHand}, or run \`skep upgrade\` with the skep of ${PREVIOUS_RELEASE}`;
 }
 
 /** With one manager away, the restart of another may cost the quorum. */
@@ -111,7 +103,7 @@ export interface UpgradePlan {
 
 const COLUMNS = { Node: "NODE", Role: "ROLE", Machine: "MACHINE", Version: "VERSION" };
 
-export function planText(plan: UpgradePlan): Sentence {
+export function planText(plan: UpgradePlan): string {
   const { cluster, version, addresses, backupFile, isAutolocked } = plan;
   const nodes = inOrder(cluster.nodes.filter(({ ID }) => addresses.has(ID)));
   const rows = nodes.map((node) => ({
@@ -125,10 +117,10 @@ export function planText(plan: UpgradePlan): Sentence {
   const troubles = troublesOf(cluster);
   const saves =
     backupFile === undefined
-      ? advising`Skep relies on the managers' local backups (${cmd`skep backup ls`})`
+      ? "Skep relies on the managers' local backups (`skep backup ls`)"
       : `Skep saves the cluster's state in ${backupFile}`;
   const lines = [
-    advising`${saves}, and then restarts skepd on one node at a time. Containers keep running.`,
+    `${saves}, and then restarts skepd on one node at a time. Containers keep running.`,
     restartsManager &&
       managers < 3 &&
       `With ${managers === 1 ? "one manager" : "two managers"}, the cluster takes no command and replaces no task while a manager restarts.`,
@@ -138,8 +130,8 @@ export function planText(plan: UpgradePlan): Sentence {
     troubles.length > 0 && "These problems exist already, and will not stop the upgrade:",
     ...troubles.map((trouble) => `  - ${trouble}`),
   ];
-  const escaped = lines.filter(isSentence).map((line) => reworded(line, escapedLine));
-  return advising`${table(rows, COLUMNS)}${joinSentences(escaped, "\n")}\n`;
+  const escaped = lines.filter((line) => typeof line === "string").map((line) => escapedLine(line));
+  return `${table(rows, COLUMNS)}${(escaped).join("\n")}\n`;
 }
 
 export function troublesOf({ problems, verdicts }: Cluster): readonly string[] {

@@ -2,7 +2,6 @@
 
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { sendPackage } from "../machines/install-driver.ts";
@@ -105,7 +104,7 @@ class NodeUpgrade implements Turn<Cluster> {
     });
     if (trouble === undefined) return cluster;
     const what = `it has Skep ${version}, but ${escapedLine(trouble.text)}`;
-    throw new CliError(EXIT.notConverged, advising`${what}. ${cmd`skep status`} may say more`);
+    throw new CliError(EXIT.notConverged, `${what}. \`skep status\` may say more`);
   }
 
   async stop(): Promise<readonly string[]> {

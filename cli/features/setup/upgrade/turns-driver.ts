@@ -2,13 +2,6 @@
 
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  isSentence,
-  joinSentences,
-  reworded,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { MachineProgress } from "../machines/progress.ts";
@@ -59,26 +52,26 @@ export async function oneAtATime<Cluster>(
       progress.finish();
       const known = isInterrupted ? new CliError(EXIT.interrupted, "interrupted") : error;
       if (!(known instanceof CliError)) throw error;
-      const cause = reworded(known.sentence, (text) => text.replace(/\.$/, ""));
+      const cause = known.message.replace(/\.$/, "");
       const lines = [
-        advising`the ${what} stopped at ${escapedLine(name)}: ${cause}.`,
+        `the ${what} stopped at ${escapedLine(name)}: ${cause}.`,
         ...(await turn.stop()).map(escapedLine),
         later.length > 0 && `Not touched: ${escapedLine(namesOf(later).join(", "))}.`,
         isInterrupted ? "Run the command again to finish." : "Fix that, and run the command again.",
       ];
-      throw new CliError(known.exitCode, joinSentences(lines.filter(isSentence), "\n"));
+      throw new CliError(
+        known.exitCode,
+        lines.filter((line) => typeof line === "string").join("\n"),
+      );
     }
   }
 }
 
 /** Returns a function that throws if it gets obstacles. */
-export function refusing(verb: string): (obstacles: readonly Sentence[]) => void {
+export function refusing(verb: string): (obstacles: readonly string[]) => void {
   return (obstacles) => {
     if (obstacles.length === 0) return;
-    const lines = obstacles.map((obstacle) => advising`\n  ${reworded(obstacle, escapedLine)}`);
-    throw new CliError(
-      EXIT.failed,
-      advising`cannot ${verb}, and nothing was changed:${joinSentences(lines)}`,
-    );
+    const lines = obstacles.map((obstacle) => `\n  ${escapedLine(obstacle)}`);
+    throw new CliError(EXIT.failed, `cannot ${verb}, and nothing was changed:${(lines).join("")}`);
   };
 }

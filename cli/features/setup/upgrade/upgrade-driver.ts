@@ -6,14 +6,6 @@ import { dirname, resolve } from "node:path";
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { SKEP_VERSION } from "../../../../shared/domain/version.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  bareCmd,
-  cmd,
-  isSentence,
-  reworded,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
@@ -67,7 +59,7 @@ interface Upgrade {
 const SETTLE_MS = 20_000;
 const POLL_MS = 1_000;
 const PURPOSE = {
-  naming: bareCmd`skep upgrade USER@HOST`,
+  naming: "skep upgrade USER@HOST",
   probe: PROBE,
   obstacleIn: installationObstacle,
 };
@@ -131,7 +123,7 @@ async function carryOut(
   if (unusable.length > 0 && (options.yes || taken.length === 0)) {
     refuse([...unusable, "Fix that, or leave a node out with --skip NODE."]);
   }
-  for (const line of unusable) context.note(advising`✘ ${line}\n`);
+  for (const line of unusable) context.note(`✘ ${line}\n`);
   for (const node of old.filter(isDown)) warn(context, `${nameOf(node)} is down, and is left out`);
   const left = old.filter((node) => !taken.includes(node));
   if (taken.length === 0) throw leftOut(left, version);
@@ -155,7 +147,7 @@ async function carryOut(
   const after = await rollOut(context, { managers, targets: chosen, version, timeoutMs });
   context.write(`Upgraded ${count} to Skep ${version}.\n`);
   for (const { title } of newProblems(cluster, after)) {
-    warn(context, advising`${cmd`skep status`} lists a new problem: ${title}`);
+    warn(context, `\`skep status\` lists a new problem: ${title}`);
   }
   if (left.length > 0) throw leftOut(left, version);
 }
@@ -201,19 +193,19 @@ function targetsOf(
   nodes: readonly ApiNode[],
   machines: NodeMachines,
   packages: Upgrade["packages"],
-): { readonly targets: ReadonlyMap<string, Target>; readonly unusable: readonly Sentence[] } {
+): { readonly targets: ReadonlyMap<string, Target>; readonly unusable: readonly string[] } {
   const targets = new Map<string, Target>();
-  const unusable: Sentence[] = [];
+  const unusable: string[] = [];
   for (const node of nodes) {
     const machine = machines.get(node.ID);
     if (machine === undefined) continue;
     const word = node.Description?.Platform?.Architecture ?? "";
     const architecture = architectureOf(word);
     const file = architecture && packages.get(architecture)?.file;
-    if (!isSentence(machine) && file) targets.set(node.ID, { machine, file });
+    if (typeof machine !== "string" && file) targets.set(node.ID, { machine, file });
     else {
-      const why = isSentence(machine) ? machine : `there is no package for "${word}"`;
-      unusable.push(reworded(advising`${nameOf(node)}: ${why}.`, escapedLine));
+      const why = typeof machine === "string" ? machine : `there is no package for "${word}"`;
+      unusable.push(escapedLine(`${nameOf(node)}: ${why}.`));
     }
   }
   return { targets, unusable };
@@ -234,11 +226,8 @@ function withoutSkipped(nodes: readonly ApiNode[], skipped: readonly string[]): 
   const isNamed = (node: ApiNode, name: string): boolean => [node.ID, nameOf(node)].includes(name);
   const unknown = skipped.find((name) => !nodes.some((node) => isNamed(node, name)));
   if (unknown !== undefined) {
-    const expected = advising`expected a hostname or an id from ${cmd`skep node ls`}`;
-    throw new CliError(
-      EXIT.usage,
-      advising`--skip: invalid value "${escapedLine(unknown)}": ${expected}`,
-    );
+    const expected = "expected a hostname or an id from `skep node ls`";
+    throw new CliError(EXIT.usage, `--skip: invalid value "${escapedLine(unknown)}": ${expected}`);
   }
   return nodes.filter((node) => !skipped.some((name) => isNamed(node, name)));
 }

@@ -11,7 +11,6 @@ import {
   edgesWith,
 } from "../../../../shared/features/sites/floating/address-report.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { managersLevel } from "../../../api/api-verdict.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../../base/output.ts";
@@ -84,7 +83,7 @@ async function requireAskLeader({ api }: CliContext): Promise<void> {
   const needed = releasesWith(ASK_LEADER_LEVEL);
   throw new CliError(
     EXIT.failed,
-    advising`--ask-leader needs ${needed} on all managers: run ${cmd`skep upgrade`}`,
+    `--ask-leader needs ${needed} on all managers: run \`skep upgrade\``,
   );
 }
 

@@ -7,8 +7,8 @@ import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts"
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { isLocalDriver } from "../../../../shared/domain/volumes/local-volumes.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
-import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import { managersLevel } from "../../../api/api-verdict.ts";
 import { isLimited } from "../../../api/is-limited.ts";
 import { type CliContext, filtersQuery } from "../../../context/context.ts";
@@ -65,12 +65,12 @@ export async function externalNetworkRemarks(
     const name = fullName(project, key, project.networks?.[key]);
     const found = networks.filter(({ Name }) => Name === name);
     if (PREDEFINED.includes(name) || found.some(({ Scope }) => Scope === "swarm")) return [];
-    const create = bareCmd`docker network create --driver overlay --attachable ${name}`;
-    const replace = advising`${bareCmd`docker network rm ${name}`} && ${create}`;
+    const create = sh`docker network create --driver overlay --attachable ${name}`;
+    const replace = `${sh`docker network rm ${name}`} && ${create}`;
     const message =
       found.length === 0
-        ? advising`the cluster has no network ${name}. Make it: ${create}`
-        : advising`${name} reaches only the containers of one machine. Replace it: ${replace}`;
+        ? `the cluster has no network ${name}. Make it: ${create}`
+        : `${name} reaches only the containers of one machine. Replace it: ${replace}`;
     return [{ verdict: "refused", path: ["networks", key, "external"], message }];
   });
 }
@@ -111,8 +111,8 @@ export async function findVolumes(
   const torn: Remark[] = [];
   for (const name of [...mounted].filter((one) => onNode.has(one) && !known.has(one))) {
     if ((await api.find(`/containers/${importHelper(name)}/json`)) === undefined) continue;
-    const next = advising`Wait for it, or run ${bareCmd`skep volume import`} again`;
-    const message = advising`the import into the volume ${name} has not ended. ${next}`;
+    const next = "Wait for it, or run skep volume import again";
+    const message = `the import into the volume ${name} has not ended. ${next}`;
     torn.push({ verdict: "refused", path: [], message });
   }
   const found = names.length > 0 && { found: { NodeID: node.id, Names: names } };

@@ -9,7 +9,7 @@ import { hasOneTask } from "../../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import { localVolumesOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import { asksToSpread } from "../../../../shared/domain/volumes/shared-home.ts";
-import { advising, bareCmd, type Sentence } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { Project } from "../../../project/read/model.ts";
 import type { Remark } from "../../../project/remark.ts";
@@ -46,7 +46,7 @@ export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
     const name = fullName(project, key, volume);
     const users = services.filter((spec) => volumeNamesOf(spec).includes(name));
     if (users.length === 0 || known.has(name) || onNode.get(name) === false) continue;
-    const say = (verdict: Remark["verdict"], message: Sentence): void => {
+    const say = (verdict: Remark["verdict"], message: string): void => {
       remarks.push({ verdict, path: ["volumes", key], message });
     };
     const constraints = users.flatMap((spec) => spec.TaskTemplate?.Placement?.Constraints ?? []);
@@ -54,11 +54,11 @@ export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
     const mayShare = sharesVolumes && users.some((spec) => !isPerNode(spec) && !asksToSpread(spec));
     if (!onNode.has(name)) {
       if (volume.external !== true || constraints.length > 0) continue;
-      const create = bareCmd`docker volume create ${name}`;
-      const instead = advising`Make it with ${create}, or give its services a constraint for the node that has it`;
+      const create = sh`docker volume create ${name}`;
+      const instead = `Make it with ${create}, or give its services a constraint for the node that has it`;
       say(
         "lost",
-        advising`${host} has no volume ${name}, and another node would make an empty one. ${instead}`,
+        `${host} has no volume ${name}, and another node would make an empty one. ${instead}`,
       );
     } else if (!nodeMeets(constraints, node) || !(isSingle || mayShare)) {
       say("notice", `${host} has a volume ${name}, but tasks on other nodes use their node's own`);

@@ -8,7 +8,6 @@ import type {
   ProjectSource,
   StackResult,
 } from "../../../../shared/domain/api/stack.ts";
-import type { Sentence } from "../../../../shared/util/sentence.ts";
 import { isOtherRepository } from "../../../project/read/git-driver.ts";
 import type { ProjectOptions, ResolvedProject } from "../../../project/read/project-driver.ts";
 import { foreignStackDoubt } from "../other-repository.ts";
@@ -50,7 +49,7 @@ export async function mistakenStackDoubts(
   options: ProjectOptions,
   checkout: Checkout | undefined,
   { Repository, LastSource, Namesakes = [] }: EarlierDeploys,
-): Promise<readonly Sentence[]> {
+): Promise<readonly string[]> {
   const {
     folder,
     project: { name: stack },
@@ -65,7 +64,7 @@ export async function mistakenStackDoubts(
     if (Source?.FolderID !== undefined && Source.FolderID === project.source.FolderID) return true;
     return !!checkout && !!theirs && !(await isOtherRepository(folder, checkout, theirs));
   };
-  const doubts: Sentence[] = [];
+  const doubts: string[] = [];
   if (Repository && (await isOtherRepository(folder, checkout, Repository)))
     doubts.push(foreignStackDoubt(stack, Repository));
   else if (LastSource) doubts.push(...[otherFilesDoubt(project, LastSource) ?? []].flat());

@@ -2,8 +2,8 @@
 
 import { basename, dirname, join, resolve } from "node:path";
 import type { Namesake, ProjectSource } from "../../../../shared/domain/api/stack.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 
 export interface Project {
   readonly stack: string;
@@ -58,10 +58,10 @@ function placesAround(here: string, folder: string): readonly string[] {
   return here === dirname(here) ? places : [...places, ...placesAround(dirname(here), folder)];
 }
 
-export function renamedFolderDoubt(stack: string, { Stack, Service }: Namesake): Sentence {
+export function renamedFolderDoubt(stack: string, { Stack, Service }: Namesake): string {
   const harm = `this project was deployed as the stack ${Stack}, from a folder of that name. As ${stack} it would be a second stack, without the data of ${Service}`;
-  const keep = advising`Write name: ${Stack} into the file, or run ${cmd`skep up -p ${Stack}`}`;
-  return advising`${harm}. ${keep}. For a second stack, add -p ${stack}`;
+  const keep = `Write name: ${Stack} into the file, or run \`${sh`skep up -p ${Stack}`}\``;
+  return `${harm}. ${keep}. For a second stack, add -p ${stack}`;
 }
 
 /** As Compose makes a project's name. */

@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import { reasonInText } from "../../../../shared/domain/old-texts/refusal.ts";
-import { advising, bareCmd, sentenceCommands } from "../../../../shared/util/sentence.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
 
 const placeOf = ([, name]) => (name === "web" ? "compose.yaml:4" : undefined);
@@ -12,18 +11,15 @@ const REMARKS = [
   { verdict: "notice", path: ["services", "web"], message: "next runs: soon" },
 ];
 
-test("remarks that are alike become one line, which keeps its command", () => {
+test("remarks that are alike become one line", () => {
   const remarks = (verdict) =>
     ["db", "db", "app"].map((name) => ({
       verdict,
       path: ["services", name],
-      message: advising`run ${bareCmd`skep volume rm data`}`,
+      message: "run skep volume rm data",
     }));
   const { notes } = reportOn(remarks("notice"), true, placeOf);
   expect(notes).toEqual("warning: db, app: run skep volume rm data\n");
-  expect(sentenceCommands(notes)).toMatchObject([{ command: "skep volume rm data" }]);
-  const { refusal } = reportOn(remarks("refused"), true, placeOf);
-  expect(sentenceCommands(refusal)).toHaveLength(2);
 });
 
 test("a lenient deploy names what it loses, and goes on", () => {

@@ -4,14 +4,6 @@ import type { StackRemark } from "../../../../shared/domain/api/stack.ts";
 import { listsNextRuns } from "../../../../shared/domain/old-texts/service.ts";
 import { afterField, labelIn } from "../../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import {
-  advising,
-  distinctSentences,
-  joinSentences,
-  reworded,
-  type Sentence,
-  sentenceText,
-} from "../../../../shared/util/sentence.ts";
 import { fullName } from "../../../project/convert/scope.ts";
 import type { PlaceOf } from "../../../project/read/lines.ts";
 import type { Project } from "../../../project/read/model.ts";
@@ -19,22 +11,21 @@ import type { Remark, Verdict } from "../../../project/remark.ts";
 
 export interface Report {
   /** For standard error. */
-  readonly notes: Sentence;
+  readonly notes: string;
   /** Undefined if the deploy goes on. */
-  readonly refusal: Sentence | undefined;
+  readonly refusal: string | undefined;
 }
 
 /** @param isStrict true if a lost field stops the deploy */
 export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf: PlaceOf): Report {
   const having = (...verdicts: readonly Verdict[]): readonly Remark[] =>
     remarks.filter(({ verdict }) => verdicts.includes(verdict));
-  const linesOf = (some: readonly Remark[], before: string): readonly Sentence[] =>
-    distinctSentences(
-      some.map((one) => advising`${before}${reworded(lineOf(one, placeOf), escapedLine)}`),
-    );
+  const linesOf = (some: readonly Remark[], before: string): readonly string[] => [
+    ...new Set(some.map((one) => `${before}${escapedLine(lineOf(one, placeOf))}`)),
+  ];
   const refused = isStrict ? having("refused", "lost") : having("refused");
   if (refused.length > 0) {
-    const under = (heading: string, some: readonly Remark[]): readonly Sentence[] =>
+    const under = (heading: string, some: readonly Remark[]): readonly string[] =>
       some.length === 0 ? [] : [heading, ...linesOf(some, "  ")];
     const lines = [
       ...under(
@@ -46,40 +37,38 @@ export function reportOn(remarks: readonly Remark[], isStrict: boolean, placeOf:
         refused.filter(({ isDenied }) => isDenied),
       ),
     ];
-    return { notes: "", refusal: joinSentences([...lines, "Nothing was changed."], "\n") };
+    return { notes: "", refusal: [...lines, "Nothing was changed."].join("\n") };
   }
   const ignored = [...new Set(having("no-effect").map(({ path }) => fieldOf(path)))];
   const notes = [
     ...(ignored.length > 0 ? [`A cluster ignores ${ignored.join(", ")}.`] : []),
     ...linesOf(having("lost"), "warning: not applied: "),
     ...linesOf(merged(having("notice").filter((remark) => !isSchedule(remark))), "warning: "),
-    ...remarks
-      .filter(isSchedule)
-      .map(({ path, message }) => advising`${fieldOf(path)}: ${message}`),
+    ...remarks.filter(isSchedule).map(({ path, message }) => `${fieldOf(path)}: ${message}`),
   ];
-  const lines = notes.map((line) => advising`${reworded(line, escapedLine)}\n`);
-  return { notes: joinSentences(lines), refusal: undefined };
+  const lines = notes.map((line) => `${escapedLine(line)}\n`);
+  return { notes: lines.join(""), refusal: undefined };
 }
 
 /** Says once, with their names, what is said alike of several whole services. */
 function merged(remarks: readonly Remark[]): readonly Remark[] {
   const isOfService = ({ path }: Remark): boolean => path.length === 2 && path[0] === "services";
   return remarks.map((remark) => {
-    const text = sentenceText(remark.message);
-    const alike = remarks.filter((one) => isOfService(one) && sentenceText(one.message) === text);
+    const text = remark.message;
+    const alike = remarks.filter((one) => isOfService(one) && one.message === text);
     const names = [...new Set(alike.map(({ path }) => fieldOf(path)))];
     if (!isOfService(remark) || names.length < 2) return remark;
-    return { ...remark, path: [], message: advising`${names.join(", ")}: ${remark.message}` };
+    return { ...remark, path: [], message: `${names.join(", ")}: ${remark.message}` };
   });
 }
 
 function isSchedule({ message }: Remark): boolean {
-  return listsNextRuns(sentenceText(message));
+  return listsNextRuns(message);
 }
 
-function lineOf({ path, message }: Remark, placeOf: PlaceOf): Sentence {
+function lineOf({ path, message }: Remark, placeOf: PlaceOf): string {
   const place = path.length > 0 ? placeOf(path) : undefined;
-  return joinSentences([place ?? "", fieldOf(path), message].filter(Boolean), ": ");
+  return [place ?? "", fieldOf(path), message].filter(Boolean).join(": ");
 }
 
 /** Like `web.ports.name` or `networks.front.driver`. */

@@ -3,8 +3,8 @@ import type { Command } from "commander";
 import type { ApiService } from "../../../../shared/domain/api/api-types.ts";
 import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, bareCmd, cmd } from "../../../../shared/util/sentence.ts";
 import { guard, withGuards } from "../../../api/guard-driver.ts";
 import { listMembers } from "../../../api/stack-api.ts";
 import { runsOfStack } from "../../../api/stack-runs.ts";
@@ -85,16 +85,16 @@ async function chooseStack(
   if (unreadable !== undefined)
     throw new CliError(
       EXIT.failed,
-      advising`${unreadable}\nTo remove the stack anyway, type ${bareCmd`skep down -p ${projectName}`}`,
+      `${unreadable}\nTo remove the stack anyway, type ${sh`skep down -p ${projectName}`}`,
     );
   // `docker compose down web` removes one service.
   const [service] = project && name !== undefined ? servicesCalled(project, name) : [];
   if (service !== undefined && name !== undefined) {
-    const remove = bareCmd`skep service rm ${service.name}`;
-    const one = advising`the project's service ${service.key} (type ${remove})`;
+    const remove = sh`skep service rm ${service.name}`;
+    const one = `the project's service ${service.key} (type ${remove})`;
     if ((await listMembers(context, "service", name)).length > 0)
-      throw twoMeanings(name, [one, advising`the stack (type ${bareCmd`skep down -p ${name}`})`]);
-    throw new CliError(EXIT.usage, advising`skep down removes whole stacks, and ${name} is ${one}`);
+      throw twoMeanings(name, [one, `the stack (type ${sh`skep down -p ${name}`})`]);
+    throw new CliError(EXIT.usage, `skep down removes whole stacks, and ${name} is ${one}`);
   }
   if (name !== undefined && name !== projectName)
     throw usageError("--project-name", projectName, `${name}, as the argument says`);
@@ -162,9 +162,7 @@ async function down(
   if (exists) await removeStack(context, stack, timeoutMs, order);
   else {
     await announceRemoval(context, stack);
-    context.note(
-      advising`There is no stack ${escapedLine(stack)}. ${cmd`skep stack ls`} lists the stacks.\n`,
-    );
+    context.note(`There is no stack ${escapedLine(stack)}. \`skep stack ls\` lists the stacks.\n`);
   }
   const spared = await deleteVolumes(context, doomed);
   const kept = [...listed.Volumes.filter((one) => !doomed.includes(one)), ...spared];
@@ -180,8 +178,8 @@ function countMounts(services: readonly ApiService[]): number {
 /** The stack may have made a volume that its file has declared external since, to protect it. */
 function needsFile(stack: string): CliError {
   const why = `${escapedLine(stack)} has no services, so only its file can say which volumes are external`;
-  const next = advising`Name that file with -f, or use ${cmd`skep volume rm`}`;
-  return new CliError(EXIT.failed, advising`--volumes: ${why}. ${next}`);
+  const next = "Name that file with -f, or use `skep volume rm`";
+  return new CliError(EXIT.failed, `--volumes: ${why}. ${next}`);
 }
 
 async function ask(context: CliContext, text: string): Promise<void> {

@@ -117,7 +117,7 @@ export async function deleteVolumes(
       context.write(`Deleted volume ${volumeText(volume)}\n`);
     } catch (error) {
       if (!(error instanceof CliError) || context.signal.aborted) throw error;
-      const Kept = context.advise?.(error.sentence) ?? error.message;
+      const Kept = context.advise?.(error.message) ?? error.message;
       kept.push({ ...volume, Kept, IsOutOfReach: !isBecause(error, "in-use") });
     }
   }

@@ -1,7 +1,6 @@
 /** What `skep down` asks, and what it says of the volumes that stay. */
 import type { StackVolume } from "../../../../shared/domain/api/stack-volumes.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { advising, cmd, joinSentences, type Sentence } from "../../../../shared/util/sentence.ts";
 
 export function volumeText({ Name, Node }: StackVolume): string {
   return escapedLine(Node === "" ? Name : `${Name} on ${Node}`);
@@ -26,12 +25,13 @@ export function questionText(
 }
 
 /** @param hasDeleted the command has had `--volumes` */
-export function keptText(kept: readonly StackVolume[], hasDeleted: boolean): Sentence {
+export function keptText(kept: readonly StackVolume[], hasDeleted: boolean): string {
   const lines = kept.map((volume) => {
     const why = volume.Kept === undefined ? "" : `: ${escapedLine(volume.Kept)}`;
     return `Kept volume ${volumeText(volume)}${why}\n`;
   });
   const mayDelete = !hasDeleted && kept.some(({ Kept }) => Kept === undefined);
-  const hint = advising`With the project's file, ${cmd`skep down --volumes`} deletes those that the stack created.\n`;
-  return joinSentences([...lines, mayDelete ? hint : ""]);
+  const hint =
+    "With the project's file, `skep down --volumes` deletes those that the stack created.\n";
+  return [...lines, mayDelete ? hint : ""].join("");
 }

@@ -6,8 +6,8 @@ import { type StackGrantsReport, waitsText } from "../../../../shared/features/a
 import { digestOfDer } from "../../../../shared/node/access-ca.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../../api/action.ts";
 import { removeUiToken } from "../../../control/ui-token-writes.ts";
 import { newMeta } from "../../../store/new-meta.ts";
@@ -73,9 +73,12 @@ function freeName(tx: WriteTx, name: string, now: Instant): void {
   const old = loginCalled(tx, name);
   const isTaken = [old, tokenCalled(tx, name)].some((one) => one && one.expiresMs > now);
   if (isTaken) {
-    const [update, remove] = [cmd`skep access update ${name}`, cmd`skep access rm ${name}`];
-    const next = advising`${update} changes it, and ${remove} removes it`;
-    refuse("", advising`the login ${name} exists already. ${next}`, "ALREADY_EXISTS");
+    const [update, remove] = [
+      `\`${sh`skep access update ${name}`}\``,
+      `\`${sh`skep access rm ${name}`}\``,
+    ];
+    const next = `${update} changes it, and ${remove} removes it`;
+    refuse("", `the login ${name} exists already. ${next}`, "ALREADY_EXISTS");
   }
   if (old !== undefined) tx.remove("access", old.id);
 }

@@ -2,7 +2,6 @@ import { X509Certificate } from "node:crypto";
 import { SignJWT, UnsecuredJWT } from "jose";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { callerHeaders } from "../../../../shared/domain/api/api-caller.ts";
-import { COMMANDS_HEADER } from "../../../../shared/domain/api/listed-commands.ts";
 import {
   CONFIRM_PATH,
   LOGINS_PATH,
@@ -18,6 +17,7 @@ import {
   GITLAB_CLAIMS,
   startOidcServer,
 } from "../../../../test/features/access/oidc-server.ts";
+import { inProd } from "../../../../test/lib/addressed.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { recordForcedCluster } from "../../../ca/succession.ts";
 import { gatewayForTest, NODE_ID } from "../../../gateway/testing/gateway.ts";
@@ -93,17 +93,19 @@ test("an update adds and removes rights, and a new role drops what it can't use"
   expect((await update({ Role: "read" })).json.Login.Grants).toEqual([]);
 });
 
-test("a warning and a refusal list the commands that they advise", async () => {
+test("a warning and a refusal advise a command for the cluster", async () => {
   const { ask, create } = await start();
   const Labels = { "com.docker.stack.namespace": "shop" };
   await ask("POST", "/secrets/create", { Name: "shop_key", Data: "YQ==", Labels });
   const created = await create({ CSR });
-  expect(created.headers[COMMANDS_HEADER]).toContain('"skep access hand-over shop"');
+  expect(inProd(created.json.Warnings.join("\n"))).toContain(
+    "skep --context prod access hand-over shop",
+  );
   const accessId = created.json.Login.ID;
   const jane = callerHeaders({ kind: "login", name: "jane", from: "", accessId });
   const refused = await ask("POST", "/secrets/create", { Name: "shop_b", Data: "YQ==" }, jane);
   expect(refused.status).toBe(403);
-  expect(refused.headers[COMMANDS_HEADER]).toContain('"skep access hand-over shop"');
+  expect(inProd(refused.json.message)).toContain("skep --context prod access hand-over shop");
 });
 
 test("an expired login is removed after 30 days", async () => {
@@ -197,8 +199,8 @@ describe("a CI job's token", { timeout: 60_000 }, () => {
     await store.update((tx) => {
       for (const login of [...tx.all("access")]) tx.update("access", { ...login, expiresMs: 1 });
     });
-    const { headers } = await logIn({});
-    expect(headers[COMMANDS_HEADER]).toContain('"skep access update ci --expires 365d"');
+    const { json } = await logIn({});
+    expect(inProd(json.message)).toContain("skep --context prod access update ci --expires 365d");
   });
 
   test("is refused from any other job", async () => {

@@ -3,7 +3,6 @@ import type { Access, UiToken } from "../../../../shared/domain/objects.ts";
 import type { LoginReport, SelfReport } from "../../../../shared/features/access/api.ts";
 import { rightsOfToken } from "../../../../shared/features/access/ui-tokens.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { timestamp } from "../../../api/json.ts";
 import { stackGrantsOf } from "../../../store/owners.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -13,8 +12,8 @@ export function loginCalled(tx: ReadTx, input: string): Access | undefined {
 }
 
 export function refuseUnknown(input: string): never {
-  const hint = advising`${cmd`skep access ls`} lists the names`;
-  return refuse("", advising`no login is named ${show(input)}. ${hint}`, "NOT_FOUND");
+  const hint = "`skep access ls` lists the names";
+  return refuse("", `no login is named ${show(input)}. ${hint}`, "NOT_FOUND");
 }
 
 export function selfOf(tx: ReadTx, access: Access): SelfReport {

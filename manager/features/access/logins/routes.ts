@@ -9,8 +9,7 @@ import { TOKEN_RIGHTS } from "../../../../shared/features/access/ui-tokens.ts";
 import { certifyLogin } from "../../../../shared/node/access-ca.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { parseJson, refuse } from "../../../../shared/util/document.ts";
-import { sentenceText, type WithSentences } from "../../../../shared/util/sentence.ts";
-import { acting, asking, askToPassOn } from "../../../api/ask-leader.ts";
+import { acting, asking, askLeader } from "../../../api/ask-leader.ts";
 import type { GatewayPorts } from "../../../api/ports.ts";
 import { type HandlerOf, idOf, json, type Route, read } from "../../../api/route.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -41,24 +40,24 @@ const createLogin: HandlerOf<"POST /skep/v1/access/logins"> = async (request, po
   const given = parseCreate(parseJson(request.body));
   const asked = { action: "create-login", subject: given.Name ?? "" };
   const argumentsJson = await withCa(given, request);
-  const written = await askToPassOn<Written>(ports, { ...asked, argumentsJson }, request.signal);
+  const written = await askLeader<Written>(ports, { ...asked, argumentsJson }, request.signal);
   return json(await certified(ports, written, given.CSR, request.signal), 201);
 };
 
 const updateLogin: HandlerOf<"POST /skep/v1/access/logins/:id/update"> = async (request, ports) => {
   const { CSR } = parseUpdate(parseJson(request.body));
   const asked = { action: "update-login", subject: idOf(request), argumentsJson: request.body };
-  const written = await askToPassOn<Written>(ports, asked, request.signal);
+  const written = await askLeader<Written>(ports, asked, request.signal);
   return json(await certified(ports, written, CSR, request.signal));
 };
 
 async function certified(
   ports: GatewayPorts,
-  written: WithSentences<Written>,
+  written: Written,
   csrPem: string | undefined,
   signal: AbortSignal,
-): Promise<WithSentences<WrittenLogin>> {
-  const id = sentenceText(written.id);
+): Promise<WrittenLogin> {
+  const id = written.id;
   const { ca, login } = await read(ports, signal, (tx) => ({
     ca: caOf(onlyCluster(tx)),
     login: reportOf(tx, tx.get("access", id) ?? refuseUnknown(id)),

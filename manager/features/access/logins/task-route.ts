@@ -4,9 +4,9 @@ import { runOf } from "../../../../shared/domain/labels/run-label.ts";
 import type { Task } from "../../../../shared/domain/objects.ts";
 import { taskName } from "../../../../shared/domain/tasks/task-name.ts";
 import { TASK_USES, TASKS_PATH, type TaskUse } from "../../../../shared/features/access/api.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { choice, conform, refuse } from "../../../../shared/util/document.ts";
 import { invariant } from "../../../../shared/util/errors.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import type { GatewayPorts } from "../../../api/ports.ts";
 import { type HandlerOf, idOf, json, type Route, read } from "../../../api/route.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -51,9 +51,9 @@ function requireUse(
   invariant(ports.requireEntry !== undefined, "a limited caller has the whole API's ports");
   ports.requireEntry(task);
   if (use === "kill" && runOf(tx.get("service", task.serviceId)?.spec ?? {}) === undefined) {
-    const restart = cmd`skep service restart ${task.serviceName}`;
+    const restart = sh`skep service restart ${task.serviceName}`;
     const why = `kill ${taskName(task)}: expected a one-off run`;
-    refuse("", advising`${why}. ${restart} replaces a service's tasks`, "PERMISSION_DENIED");
+    refuse("", `${why}. \`${restart}\` replaces a service's tasks`, "PERMISSION_DENIED");
   }
 }
 

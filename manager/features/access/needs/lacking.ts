@@ -1,14 +1,8 @@
 /** Compares what a spec needs with a caller's grants, and words the refusal. */
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { grantOption, isGranted, rootWarning } from "../../../../shared/features/access/grants.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
-import {
-  advising,
-  bareCmd,
-  cmd,
-  joinSentences,
-  type Sentence,
-} from "../../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { allGrants, grantsFor, type Rights } from "../rights.ts";
 import { needsOfService } from "./needs.ts";
@@ -16,11 +10,11 @@ import type { Need, Scene } from "./rules.ts";
 
 /** A range may have thousands of ports, and an error has little room. */
 const MAX_NAMED = 6;
-const FOR_TEAMS = cmd`skep backup schedule --teams`;
-const WITHOUT_SECRETS = advising`Backups that name no secrets need no grant, once an admin has run ${FOR_TEAMS}`;
+const FOR_TEAMS = "`skep backup schedule --teams`";
+const WITHOUT_SECRETS = `Backups that name no secrets need no grant, once an admin has run ${FOR_TEAMS}`;
 
 /** @param field the path that the message begins with */
-export function deny(message: Sentence, field?: string): never {
+export function deny(message: string, field?: string): never {
   const reason = field === undefined ? undefined : ({ kind: "bad-field", field } as const);
   throw new ClusterError("PERMISSION_DENIED", message, { reason });
 }
@@ -77,17 +71,17 @@ export function refuseLacking({ name }: Rights, lacking: readonly Need[], why = 
   const remedy =
     ofAdmin.length > 0 ? `no grant covers that, and ${name} is no admin` : remedyFor(name, named);
   const field = why === "" ? named[0]?.field : undefined;
-  deny(advising`${why}${[...fields].join(", ")}${more}: ${remedy}`, field);
+  deny(`${why}${[...fields].join(", ")}${more}: ${remedy}`, field);
 }
 
-function remedyFor(login: string, lacking: readonly Need[]): Sentence {
+function remedyFor(login: string, lacking: readonly Need[]): string {
   const grants = [...new Set(lacking.flatMap(({ grant }) => grant ?? []))];
   const [options, stack] = [grants.map(grantOption).join(" "), lacking[0]?.stack];
-  const grant = stack && advising`\`${bareCmd`skep access grant ${stack}`} ${options}\``;
-  const toStack = grant ? advising` to the stack with ${grant}, or to ${login}` : "";
-  const update = advising`${bareCmd`skep access update ${login}`} ${options}`;
+  const grant = stack && `\`${sh`skep access grant ${stack}`} ${options}\``;
+  const toStack = grant ? ` to the stack with ${grant}, or to ${login}` : "";
+  const update = `${sh`skep access update ${login}`} ${options}`;
   const notes = [rootWarning(grants), grants.includes("backup=own") && WITHOUT_SECRETS];
-  const gift = advising`An admin gives it${toStack} with: ${update}`;
+  const gift = `An admin gives it${toStack} with: ${update}`;
   const parts = [`${login} has no grant for that`, ...notes.flatMap((note) => note || []), gift];
-  return joinSentences(parts, ". ");
+  return parts.join(". ");
 }

@@ -4,6 +4,7 @@ import { type JobLogin, OIDC_PATH, waitsText } from "../../../../shared/features
 import { certifyLogin, fingerprintOfCa } from "../../../../shared/node/access-ca.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import {
   conform,
   object,
@@ -15,7 +16,6 @@ import {
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { advising, bareCmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { timestamp } from "../../../api/json.ts";
 import { type Denial, type HandlerOf, json, type Route, read } from "../../../api/route.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -63,7 +63,7 @@ const logIn: HandlerOf<"POST /skep/v1/access/oidc"> = async (
     return json<JobLogin>(answer);
   } catch (error) {
     if (!(error instanceof ClusterError) || error.code !== "UNAUTHENTICATED") throw error;
-    const { message, sentence } = error;
+    const { message } = error;
     ports.audit?.({
       action: "login",
       subject,
@@ -71,7 +71,7 @@ const logIn: HandlerOf<"POST /skep/v1/access/oidc"> = async (
       caller: { kind: "nobody", name: "a CI job", from },
     });
     // The audit would record a thrown refusal again, without the job's subject.
-    return json<Denial["value"], 401>({ message: sentence }, 401);
+    return json<Denial["value"], 401>({ message }, 401);
   }
 };
 
@@ -101,7 +101,7 @@ function chooseLogin(
   wanted: string | undefined,
   now: Instant,
 ): Trusting {
-  const deny = (why: Sentence): never => refuse("", why, "UNAUTHENTICATED");
+  const deny = (why: string): never => refuse("", why, "UNAUTHENTICATED");
   const mismatches = logins.map(({ trust }) => mismatchOf(trust, claims, audience));
   const met = logins.filter((_login, at) => mismatches[at] === undefined);
   if (met.length === 0) {
@@ -115,8 +115,8 @@ function chooseLogin(
   if (second !== undefined) deny(`this job may log in as ${names}: choose one with --as NAME`);
   if (login?.waits) deny(waitsText(login.name));
   const expired = named[0]?.name ?? "";
-  const renew = bareCmd`skep access update ${expired} --expires 365d`;
-  return login ?? deny(advising`the login ${expired} has expired. An admin renews it: ${renew}`);
+  const renew = sh`skep access update ${expired} --expires 365d`;
+  return login ?? deny(`the login ${expired} has expired. An admin renews it: ${renew}`);
 }
 
 export const OIDC_ROUTE: Route = {

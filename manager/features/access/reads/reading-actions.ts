@@ -11,7 +11,6 @@ import type { HttpReport, RouteReport } from "../../../../shared/features/sites/
 import type { CopySurvey } from "../../../../shared/features/volume-copies/copy-report.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
-import type { WithSentences } from "../../../../shared/util/sentence.ts";
 import type { ClientWrite } from "../../../api/feature.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
@@ -102,7 +101,7 @@ function listEvidence({ answerOn, visible }: Asked): EvidenceList {
   return { evidence: shown.map(({ detail: _, ...item }) => item) };
 }
 
-function listSites({ answerOn, whole, visible, rights }: Asked): WithSentences<HttpReport> {
+function listSites({ answerOn, whole, visible, rights }: Asked): HttpReport {
   const { Routes: all, Edges, AccessLog } = answerOn(whole) as HttpReport;
   const own = all.filter(({ ServiceID }) => visible.get("service", ServiceID as ServiceId));
   const claims = idleClaims(whole).filter(({ owner }) => sees(rights, owner));

@@ -4,8 +4,8 @@ import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts"
 import type { Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { grantOption } from "../../../../shared/features/access/grants.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { show } from "../../../../shared/util/document.ts";
-import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import type { WriteTx } from "../../../store/types.ts";
 import { labelField } from "../needs/labels.ts";
 import { deny } from "../needs/lacking.ts";
@@ -31,10 +31,10 @@ export function requireStack({ name, stacks, owners }: Rights, stack: string, fi
   const [owner] = [...owners].find(([, its]) => its === stack) ?? [];
   if (owner !== undefined) return owner;
   const command = stacks.includes(stack)
-    ? bareCmd`skep access hand-over ${stack}`
-    : advising`${bareCmd`skep access update ${name}`} ${grantOption(`stack=${stack}`)}`;
+    ? sh`skep access hand-over ${stack}`
+    : `${sh`skep access update ${name}`} ${grantOption(`stack=${stack}`)}`;
   const why = `${field}${show(stack)} is no stack of ${name}`;
-  return deny(advising`${why}. An admin gives it with: ${command}`);
+  return deny(`${why}. An admin gives it with: ${command}`);
 }
 
 /** Returns the owner of an object that a limited caller creates. */

@@ -1,6 +1,6 @@
 /** Begins and ends a team's hold on a stack's name. */
 import type { OwnedStack } from "../../../../shared/domain/objects.ts";
-import { advising, bareCmd, type Sentence } from "../../../../shared/util/sentence.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
@@ -14,12 +14,12 @@ export function claimStacks(
   tx: WriteTx,
   names: readonly string[],
   newId: () => string,
-): readonly Sentence[] {
+): readonly string[] {
   return names.flatMap((stack) => {
     if (stack === ALL_STACKS || tx.get("ownedStack", stack) !== undefined) return [];
     if (isStackInUse(tx, stack)) {
-      const handOver = bareCmd`skep access hand-over ${stack}`;
-      return advising`the stack ${stack} exists already. Logins get it with: ${handOver}`;
+      const handOver = sh`skep access hand-over ${stack}`;
+      return `the stack ${stack} exists already. Logins get it with: ${handOver}`;
     }
     // An earlier stack of that name may have been removed a moment ago.
     forgetVersions(tx, stack);

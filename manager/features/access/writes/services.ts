@@ -15,7 +15,6 @@ import {
 import { mountsOf, targetOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { sharesHome, withSharedHome } from "../../../../shared/domain/volumes/shared-home.ts";
 import { show } from "../../../../shared/util/document.ts";
-import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recordOfVolume } from "../../../store/volume-patterns.ts";
 import { mountAt, withPresentVolumes } from "../../../volumes/lasting-mounts.ts";
@@ -157,7 +156,7 @@ function checkImage({ tx, rights, mayRun }: Guard, image: string, owner: string)
   if (known.some(({ spec }) => imageOf(spec) === image)) return;
   const given = `TaskTemplate.ContainerSpec.Image: ${show(image)}`;
   const pulled = `an image that ${rights.name} can pull from its registry`;
-  deny(advising`${given}: expected ${pulled}, or has uploaded with ${bareCmd`skep up`}`);
+  deny(`${given}: expected ${pulled}, or has uploaded with skep up`);
 }
 
 /** A stored login may be an admin's. Nodes must not send it anywhere else than it was meant for. */

@@ -6,9 +6,9 @@ import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { isEngineName, isLasting } from "../../../../shared/domain/volumes/image-volumes.ts";
 import { isKept, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import { ownerByLabel, ownerOfVolume, stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
@@ -117,11 +117,11 @@ export function checkOwnVolumes(tx: ReadTx, service: Service, before: ServiceSpe
     if (owner === undefined || owner === service.owner) continue;
     const [stack, own] = [stackOfOwner(tx, owner), stackOfOwner(tx, service.owner)];
     if (stack === undefined && own === undefined) continue;
-    const handOver = bareCmd`skep access hand-over ${own ?? ""} --volume ${name}`;
+    const handOver = sh`skep access hand-over ${own ?? ""} --volume ${name}`;
     const why = stack
       ? `the stack ${stack}, whose logins could read its data: choose another name, or declare it external`
-      : advising`an earlier stack: choose another name, or give it to this one with: ${handOver}`;
-    refuse("", advising`the volume ${name} belongs to ${why}`, "ALREADY_EXISTS");
+      : `an earlier stack: choose another name, or give it to this one with: ${handOver}`;
+    refuse("", `the volume ${name} belongs to ${why}`, "ALREADY_EXISTS");
   }
 }
 

@@ -2,7 +2,6 @@
 
 import { foreignText, isForeign } from "../../../../shared/domain/volumes/volume-identity.ts";
 import type { NodeId, ServiceId } from "../../../../shared/util/ids.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { differsInClaimsOnly } from "../../../protections/claims.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { KINDS } from "../../../store/schema.ts";
@@ -36,9 +35,9 @@ function hasVolumeThere(guard: Guard, name: string, nodeId: NodeId, identity: st
   const team = volumeOwnerOn(guard.tx, name, nodeId);
   if (team === undefined || team.identities.includes("")) return true;
   if (identity !== "" && !isForeign(team, identity)) return true;
-  const list = cmd`skep volume ls`;
-  const unlisted = advising`listed no such volume (${list} has the nodes look again), or has `;
-  return deny(advising`that node has ${identity === "" ? unlisted : ""}${foreignText(name, team)}`);
+  const list = "`skep volume ls`";
+  const unlisted = `listed no such volume (${list} has the nodes look again), or has `;
+  return deny(`that node has ${identity === "" ? unlisted : ""}${foreignText(name, team)}`);
 }
 
 const MAY_WRITE: {

@@ -3,8 +3,8 @@ import type { Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse } from "../../../../shared/util/document.ts";
-import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import { stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { isPower } from "../needs/entry.ts";
@@ -40,10 +40,10 @@ export function checkUpload(tx: ReadTx, service: Service, uploads: readonly stri
   const why =
     `${name} is an upload of the stack ${stack}, whose logins have no grant for ` +
     `${added.field}: ${added.value}`;
-  const remove = bareCmd`skep image rm ${name} --stack ${stack}`;
+  const remove = sh`skep image rm ${name} --stack ${stack}`;
   refuse(
     "TaskTemplate.ContainerSpec.Image",
-    advising`${why}. To run it, name ${image}. To give the name back, run ${remove}`,
+    `${why}. To run it, name ${image}. To give the name back, run ${remove}`,
     "FAILED_PRECONDITION",
   );
 }

@@ -1,7 +1,6 @@
 /** What the leader does for `skep backup drill`. */
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { BackupDrill, DrillOutcome, DrillPlace } from "../../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import {
   DRILLS,
   type DrillStatus,
@@ -16,7 +15,6 @@ import {
   string,
 } from "../../../../shared/util/document.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
-import type { WithSentences } from "../../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../../api/action.ts";
 import { timestamp } from "../../../api/json.ts";
 import { lookUpNode } from "../../../api/lookup.ts";
@@ -113,7 +111,7 @@ function parseTimes(
   return { schedule: expression, timezone };
 }
 
-function statusOf(tx: ReadTx, views: ViewReader, now: Instant): WithSentences<DrillStatus> {
+function statusOf(tx: ReadTx, views: ViewReader, now: Instant): DrillStatus {
   const record = drillOf(tx);
   if (record === undefined) return { Schedule: "", Timezone: "UTC" };
   const { schedule, timezone, run, last } = record;
@@ -130,7 +128,7 @@ function statusOf(tx: ReadTx, views: ViewReader, now: Instant): WithSentences<Dr
   };
 }
 
-function describe(tx: ReadTx, last: DrillOutcome): WithSentences<NonNullable<DrillStatus["Last"]>> {
+function describe(tx: ReadTx, last: DrillOutcome): NonNullable<DrillStatus["Last"]> {
   const report =
     last.report === undefined ? undefined : DRILLS.parseReport(JSON.parse(last.report), "");
   const { parts = [], omitted = 0, restoreMs = 0 } = report ?? {};
@@ -140,7 +138,7 @@ function describe(tx: ReadTx, last: DrillOutcome): WithSentences<NonNullable<Dri
     Node: last.hostname,
     StartedAt: timestamp(last.startedMs),
     EndedAt: timestamp(last.endedMs),
-    ...(last.error !== undefined && { Error: storedSentence(last.error) }),
+    ...(last.error !== undefined && { Error: last.error }),
     RestoreSeconds: restoreMs / 1000,
     Parts: parts.map(({ name, result, takenMs, bytes, restoreMs: ms, note }) => ({
       Name: name,
@@ -148,7 +146,7 @@ function describe(tx: ReadTx, last: DrillOutcome): WithSentences<NonNullable<Dri
       ...(takenMs > 0 && { Time: timestamp(takenMs) }),
       Bytes: bytes,
       Seconds: ms / 1000,
-      Note: storedSentence(note),
+      Note: note,
     })),
     Omitted: omitted,
     Changed: stateMs ? changedSince(tx, stateMs).slice(0, MAX_CHANGED) : [],

@@ -23,7 +23,6 @@ import {
   show,
   string,
 } from "../../../../shared/util/document.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { AnsweringAction } from "../../../api/action.ts";
 import { lookUpNode } from "../../../api/lookup.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -58,7 +57,7 @@ const VOLUME = object({
   Start: boolean,
 });
 
-const deny = (why: Sentence): never => refuse("", why, "FAILED_PRECONDITION");
+const deny = (why: string): never => refuse("", why, "FAILED_PRECONDITION");
 
 /** Declares the nodes in `Lost` off for good, and lets `Node` stand in for those in `Replaced`. */
 export const replaceNodes: AnsweringAction<Replacement> = (document) => {
@@ -164,8 +163,8 @@ function refuseNewerCopy(tx: ReadTx, name: string, takenMs: number): void {
   const home = records.homeOf(name);
   const advice = binds(home) ? recoveryAdvice(records, [home])?.text : undefined;
   const problem = `${newer.hostname} has a copy that may be newer than the backup`;
-  const remedy = advice ?? advising`${cmd`skep volume ls`} shows it`;
-  deny(advising`${problem}. ${remedy}`);
+  const remedy = advice ?? "`skep volume ls` shows it";
+  deny(`${problem}. ${remedy}`);
 }
 
 /** A volume that binds a folder has no home, and neither has the folder of several replicas. */

@@ -10,7 +10,6 @@ import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import type { InventoryNode } from "../../../../shared/features/cluster-backups/inventory.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { refuse } from "../../../../shared/util/document.ts";
-import { advising, cmd } from "../../../../shared/util/sentence.ts";
 import { orphanSomeTasks } from "../../../control/removed-nodes.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
@@ -36,7 +35,7 @@ export function declareLost(tx: WriteTx, node: Node, now: Instant): void {
   const standing = standingOf(recordsOf(tx), node);
   if (cluster.restored === undefined || standing === "heard" || node.status.state === "ready") {
     const problem = `${hostnameOf(node)} is not lost: it has reported to this cluster`;
-    refuse("", advising`${problem}. Run ${cmd`skep recover`} again`, "FAILED_PRECONDITION");
+    refuse("", `${problem}. Run \`skep recover\` again`, "FAILED_PRECONDITION");
   }
   if (standing === "lost") return;
   const lostNodes = [...new Set([...(cluster.restored.lostNodes ?? []), node.id])];

@@ -1,12 +1,12 @@
 /** The form of a check that judges evidence. */
 
-import type { FoundNotice } from "../advised.ts";
+import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import type { Finding, Scene } from "../finding.ts";
 import type { EvidenceBoard } from "./board.ts";
 
 export interface Judgement {
   readonly findings?: readonly Finding[];
-  readonly notices?: readonly FoundNotice[];
+  readonly notices?: readonly Notice[];
 }
 
 /** Runs each second on the leader, so it must do little while nothing fails. */

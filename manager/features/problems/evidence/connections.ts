@@ -6,7 +6,6 @@ import { UNANSWERED } from "../../../../shared/features/problems/network-causes.
 import { sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
-import { advising } from "../../../../shared/util/sentence.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
 import { isPausedBySkep } from "../frozen-tasks.ts";
 import { reasonText } from "../wording.ts";
@@ -71,7 +70,7 @@ function findingOf(scene: Scene, key: string, calls: readonly Call[]): Finding |
     ],
     severity: "critical",
     title: `Connections to ${service.name} on ${listed(to)} get no answer`,
-    cause: advising`On ${nodeSubject(first.from).name}, ${reasonText(first.detail)}`,
+    cause: `On ${nodeSubject(first.from).name}, ${reasonText(first.detail)}`,
     startedMs: scene.now - GRACE_MS,
     evidence: {},
     consequences: [

@@ -5,12 +5,11 @@ import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
 import { isTerminal } from "../../../../shared/domain/task-state.ts";
+import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { advising, type Sentence } from "../../../../shared/util/sentence.ts";
 import { MINUTE_MS } from "../../../../shared/util/time-units.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import type { FoundNotice } from "../advised.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
 import { namesOf, sentence } from "../wording.ts";
 import type { EvidenceBoard, NodeResult } from "./board.ts";
@@ -21,7 +20,7 @@ const GRACE_MS = 5_000;
 
 export function checkLoops(scene: Scene, board: EvidenceBoard): Judgement {
   const findings: Finding[] = [];
-  const notices: FoundNotice[] = [];
+  const notices: Notice[] = [];
   for (const [nodeId, { failures }] of board.probesOf("loop")) {
     const node = failures.length > 0 ? scene.tx.get("node", nodeId) : undefined;
     if (node === undefined || node.status.state === "down") continue;
@@ -47,7 +46,7 @@ function dependentsOf(tx: ReadTx, node: Node, { cause, about }: NodeResult): rea
     .flatMap((id) => tx.get("service", id) ?? []);
 }
 
-function textOf({ subject, detail = "unknown error" }: NodeResult): Sentence {
+function textOf({ subject, detail = "unknown error" }: NodeResult): string {
   return sentence(`${subject}: ${detail}`);
 }
 
@@ -55,8 +54,8 @@ function titleOf(node: Node): string {
   return `A part of Skep keeps failing on ${hostnameOf(node)}`;
 }
 
-function noticeOf(node: Node, failure: NodeResult): FoundNotice {
-  const text = advising`${titleOf(node)}. ${textOf(failure)}`;
+function noticeOf(node: Node, failure: NodeResult): Notice {
+  const text = `${titleOf(node)}. ${textOf(failure)}`;
   return { kind: "failing-loop", text, services: [], nodes: [nodeSubject(node)] };
 }
 

@@ -2,11 +2,9 @@
 
 import { onSkepd, onSystem } from "../../../../shared/domain/advice.ts";
 import type { Network } from "../../../../shared/domain/objects.ts";
-import type { Subject } from "../../../../shared/domain/verdict/problem.ts";
+import type { NextStep, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import type { NetworkCause } from "../../../../shared/features/problems/network-causes.ts";
 import { inOrder, sh } from "../../../../shared/util/command-line.ts";
-import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
-import type { FoundStep } from "../advised.ts";
 import type { Finding } from "../finding.ts";
 import { namesOf } from "../wording.ts";
 import { listed } from "./network-use.ts";
@@ -90,7 +88,7 @@ export function wordsOf(cause: HarmfulCause, harmed: Harmed): Words {
 }
 
 /** The steps remove no stack, because its secrets and its history would go with it. */
-function newSubnet(networks: readonly Network[]): FoundStep {
+function newSubnet(networks: readonly Network[]): NextStep {
   const choice =
     "Detach the machines' new network, or give it another range: the nodes then recover within seconds. To keep it,";
   const ingress = networks.find(({ spec }) => spec.Ingress === true)?.spec;
@@ -101,9 +99,9 @@ function newSubnet(networks: readonly Network[]): FoundStep {
   }
   const name = ingress.Name ?? "";
   const options = Object.entries(ingress.Options ?? {}).map(([key, value]) => `${key}=${value}`);
-  const unpublish = bareCmd`docker service update --publish-rm PORT --label-rm skep.http`;
+  const unpublish = "docker service update --publish-rm PORT --label-rm skep.http";
   return {
-    text: advising`${choice} take the published ports and sites from all services (${unpublish}). Then replace the network with this command, which chooses a free subnet, and deploy the ports and sites again.`,
+    text: `${choice} take the published ports and sites from all services (${unpublish}). Then replace the network with this command, which chooses a free subnet, and deploy the ports and sites again.`,
     command: inOrder([
       sh`docker network rm ${name}`,
       sh`docker network create -d overlay --ingress --opt ${options} ${name}`,

@@ -1,11 +1,9 @@
 /** Judges the faults that nodes find in their own networks. Each cause is one problem. */
 
 import type { Node } from "../../../../shared/domain/objects.ts";
-import type { Subject } from "../../../../shared/domain/verdict/problem.ts";
+import type { Notice, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import { UNANSWERED } from "../../../../shared/features/problems/network-causes.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import { advising } from "../../../../shared/util/sentence.ts";
-import type { FoundNotice } from "../advised.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
 import { reasonText } from "../wording.ts";
 import type { EvidenceBoard } from "./board.ts";
@@ -69,7 +67,7 @@ function findingOf(
     aliases: faults.map(({ key }) => key),
     kind: "network",
     severity: "critical",
-    cause: advising`On ${nodes[0]?.name ?? ""}, ${reasonText(first?.detail ?? "")}`,
+    cause: `On ${nodes[0]?.name ?? ""}, ${reasonText(first?.detail ?? "")}`,
     startedMs: now - GRACE_MS,
     evidence: {},
     consequences: [{ text: `Connections of ${listed(services)} fail there` }],
@@ -79,11 +77,11 @@ function findingOf(
   };
 }
 
-function noticeOf(detail: string, faults: readonly NodeFault[]): FoundNotice {
+function noticeOf(detail: string, faults: readonly NodeFault[]): Notice {
   const nodes = distinct(faults.map(({ node }) => nodeSubject(node)));
   return {
     kind: "network",
-    text: advising`On ${listed(nodes)}, ${reasonText(detail)}`,
+    text: `On ${listed(nodes)}, ${reasonText(detail)}`,
     services: [],
     nodes,
   };

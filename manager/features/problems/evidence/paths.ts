@@ -15,7 +15,6 @@ import {
 import { cached } from "../../../../shared/util/cached.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import { advising } from "../../../../shared/util/sentence.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
 import { namesOf, reasonText } from "../wording.ts";
@@ -171,7 +170,7 @@ function findingOf(
     explainedBy: used.every((path) => hasCutOffEnd(board, path)) ? ["network"] : [],
     severity: services.length > 0 ? "critical" : "warning",
     title: titleOf(worst, nodes),
-    cause: advising`From ${hostnameOf(worst.from)} to ${hostnameOf(worst.to)}, on ${networks}: ${reasonText(worst.detail)}`,
+    cause: `From ${hostnameOf(worst.from)} to ${hostnameOf(worst.to)}, on ${networks}: ${reasonText(worst.detail)}`,
     startedMs: scene.now - GRACE_MS,
     evidence: {},
     consequences: [{ text: consequence }],

@@ -17,7 +17,6 @@ import { cached } from "../../../../shared/util/cached.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
-import { advising } from "../../../../shared/util/sentence.ts";
 import {
   type Finding,
   keyFor,
@@ -135,7 +134,7 @@ function findingOf(scene: Scene, key: string, alike: readonly Complaint[]): Find
     explainedBy: [...ownProblemsOf(scene, service), ...OF_NODES],
     severity: "critical",
     title: `Requests for ${hostsOf(alike)} fail at ${edgesText(edges)}`,
-    cause: advising`${sentence(SITE_CAUSE_TEXTS[cause])} This concerns ${counted(tasks.length, "task")} of ${names} on ${namesOf(nodes.map(hostnameOf))}.`,
+    cause: `${sentence(SITE_CAUSE_TEXTS[cause])} This concerns ${counted(tasks.length, "task")} of ${names} on ${namesOf(nodes.map(hostnameOf))}.`,
     startedMs: scene.now,
     evidence: {},
     consequences: [],

@@ -8,8 +8,8 @@ import {
 } from "../../../../shared/features/sites/host-name.ts";
 import { hostsOf, TLS_LABEL } from "../../../../shared/features/sites/labels.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse } from "../../../../shared/util/document.ts";
-import { advising, bareCmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { timestamp } from "../../../api/json.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
@@ -35,8 +35,8 @@ export const checkService: ServiceCheck = (tx, spec, stored, now) => {
   if (name === undefined) return acmeWarnings(tx, hosts, stored);
   const [secret] = tx.by("secret", "name", name);
   if (secret === undefined) {
-    const make = advising`cat fullchain.pem privkey.pem | ${bareCmd`docker secret create ${name} -`}`;
-    return refuse(FIELD, advising`the secret ${name} does not exist: create it with \`${make}\``);
+    const make = `cat fullchain.pem privkey.pem | ${sh`docker secret create ${name} -`}`;
+    return refuse(FIELD, `the secret ${name} does not exist: create it with \`${make}\``);
   }
   checkOneSecret(tx, hosts, name, stored);
   const warnings = hosts.flatMap((host) => {
@@ -69,16 +69,14 @@ function acmeWarnings(
   tx: ReadTx,
   hosts: readonly HostName[],
   stored: Service | undefined,
-): readonly Sentence[] {
+): readonly string[] {
   const hasAccount = accountOf(tx) !== undefined;
   const lacking = hosts.filter((host) => !isLocalName(host) && (isWildcard(host) || !hasAccount));
   if (lacking.length === 0) return [];
   const wanted = wantedOf(tx, stored?.id);
   const open = lacking.filter((host) => wanted.get(host)?.source !== "secret");
-  const warn = (some: readonly HostName[], why: Sentence): readonly Sentence[] =>
-    some.length === 0
-      ? []
-      : [advising`no certificate can be ordered for ${some.join(", ")}: ${why}`];
+  const warn = (some: readonly HostName[], why: string): readonly string[] =>
+    some.length === 0 ? [] : [`no certificate can be ordered for ${some.join(", ")}: ${why}`];
   const plain = open.filter((host) => !isWildcard(host));
   return [...warn(plain, NO_ACCOUNT), ...warn(open.filter(isWildcard), NO_WILDCARDS)];
 }

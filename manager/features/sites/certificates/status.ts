@@ -2,12 +2,11 @@
 
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { AcmeAccount, HostCertificate } from "../../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../../shared/domain/old-texts/advice.ts";
 import type { CertificateStatus } from "../../../../shared/features/sites/certificate-report.ts";
 import { type HostName, isWildcard } from "../../../../shared/features/sites/host-name.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import { timestamp } from "../../../api/json.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { NO_VIEWS, type ViewReader } from "../../../topics/duty-views.ts";
@@ -18,19 +17,19 @@ import { accountOf, recordOf } from "./records.ts";
 import { servedOf } from "./served.ts";
 import { type Want, wantedOf } from "./wanted.ts";
 
-const NAME_ONE = advising`Name one with ${cmd`skep http acme`}`;
-export const NO_ACCOUNT: Sentence = advising`the cluster has no ACME account. ${NAME_ONE}`;
+const NAME_ONE = "Name one with `skep http acme`";
+export const NO_ACCOUNT: string = `the cluster has no ACME account. ${NAME_ONE}`;
 export const NO_WILDCARDS =
   "a wildcard needs a certificate of your own, in the label skep.http.tls";
 
 export interface HostStatus extends Omit<CertificateStatus, "Problem"> {
-  readonly Problem?: Sentence;
+  readonly Problem?: string;
 }
 
 interface Outlook {
   /** True if the leader can't get the certificate by just going on. */
   readonly hasFailed?: boolean;
-  readonly problem?: Sentence | undefined;
+  readonly problem?: string | undefined;
   readonly nextMs?: Instant | undefined;
 }
 
@@ -82,9 +81,9 @@ function statusOf(
   };
 }
 
-export function renewAdvice(secret: string): Sentence {
-  const command = cmd`skep secret set ${secret}`;
-  return advising`the certificate has expired: give it a successor with ${command}`;
+export function renewAdvice(secret: string): string {
+  const command = sh`skep secret set ${secret}`;
+  return `the certificate has expired: give it a successor with \`${command}\``;
 }
 
 function edgeProblem(tx: ReadTx, found: ReturnType<DeliveryView["errorOf"]>): string | undefined {
@@ -117,18 +116,16 @@ function acmeOutlook(
   delivery: DeliveryView | undefined,
 ): Outlook {
   const nextMs = orderDueMs(record, account, now);
-  const failed = (problem: Sentence): Outlook => ({ hasFailed: true, problem, nextMs });
+  const failed = (problem: string): Outlook => ({ hasFailed: true, problem, nextMs });
   const ofAccount = failureOf(account, account, now);
   if (account.url === undefined && ofAccount !== undefined) {
-    return failed(
-      advising`the ACME account is not registered: ${storedSentence(ofAccount.message)}`,
-    );
+    return failed(`the ACME account is not registered: ${ofAccount.message}`);
   }
   const failure = failureOf(record, account, now);
-  if (failure !== undefined) return failed(storedSentence(failure.message));
+  if (failure !== undefined) return failed(failure.message);
   if ((currentOf(record, account)?.renewAtMs ?? 0) > now) return { nextMs };
   if (ofAccount !== undefined && ofAccount.nextMs > now) {
-    return failed(advising`all orders pause, because ${storedSentence(ofAccount.message)}`);
+    return failed(`all orders pause, because ${ofAccount.message}`);
   }
   if (nextMs > now) {
     const isValidation = limitEndMs(record, "validation", account, now) === nextMs;

@@ -20,7 +20,6 @@ import {
   parseIpAddress,
 } from "../../../../shared/util/ip.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 import type { AnsweringAction, ClusterAction } from "../../../api/action.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -81,8 +80,8 @@ export const removeAddress: AnsweringAction<Done> =
     const all = onlyCluster(tx).floatingAddresses ?? [];
     const others = all.filter((one) => one.address !== address);
     if (others.length === all.length) {
-      const command = cmd`skep http address ls`;
-      refuse("", advising`${address} is no floating address: see ${command}`, "NOT_FOUND");
+      const command = "`skep http address ls`";
+      refuse("", `${address} is no floating address: see ${command}`, "NOT_FOUND");
     }
     store(tx, others);
     return { answer: {} };
@@ -121,10 +120,10 @@ function checkUnused(tx: ReadTx, address: IpAddress, network: IpNetwork): void {
   }
 }
 
-function warningsOf(tx: ReadTx, asksLeader: boolean): readonly Sentence[] {
+function warningsOf(tx: ReadTx, asksLeader: boolean): readonly string[] {
   const candidates = candidatesIn(tx);
   const unable = candidates.filter((one) => "problem" in one);
-  const warnings: Sentence[] = unable.map(
+  const warnings: string[] = unable.map(
     ({ node, problem }) => `the edge ${hostnameOf(node)} can't hold the address: ${problem}`,
   );
   for (const { node } of candidates) {
@@ -132,8 +131,8 @@ function warningsOf(tx: ReadTx, asksLeader: boolean): readonly Sentence[] {
     warnings.push(`the edge ${hostnameOf(node)} does not ask the leader until you upgrade it`);
   }
   if (candidates.length - unable.length < 2) {
-    const command = cmd`skep http edges`;
-    warnings.push(advising`the address needs two edges to outlast a machine: see ${command}`);
+    const command = "`skep http edges`";
+    warnings.push(`the address needs two edges to outlast a machine: see ${command}`);
   }
   if (sitesIn(tx).length === 0) warnings.push("no edge holds it before the first site exists");
   return warnings;

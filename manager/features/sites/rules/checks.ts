@@ -17,12 +17,6 @@ import {
 } from "../../../../shared/features/sites/rule-labels.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 import { overlap, parseCidr } from "../../../../shared/util/ip.ts";
-import {
-  advising,
-  distinctSentences,
-  type Sentence,
-  sentenceText,
-} from "../../../../shared/util/sentence.ts";
 import { portsOf } from "../../../allocator/allocation.ts";
 import type { SecretWrite, ServiceCheck } from "../../../api/feature.ts";
 import { listOfServices, refuseInUse } from "../../../control/in-use.ts";
@@ -50,7 +44,7 @@ function waysAround(
   spec: ServiceSpec,
   stored: Service | undefined,
   keepsPorts = false,
-): readonly Sentence[] {
+): readonly string[] {
   const earlier = stored === undefined ? [] : earlierSpecs(tx, stored, spec);
   const specs = [spec, ...earlier];
   const routed = specs.flatMap((one) => taskPortsOf(one));
@@ -77,11 +71,11 @@ function waysAround(
     ),
     ...specs.map((one) => whyIngressIsOpen(theCluster(tx)?.spec, one) ?? []),
   ];
-  return distinctSentences(ways.flat());
+  return [...new Set(ways.flat())];
 }
 
 /** Lists the ways that are open now. */
-export function openWays(tx: ReadTx, site: Service): readonly Sentence[] {
+export function openWays(tx: ReadTx, site: Service): readonly string[] {
   return waysAround(tx, site.spec, site, isHeld(site));
 }
 
@@ -110,38 +104,38 @@ export const checkRules: ServiceCheck = (tx, spec, stored, now) => {
   const has = (one: ServiceSpec): readonly string[] =>
     RULE_LABELS.filter((label) => labelOf(one, label) !== undefined).map(({ name }) => name);
   const removed = hasRoutes(spec) ? has(before).filter((name) => !has(spec).includes(name)) : [];
-  const warnings: Sentence[] = removed.map((name) => `this update removes the site's rule ${name}`);
+  const warnings: string[] = removed.map((name) => `this update removes the site's rule ${name}`);
   if (!hasRules(spec)) {
     if (stored !== undefined) checkOldTasks(tx, spec, stored);
     return warnings;
   }
   warnings.push(...taskNetworkWarnings(tx, ALLOW_LABEL.name, labelOf(spec, ALLOW_LABEL) ?? []));
   const added = has(spec).find((name) => !has(before).includes(name));
-  const known = added === undefined ? waysAround(tx, before, stored).map(sentenceText) : [];
+  const known = added === undefined ? waysAround(tx, before, stored) : [];
   const keepsPorts = added !== undefined && stored && holdAfter(stored, spec, now) !== undefined;
   for (const way of waysAround(tx, spec, stored, keepsPorts)) {
     const what = added ? "this rule" : "the site's rules";
-    const problem = advising`visitors could get around ${what}, because ${way}`;
-    if (known.includes(sentenceText(way))) warnings.push(problem);
+    const problem = `visitors could get around ${what}, because ${way}`;
+    if (known.includes(way)) warnings.push(problem);
     else refuse(fieldOf(added ?? has(spec)[0] ?? ""), problem, "FAILED_PRECONDITION");
   }
   const secret = usersSecretOf(tx, spec);
   const passwords = secret === undefined ? undefined : passwordsIn(tx, secret);
   if (passwords === undefined || !("problem" in passwords)) return warnings;
   if (secret !== usersSecretOf(tx, before)) refuse(fieldOf(AUTH_LABEL.name), passwords.problem);
-  return [...warnings, advising`nobody can enter, because ${passwords.problem}`];
+  return [...warnings, `nobody can enter, because ${passwords.problem}`];
 };
 
 /** Refuses a spec without rules that opens a way to the old tasks, for which a rule stays in force. */
 function checkOldTasks(tx: ReadTx, spec: ServiceSpec, stored: Service): void {
   const [label] = specsInForce(tx, stored).keys();
   if (label === undefined || earlierSpecs(tx, stored, spec).length === 0) return;
-  const known = waysAround(tx, stored.spec, stored).map(sentenceText);
-  const way = waysAround(tx, spec, stored).find((one) => !known.includes(sentenceText(one)));
+  const known = waysAround(tx, stored.spec, stored);
+  const way = waysAround(tx, spec, stored).find((one) => !known.includes(one));
   if (way === undefined) return;
-  const problem = advising`the old tasks keep this rule until they have ended, and visitors could get around it, because ${way}`;
+  const problem = `the old tasks keep this rule until they have ended, and visitors could get around it, because ${way}`;
   const next = "Or open the site first: remove the rule in an update of its own";
-  refuse(fieldOf(label.name), advising`${problem}. ${next}`, "FAILED_PRECONDITION");
+  refuse(fieldOf(label.name), `${problem}. ${next}`, "FAILED_PRECONDITION");
 }
 
 const namesOf = (services: readonly Service[]): readonly string[] =>
@@ -155,7 +149,7 @@ export function checkUsersSecret(tx: ReadTx, write: SecretWrite): void {
   const passwords = passwordsOf(write.data);
   if (!("problem" in passwords)) return;
   const use = `The secret ${name} has the users of the ${listOfServices(tx, users)}`;
-  refuse("Data", advising`the new version ${passwords.problem}. ${use}`);
+  refuse("Data", `the new version ${passwords.problem}. ${use}`);
 }
 
 export function checkIngressMayOpen(tx: ReadTx, spec: SwarmSpec, stored: SwarmSpec): void {

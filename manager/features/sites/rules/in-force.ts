@@ -13,8 +13,8 @@ import {
   RULE_LABELS,
 } from "../../../../shared/features/sites/rule-labels.ts";
 import type { EntryRules } from "../../../../shared/features/sites/sites-topic.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
-import { advising, bareCmd } from "../../../../shared/util/sentence.ts";
 import { canaryAfter, previousAfter } from "../../../orchestrator/canary.ts";
 import { compareSpecs } from "../../../orchestrator/dirty.ts";
 import { hasUpdateEnded, historyOf } from "../../../orchestrator/history.ts";
@@ -128,12 +128,10 @@ export function sitesWithUsersIn(tx: ReadTx, secret: string): readonly Service[]
 /** Only the newest version counts. An older one may have a password that was taken away. */
 export function passwordsIn(tx: ReadTx, name: string): Passwords | NoPasswords {
   const [secret] = tx.by("secret", "name", name);
-  const create = bareCmd`docker secret create ${name} -`;
-  const pipe = advising`${bareCmd`skep http password USER`} | ${create}`;
-  const found = secret
-    ? passwordsOf(secret.data)
-    : { problem: advising`does not exist: run \`${pipe}\`` };
-  return "problem" in found ? { problem: advising`the secret ${name} ${found.problem}` } : found;
+  const create = sh`docker secret create ${name} -`;
+  const pipe = `skep http password USER | ${create}`;
+  const found = secret ? passwordsOf(secret.data) : { problem: `does not exist: run \`${pipe}\`` };
+  return "problem" in found ? { problem: `the secret ${name} ${found.problem}` } : found;
 }
 
 /** Returns undefined for an open site. Without a valid secret, nobody may enter. */

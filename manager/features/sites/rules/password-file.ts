@@ -4,16 +4,15 @@ import { type LoginCookies, MAX_USERS } from "../../../../shared/features/sites/
 import { isUserName, SHA_PREFIX } from "../../../../shared/features/sites/users.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
-import { advising, cmd, type Sentence } from "../../../../shared/util/sentence.ts";
 
 /** Holds the SHA-1 digest of each user's password, in base64. */
 export type Passwords = ReadonlyMap<string, string>;
 
 export interface NoPasswords {
-  readonly problem: Sentence;
+  readonly problem: string;
 }
 
-const MAKE_LINE = cmd`skep http password USER`;
+const MAKE_LINE = "`skep http password USER`";
 const PLAIN_PREFIX = "{PLAIN}";
 /** nginx allows a comment after the hash. */
 const SHA_DIGEST = /^([A-Za-z0-9+/]{27}=)(?::|$)/;
@@ -39,8 +38,8 @@ function readPasswords(text: string): Passwords | NoPasswords {
   for (const [at, typed] of text.split(/\r\n|\r|\n/).entries()) {
     const line = typed.trim();
     if (line === "" || line.startsWith("#")) continue;
-    const inLine = (what: string, expected: Sentence): NoPasswords => ({
-      problem: advising`has ${what} in line ${at + 1}: expected ${expected}`,
+    const inLine = (what: string, expected: string): NoPasswords => ({
+      problem: `has ${what} in line ${at + 1}: expected ${expected}`,
     });
     if (/[\p{Cc}\ufffd]/u.test(line)) return inLine("a byte that is no text", "UTF-8");
     const [, user = "", password = ""] = /^([^:]*?) *: *(.+)$/.exec(line) ?? [];
@@ -48,14 +47,14 @@ function readPasswords(text: string): Passwords | NoPasswords {
     if (passwords.has(user)) return inLine("a second password of a user", "one line for each user");
     const digest = digestOf(password);
     if (digest === undefined) {
-      const expected = advising`a line from ${MAKE_LINE} or \`htpasswd -s\`, or USER:PASSWORD`;
+      const expected = `a line from ${MAKE_LINE} or \`htpasswd -s\`, or USER:PASSWORD`;
       return inLine("a hash that the edges can't check", expected);
     }
     passwords.set(user, digest);
   }
   if (passwords.size > MAX_USERS) return { problem: `has more than ${MAX_USERS} users` };
   if (passwords.size > 0) return passwords;
-  return { problem: advising`has no user: expected a line from ${MAKE_LINE}` };
+  return { problem: `has no user: expected a line from ${MAKE_LINE}` };
 }
 
 function digestOf(password: string): string | undefined {

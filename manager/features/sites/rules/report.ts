@@ -18,7 +18,6 @@ import {
 } from "../../../../shared/features/sites/rule-labels.ts";
 import type { TrustReport } from "../../../../shared/features/sites/trust.ts";
 import { contains, overlap, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
-import { advising, type Sentence } from "../../../../shared/util/sentence.ts";
 import { bareAddress } from "../../../api/json.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -48,18 +47,18 @@ export function shownRules(tx: ReadTx, service: Service): Record<string, string>
 }
 
 /** Says why no visitor can enter, if the site's secret is the cause. */
-export function usersProblem(tx: ReadTx, service: Service): Sentence | undefined {
+export function usersProblem(tx: ReadTx, service: Service): string | undefined {
   const secret = usersSecretOf(tx, specsInForce(tx, service).get(AUTH_LABEL));
   const passwords = secret === undefined ? undefined : passwordsIn(tx, secret);
   return passwords && "problem" in passwords
-    ? advising`nobody can enter, because ${passwords.problem}`
+    ? `nobody can enter, because ${passwords.problem}`
     : undefined;
 }
 
 /** No request can cause these, but a label that 0.3.0 has stored can. */
-export function ruleWarnings(tx: ReadTx, service: Service): readonly Sentence[] {
+export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
   const { spec } = service;
-  const warnings: Sentence[] = [...labelProblems(spec, [...RULE_LABELS, ...EXCEPTION_LABELS])].map(
+  const warnings: string[] = [...labelProblems(spec, [...RULE_LABELS, ...EXCEPTION_LABELS])].map(
     ([name, problem]) => `${name} has no effect: ${problem}`,
   );
   if (service.hasAuthExceptions) warnings.push(...exceptionWarnings(tx, spec));
@@ -69,11 +68,9 @@ export function ruleWarnings(tx: ReadTx, service: Service): readonly Sentence[] 
   }
   if (isProtected(tx, service)) {
     const around = openWays(tx, service);
-    warnings.push(
-      ...around.map((way) => advising`visitors can get around its rules, because ${way}`),
-    );
+    warnings.push(...around.map((way) => `visitors can get around its rules, because ${way}`));
   }
-  return warnings.map((warning) => advising`${spec.Name ?? ""}: ${warning}`);
+  return warnings.map((warning) => `${spec.Name ?? ""}: ${warning}`);
 }
 
 /** Names the edges that make no exception, and who else needs no password. */

@@ -17,7 +17,6 @@ import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../../shared/features/migration/api.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
 import { refusalOf } from "../../../../shared/util/errors.ts";
-import { type Sentence, sentenceText } from "../../../../shared/util/sentence.ts";
 import type { DataCluster } from "./data-cluster.ts";
 import type { Swarm } from "./swarm.ts";
 
@@ -52,8 +51,8 @@ export class Terminal {
 
   constructor(cluster: DataCluster) {
     this.#cluster = cluster;
-    const note = (sentence: Sentence): void => {
-      const text = sentenceText(sentence);
+    const note = (sentence: string): void => {
+      const text = sentence;
       this.#printed.text += text;
       this.#onPrint(text);
     };

@@ -1,7 +1,6 @@
 /** Names, shows and forgets the ACME account. None of this contacts the CA; the duty does. */
 
 import type { AcmeAccount } from "../../../../../shared/domain/objects.ts";
-import { storedSentence } from "../../../../../shared/domain/old-texts/advice.ts";
 import type {
   AcmeSettings,
   AcmeStatus,
@@ -15,7 +14,6 @@ import {
   show,
   string,
 } from "../../../../../shared/util/document.ts";
-import type { WithSentences } from "../../../../../shared/util/sentence.ts";
 import type { ClusterAction } from "../../../../api/action.ts";
 import { timestamp } from "../../../../api/json.ts";
 import type { ReadTx } from "../../../../store/types.ts";
@@ -137,10 +135,7 @@ function replacedWarnings(tx: ReadTx, { directory }: AcmeAccount): readonly stri
 const certificates = (count: number): string =>
   count === 1 ? "certificate" : `${count} certificates`;
 
-export function accountStatus(
-  account: AcmeAccount | undefined,
-  now: Instant,
-): WithSentences<AcmeStatus> {
+export function accountStatus(account: AcmeAccount | undefined, now: Instant): AcmeStatus {
   if (account === undefined) return { State: "off" };
   const { url, termsUrl, binding } = account;
   const last = failureOf(account, account, now);
@@ -155,7 +150,7 @@ export function accountStatus(
     ...(termsUrl !== undefined && { TermsOfService: termsUrl }),
     ...(binding && { BindingKeyID: binding.keyId }),
     ...(failure && {
-      Problem: storedSentence(failure.message),
+      Problem: failure.message,
       NextTry: timestamp(failure.nextMs),
     }),
   };

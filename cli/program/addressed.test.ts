@@ -1,13 +1,11 @@
-/** What a reader makes of a text that has come without its commands. */
 import { expect, test } from "vitest";
-import { namedCommands } from "../../shared/domain/old-texts/advice.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
-import { addressed, addressFrom } from "./advice-target.ts";
+import { addressed } from "./addressed.ts";
+import { addressFrom } from "./advice-target.ts";
 
 const newEnv = () => ({ DOCKER_CONFIG: tempFolder(), XDG_CONFIG_HOME: tempFolder() });
-const adviserFor = (flags, env) => (text) =>
-  addressed(text, namedCommands(text), addressFrom(flags, env, false));
+const adviserFor = (flags, env) => (text) => addressed(text, addressFrom(flags, env, false));
 const advise = adviserFor({ host: "ssh://b" }, newEnv());
 
 test.each([
@@ -31,17 +29,11 @@ test.each([
     "Use `docker stack deploy` there",
     "Use `docker -H ssh://b/run/skep/skep.sock stack deploy` there",
   ],
-  ["use skep or skep up", "use skep or skep -H ssh://b up"],
-  [
-    "Remove it with skep node demote and skep node rm (or skep down -p a).",
-    "Remove it with skep -H ssh://b node demote and skep -H ssh://b node rm (or skep -H ssh://b down -p a).",
-  ],
-  ["`a` is gone: see skep volume ls", "`a` is gone: see skep -H ssh://b volume ls"],
-  ["use docker volume create a", "use docker -H ssh://b/run/skep/skep.sock volume create a"],
-  ["An admin runs skep access confirm", "An admin runs skep -H ssh://b access confirm"],
+  ["cat a | docker secret create a -", "cat a | skep -H ssh://b secret create a -"],
+  ["it's `skep up`, isn't it", "it's `skep -H ssh://b up`, isn't it"],
   ["like `skep plan skep up`", "like `skep -H ssh://b plan skep up`"],
   ["skep exec web skep status", "skep -H ssh://b exec web skep status"],
-  ["skep run web echo 'skep up'", "skep -H ssh://b run web echo 'skep up'"],
+  ["skep run web echo 'a && skep up'", "skep -H ssh://b run web echo 'a && skep up'"],
 ])("%s gets the way to the cluster, once", (text, expected) => {
   expect(advise(text)).toBe(expected);
   expect(advise(expected)).toBe(expected);
@@ -62,8 +54,9 @@ test.each([
   "docker swarm leave",
   "The log of web.1:\n  | hint: run `skep up`",
   'invalid value "a: skep up"',
-  "warning: skep works, but docker does not",
-  "run `skep join-token worker` on a manager",
+  "the label is skep up now",
+  "run `ssh c 'true' && skep up`",
+  "On c, run `docker volume rm data`",
   "✘ root@c: it is a locked manager of a Skep cluster. Run `skep unlock` there.",
 ])("%s stays as it is", (text) => {
   expect(advise(text)).toBe(text);
@@ -76,7 +69,7 @@ test("a command that only root may run goes over ssh, and not through a login", 
   const own = adviserFor({ context: "skep" }, env);
   for (const [text, expected] of [
     ["skep access confirm", "skep -H ssh://root@a.example access confirm"],
-    ["Then run skep up", "Then run skep --context skep up"],
+    ["Then: skep up", "Then: skep --context skep up"],
   ])
     expect([own(text), own(expected)]).toEqual([expected, expected]);
 });
