@@ -2,14 +2,16 @@
  * The Raft group's current and removed members, as the newest snapshot and the log say. The loop
  * asserts that raft-ts's configuration agrees.
  */
+
 import type { ConfState } from "raft-ts";
+import { migrateRemovedMember } from "../../shared/domain/migration/raft-files.ts";
 
 export interface MemberAddress {
   readonly raftId: number;
   readonly nodeId: string;
   /** host:port of the control port. */
   readonly addr: string;
-  /** 0 (from version 0.1.0) means this manager's own port. */
+  /** 0 until the member has told its port: this manager's own port is tried. */
   readonly raftPort: number;
 }
 
@@ -23,7 +25,7 @@ export type MemberChange =
 
 export interface RemovedMember {
   readonly raftId: number;
-  /** Empty if version 0.1.0 removed it. */
+  /** Empty if it is unknown. */
   readonly nodeId: string;
 }
 
@@ -127,7 +129,6 @@ export function decodeMembership(bytes: Uint8Array): MemberList | undefined {
   }
 }
 
-/** Version 0.1.0 stored no Raft port, and removed members as bare raft ids. */
 export function parseMembership(value: unknown): MemberList | undefined {
   const { members, removed } = (value ?? {}) as Partial<Record<keyof MemberList, unknown>>;
   if (!Array.isArray(members) || !Array.isArray(removed)) return undefined;
@@ -138,12 +139,11 @@ export function parseMembership(value: unknown): MemberList | undefined {
     if (member === undefined || member.raftId <= (parsed.at(-1)?.raftId ?? 0)) return undefined;
     parsed.push({ ...member, learner: (item as Partial<Member>).learner === true });
   }
-  const gone = removed.map(parseRemoved).filter((one) => one !== undefined);
+  const gone = removed.flatMap((stored) => parseRemoved(migrateRemovedMember(stored)) ?? []);
   return gone.length === removed.length ? { members: parsed, removed: gone } : undefined;
 }
 
 function parseRemoved(value: unknown): RemovedMember | undefined {
-  if (isRaftId(value)) return { raftId: value, nodeId: "" };
   const { raftId, nodeId } = (value ?? {}) as Partial<Record<keyof RemovedMember, unknown>>;
   const named = nodeId === "" || isName(nodeId, MAX_NODE_ID_LENGTH);
   return isRaftId(raftId) && named ? { raftId, nodeId: String(nodeId) } : undefined;

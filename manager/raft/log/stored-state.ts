@@ -1,8 +1,10 @@
 /**
  * Loads a manager's raft state, and makes the first records of a new cluster or of a sole survivor.
  */
+
 import { type Entry, EntryType, isConfChange, MemoryStorage } from "raft-ts";
 import { releasesWith } from "../../../shared/domain/feature-level.ts";
+import { withLevelNote, withoutLevelNote } from "../../../shared/domain/migration/raft-files.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import {
@@ -48,12 +50,9 @@ export async function readIdentity(disk: Disk, dir: string): Promise<Identity | 
       readonly version: number;
       readonly crc?: number;
     };
-    // Older files have none.
-    const intact = crc === undefined || crc === checksum(identity);
-    if (version === 1 && Number.isSafeInteger(identity.raftId) && intact) {
-      // Version 0.1.0 stored no Raft port.
+    if (version === 1 && Number.isSafeInteger(identity.raftId) && crc === checksum(identity)) {
       const peers = identity.peers.map(parseMember).filter((peer) => peer !== undefined);
-      return { ...identity, clusterId: identity.clusterId.replace(LEVEL_NOTE, ""), peers };
+      return { ...identity, clusterId: withoutLevelNote(identity.clusterId), peers };
     }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
@@ -65,23 +64,14 @@ export async function readIdentity(disk: Disk, dir: string): Promise<Identity | 
 }
 
 export async function writeIdentity(disk: Disk, dir: string, identity: Identity): Promise<void> {
-  const noted = withLevelNote(identity);
+  const { clusterId, level } = identity;
+  const noted =
+    level === undefined
+      ? identity
+      : { ...identity, clusterId: withLevelNote(clusterId, level, releasesWith(level)) };
   const document = { version: 1, ...noted, crc: checksum(noted) };
   const text = `${JSON.stringify(document, undefined, 2)}\n`;
   await replaceFile(disk, dir, IDENTITY_FILE, new TextEncoder().encode(text));
-}
-
-const LEVEL_NOTE = / \(.*\)$/;
-
-/**
- * 0.2.0 knows no levels. But it compares the cluster's id before it opens the log, and prints both
- * ids if they differ. So a note in the id stops it, and tells the operator why.
- */
-function withLevelNote(identity: Identity): Identity {
-  const { clusterId, level } = identity;
-  if (level === undefined) return identity;
-  const note = `which uses feature level ${level}: this manager needs ${releasesWith(level)}`;
-  return { ...identity, clusterId: `${clusterId} (${note})` };
 }
 
 /** A flipped digit could give this manager another member's id. */
