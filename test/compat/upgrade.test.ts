@@ -1,4 +1,4 @@
-/** Reads what every earlier release wrote to disk: see testdata/VERSION/NODE. */
+/** Starts three managers from the disks of a release: see testdata/VERSION/NODE. */
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";

@@ -41,6 +41,8 @@ export interface ClusterOptions {
   readonly apart?: boolean;
   /** An earlier release instead of the current build. */
   readonly program?: string;
+  /** The usual flags that this release lacks. Each has a value. */
+  readonly without?: readonly string[];
 }
 
 export class TestNode {
@@ -183,10 +185,12 @@ export class TestCluster {
       redis: options.redis,
       servicePort: undefined,
     });
-    const { flags = [] } = options;
+    const { flags = [], without = [] } = options;
     const flagsOf = typeof flags === "function" ? flags : () => flags;
+    const isKnown = (word: string, at: number, all: readonly string[]): boolean =>
+      !without.includes(word) && !without.includes(all[at - 1]);
     const nodes = plan.nodes.map(
-      (node) => new TestNode({ ...node, flags: [...node.flags, ...flagsOf(node)] }),
+      (node) => new TestNode({ ...node, flags: [...node.flags.filter(isKnown), ...flagsOf(node)] }),
     );
     for (const node of nodes) node.program = options.program ?? SKEPD;
     const cluster = new TestCluster(folder, nodes);

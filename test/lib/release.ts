@@ -23,6 +23,9 @@ export const RELEASES: readonly Release[] = Object.keys(COMMITS) as Release[];
 
 export const LAST_RELEASE: Release = RELEASES[RELEASES.length - 1];
 
+/** The feature level that a release brought. It is the release's minor version. */
+export const levelOfRelease = (release: Release): number => Number(release.split(".")[1]);
+
 export const commitOf = (release: Release): string => COMMITS[release];
 
 /** Test hosts see this folder under the same path. */

@@ -1,0 +1,95 @@
+/** Runs the last release's own store beside today's, on the states that each release has left. */
+import { execFileSync } from "node:child_process";
+import { join } from "node:path";
+import { Readable } from "node:stream";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { build } from "esbuild";
+import { beforeAll, describe, expect, test } from "vitest";
+import { TABLE_NAMES } from "../../manager/store/schema.ts";
+import type { RaftStore } from "../../manager/store/store.ts";
+import { storeForTest } from "../../manager/store/testing.ts";
+import { systemClock as clock } from "../../shared/node/clock.ts";
+import type { LogIndex } from "../../shared/util/ids.ts";
+import {
+  commitOf,
+  LAST_RELEASE,
+  levelOfRelease,
+  RELEASES,
+  releaseUnavailable,
+} from "../lib/release.ts";
+import { tempFolder } from "../lib/temp-folder.ts";
+import { apply, contentOf, readRaft, unpack } from "./stored-files.ts";
+
+const CHECKOUT = fileURLToPath(new URL("../..", import.meta.url));
+
+/** Bundles the release's store from git, with today's packages. */
+async function loadReleasedStore(): Promise<typeof RaftStore> {
+  const folder = tempFolder();
+  const [archive, outfile] = [join(folder, "source.tar"), join(folder, "store.cjs")];
+  const sources = [commitOf(LAST_RELEASE), "manager/store", "proto", "shared"];
+  execFileSync("git", ["-C", CHECKOUT, "archive", "--output", archive, ...sources]);
+  execFileSync("tar", ["-xf", archive, "-C", folder]);
+  await build({
+    entryPoints: [join(folder, "manager/store/store.ts")],
+    nodePaths: [join(CHECKOUT, "node_modules")],
+    tsconfigRaw: {},
+    bundle: true,
+    platform: "node",
+    outfile,
+  });
+  return (await import(pathToFileURL(outfile).href)).RaftStore;
+}
+
+const snapshotOf = (store: RaftStore): AsyncIterable<Uint8Array> =>
+  Readable.from(store.image().chunks());
+
+const withoutMeta = (store: RaftStore): readonly object[] =>
+  contentOf(store).map((object) => ({ ...object, meta: undefined }));
+
+describe.skipIf(releaseUnavailable(LAST_RELEASE))(`a manager of ${LAST_RELEASE}`, () => {
+  let ReleasedStore: typeof RaftStore;
+  beforeAll(async () => {
+    ReleasedStore = await loadReleasedStore();
+  });
+
+  function releasedStore(): RaftStore {
+    const onUnreadable = (_entry: unknown, error: unknown): never => {
+      throw error;
+    };
+    return new ReleasedStore({ labels: [], clock, onUnreadable });
+  }
+
+  async function expectSameBySnapshot(today: RaftStore, released: RaftStore): Promise<void> {
+    const restored = releasedStore();
+    await restored.restore(1 as LogIndex, snapshotOf(today));
+    expect(contentOf(restored)).toEqual(contentOf(released));
+  }
+
+  describe.each(RELEASES)("with the log of %s", (release) => {
+    async function start() {
+      const { entries } = await readRaft(unpack(release));
+      const { store: today, entries: written } = storeForTest();
+      return { today: apply(today, entries), released: apply(releasedStore(), entries), written };
+    }
+
+    test("gets from today's snapshot what it got from the log", async () => {
+      const { today, released } = await start();
+      expect(contentOf(released).length).toBeGreaterThan(20);
+      await expectSameBySnapshot(today, released);
+    });
+
+    test("reads the same objects after today's leader has written each again", async () => {
+      const { today, released, written } = await start();
+      const before = [withoutMeta(today), withoutMeta(released)];
+      await today.update((tx) => {
+        for (const table of TABLE_NAMES) {
+          for (const object of [...tx.all(table)]) tx.update(table, structuredClone(object));
+        }
+      });
+      released.apply(written);
+      expect([withoutMeta(today), withoutMeta(released)]).toEqual(before);
+      expect(today.view((tx) => tx.level)).toBeLessThanOrEqual(levelOfRelease(LAST_RELEASE));
+      await expectSameBySnapshot(today, released);
+    });
+  });
+});
