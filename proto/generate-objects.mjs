@@ -188,6 +188,10 @@ function writeImports(fields) {
     [/^(MessageFormat|News)$/, "../../features/notify/message.ts"],
     [/^VolumeFault$/, "../volumes/volume-identity.ts"],
     [/^TaskReason$/, "../task-reasons/reason.ts"],
+    [/^(NodeReason|Sickness)$/, "../nodes/node-reason.ts"],
+    [/^(UpdateReason|RevisionOrigin)$/, "../specs/update-reason.ts"],
+    [/^Dependencies$/, "../labels/start-condition.ts"],
+    [/^StackVersionOrigin$/, "../api/stack.ts"],
     [/./, "../objects.ts"],
   ];
   const homeOf = (name) => homes.find(([pattern]) => pattern.test(name))[1];

@@ -17,6 +17,7 @@ import type { DraftPosition, EntryDraft } from "./entry-draft.ts";
 import { checkManagersKnow } from "./managers-level.ts";
 import { asStored } from "./migrated.ts";
 import { type FeaturesByTable, newFeature } from "./new-feature.ts";
+import { storable } from "./previous-release.ts";
 import { encodeStoreObject, TABLE_NAMES } from "./schema.ts";
 import type { State } from "./state.ts";
 import { TableIndexes } from "./table-indexes.ts";
@@ -197,9 +198,8 @@ export class OverlayTx implements WriteTx {
     if (this.get(table, object.id as IdOf<T>) !== undefined) {
       throw new ClusterError("ALREADY_EXISTS", `${table} ${object.id} already exists`);
     }
-    this.#admit(table, undefined, object);
     const created = withMeta<T>(table, object, this.#meta(this.#nowMs));
-    this.#entry.add({ create: encodeStoreObject(table, created) });
+    this.#entry.add({ create: encodeStoreObject(table, this.#admit(table, undefined, created)) });
     this.#write(table, object.id, created, 1);
   }
 
@@ -212,9 +212,8 @@ export class OverlayTx implements WriteTx {
         reason: { kind: "out-of-sequence" },
       });
     }
-    this.#admit(table, before, object);
     const after = withMeta<T>(table, object, this.#meta(before.meta.createdMs));
-    this.#entry.add(encodeUpdate(table, before, after));
+    this.#entry.add(encodeUpdate(table, before, this.#admit(table, before, after)));
     this.#write(table, object.id, after, 0);
   }
 
@@ -233,12 +232,22 @@ export class OverlayTx implements WriteTx {
     return { ...object, status: rest };
   }
 
-  /** Raises the level in use to what the write needs, or throws if a manager is below that. */
-  #admit(table: TableName, before: AnyObject | undefined, after: AnyObject): void {
-    const feature = newFeature(this.#features[table], before, after, this.#level);
-    if (feature === undefined) return;
-    checkManagersKnow(this, feature, this.#leader());
-    this.#level = feature.level;
+  /**
+   * Raises the level in use to what the write needs, or throws if a manager is below that. Returns
+   * what the log gets.
+   */
+  #admit<T extends TableName>(
+    table: T,
+    before: Tables[T] | undefined,
+    after: Tables[T],
+  ): Tables[T] {
+    const stored = storable(table, after, this.#level);
+    const feature = newFeature(this.#features[table], before, stored, this.#level);
+    if (feature !== undefined) {
+      checkManagersKnow(this, feature, this.#leader());
+      this.#level = feature.level;
+    }
+    return stored;
   }
 
   rewrite(table: TableName, id: string): void {

@@ -518,6 +518,12 @@ export namespace skep {
 
             dataAddr: string;
 
+            reasonJson: Uint8Array;
+
+            sickness: string;
+
+            witness: string;
+
             static encode(message: skep.v1.NodeStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NodeStatus & skep.v1.NodeStatus.$Shape;
@@ -534,6 +540,12 @@ export namespace skep {
                 addr?: (string|null);
 
                 dataAddr?: (string|null);
+
+                reasonJson?: (Uint8Array|null);
+
+                sickness?: (string|null);
+
+                witness?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -670,6 +682,8 @@ export namespace skep {
 
             message: string;
 
+            reasonJson: Uint8Array;
+
             static encode(message: skep.v1.UpdateStatus.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.UpdateStatus & skep.v1.UpdateStatus.$Shape;
@@ -686,6 +700,8 @@ export namespace skep {
                 completedMs?: (number|null);
 
                 message?: (string|null);
+
+                reasonJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -934,6 +950,8 @@ export namespace skep {
 
             waitsFor: string;
 
+            unmetJson: Uint8Array;
+
             hold?: (skep.v1.Hold.$Properties|null);
 
             completed: number[];
@@ -1004,6 +1022,8 @@ export namespace skep {
                 rebalance?: (skep.v1.Rebalance.$Properties|null);
 
                 waitsFor?: (string|null);
+
+                unmetJson?: (Uint8Array|null);
 
                 hold?: (skep.v1.Hold.$Properties|null);
 
@@ -1186,6 +1206,8 @@ export namespace skep {
 
             isLeaving: boolean;
 
+            unmetJson: Uint8Array;
+
             static encode(message: skep.v1.Hold.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Hold & skep.v1.Hold.$Shape;
@@ -1214,6 +1236,8 @@ export namespace skep {
                 endsWithAttempts?: (boolean|null);
 
                 isLeaving?: (boolean|null);
+
+                unmetJson?: (Uint8Array|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -1420,6 +1444,8 @@ export namespace skep {
 
             client: string;
 
+            origin: string;
+
             static encode(message: skep.v1.SpecRevision.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.SpecRevision & skep.v1.SpecRevision.$Shape;
@@ -1442,6 +1468,8 @@ export namespace skep {
                 cause?: (string|null);
 
                 client?: (string|null);
+
+                origin?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }
@@ -3318,6 +3346,8 @@ export namespace skep {
 
             cause: string;
 
+            origin: string;
+
             client: string;
 
             changes: string[];
@@ -3354,6 +3384,8 @@ export namespace skep {
                 sinceMs?: (number|null);
 
                 cause?: (string|null);
+
+                origin?: (string|null);
 
                 client?: (string|null);
 

@@ -1562,6 +1562,12 @@ export const skep = $root.skep = (() => {
 
             NodeStatus.prototype.dataAddr = "";
 
+            NodeStatus.prototype.reasonJson = $util.newBuffer([]);
+
+            NodeStatus.prototype.sickness = "";
+
+            NodeStatus.prototype.witness = "";
+
             NodeStatus.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -1577,6 +1583,12 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).string(message.addr);
                 if (message.dataAddr != null && $Object.hasOwnProperty.call(message, "dataAddr") && message.dataAddr !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.dataAddr);
+                if (message.reasonJson != null && $Object.hasOwnProperty.call(message, "reasonJson") && message.reasonJson.length)
+                    writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.reasonJson);
+                if (message.sickness != null && $Object.hasOwnProperty.call(message, "sickness") && message.sickness !== "")
+                    writer.uint32(/* id 6, wireType 2 =*/50).string(message.sickness);
+                if (message.witness != null && $Object.hasOwnProperty.call(message, "witness") && message.witness !== "")
+                    writer.uint32(/* id 7, wireType 2 =*/58).string(message.witness);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -1644,6 +1656,33 @@ export const skep = $root.skep = (() => {
                                 message.dataAddr = value;
                             else
                                 delete message.dataAddr;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.reasonJson = value;
+                            else
+                                delete message.reasonJson;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.sickness = value;
+                            else
+                                delete message.sickness;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.witness = value;
+                            else
+                                delete message.witness;
                             continue;
                         }
                     }
@@ -2025,6 +2064,8 @@ export const skep = $root.skep = (() => {
 
             UpdateStatus.prototype.message = "";
 
+            UpdateStatus.prototype.reasonJson = $util.newBuffer([]);
+
             UpdateStatus.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -2040,6 +2081,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 0 =*/24).int64(message.completedMs);
                 if (message.message != null && $Object.hasOwnProperty.call(message, "message") && message.message !== "")
                     writer.uint32(/* id 4, wireType 2 =*/34).string(message.message);
+                if (message.reasonJson != null && $Object.hasOwnProperty.call(message, "reasonJson") && message.reasonJson.length)
+                    writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.reasonJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -2107,6 +2150,15 @@ export const skep = $root.skep = (() => {
                                 message.message = value;
                             else
                                 delete message.message;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.reasonJson = value;
+                            else
+                                delete message.reasonJson;
                             continue;
                         }
                     }
@@ -2775,6 +2827,8 @@ export const skep = $root.skep = (() => {
 
             Service.prototype.waitsFor = "";
 
+            Service.prototype.unmetJson = $util.newBuffer([]);
+
             Service.prototype.hold = null;
 
             Service.prototype.completed = $util.emptyArray;
@@ -2855,6 +2909,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 21, wireType 2 =*/170).string(message.waitsFor);
                 if (message.rebalance != null && $Object.hasOwnProperty.call(message, "rebalance"))
                     $root.skep.v1.Rebalance.encode(message.rebalance, writer.uint32(/* id 22, wireType 2 =*/178).fork(), _depth + 1).ldelim();
+                if (message.unmetJson != null && $Object.hasOwnProperty.call(message, "unmetJson") && message.unmetJson.length)
+                    writer.uint32(/* id 23, wireType 2 =*/186).bytes(message.unmetJson);
                 if (message.history != null && message.history.length)
                     writer.uint32(/* id 30, wireType 2 =*/242).uint64s(message.history);
                 if (message.canary != null && $Object.hasOwnProperty.call(message, "canary"))
@@ -3065,6 +3121,15 @@ export const skep = $root.skep = (() => {
                                 message.waitsFor = value;
                             else
                                 delete message.waitsFor;
+                            continue;
+                        }
+                    case 23: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.unmetJson = value;
+                            else
+                                delete message.unmetJson;
                             continue;
                         }
                     case 40: {
@@ -3591,6 +3656,8 @@ export const skep = $root.skep = (() => {
 
             Hold.prototype.isLeaving = false;
 
+            Hold.prototype.unmetJson = $util.newBuffer([]);
+
             Hold.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -3619,6 +3686,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 9, wireType 0 =*/72).bool(message.endsWithAttempts);
                 if (message.isLeaving != null && $Object.hasOwnProperty.call(message, "isLeaving") && message.isLeaving !== false)
                     writer.uint32(/* id 10, wireType 0 =*/80).bool(message.isLeaving);
+                if (message.unmetJson != null && $Object.hasOwnProperty.call(message, "unmetJson") && message.unmetJson.length)
+                    writer.uint32(/* id 11, wireType 2 =*/90).bytes(message.unmetJson);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -3739,6 +3808,15 @@ export const skep = $root.skep = (() => {
                                 message.isLeaving = value;
                             else
                                 delete message.isLeaving;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.bytes()).length)
+                                message.unmetJson = value;
+                            else
+                                delete message.unmetJson;
                             continue;
                         }
                     }
@@ -4309,6 +4387,8 @@ export const skep = $root.skep = (() => {
 
             SpecRevision.prototype.client = "";
 
+            SpecRevision.prototype.origin = "";
+
             SpecRevision.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -4330,6 +4410,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 6, wireType 2 =*/50).string(message.cause);
                 if (message.client != null && $Object.hasOwnProperty.call(message, "client") && message.client !== "")
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.client);
+                if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && message.origin !== "")
+                    writer.uint32(/* id 8, wireType 2 =*/66).string(message.origin);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -4421,6 +4503,15 @@ export const skep = $root.skep = (() => {
                                 message.client = value;
                             else
                                 delete message.client;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.origin = value;
+                            else
+                                delete message.origin;
                             continue;
                         }
                     }
@@ -10092,6 +10183,8 @@ export const skep = $root.skep = (() => {
 
             StackVersion.prototype.cause = "";
 
+            StackVersion.prototype.origin = "";
+
             StackVersion.prototype.client = "";
 
             StackVersion.prototype.changes = $util.emptyArray;
@@ -10152,6 +10245,8 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.StackNetwork.encode(message.networks[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), _depth + 1).ldelim();
                 if (message.goesBackTo != null && $Object.hasOwnProperty.call(message, "goesBackTo") && (typeof message.goesBackTo === "object" ? message.goesBackTo.low || message.goesBackTo.high : message.goesBackTo !== 0))
                     writer.uint32(/* id 12, wireType 0 =*/96).uint64(message.goesBackTo);
+                if (message.origin != null && $Object.hasOwnProperty.call(message, "origin") && message.origin !== "")
+                    writer.uint32(/* id 13, wireType 2 =*/106).string(message.origin);
                 if (message.commit != null && $Object.hasOwnProperty.call(message, "commit") && message.commit !== "")
                     writer.uint32(/* id 20, wireType 2 =*/162).string(message.commit);
                 if (message.isDirty != null && $Object.hasOwnProperty.call(message, "isDirty"))
@@ -10238,6 +10333,15 @@ export const skep = $root.skep = (() => {
                                 message.cause = value;
                             else
                                 delete message.cause;
+                            continue;
+                        }
+                    case 13: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.origin = value;
+                            else
+                                delete message.origin;
                             continue;
                         }
                     case 7: {

@@ -5,14 +5,20 @@ import type { Feature } from "../feature-level.ts";
 export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   node: [
     {"name":"the field NodeDescription.devices","level":3,"path":["description","devices"]},
+    {"name":"the field NodeStatus.reasonJson","level":7,"path":["status","reason"]},
+    {"name":"the field NodeStatus.sickness","level":7,"path":["status","sickness"]},
+    {"name":"the field NodeStatus.witness","level":7,"path":["status","witness"]},
     {"name":"the field Node.heardRestoreMs","level":4,"path":["heardRestoreMs"]},
   ],
   service: [
+    {"name":"the field UpdateStatus.reasonJson","level":7,"path":["updateStatus","reason"]},
     {"name":"the field Rebalance.chosen","level":3,"path":["rebalance","chosen"]},
+    {"name":"the field Service.unmetJson","level":7,"path":["unmet"]},
     {"name":"the field Service.hold","level":3,"path":["hold"]},
     {"name":"the field Hold.attempts","level":5,"path":["hold","attempts"]},
     {"name":"the field Hold.endsWithAttempts","level":5,"path":["hold","endsWithAttempts"]},
     {"name":"the field Hold.isLeaving","level":5,"path":["hold","isLeaving"]},
+    {"name":"the field Hold.unmetJson","level":7,"path":["hold","unmet"]},
     {"name":"the field Service.completed","level":3,"path":["completed"]},
     {"name":"the field Service.spentVersion","level":3,"path":["spentVersion"]},
     {"name":"the field Service.scale","level":3,"path":["scale"]},
@@ -66,12 +72,16 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   config: [
     {"name":"the field Config.owner","level":4,"path":["owner"]},
   ],
+  specRevision: [
+    {"name":"the field SpecRevision.origin","level":7,"path":["origin"]},
+  ],
   volumeHome: [
     {"name":"the field VolumePlace.isBound","level":4,"path":["former","isBound"]},
     {"name":"the field VolumeHome.isRestored","level":4,"path":["isRestored"]},
     {"name":"the field VolumeHome.isBound","level":4,"path":["isBound"]},
   ],
   stackVersion: [
+    {"name":"the field StackVersion.origin","level":7,"path":["origin"]},
     {"name":"the field StackVersion.commit","level":5,"path":["commit"]},
     {"name":"the field StackVersion.isDirty","level":5,"path":["isDirty"]},
   ],

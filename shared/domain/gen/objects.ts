@@ -8,6 +8,10 @@ import type { Severity, ProblemKind } from "../verdict/problem.ts";
 import type { MessageFormat, News } from "../../features/notify/message.ts";
 import type { VolumeFault } from "../volumes/volume-identity.ts";
 import type { TaskReason } from "../task-reasons/reason.ts";
+import type { NodeReason, Sickness } from "../nodes/node-reason.ts";
+import type { RevisionOrigin, UpdateReason } from "../specs/update-reason.ts";
+import type { Dependencies } from "../labels/start-condition.ts";
+import type { StackVersionOrigin } from "../api/stack.ts";
 import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, MountState, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../api/json-bytes.ts";
@@ -104,6 +108,8 @@ export interface Service {
   readonly rebalance?: Rebalance;
   /** why its first start waits, until it is released */
   readonly waitsFor?: string;
+  /** the conditions that waits_for names */
+  readonly unmet?: Dependencies;
   /** only while its new spec waits for other services */
   readonly hold?: Hold;
   /** spec versions that ran to their end */
@@ -153,6 +159,7 @@ export function encodeService(value: Service): skep.v1.Service.$Properties {
   if (value.schedule !== undefined) wire.schedule = encodeJobSchedule(value.schedule);
   if (value.rebalance !== undefined) wire.rebalance = encodeRebalance(value.rebalance);
   if (value.waitsFor !== undefined) wire.waitsFor = value.waitsFor;
+  if (value.unmet !== undefined) wire.unmetJson = jsonBytes(value.unmet);
   if (value.hold !== undefined) wire.hold = encodeHold(value.hold);
   if (value.completed !== undefined) wire.completed = value.completed.slice();
   if (value.spentVersion !== undefined) wire.spentVersion = value.spentVersion;
@@ -190,6 +197,7 @@ export function decodeService(wire: skep.v1.Service.$Properties): Service {
   if (wire.schedule) value.schedule = decodeJobSchedule(wire.schedule);
   if (wire.rebalance) value.rebalance = decodeRebalance(wire.rebalance);
   if (wire.waitsFor) value.waitsFor = wire.waitsFor;
+  if (wire.unmetJson?.length) value.unmet = parseJsonBytes<Dependencies>(wire.unmetJson, "unmet");
   if (wire.hold) value.hold = decodeHold(wire.hold);
   if (wire.completed?.length) value.completed = decodeList(wire.completed);
   if (wire.spentVersion) value.spentVersion = wire.spentVersion;
@@ -568,6 +576,8 @@ export interface SpecRevision {
   readonly cause?: string;
   /** the name in its certificate, its address, or the node of a local one */
   readonly client?: string;
+  /** what cause says, as a value */
+  readonly origin?: RevisionOrigin;
 }
 
 export function encodeSpecRevision(value: SpecRevision): skep.v1.SpecRevision.$Properties {
@@ -580,6 +590,7 @@ export function encodeSpecRevision(value: SpecRevision): skep.v1.SpecRevision.$P
   };
   if (value.cause !== undefined) wire.cause = value.cause;
   if (value.client !== undefined) wire.client = value.client;
+  if (value.origin !== undefined) wire.origin = value.origin;
   return wire;
 }
 
@@ -593,6 +604,7 @@ export function decodeSpecRevision(wire: skep.v1.SpecRevision.$Properties): Spec
   };
   if (wire.cause) value.cause = wire.cause;
   if (wire.client) value.client = wire.client;
+  if (wire.origin) value.origin = (wire.origin) as RevisionOrigin;
   return value;
 }
 
@@ -706,6 +718,8 @@ export interface StackVersion {
   readonly sinceMs: Instant;
   /** such as "deploy" or "rollback to version 3" */
   readonly cause: string;
+  /** what cause says, as a value */
+  readonly origin?: StackVersionOrigin;
   /** as in SpecRevision */
   readonly client: string;
   /** a line for each object that changed */
@@ -733,6 +747,7 @@ export function encodeStackVersion(value: StackVersion): skep.v1.StackVersion.$P
     cause: value.cause,
     client: value.client,
   };
+  if (value.origin !== undefined) wire.origin = value.origin;
   if (value.changes.length > 0) wire.changes = value.changes.slice();
   if (value.services.length > 0) wire.services = value.services.map(encodeStackService);
   if (value.files.length > 0) wire.files = value.files.map(encodeStackFile);
@@ -757,6 +772,7 @@ export function decodeStackVersion(wire: skep.v1.StackVersion.$Properties): Stac
     files: decodeList(wire.files, decodeStackFile),
     networks: decodeList(wire.networks, decodeStackNetwork),
   };
+  if (wire.origin) value.origin = (wire.origin) as StackVersionOrigin;
   if (wire.goesBackTo) value.goesBackTo = wire.goesBackTo;
   if (wire.commit) value.commit = wire.commit;
   if (wire.isDirty !== undefined && wire.isDirty !== null) value.isDirty = wire.isDirty;
@@ -1847,6 +1863,12 @@ export interface NodeStatus {
   readonly addr: string;
   /** where its VXLAN packets go, when that is another address */
   readonly dataAddr?: string;
+  /** what the message says, as a value */
+  readonly reason?: NodeReason;
+  /** its words begin the message */
+  readonly sickness?: Sickness;
+  /** The hostname of a node that reaches the machine of this one, which is down. It ends the message. */
+  readonly witness?: string;
 }
 
 export function encodeNodeStatus(value: NodeStatus): skep.v1.NodeStatus.$Properties {
@@ -1856,6 +1878,9 @@ export function encodeNodeStatus(value: NodeStatus): skep.v1.NodeStatus.$Propert
     addr: value.addr,
   };
   if (value.dataAddr !== undefined) wire.dataAddr = value.dataAddr;
+  if (value.reason !== undefined) wire.reasonJson = jsonBytes(value.reason);
+  if (value.sickness !== undefined) wire.sickness = value.sickness;
+  if (value.witness !== undefined) wire.witness = value.witness;
   return wire;
 }
 
@@ -1866,6 +1891,9 @@ export function decodeNodeStatus(wire: skep.v1.NodeStatus.$Properties): NodeStat
     addr: wire.addr ?? "",
   };
   if (wire.dataAddr) value.dataAddr = wire.dataAddr;
+  if (wire.reasonJson?.length) value.reason = parseJsonBytes<NodeReason>(wire.reasonJson, "reason");
+  if (wire.sickness) value.sickness = (wire.sickness) as Sickness;
+  if (wire.witness) value.witness = wire.witness;
   return value;
 }
 
@@ -1945,6 +1973,8 @@ export interface UpdateStatus {
   readonly startedMs: Instant;
   readonly completedMs?: Instant;
   readonly message: string;
+  /** what the message says, as a value */
+  readonly reason?: UpdateReason;
 }
 
 export function encodeUpdateStatus(value: UpdateStatus): skep.v1.UpdateStatus.$Properties {
@@ -1954,6 +1984,7 @@ export function encodeUpdateStatus(value: UpdateStatus): skep.v1.UpdateStatus.$P
     message: value.message,
   };
   if (value.completedMs !== undefined) wire.completedMs = value.completedMs;
+  if (value.reason !== undefined) wire.reasonJson = jsonBytes(value.reason);
   return wire;
 }
 
@@ -1964,6 +1995,7 @@ export function decodeUpdateStatus(wire: skep.v1.UpdateStatus.$Properties): Upda
     message: wire.message ?? "",
   };
   if (wire.completedMs) value.completedMs = wire.completedMs;
+  if (wire.reasonJson?.length) value.reason = parseJsonBytes<UpdateReason>(wire.reasonJson, "reason");
   return value;
 }
 
@@ -2076,6 +2108,8 @@ export interface Hold {
   readonly endsWithAttempts?: boolean;
   /** the service is removed after the attempts */
   readonly isLeaving?: boolean;
+  /** the conditions that reason names */
+  readonly unmet?: Dependencies;
 }
 
 export function encodeHold(value: Hold): skep.v1.Hold.$Properties {
@@ -2091,6 +2125,7 @@ export function encodeHold(value: Hold): skep.v1.Hold.$Properties {
   if (value.attempts !== undefined) wire.attempts = value.attempts.slice();
   if (value.endsWithAttempts !== undefined) wire.endsWithAttempts = value.endsWithAttempts;
   if (value.isLeaving !== undefined) wire.isLeaving = value.isLeaving;
+  if (value.unmet !== undefined) wire.unmetJson = jsonBytes(value.unmet);
   return wire;
 }
 
@@ -2107,6 +2142,7 @@ export function decodeHold(wire: skep.v1.Hold.$Properties): Hold {
   if (wire.attempts?.length) value.attempts = decodeList(wire.attempts);
   if (wire.endsWithAttempts) value.endsWithAttempts = wire.endsWithAttempts;
   if (wire.isLeaving) value.isLeaving = wire.isLeaving;
+  if (wire.unmetJson?.length) value.unmet = parseJsonBytes<Dependencies>(wire.unmetJson, "unmet");
   return value;
 }
 

@@ -9,6 +9,8 @@ export interface Dependency {
   readonly condition: StartCondition;
 }
 
+export type Dependencies = readonly Dependency[];
+
 /** Undefined for invalid text. */
 export function parseAfter(text: string): readonly Dependency[] | undefined {
   const dependencies = text.split(",").flatMap((part): Dependency[] => {

@@ -1,5 +1,13 @@
 /** Turns an object that any release has stored into today's shape. */
-import type { Node, Service, Task } from "../objects.ts";
+
+import type { Node, Service, SpecRevision, StackVersion, Task } from "../objects.ts";
+import {
+  withNodeReasons,
+  withRevisionOrigin,
+  withStackOrigin,
+  withUnmetConditions,
+  withUpdateReason,
+} from "./reasons.ts";
 
 /**
  * Returns the same object if nothing in it is old, and otherwise a copy with the same `meta`.
@@ -11,14 +19,20 @@ type Step<T> = (object: T) => T;
 interface Migrated {
   readonly node: Node;
   readonly service: Service;
+  readonly specRevision: SpecRevision;
+  readonly stackVersion: StackVersion;
   readonly task: Task;
 }
 
 /** In the order in which they run. */
 const STEPS: { readonly [K in keyof Migrated]: readonly Step<Migrated[K]>[] } = {
-  node: [],
+  node: [withNodeReasons],
 
-  service: [],
+  service: [withUpdateReason, withUnmetConditions],
+
+  specRevision: [withRevisionOrigin],
+
+  stackVersion: [withStackOrigin],
 
   task: [],
 };

@@ -1,7 +1,12 @@
 /** Reads the texts that the store keeps of services and stacks, and that older managers send. */
 
 import type { StackVersionOrigin } from "../api/stack.ts";
-import { isUpdateFailure, type UpdateFailure, type UpdateReason } from "../specs/update-reason.ts";
+import {
+  isUpdateFailure,
+  type RevisionOrigin,
+  type UpdateFailure,
+  type UpdateReason,
+} from "../specs/update-reason.ts";
 
 const FAILED = /^(?:update|rollback) (?:paused|rolled back) (?:due to|because) (.*)$/s;
 const TASK_FAILED = /^failure or early termination of task (\S+?)(?:: (.*)|\. .*)?$/s;
@@ -42,13 +47,6 @@ export function awaitedServicesIn(waitsFor: string): readonly string[] {
 export function awaitsMigrationIn(waitsFor: string | undefined): boolean {
   return waitsFor === "waits for `skep migrate move`: the Docker Swarm still runs it";
 }
-
-export type RevisionOrigin =
-  | "manual-rollback"
-  | "automatic-rollback"
-  | "new-files"
-  /** The service has taken a deploy's new secrets or configs, without that deploy's settings. */
-  | "undeployed";
 
 /** Reads the cause of a spec's revision. */
 export function revisionOriginIn(cause = ""): RevisionOrigin | undefined {

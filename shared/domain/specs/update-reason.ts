@@ -16,6 +16,14 @@ export type UpdateReason =
   /** A rollback has given no tasks to a job that had completed with this spec. */
   | { readonly kind: "ran-before" };
 
+/** What has made a service's spec, unless a client has simply sent it. */
+export type RevisionOrigin =
+  | "manual-rollback"
+  | "automatic-rollback"
+  | "new-files"
+  /** The service has taken a deploy's new secrets or configs, without that deploy's settings. */
+  | "undeployed";
+
 export function isUpdateFailure(reason: UpdateReason | undefined): reason is UpdateFailure {
   const kind = reason?.kind;
   return kind === "task-failed" || kind === "timed-out" || kind === "no-place";

@@ -1,0 +1,58 @@
+/**
+ * Gives each stored sentence its typed reason. Nodes, services and their histories store one only
+ * from level 7 on. A reason and its sentence are always written together, so neither is outdated.
+ */
+import type { Dependencies } from "../labels/start-condition.ts";
+import type { Node, Service, SpecRevision, StackVersion } from "../objects.ts";
+import { nodeReasonIn, sicknessIn, witnessIn } from "../old-texts/node.ts";
+import { revisionOriginIn, stackOriginIn, updateReasonIn } from "../old-texts/service.ts";
+import { readTaskText } from "../old-texts/task.ts";
+
+export function withNodeReasons(node: Node): Node {
+  const { status } = node;
+  const { message } = status;
+  if (message === "" || (status.reason ?? status.sickness ?? status.witness)) return node;
+  const reason = nodeReasonIn(message);
+  const sickness = sicknessIn(message);
+  const witness = witnessIn(message);
+  if (!(reason ?? sickness ?? witness)) return node;
+  const typed = {
+    ...(reason && { reason }),
+    ...(sickness && { sickness }),
+    ...(witness && { witness }),
+  };
+  return { ...node, status: { ...status, ...typed } };
+}
+
+export function withUpdateReason(service: Service): Service {
+  const { updateStatus } = service;
+  if (updateStatus === undefined || updateStatus.reason !== undefined) return service;
+  const reason = updateReasonIn(updateStatus.message);
+  return reason ? { ...service, updateStatus: { ...updateStatus, reason } } : service;
+}
+
+export function withUnmetConditions(service: Service): Service {
+  const { waitsFor, hold } = service;
+  const unmet = service.unmet ? undefined : conditionsIn(waitsFor);
+  const ofHold = hold?.unmet ? undefined : conditionsIn(hold?.reason);
+  if (!(unmet ?? ofHold)) return service;
+  return {
+    ...service,
+    ...(unmet && { unmet }),
+    ...(hold && ofHold && { hold: { ...hold, unmet: ofHold } }),
+  };
+}
+
+function conditionsIn(text = ""): Dependencies | undefined {
+  const reason = readTaskText(text, "");
+  return reason?.kind === "services" ? reason.dependencies : undefined;
+}
+
+export function withRevisionOrigin(revision: SpecRevision): SpecRevision {
+  const origin = revision.origin ? undefined : revisionOriginIn(revision.cause);
+  return origin ? { ...revision, origin } : revision;
+}
+
+export function withStackOrigin(version: StackVersion): StackVersion {
+  return version.origin ? version : { ...version, origin: stackOriginIn(version.cause) };
+}
