@@ -19,11 +19,20 @@ declare const brand: unique symbol;
  */
 export type IpAddress = string & { readonly [brand]: "IpAddress" };
 
+/**
+ * The platform's URL parser reads and writes IPv6, as strictly as Go does. The page loads this file
+ * first, which rules out node:net, and ipaddr.js with its 4 KB.
+ */
+declare class URL {
+  constructor(url: string);
+  readonly hostname: string;
+}
+
 const DECIMAL_BYTE = /^(?:0|[1-9]\d{0,2})$/;
-const HEX_GROUP = /^[0-9a-fA-F]{1,4}$/;
 /** An IPv4 address written as IPv6 equals the IPv4 address. */
 const MAPPED_HIGH_BITS = 0xffffn;
 
+/** Like Go, and unlike a URL, refuses the short, octal and hexadecimal forms. */
 function parseIpv4(text: string): IpNumber | undefined {
   const parts = text.split(".");
   if (parts.length !== 4) return undefined;
@@ -35,34 +44,24 @@ function parseIpv4(text: string): IpNumber | undefined {
   return { bits: BigInt(bits), width: 32 };
 }
 
-function parseGroups(text: string): bigint[] | undefined {
-  if (text === "") return [];
-  const groups: bigint[] = [];
-  const parts = text.split(":");
-  for (const [at, part] of parts.entries()) {
-    if (part.includes(".") && at === parts.length - 1) {
-      const tail = parseIpv4(part);
-      if (tail === undefined) return undefined;
-      groups.push(tail.bits >> 16n, tail.bits & 0xffffn);
-    } else if (HEX_GROUP.test(part)) {
-      groups.push(BigInt(`0x${part}`));
-    } else {
-      return undefined;
-    }
-  }
-  return groups;
+/** Returns the form of RFC 5952, in hexadecimal only. Throws unless the text is an address. */
+function canonicalIpv6(text: string): string {
+  return new URL(`http://[${text}]`).hostname.slice(1, -1);
 }
 
 function parseIpv6(text: string): IpNumber | undefined {
-  const halves = text.split("::");
-  if (halves.length > 2) return undefined;
-  const head = parseGroups(halves[0] ?? "");
-  const tail = halves.length === 2 ? parseGroups(halves[1] ?? "") : [];
-  if (head === undefined || tail === undefined) return undefined;
-  const missing = 8 - head.length - tail.length;
-  if (halves.length === 2 ? missing < 1 : missing !== 0) return undefined;
-  const groups = [...head, ...new Array<bigint>(missing).fill(0n), ...tail];
-  const bits = groups.reduce((sum, group) => (sum << 16n) | group, 0n);
+  // A URL may have line breaks anywhere, and more after its host.
+  if (!/^[\da-f:.]+$/i.test(text)) return undefined;
+  let halves: readonly string[];
+  try {
+    halves = canonicalIpv6(text).split("::");
+  } catch {
+    return undefined;
+  }
+  const [head = "", tail = ""] = halves.map((half) =>
+    half.split(":").reduce((digits, group) => digits + group.padStart(4, "0"), ""),
+  );
+  const bits = BigInt(`0x${head.padEnd(32 - tail.length, "0")}${tail}`);
   return bits >> 32n === MAPPED_HIGH_BITS
     ? { bits: bits & 0xffff_ffffn, width: 32 }
     : { bits, width: 128 };
@@ -114,22 +113,8 @@ export function formatIp({ bits, width }: IpNumber): string {
     const value = Number(bits);
     return `${value >>> 24}.${(value >>> 16) & 255}.${(value >>> 8) & 255}.${value & 255}`;
   }
-  const groups = Array.from({ length: 8 }, (_, at) =>
-    ((bits >> BigInt(112 - 16 * at)) & 0xffffn).toString(16),
-  );
-  const { start, length } = longestZeros(groups);
-  if (length < 2) return groups.join(":");
-  return `${groups.slice(0, start).join(":")}::${groups.slice(start + length).join(":")}`;
-}
-
-function longestZeros(groups: readonly string[]): { start: number; length: number } {
-  let best = { start: 0, length: 0 };
-  let length = 0;
-  for (const [at, group] of groups.entries()) {
-    length = group === "0" ? length + 1 : 0;
-    if (length > best.length) best = { start: at + 1 - length, length };
-  }
-  return best;
+  const digits = bits.toString(16).padStart(32, "0");
+  return canonicalIpv6(digits.replace(/.{4}(?!$)/g, "$&:"));
 }
 
 export function formatCidr(network: IpNetwork): string {
