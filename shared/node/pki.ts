@@ -15,6 +15,7 @@ import {
   ROLE_UNITS,
 } from "../domain/api/caller.ts";
 import type { NodeRole } from "../domain/objects.ts";
+import { cached } from "../util/cached.ts";
 import type { Instant } from "../util/clock.ts";
 import { refuse } from "../util/document.ts";
 import { messageOf } from "../util/errors.ts";
@@ -29,7 +30,6 @@ import {
   KEY_USAGE,
   keyIdOf,
   readFields,
-  readIssuedMs,
   readSigningRequest,
   readValidity,
   spkiOf,
@@ -49,7 +49,7 @@ const BACKDATE_MS = HOUR_MS;
 export const SINCE_EVER: Instant = 0;
 /** A clock that shows an earlier time has not been set. */
 const EARLIEST_NOW: Instant = Date.UTC(2026, 0);
-export const CA_KEY_USAGE: number = KEY_USAGE.keyCertSign | KEY_USAGE.crlSign;
+export const CA_KEY_USAGE: number = KEY_USAGE.keyCertSign | KEY_USAGE.cRLSign;
 
 export function createRoot(now: Instant, name = "swarm-ca"): Promise<KeyPair> {
   return selfSigned({
@@ -177,12 +177,18 @@ export interface CertificateLife {
   readonly notAfterMs: Instant;
 }
 
+/** Reading a certificate takes a millisecond, and each join asks for those of all managers. */
+const lives = new Map<string, CertificateLife>();
+const MAX_LIVES = 1_000;
+
 /** Of a certificate that was checked before. Undefined without one, as for a simulated node. */
 export function lifeOf(certPem: string | undefined): CertificateLife | undefined {
   if (certPem === undefined || !certPem.includes("BEGIN CERTIFICATE")) return undefined;
-  const { notBeforeMs, notAfterMs } = readValidity(certPem);
-  const issuedMs = readIssuedMs(certPem) ?? Math.min(notBeforeMs + BACKDATE_MS, notAfterMs);
-  return { issuedMs, notAfterMs };
+  if (lives.size >= MAX_LIVES) lives.clear();
+  return cached(lives, certPem, () => {
+    const { notBeforeMs, notAfterMs, issuedMs } = readValidity(certPem);
+    return { issuedMs: issuedMs ?? Math.min(notBeforeMs + BACKDATE_MS, notAfterMs), notAfterMs };
+  });
 }
 
 /** DER of the SubjectPublicKeyInfo. */

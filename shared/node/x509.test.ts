@@ -1,18 +1,12 @@
 import { execFileSync } from "node:child_process";
 import { createECDH, createHash, generateKeyPairSync, X509Certificate } from "node:crypto";
+import { rootCertificates } from "node:tls";
+import { CertificationRequest } from "@peculiar/asn1-csr";
+import { ECDSASigValue } from "@peculiar/asn1-ecc";
+import { AsnConvert } from "@peculiar/asn1-schema";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { needing } from "../../test/lib/later.ts";
-import {
-  bitString,
-  element,
-  explicit,
-  oid,
-  readElements,
-  sequence,
-  smallInteger,
-  TAG,
-} from "./der.ts";
 import {
   distinguishedName,
   KEY_USAGE,
@@ -29,11 +23,34 @@ const { privateKey: key } = generateKeyPairSync("ec", { namedCurve: "P-256" });
 const subject = distinguishedName({ O: "Bücher & Co", CN: "shop" });
 const spki = spkiOf(key);
 
-test.each([0, 127, 128, 255, 256, 65_536])("reads an element of %i bytes back", (length) => {
-  const content = Buffer.alloc(length, 7);
-  const bytes = element(TAG.octetString, content);
-  expect(readElements(bytes)).toEqual([{ tag: TAG.octetString, content, bytes }]);
-  expect(() => readElements(bytes.subarray(0, -1))).toThrow(RangeError);
+const pemOf = (request: Uint8Array): string => {
+  const label = "CERTIFICATE REQUEST-----";
+  return `-----BEGIN ${label}\n${Buffer.from(request).toString("base64")}\n-----END ${label}\n`;
+};
+const derOf = (pem: string): Buffer => Buffer.from(pem.split("-----")[2], "base64");
+
+test("reads public roots as OpenSSL does", () => {
+  for (const pem of rootCertificates.slice(0, 40)) {
+    const root = new X509Certificate(pem);
+    const fields = readFields(pem);
+    expect(fields).toMatchObject({
+      spki: spkiOf(root.publicKey),
+      notBeforeMs: Date.parse(root.validFrom),
+      notAfterMs: Date.parse(root.validTo),
+    });
+    expect(root.raw.includes(fields.subject)).toBe(true);
+  }
+});
+
+test.each([
+  ["a UniversalString", "30133111300f06035504031c080000004d0001f41d"],
+  ["a UUID as its type", "301d311b301906146983f09da7ebcfdee0c7a1a7b2c0948cc8f9d7760c0161"],
+])("keeps the bytes of an issuer's name with %s", async (_what, hex) => {
+  const name = Buffer.from(hex, "hex");
+  const content = { subject, spki, notBeforeMs: 0, notAfterMs: 0, keyUsage: KEY_USAGE.keyCertSign };
+  const pem = await writeCertificate(content, { subject: name, key });
+  expect(derOf(pem).includes(name)).toBe(true);
+  expect(readFields(pem).issuer).toEqual(name);
 });
 
 test("OpenSSL reads names, addresses and dates on both sides of 2050 as written", async () => {
@@ -70,29 +87,35 @@ test("reads a signing request with a P-384 key", async () => {
   expect(readSigningRequest(pem)).toEqual(spkiOf(privateKey));
 });
 
-test("refuses the point at infinity, although its signature is valid", () => {
-  const algorithm = sequence(oid("1.2.840.10045.2.1"), oid("1.2.840.10045.3.1.7"));
-  const infinity = sequence(algorithm, bitString(Buffer.of(0)));
-  const body = sequence(smallInteger(0), subject, infinity, element(explicit(0)));
+test("refuses the point at infinity, although its signature is valid", async () => {
+  const der = derOf(await writeSigningRequest(subject, key));
+  const request = AsnConvert.parse(der, CertificationRequest);
+  const body = request.certificationRequestInfo;
+  body.subjectPKInfo.subjectPublicKey = new ArrayBuffer(1);
   // With s = 1, r is the x coordinate of the digest times the generator.
   const curve = createECDH("prime256v1");
-  curve.setPrivateKey(createHash("sha256").update(body).digest());
+  curve.setPrivateKey(
+    createHash("sha256")
+      .update(Buffer.from(AsnConvert.serialize(body)))
+      .digest(),
+  );
   const x = curve.getPublicKey().subarray(1, 33);
-  const r = element(TAG.integer, Buffer.alloc(x.readUInt8(0) >> 7), x);
-  const signature = bitString(sequence(r, smallInteger(1)));
-  const der = sequence(body, sequence(oid("1.2.840.10045.4.3.2")), signature);
-  const label = "CERTIFICATE REQUEST-----";
-  const pem = `-----BEGIN ${label}\n${der.toString("base64")}\n-----END ${label}\n`;
+  const r = Buffer.concat([Buffer.alloc(x.readUInt8(0) >> 7), x]);
+  request.signature = AsnConvert.serialize(new ECDSASigValue({ r, s: Buffer.of(1) }));
+  const pem = pemOf(AsnConvert.serialize(request));
   expect(() => readSigningRequest(pem)).toThrow("expected ECDSA P-256 or P-384");
 });
 
+test("refuses a signing request that is far larger than a node's", async () => {
+  const pem = await writeSigningRequest(distinguishedName({ CN: "a".repeat(9_000) }), key);
+  expect(() => readSigningRequest(pem)).toThrow(/length/i);
+});
+
 test("a damaged signing request is refused, or still yields its owner's key", async () => {
-  const [begin, ...lines] = (await writeSigningRequest(subject, key)).trimEnd().split("\n");
-  const end = lines.pop();
-  const der = Buffer.from(lines.join(""), "base64");
+  const der = derOf(await writeSigningRequest(subject, key));
   const keyIn = (bytes: Buffer): Buffer | "refused" => {
     try {
-      return readSigningRequest(`${begin}\n${bytes.toString("base64")}\n${end}\n`);
+      return readSigningRequest(pemOf(bytes));
     } catch {
       return "refused";
     }

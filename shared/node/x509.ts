@@ -1,7 +1,6 @@
 /**
  * Writes certificates (RFC 5280) and signing requests (RFC 2986), and reads the fields that
- * node:crypto does not show. All cryptography is node:crypto's. A general ASN.1 library took 6 ms
- * for each node that joined, and was slow to load.
+ * node:crypto does not show. The encoding is @peculiar's, and all cryptography is node:crypto's.
  */
 import {
   createHash,
@@ -13,65 +12,66 @@ import {
   X509Certificate,
 } from "node:crypto";
 import { promisify } from "node:util";
+import { Attributes, CertificationRequest, CertificationRequestInfo } from "@peculiar/asn1-csr";
+import * as ecc from "@peculiar/asn1-ecc";
+import { AsnConvert, AsnProp, AsnPropTypes, OctetString } from "@peculiar/asn1-schema";
+import * as asn from "@peculiar/asn1-x509";
 import type { Instant } from "../util/clock.ts";
 import { ClusterError } from "../util/errors.ts";
-import { parseIp } from "../util/ip.ts";
-import {
-  bitString,
-  type DerElement,
-  element,
-  explicit,
-  implicit,
-  oid,
-  readElements,
-  readSequence,
-  sequence,
-  smallInteger,
-  TAG,
-} from "./der.ts";
+import { formatIp, parseIp } from "../util/ip.ts";
 
 type Attribute = "CN" | "O" | "OU";
 type Purpose = "server" | "client";
 
-const ATTRIBUTES = { CN: oid("2.5.4.3"), O: oid("2.5.4.10"), OU: oid("2.5.4.11") };
-const EXTENSIONS = {
-  subjectKeyId: oid("2.5.29.14"),
-  keyUsage: oid("2.5.29.15"),
-  privateKeyUsagePeriod: oid("2.5.29.16"),
-  subjectAltName: oid("2.5.29.17"),
-  basicConstraints: oid("2.5.29.19"),
-  nameConstraints: oid("2.5.29.30"),
-  authorityKeyId: oid("2.5.29.35"),
-  extendedKeyUsage: oid("2.5.29.37"),
-};
-const PURPOSES = { server: oid("1.3.6.1.5.5.7.3.1"), client: oid("1.3.6.1.5.5.7.3.2") };
-/** Bits of the first byte. */
-export const KEY_USAGE = {
-  digitalSignature: 0x80,
-  keyEncipherment: 0x20,
-  keyCertSign: 0x04,
-  crlSign: 0x02,
-} as const;
-const TRUE = element(TAG.boolean, Buffer.of(0xff));
-const NULL = Buffer.of(0x05, 0x00);
-const VERSION_3 = element(explicit(0), smallInteger(2));
-const EXTENSION_REQUEST = oid("1.2.840.113549.1.9.14");
+interface Signature {
+  readonly hash: string;
+  readonly id: asn.AlgorithmIdentifier;
+}
+
+const ATTRIBUTES = { CN: "2.5.4.3", O: "2.5.4.10", OU: "2.5.4.11" };
+const PURPOSES = { server: asn.id_kp_serverAuth, client: asn.id_kp_clientAuth };
+export const KEY_USAGE: typeof asn.KeyUsageFlags = asn.KeyUsageFlags;
+const EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
+const RSA_WITH_SHA256 = { algorithm: "1.2.840.113549.1.1.11", parameters: null };
 const REQUEST_LABEL = "CERTIFICATE REQUEST";
+/** Anyone may send a request. A node's has 200 bytes, in fewer than 30 elements. */
+const REQUEST_LIMITS = { berOptions: { maxContentLength: 8_192, maxNodes: 500 } };
 
 /** By a key's curve or type. Operators' roots may use any of them. */
-const SIGNATURES: ReadonlyMap<string, { readonly hash: string; readonly id: Buffer }> = new Map([
-  ["prime256v1", { hash: "sha256", id: sequence(oid("1.2.840.10045.4.3.2")) }],
-  ["secp384r1", { hash: "sha384", id: sequence(oid("1.2.840.10045.4.3.3")) }],
-  ["secp521r1", { hash: "sha512", id: sequence(oid("1.2.840.10045.4.3.4")) }],
-  ["rsa", { hash: "sha256", id: sequence(oid("1.2.840.113549.1.1.11"), NULL) }],
+const SIGNATURES: ReadonlyMap<string, Signature> = new Map([
+  ["prime256v1", { hash: "sha256", id: ecc.ecdsaWithSHA256 }],
+  ["secp384r1", { hash: "sha384", id: ecc.ecdsaWithSHA384 }],
+  ["secp521r1", { hash: "sha512", id: ecc.ecdsaWithSHA512 }],
+  ["rsa", { hash: "sha256", id: new asn.AlgorithmIdentifier(RSA_WITH_SHA256) }],
 ]);
 
-const EC_KEY = oid("1.2.840.10045.2.1");
-const UNCOMPRESSED = Buffer.of(0x04);
+const UNCOMPRESSED = 0x04;
 const NODE_KEYS = [
-  { crv: "P-256", algorithm: sequence(EC_KEY, oid("1.2.840.10045.3.1.7")), coordinateBytes: 32 },
-  { crv: "P-384", algorithm: sequence(EC_KEY, oid("1.3.132.0.34")), coordinateBytes: 48 },
+  { crv: "P-256", algorithm: keyOnCurve(ecc.id_secp256r1), coordinateBytes: 32 },
+  { crv: "P-384", algorithm: keyOnCurve(ecc.id_secp384r1), coordinateBytes: 48 },
 ];
+
+/**
+ * A certificate's signed part, in which the names and the key stay DER. Decoding and encoding a
+ * rare name changes it, and a certificate must repeat its issuer's name exactly.
+ */
+type Body = Omit<asn.TBSCertificate, DerField> & Record<DerField, ArrayBuffer>;
+type DerField = (typeof DER_FIELDS)[number];
+const DER_FIELDS = ["issuer", "subject", "subjectPublicKeyInfo"] as const;
+class CertificateBody extends asn.TBSCertificate {}
+class Certificate extends asn.Certificate {}
+for (const field of DER_FIELDS)
+  AsnProp({ type: AsnPropTypes.Any })(CertificateBody.prototype, field);
+AsnProp({ type: CertificateBody })(Certificate.prototype, "tbsCertificate");
+
+function keyOnCurve(namedCurve: string): asn.AlgorithmIdentifier {
+  const parameters = AsnConvert.serialize(new ecc.ECParameters({ namedCurve }));
+  return new asn.AlgorithmIdentifier({ algorithm: ecc.id_ecPublicKey, parameters });
+}
+
+function derOf(value: object): Buffer {
+  return Buffer.from(AsnConvert.serialize(value));
+}
 
 /** The curve of an elliptic key, else the key's type. */
 function kindOfKey(key: KeyObject): string {
@@ -84,20 +84,23 @@ export function spkiOf(key: KeyObject): Buffer {
   return publicKey.export({ type: "spki", format: "der" });
 }
 
-/** Keeps the order of the attributes. */
+/** Returns DER. Keeps the order of the attributes. */
 export function distinguishedName(attributes: { readonly [Type in Attribute]?: string }): Buffer {
-  const parts = Object.entries(attributes).map(([type, value]) => {
-    const tag = /^[A-Za-z0-9 '()+,./:=?-]*$/.test(value) ? TAG.printableString : TAG.utf8String;
-    const id = ATTRIBUTES[type as Attribute];
-    return element(TAG.set, sequence(id, element(tag, Buffer.from(value))));
+  const parts = Object.entries(attributes).map(([name, text]) => {
+    const isPrintable = /^[A-Za-z0-9 '()+,./:=?-]*$/.test(text);
+    const type = ATTRIBUTES[name as Attribute];
+    const value = new asn.AttributeValue({
+      [isPrintable ? "printableString" : "utf8String"]: text,
+    });
+    return new asn.RelativeDistinguishedName([new asn.AttributeTypeAndValue({ type, value })]);
   });
-  return sequence(...parts);
+  return derOf(new asn.Name(parts));
 }
 
 /** SHA-1 of the key's bits, as in RFC 5280 §4.2.1.2. */
 export function keyIdOf(spki: Buffer): Buffer {
-  const [, key] = readSequence(spki);
-  return createHash("sha1").update(present(key).content.subarray(1)).digest();
+  const { subjectPublicKey } = AsnConvert.parse(spki, asn.SubjectPublicKeyInfo);
+  return createHash("sha1").update(Buffer.from(subjectPublicKey)).digest();
 }
 
 export interface CertificateContent {
@@ -133,71 +136,77 @@ export async function writeCertificate(
   content: CertificateContent,
   issuer: Issuer,
 ): Promise<string> {
-  const body = sequence(
-    ...[VERSION_3, newSerial(), signatureOf(issuer.key).id, issuer.subject],
-    sequence(time(content.notBeforeMs), time(content.notAfterMs)),
-    ...[content.subject, content.spki],
-    element(explicit(3), sequence(...extensionsOf(content, issuer))),
-  );
-  return toPem("CERTIFICATE", await signed(body, issuer.key));
+  const signatureAlgorithm = signatureOf(issuer.key).id;
+  const [notBefore, notAfter] = [dateOf(content.notBeforeMs), dateOf(content.notAfterMs)];
+  const tbsCertificate = Object.assign(new CertificateBody(), {
+    version: asn.Version.v3,
+    serialNumber: newSerial(),
+    signature: signatureAlgorithm,
+    issuer: issuer.subject,
+    validity: new asn.Validity({ notBefore, notAfter }),
+    subject: content.subject,
+    subjectPublicKeyInfo: content.spki,
+    extensions: extensionsOf(content, issuer),
+  });
+  const signatureValue = await signatureFor(tbsCertificate, issuer.key);
+  const certificate = new Certificate({ tbsCertificate, signatureAlgorithm, signatureValue });
+  return toPem("CERTIFICATE", derOf(certificate));
 }
 
-function extension(name: keyof typeof EXTENSIONS, value: Buffer, ...critical: Buffer[]): Buffer {
-  return sequence(EXTENSIONS[name], ...critical, element(TAG.octetString, value));
+function extension(extnID: string, value: object, critical = false): asn.Extension {
+  return new asn.Extension({ extnID, critical, extnValue: new OctetString(derOf(value)) });
 }
 
-function extensionsOf(content: CertificateContent, issuer: Issuer): readonly Buffer[] {
+function extensionsOf(content: CertificateContent, issuer: Issuer): asn.Extensions {
   const { pathLength, keyUsage, purposes, names, onlyDomains, keyId, issuedMs } = content;
-  const ca = pathLength === undefined ? [] : [TRUE, smallInteger(pathLength)];
-  const trailingZeros = Math.log2(keyUsage & -keyUsage);
-  return [
-    extension("basicConstraints", sequence(...ca), TRUE),
-    extension("keyUsage", bitString(Buffer.of(keyUsage), trailingZeros), TRUE),
-    issuedMs === undefined ? undefined : extension("privateKeyUsagePeriod", periodFrom(issuedMs)),
-    purposes && extension("extendedKeyUsage", sequence(...purposes.map((one) => PURPOSES[one]))),
-    names && extension("subjectAltName", sequence(...names.map(generalName))),
-    onlyDomains && extension("nameConstraints", nameConstraints(onlyDomains), TRUE),
-    keyId && extension("subjectKeyId", element(TAG.octetString, keyId)),
-    issuer.keyId && extension("authorityKeyId", sequence(element(implicit(0), issuer.keyId))),
-  ].filter((one) => one !== undefined);
+  const ca = pathLength === undefined ? {} : { cA: true, pathLenConstraint: pathLength };
+  const period = issuedMs === undefined ? undefined : { notBefore: dateOf(issuedMs) };
+  const uses = purposes?.map((purpose) => PURPOSES[purpose]);
+  const authority = issuer.keyId && { keyIdentifier: new asn.KeyIdentifier(issuer.keyId) };
+  const extensions = [
+    extension(asn.id_ce_basicConstraints, new asn.BasicConstraints(ca), true),
+    extension(asn.id_ce_keyUsage, new asn.KeyUsage(keyUsage), true),
+    period && extension(asn.id_ce_privateKeyUsagePeriod, new asn.PrivateKeyUsagePeriod(period)),
+    uses && extension(asn.id_ce_extKeyUsage, new asn.ExtendedKeyUsage(uses)),
+    names && alternativeNames(names),
+    onlyDomains && extension(asn.id_ce_nameConstraints, nameConstraints(onlyDomains), true),
+    keyId && extension(asn.id_ce_subjectKeyIdentifier, new asn.SubjectKeyIdentifier(keyId)),
+    authority &&
+      extension(asn.id_ce_authorityKeyIdentifier, new asn.AuthorityKeyIdentifier(authority)),
+  ];
+  return new asn.Extensions(extensions.filter((one) => one !== undefined));
+}
+
+function alternativeNames(names: readonly string[]): asn.Extension {
+  const generalNames = names.map((name) => {
+    const ip = parseIp(name);
+    return new asn.GeneralName(ip === undefined ? { dNSName: name } : { iPAddress: formatIp(ip) });
+  });
+  return extension(asn.id_ce_subjectAltName, new asn.SubjectAlternativeName(generalNames));
 }
 
 /** A kind of name that no constraint mentions is free, so all addresses are excluded. */
-function nameConstraints(domains: readonly string[]): Buffer {
-  const permitted = domains.map((domain) => sequence(generalName(domain)));
-  // An address of zeros with a mask of zeros, in IPv4 and in IPv6.
-  const excluded = [8, 32].map((bytes) => sequence(element(implicit(7), Buffer.alloc(bytes))));
-  return sequence(element(explicit(0), ...permitted), element(explicit(1), ...excluded));
+function nameConstraints(domains: readonly string[]): asn.NameConstraints {
+  const subtrees = (names: readonly Partial<asn.GeneralName>[]): asn.GeneralSubtrees =>
+    new asn.GeneralSubtrees(
+      names.map((name) => new asn.GeneralSubtree({ base: new asn.GeneralName(name) })),
+    );
+  return new asn.NameConstraints({
+    permittedSubtrees: subtrees(domains.map((dNSName) => ({ dNSName }))),
+    excludedSubtrees: subtrees([{ iPAddress: "0.0.0.0/0" }, { iPAddress: "::/0" }]),
+  });
 }
 
-function generalName(name: string): Buffer {
-  const ip = parseIp(name);
-  if (ip === undefined) return element(implicit(2), Buffer.from(name));
-  return element(implicit(7), Buffer.from(ip.bits.toString(16).padStart(ip.width / 4, "0"), "hex"));
-}
-
-function digitsOf(ms: Instant): string {
-  return new Date(ms).toISOString().replaceAll(/[-:T]|\.\d+/g, "");
-}
-
-/** RFC 3280 §4.2.1.4. */
-function periodFrom(ms: Instant): Buffer {
-  return sequence(element(implicit(0), Buffer.from(digitsOf(ms))));
-}
-
-/** Years before 2050 have two digits (RFC 5280 §4.1.2.5). */
-function time(ms: Instant): Buffer {
-  const text = digitsOf(ms);
-  return text < "2050"
-    ? element(TAG.utcTime, Buffer.from(text.slice(2)))
-    : element(TAG.generalizedTime, Buffer.from(text));
+/** A certificate's times have no fractions of a second (RFC 5280 §4.1.2.5). */
+function dateOf(ms: Instant): Date {
+  return new Date(Math.floor(ms / 1000) * 1000);
 }
 
 /** Positive, and without a leading zero. */
-function newSerial(): Buffer {
+function newSerial(): ArrayBuffer {
   const bytes = randomBytes(16);
   bytes.writeUInt8((bytes.readUInt8(0) & 0x7f) | 0x01);
-  return element(TAG.integer, bytes);
+  return Uint8Array.from(bytes).buffer;
 }
 
 /** Returns PEM. */
@@ -206,10 +215,19 @@ export async function writeSigningRequest(
   key: KeyObject,
   names: readonly string[] = [],
 ): Promise<string> {
-  const wanted = sequence(extension("subjectAltName", sequence(...names.map(generalName))));
-  const asked = names.length === 0 ? [] : [sequence(EXTENSION_REQUEST, element(TAG.set, wanted))];
-  const body = sequence(smallInteger(0), subject, spkiOf(key), element(explicit(0), ...asked));
-  return toPem(REQUEST_LABEL, await signed(body, key));
+  const values = [AsnConvert.serialize(new asn.Extensions([alternativeNames(names)]))];
+  const asked = names.length === 0 ? [] : [new asn.Attribute({ type: EXTENSION_REQUEST, values })];
+  const certificationRequestInfo = new CertificationRequestInfo({
+    subject: AsnConvert.parse(subject, asn.Name),
+    subjectPKInfo: AsnConvert.parse(spkiOf(key), asn.SubjectPublicKeyInfo),
+    attributes: new Attributes(asked),
+  });
+  const request = new CertificationRequest({
+    certificationRequestInfo,
+    signatureAlgorithm: signatureOf(key).id,
+    signature: await signatureFor(certificationRequestInfo, key),
+  });
+  return toPem(REQUEST_LABEL, derOf(request));
 }
 
 /**
@@ -217,41 +235,44 @@ export async function writeSigningRequest(
  * and its owner has signed the request.
  */
 export function readSigningRequest(pem: string): Buffer {
-  const [body, algorithm, signature] = readSequence(fromPem(REQUEST_LABEL, pem));
-  const spki = present(readSequence(present(body).bytes)[2]).bytes;
-  const key = nodeKeyOf(spki);
-  const { hash } = [...SIGNATURES.values()].find(({ id }) => algorithm?.bytes.equals(id)) ?? {};
-  if (hash === undefined) throw new RangeError("its signature is of an unknown kind");
-  if (!verify(hash, present(body).bytes, key, present(signature).content.subarray(1))) {
+  const der = fromPem(REQUEST_LABEL, pem);
+  const request = AsnConvert.parse(der, CertificationRequest, REQUEST_LIMITS);
+  // The parser also takes BER, wrong lengths and bytes after the end.
+  if (!derOf(request).equals(der)) throw new RangeError("expected a request in DER");
+  const { subjectPKInfo } = request.certificationRequestInfo;
+  const key = nodeKeyOf(subjectPKInfo);
+  const kind = [...SIGNATURES.values()].find(({ id }) => id.isEqual(request.signatureAlgorithm));
+  if (kind === undefined) throw new RangeError("its signature is of an unknown kind");
+  const body = new Uint8Array(request.certificationRequestInfoRaw ?? []);
+  if (!verify(kind.hash, body, key, new Uint8Array(request.signature))) {
     throw new RangeError("its signature does not match");
   }
-  return spki;
+  return derOf(subjectPKInfo);
 }
 
 /**
  * Accepts one encoding, before OpenSSL sees the key. It would also take the point at infinity, for
  * which anyone can sign, and with which Node.js aborts the process.
  */
-function nodeKeyOf(spki: Buffer): KeyObject {
+function nodeKeyOf(spki: asn.SubjectPublicKeyInfo): KeyObject {
+  const point = Buffer.from(spki.subjectPublicKey);
   for (const { crv, algorithm, coordinateBytes } of NODE_KEYS) {
-    const point = spki.subarray(-2 * coordinateBytes);
-    const expected = sequence(algorithm, bitString(Buffer.concat([UNCOMPRESSED, point])));
-    if (!spki.equals(expected)) continue;
-    const x = point.toString("base64url", 0, coordinateBytes);
-    const y = point.toString("base64url", coordinateBytes);
+    const isWhole = point[0] === UNCOMPRESSED && point.length === 1 + 2 * coordinateBytes;
+    if (!isWhole || !algorithm.isEqual(spki.algorithm)) continue;
+    const x = point.toString("base64url", 1, 1 + coordinateBytes);
+    const y = point.toString("base64url", 1 + coordinateBytes);
     // OpenSSL 3 would set up all its decoders for a key in DER. It checks the point either way.
     return createPublicKey({ key: { kty: "EC", crv, x, y }, format: "jwk" });
   }
   throw new RangeError("a key of another kind, expected ECDSA P-256 or P-384");
 }
 
-/** On a thread of the pool, because a large RSA key takes 10 ms. */
-async function signed(body: Buffer, key: KeyObject): Promise<Buffer> {
-  const { hash, id } = signatureOf(key);
-  return sequence(body, id, bitString(await promisify(sign)(hash, body, key)));
+/** Signs on a thread of the pool, because a large RSA key takes 10 ms. */
+async function signatureFor(body: object, key: KeyObject): Promise<ArrayBuffer> {
+  return Uint8Array.from(await promisify(sign)(signatureOf(key).hash, derOf(body), key)).buffer;
 }
 
-function signatureOf(key: KeyObject): { readonly hash: string; readonly id: Buffer } {
+function signatureOf(key: KeyObject): Signature {
   const signature = SIGNATURES.get(kindOfKey(key));
   if (signature !== undefined) return signature;
   throw new ClusterError("INVALID_ARGUMENT", `a key of ${kindOfKey(key)}, expected ECDSA or RSA`);
@@ -268,75 +289,52 @@ export interface CertificateFields extends Omit<CertificateContent, "keyUsage" |
 
 /** Reads the first certificate of a PEM text, after OpenSSL has accepted it. */
 export function readFields(pem: string): CertificateFields {
-  const certificate = new X509Certificate(pem);
-  const fields = fieldsOf(certificate.raw);
-  const [, , issuer, , subject, spki] = fields;
-  const constraints = extensionIn(fields, "basicConstraints");
-  const limit = constraints && readSequence(constraints.bytes).find((x) => x.tag === TAG.integer);
-  const usage = extensionIn(fields, "keyUsage");
+  const body = bodyOf(new X509Certificate(pem).raw);
+  const constraints = extensionIn(body, asn.id_ce_basicConstraints, asn.BasicConstraints);
+  const keyId = extensionIn(body, asn.id_ce_subjectKeyIdentifier, asn.SubjectKeyIdentifier);
   return {
-    issuer: present(issuer).bytes,
-    subject: present(subject).bytes,
-    spki: present(spki).bytes,
-    notBeforeMs: Date.parse(certificate.validFrom),
-    notAfterMs: Date.parse(certificate.validTo),
-    keyUsage: usage && (usage.content[1] ?? 0),
-    pathLength: limit && Number.parseInt(limit.content.toString("hex"), 16),
-    keyId: extensionIn(fields, "subjectKeyId")?.content,
+    issuer: Buffer.from(body.issuer),
+    subject: Buffer.from(body.subject),
+    spki: Buffer.from(body.subjectPublicKeyInfo),
+    ...validityOf(body),
+    keyUsage: extensionIn(body, asn.id_ce_keyUsage, asn.KeyUsage)?.toNumber(),
+    pathLength: constraints?.pathLenConstraint,
+    keyId: keyId && Buffer.from(keyId.buffer),
   };
 }
+
+type Validity = Pick<CertificateContent, "notBeforeMs" | "notAfterMs" | "issuedMs">;
 
 /**
  * Reads when the first certificate of a PEM text is valid, without OpenSSL, which would decode its
  * key too. Only for certificates that were checked before.
  */
-export function readValidity(pem: string): Pick<CertificateContent, "notBeforeMs" | "notAfterMs"> {
-  const [, , , validity] = fieldsOf(fromPem("CERTIFICATE", pem));
-  const [from, to] = readSequence(present(validity).bytes);
-  return { notBeforeMs: instantOf(present(from)), notAfterMs: instantOf(present(to)) };
+export function readValidity(pem: string): Validity {
+  const body = bodyOf(fromPem("CERTIFICATE", pem));
+  const period = extensionIn(body, asn.id_ce_privateKeyUsagePeriod, asn.PrivateKeyUsagePeriod);
+  return { ...validityOf(body), issuedMs: period?.notBefore?.getTime() };
 }
 
-/** Like `readValidity`, for `issuedMs`. */
-export function readIssuedMs(pem: string): Instant | undefined {
-  const period = extensionIn(fieldsOf(fromPem("CERTIFICATE", pem)), "privateKeyUsagePeriod");
-  return period && instantOf(present(readElements(period.content)[0]));
-}
-
-function instantOf({ tag, content }: DerElement): Instant {
-  const text = content.toString();
-  const century = text < "50" ? "20" : "19";
-  const digits = tag === TAG.utcTime ? `${century}${text}` : text;
-  return Date.parse(digits.replace(/^(....)(..)(..)(..)(..)/, "$1-$2-$3T$4:$5:"));
+function validityOf({ validity: { notBefore, notAfter } }: Body): Validity {
+  return { notBeforeMs: Number(notBefore.getTime()), notAfterMs: Number(notAfter.getTime()) };
 }
 
 /** Names a certificate to its CA (RFC 9773 §4.1). Undefined if it does not name its issuer's key. */
 export function renewalIdOf(pem: string): string | undefined {
-  const fields = fieldsOf(new X509Certificate(pem).raw);
-  const authority = extensionIn(fields, "authorityKeyId");
-  const keyId = authority && readElements(authority.content).find(({ tag }) => tag === implicit(0));
-  if (keyId === undefined) return undefined;
-  return [keyId, present(fields[0])].map(({ content }) => content.toString("base64url")).join(".");
+  const body = bodyOf(new X509Certificate(pem).raw);
+  const authority = extensionIn(body, asn.id_ce_authorityKeyIdentifier, asn.AuthorityKeyIdentifier);
+  if (authority?.keyIdentifier === undefined) return undefined;
+  const parts = [authority.keyIdentifier.buffer, body.serialNumber];
+  return parts.map((bytes) => Buffer.from(bytes).toString("base64url")).join(".");
 }
 
-/** Returns the signed fields from the serial number on. */
-function fieldsOf(certificate: Buffer): readonly DerElement[] {
-  const [body] = readSequence(certificate);
-  return readSequence(present(body).bytes).filter(({ tag }) => tag !== explicit(0));
+function bodyOf(certificate: Buffer): Body {
+  return AsnConvert.parse(certificate, Certificate).tbsCertificate as unknown as Body;
 }
 
-function extensionIn(
-  fields: readonly DerElement[],
-  name: keyof typeof EXTENSIONS,
-): DerElement | undefined {
-  const listed = fields.find(({ tag }) => tag === explicit(3));
-  const all = (listed ? readSequence(listed.content) : []).map(({ bytes }) => readSequence(bytes));
-  const value = all.find(([id]) => id?.bytes.equals(EXTENSIONS[name]))?.at(-1);
-  return value && readElements(value.content)[0];
-}
-
-function present(field: DerElement | undefined): DerElement {
-  if (field === undefined) throw new RangeError("a field is missing");
-  return field;
+function extensionIn<Value>(body: Body, id: string, type: new () => Value): Value | undefined {
+  const found = body.extensions?.find(({ extnID }) => extnID === id);
+  return found && AsnConvert.parse(found.extnValue, type);
 }
 
 function fromPem(label: string, pem: string): Buffer {
