@@ -68,7 +68,11 @@ const { metafile, outputFiles } = await build({
   footer: { js: "})" },
   define: { "import.meta.url": "$url" },
   plugins: [requireBuiltins, requireLibraries],
-  alias: { "raft-ts": "./shared/raft-ts/src/index.ts" },
+  alias: {
+    "raft-ts": "./shared/raft-ts/src/index.ts",
+    // Its main file hides its imports from a bundler.
+    "jsonc-parser": "jsonc-parser/lib/esm/main.js",
+  },
   // Optional parts of ws, in C++, and what grpc-js loads only for services that Skep does not offer.
   external: ["bufferutil", "utf-8-validate", "@grpc/proto-loader"],
   // Each thread keeps its program's text in memory.

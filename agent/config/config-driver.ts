@@ -7,7 +7,7 @@ import { BRIEF, runProgramSync } from "../../shared/node/programs/run.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { OPTIONS, type SkepdConfig } from "./config-schema.ts";
 import { ConfigRefusal, refusal } from "./config-values.ts";
-import { pemOf } from "./saved-text.ts";
+import { pemOf } from "./saved-pem.ts";
 
 type TextKey = {
   [K in keyof SkepdConfig]: SkepdConfig[K] extends string ? K : never;

@@ -30,7 +30,7 @@ const utf16 = (text: string): Buffer => Buffer.from(text, "utf16le");
 test.each<[string, string | Buffer]>([
   ["a byte order mark", `\uFEFF${SAMPLE}`],
   ["UTF-16", utf16(`\uFEFF${SAMPLE}`)],
-  ["UTF-16 without a mark", utf16(SAMPLE)],
+  ["Latin-1 in a comment", Buffer.concat([Buffer.from("// é\n", "latin1"), Buffer.from(SAMPLE)])],
   ["big-endian UTF-16", utf16(`\uFEFF${SAMPLE}`).swap16()],
   ["Windows' line ends", SAMPLE.replaceAll("\n", "\r\n")],
   ["no-break spaces", SAMPLE.replaceAll(" ", "\u00A0")],
@@ -82,7 +82,6 @@ test.each<Given>([
 
 test.each<[Given, string]>([
   ['{"debug":false,"debug":true}', '"debug" is there more than once'],
-  [Buffer.from(SAMPLE, "latin1"), "is not UTF-8"],
   [{ env: { SKEPD_HOSTS: "unix:///a", SKEPD_PID: "1" } }, "did you mean SKEPD_HOST?"],
   ['{"hostname":"my server"}', 'shows "my server" as "my?server"'],
 ])("starts with one warning of %j", (given, warning) => {
@@ -110,13 +109,14 @@ test.each<[Given, RegExp]>([
   ['{"dataRoot":"/a"}', /"dataRoot": did you mean "data-root"\?/],
   ['{"label":["a=1"]}', /"label": did you mean "labels"\?/],
   ['{"log-driver":"local"}', /"log-driver".*engine's options belong in its own file/],
-  [
-    '{\r\n "debug": true\r\n "tls": true\r\n}',
-    /line 3, column 2: expected "," or "}", found '"tls"'/,
-  ],
+  ['{\r\n "debug": true\r\n "tls": true\r\n}', /line 3, column 2: expected ",", found '"tls"'/],
   ["{\n  “debug”: true }", /line 2, column 3: expected a key, with text in straight double quotes/],
   ['{"debug": True}', /line 1, column 11: expected a value/],
   ['{"data-root": "C:\\skep"}', /line 1, column 15: .*backslash/],
+  [Buffer.from(SAMPLE, "latin1"), /line 2: expected text in UTF-8/],
+  [utf16(SAMPLE), /line 1: .*UTF-16 with a byte order mark/],
+  ['{"debug": true /* on', /column 16: expected a comment that ends/],
+  ['{"__proto__": {"debug": true}}', /unknown option "__proto__"/],
   ['{"debug": true}}', /column 16: expected the end of the file/],
   [{ env: { SKEPD_ENGINE: "tcp://a:70000" } }, /^SKEPD_ENGINE: .*"tcp:\/\/a:70000"/],
   [{ argv: ["-H", "tcp://0.0.0.0:65536"] }, /^--host: .*65536.*up to 65535/],

@@ -2,6 +2,7 @@
 import { Command, CommanderError, Option } from "commander";
 import { messageOf } from "../../shared/util/errors.ts";
 import { parseHostname } from "../../shared/util/plain-text.ts";
+import { decodeSavedText } from "../../shared/util/saved-text.ts";
 import { lettersOf, nearestTo } from "../../shared/util/spelling.ts";
 import { parseConfigJson } from "./config-json.ts";
 import {
@@ -18,7 +19,6 @@ import {
   parseValue,
   refusal,
 } from "./config-values.ts";
-import { decodeSavedText } from "./saved-text.ts";
 
 export type ConfigResult =
   | { readonly kind: "config"; readonly config: SkepdConfig; readonly warnings: readonly string[] }
@@ -186,8 +186,7 @@ function splitList({ form }: OptionSchema, text: string): readonly string[] {
 function parseFile(path: string, named: boolean, sources: ConfigSources): Source {
   const saved = readFile(path, sources);
   if (saved === undefined && named) throw new ConfigRefusal(`config-file: no such file "${path}"`);
-  const { text, isGuessed } =
-    saved instanceof Uint8Array ? decodeSavedText(saved) : { text: saved ?? "", isGuessed: false };
+  const text = saved instanceof Uint8Array ? decodeSavedText(saved) : (saved ?? "");
   const parsed = parseConfigJson(text);
   if (parsed.kind === "error") throw new ConfigRefusal(`${path}: not JSON: ${parsed.message}`);
   const { value: document = {}, repeated } = parsed;
@@ -200,10 +199,9 @@ function parseFile(path: string, named: boolean, sources: ConfigSources): Source
     if (key === undefined) throw unknownKey(path, name);
     if (value !== null) values[key] = parseValue(OPTIONS[key], value, `${path}: ${name}`);
   }
-  const warnings = [
-    ...repeated.map((name) => `${path}: "${name}" is there more than once: the last value counts`),
-    ...(isGuessed ? [`${path} is not UTF-8: skepd reads it as Latin-1`] : []),
-  ];
+  const warnings = repeated.map(
+    (name) => `${path}: "${name}" is there more than once: the last value counts`,
+  );
   return { values, warnings };
 }
 

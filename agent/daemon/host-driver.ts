@@ -13,7 +13,7 @@ import { listenOnSocket } from "../../shared/node/unix-socket.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { socketGroup } from "../config/config-driver.ts";
 import type { SkepdConfig } from "../config/config-schema.ts";
-import { pemOf } from "../config/saved-text.ts";
+import { pemOf } from "../config/saved-pem.ts";
 import type { HostInfo } from "../engine-proxy/swarm-info.ts";
 import { limitConnections } from "../http/connection-limit-driver.ts";
 import { listen } from "../http/listen-driver.ts";

@@ -10,7 +10,7 @@ import type { KeyPair } from "../../shared/node/tls.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import { DAY_MS } from "../../shared/util/time-units.ts";
-import { pemOf } from "../config/saved-text.ts";
+import { pemOf } from "../config/saved-pem.ts";
 
 const RENEW_BEFORE_MS = 30 * DAY_MS;
 

@@ -249,7 +249,8 @@ describe("a file of variables", () => {
   test.each([
     ["A=1\nexport B=secret", /^--env-file: env, line 2: expected NAME=VALUE(?!.*secret)/],
     ["A = 1", /line 1/],
-    ["A=\xe9", /expected text in UTF-8/],
+    ["# \xe9\nA=\xe9", /line 2: expected text in UTF-8/],
+    ["A\0=\x001\0", /line 1: expected text in UTF-8/],
   ])("refuses %j", (content, message) => {
     expect(() => parseEnvFile(Buffer.from(content, "latin1"), "env", {})).toThrow(message);
   });
