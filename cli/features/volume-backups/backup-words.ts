@@ -26,11 +26,11 @@ function backupWarnings({ Name, Backup, Advice }: VolumeReport): readonly string
   ].flatMap((warning) => warning || []);
 }
 
-/** Leaves out the advice that comes as a choice. */
+/** Leaves out the advice, which comes as a choice. */
 export function volumeWarnings(volume: VolumeReport): string[] {
-  const { Name, Warning, StaysBecause, Move, Advice, Choice } = volume;
+  const { Name, Warning, StaysBecause, Move } = volume;
   const failure = Move?.Error && `volume ${Name} did not get to ${Move.To}: ${Move.Error}`;
-  return [Warning, !Choice && Advice, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
+  return [Warning, StaysBecause ?? failure, ...backupWarnings(volume)].flatMap(
     (warning) => warning || [],
   );
 }

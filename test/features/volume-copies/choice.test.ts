@@ -69,8 +69,8 @@ test("the list of volumes does not call the old copy's writes unique", async () 
   expect(text).not.toContain("nowhere else");
 });
 
-test("JSON has the list beside the paragraph, which a leader of 0.4.0 sends alone", async () => {
-  const [{ Advice, Choice, ...volume }] = await operator.terminal.api.call("/skep/v1/volumes");
+test("JSON has the list beside the paragraph", async () => {
+  const [{ Advice, Choice }] = await operator.terminal.api.call("/skep/v1/volumes");
   const [{ next }] = JSON.parse(await printed("status --json")).problems;
   const commands = Choice.alternatives.map(({ command }) => command);
   expect(next.alternatives).toEqual(
@@ -81,14 +81,6 @@ test("JSON has the list beside the paragraph, which a leader of 0.4.0 sends alon
     "skep volume ls",
     expect.stringContaining(commands[0]),
   ]);
-  const { terminal } = operator;
-  const { skepd } = terminal;
-  terminal.skepd = {
-    call: async (path, options) =>
-      path === "/skep/v1/volumes" ? [{ ...volume, Advice }] : skepd.call(path, options),
-  };
-  expect(await printed("volume ls")).toContain(`warning: ${Advice}\n`);
-  terminal.skepd = skepd;
 });
 
 test("the first command brings the database back", async () => {

@@ -66,10 +66,9 @@ function stateOf({ State, Moving, Backup }: VolumeReport, hasNotes: boolean): Vo
 }
 
 function notesOf(volume: VolumeReport): readonly string[] {
-  const { Name, Warning, Advice, Choice, StaysBecause, Move, Backup } = volume;
+  const { Name, Warning, StaysBecause, Move, Backup } = volume;
   return [
     Warning,
-    Choice ? undefined : Advice,
     StaysBecause ?? (Move?.Error && `The volume did not get to ${Move.To}: ${Move.Error}`),
     Backup?.Stopped && capitalized(stopWarning(Name, Backup.Stopped, Backup.Last !== undefined)),
     Backup?.Drop && capitalized(dropWarning(Name, Backup.Drop)),
