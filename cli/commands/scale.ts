@@ -8,8 +8,7 @@ import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, usageError } from "../base/units.ts";
 import { ApiClient, targetFrom } from "../connection/api-client.ts";
 import { Declined } from "../context/confirm-driver.ts";
-import { type CliContext, oldSpelling } from "../context/context.ts";
-import { addAutoscaling } from "../features/autoscale/command.ts";
+import type { CliContext } from "../context/context.ts";
 import { planOf } from "../features/plan/plan-driver.ts";
 import { chooseEach } from "../features/stop/chosen-services.ts";
 import { scaledServiceSpec } from "../flags/apply-flags.ts";
@@ -23,7 +22,7 @@ interface Wanted {
 }
 
 export function registerScale(program: Command, context: CliContext): void {
-  const command = withProjectChoice(addScale(program))
+  withProjectChoice(addScale(program))
     .description("Set the number of replicas of some services, like web=3")
     .usage("[options] <service=replicas...>")
     .action(async (pairs: readonly string[], options: WaitOptions & ProjectChoice) => {
@@ -39,9 +38,6 @@ export function registerScale(program: Command, context: CliContext): void {
       );
       await scale(context, wanted, options);
     });
-  addAutoscaling(context, (name) => oldSpelling(command, name, `autoscale ${name}`));
-  // `skep scale help pin` works too, and is as hidden as `pin`.
-  command.helpCommand(true).configureHelp({ visibleCommands: () => [] });
 }
 
 export function registerServiceScale(service: Command, context: CliContext): void {

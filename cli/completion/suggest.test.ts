@@ -28,7 +28,7 @@ test.each([
   ["logs -n ", []],
   ["service scale ", ["service"]],
   ["scale ", ["service"]],
-  ["scale pin ", ["service"]],
+  ["autoscale pin ", ["service"]],
   ["exec web ", []],
   ["node update ", ["node"]],
   ["stack rm shop ", ["stack"]],
@@ -38,9 +38,4 @@ test.each([
   ["notify test ", ["receiver"]],
 ])("after %j come the names of %j", (line, kinds) => expect(after(line).kinds).toEqual(kinds));
 
-test.each([
-  ["", "__complete"],
-  ["", "log-limit"],
-  ["volume ", "policy"],
-  ["scale ", "pin"],
-])("after %j, %s stays hidden", (line, word) => expect(after(line).words).not.toContain(word));
+test("a hidden command stays hidden", () => expect(after("").words).not.toContain("__complete"));

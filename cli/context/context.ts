@@ -83,11 +83,6 @@ export function warn({ note }: Pick<CliContext, "note">, warning: string): void 
   note(`warning: ${escapedLine(warning)}\n`);
 }
 
-/** Adds a command that scripts may use. The help and the completion offer only the better one. */
-export function oldSpelling(parent: Command, name: string, better: string): Command {
-  return parent.command(name, { hidden: true }).description(`Older spelling of \`skep ${better}\``);
-}
-
 export function withOutput(command: Command, quiet = true): Command {
   command
     .option("--format <template>", "table, json, or a template like '{{.ID}} {{.Name}}'")

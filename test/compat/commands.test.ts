@@ -1,12 +1,11 @@
-/** Every command line of the last release still reaches a command. */
+/** The command lines of the last release's manual still reach a command, and removed ones fail. */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { programFor } from "../../cli/program/program.ts";
 import { CONTEXT } from "../generate/skep-reference.ts";
 
-const ROWS = ["0.4.0", "0.5.0"]
-  .map((release) => new URL(`testdata/${release}-commands.txt`, import.meta.url))
-  .flatMap((file) => readFileSync(file, "utf8").split("\n"))
+const ROWS = readFileSync(new URL("testdata/command-lines.txt", import.meta.url), "utf8")
+  .split("\n")
   .filter((line) => /^[^#]/.test(line))
   .map((line) => line.split("|").map((part) => part.trim()));
 
@@ -28,8 +27,8 @@ function newParser(): (line: string) => readonly string[] {
 
 const parse = newParser();
 
-test("the list has the whole release", () => {
-  expect(ROWS).toHaveLength(226);
+test("the list is read whole", () => {
+  expect(ROWS).toHaveLength(214);
 });
 
 test.for(ROWS)("skep %s takes its operands and flags", ([command, operands, flags]) => {
@@ -58,7 +57,25 @@ test.for([
   expect(parse(`${flag} info`)).toEqual(["info"]);
 });
 
-test.for(["volume mend web", "log-limit --never", "scale pin", "volume policy away"])(
+test.for(["volume mend web", "service ls --never", "autoscale pin", "up --pull=sometimes"])(
   "the check fails for `skep %s`",
   (line) => expect(() => parse(line)).toThrow(/^error: /),
 );
+
+test.for([
+  ["scale ls", '"ls": expected SERVICE=REPLICAS'],
+  ["scale pin web=3", '"pin": expected SERVICE=REPLICAS'],
+  ["scale unpin web", '"unpin": expected SERVICE=REPLICAS'],
+  ["cluster-name shop", "unknown command 'cluster-name'"],
+  ["task-limit 1000", "unknown command 'task-limit'"],
+  ["log-limit --off", "unknown command 'log-limit'"],
+  ["volume policy anywhere", "unknown command 'policy'"],
+  ["network encryption on", "unknown command 'encryption'"],
+  ["network ingress open", "unknown command 'ingress'"],
+  ["http access-log on", "unknown command 'access-log'"],
+])("`skep %s` is gone, and sends no request", async ([line, refusal]) => {
+  const program = programFor({ ...CONTEXT, api: () => expect.unreachable("a request") });
+  program.configureOutput().writeErr = () => {};
+  const words = ["-H", "unix:///none", ...line.split(" ")];
+  await expect(program.parseAsync(words, { from: "user" })).rejects.toThrow(refusal);
+});

@@ -82,27 +82,12 @@ A command goes on when the reader of its output leaves, as in \`skep up | head\`
 \`status --watch\` and \`exec\` end then, with 0, and \`run\` with 141. Output that can't be written for another reason turns 0 into 1.
 
 ${commands.flatMap((command) => sectionsOf(command, ["skep"])).join("\n\n")}
-
-## Older spellings
-
-These commands keep their flags, output and exit codes. The help and the completion leave them out.
-
-${table(["command", "is"], oldSpellingsIn(program, ["skep"]))}
 `;
 }
 
 function listedIn(command: Command): readonly Command[] {
   const visible = command.createHelp().visibleCommands(command);
   return command.commands.filter((one) => visible.includes(one));
-}
-
-/** Returns a row for each hidden command that people type. */
-function oldSpellingsIn(command: Command, words: readonly string[]): readonly string[][] {
-  return command.commands.flatMap((one) => {
-    const all = [...words, one.name()];
-    if (listedIn(command).includes(one)) return oldSpellingsIn(one, all);
-    return one.name().startsWith("__") ? [] : [[code(all.join(" ")), prose(one.description())]];
-  });
 }
 
 /** Returns the paragraphs for a command and for all commands below it. */

@@ -128,12 +128,10 @@ test("autolock prints the key", async () => {
   expect((await openCluster().skep("settings set autolock on")).stdout).toContain("SWMKEY-1-key");
 });
 
-test.for(["settings set network-encryption on", "network encryption on"])(
-  "`skep %s` is refused while a manager would ignore it",
-  async (line) => {
-    await expect(openCluster({ SkepVersion: "0.3.0" }).skep(line)).rejects.toThrow(/m1 .*0\.3\.0/);
-  },
-);
+test("network-encryption is refused while a manager would ignore it", async () => {
+  const { skep } = openCluster({ SkepVersion: "0.3.0" });
+  await expect(skep("settings set network-encryption on")).rejects.toThrow(/m1 .*0\.3\.0/);
+});
 
 test("network-encryption encrypts the plain networks, also if it is on already", async () => {
   const networks = [{ Name: "ingress", Driver: "overlay" }];
@@ -142,32 +140,6 @@ test("network-encryption encrypts the plain networks, also if it is on already",
   state.spec.NetworkDefaults = { Encrypted: true };
   expect((await skep(line)).stderr).toContain("Encrypted ingress");
   await expect(openCluster({ networks }).skep(line)).rejects.toThrow("needs Skep 0.7.0");
-});
-
-const KEEP = "Containers that exist keep their settings.\n";
-
-test.for([
-  ["cluster-name", "default\n", {}],
-  ["cluster-name shop", "shop\n", { "cluster-name": "shop" }],
-  ["volume policy", "home\n", {}],
-  ["volume policy anywhere", "anywhere\n", { "volume-policy": "anywhere" }],
-  ["network encryption on", "on\n", { "network-encryption": "on" }],
-  ["network ingress open", "open\n", { "network-ingress": "open" }],
-  ["http access-log on", "on\n", { "http-access-log": "on" }],
-  ["log-limit", "5 files of 20m\n", {}],
-  ["log-limit --max-file 1", `1 file of 20m\n${KEEP}`, { "log-limit": "1x20m" }],
-  ["log-limit --off", `off\n${KEEP}`, { "log-limit": "off" }],
-  ["log-limit --default", `5 files of 20m\n${KEEP}`, {}],
-  [
-    "task-limit 1,000",
-    "Limit:            1000 tasks (set)\nServices ask for: 2 tasks\n",
-    { "task-limit": "1000" },
-  ],
-])("`skep %s` keeps its output, and means the same setting", async ([line, output, changes]) => {
-  const { skep, values } = openCluster();
-  const before = await values();
-  expect((await skep(line)).stdout).toBe(output);
-  expect(await values()).toEqual({ ...before, ...changes });
 });
 
 test("metrics-port names a node that the other nodes can't scrape", async () => {

@@ -10,7 +10,6 @@ import { usageError } from "../../base/units.ts";
 import type { AnswerAt } from "../../connection/api-client.ts";
 import { type CliContext, withOutput } from "../../context/context.ts";
 import type { Get } from "./cluster-spec.ts";
-import { addOldSpellings } from "./old-spellings.ts";
 import { SETTINGS, type Setting } from "./settings.ts";
 
 const COLUMNS = { Name: "NAME", Value: "VALUE", About: "ABOUT" };
@@ -22,7 +21,6 @@ interface SettingReport {
   readonly Notes: readonly string[];
 }
 
-/** Comes after the commands in which a setting has an older spelling. */
 export function registerSettings(program: Command, context: CliContext): void {
   const settings = program
     .command("settings")
@@ -70,7 +68,6 @@ export function registerSettings(program: Command, context: CliContext): void {
         await show(name);
       });
   }
-  addOldSpellings(program, context);
 }
 
 function settingCalled(name: string): Setting {

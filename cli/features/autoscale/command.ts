@@ -18,29 +18,23 @@ const COLUMNS = {
 
 export function registerAutoscale(program: Command, context: CliContext): void {
   const group = program.command("autoscale").description("Manage services that follow their load");
-  addAutoscaling(context, (name, about) => group.command(name).description(about));
-}
-
-/** @param add makes a subcommand, under today's name or an older one */
-export function addAutoscaling(
-  context: CliContext,
-  add: (name: string, about: string) => Command,
-): void {
-  withOutput(add("ls", "List them, with their load").alias("list")).action(
+  withOutput(group.command("ls").alias("list").description("List them, with their load")).action(
     async (options: OutputOptions) => {
       const reports = await context.api().call("/skep/v1/scale");
       const sorted = reports.toSorted((a, b) => compareNames(a.Name, b.Name));
       context.write(renderRows(sorted.map(scaleRow), COLUMNS, sorted, options));
     },
   );
-  withWait(add("pin", "Set the count, whatever the load, until `unpin`"))
+  withWait(group.command("pin"))
+    .description("Set the count, whatever the load, until `unpin`")
     .argument("<service>")
     .argument("[replicas]", "The default is the present count")
     .action((name: string, replicas: string | undefined, options: WaitOptions) => {
       const body = replicas === undefined ? {} : { Replicas: parseCount(replicas, "replicas") };
       return act(context, name, "pin", options, body);
     });
-  withWait(add("unpin", "Let the count follow the load again"))
+  withWait(group.command("unpin"))
+    .description("Let the count follow the load again")
     .argument("<service...>")
     .action(async (names: string[], options: WaitOptions) => {
       for (const name of names) await act(context, name, "unpin", options);

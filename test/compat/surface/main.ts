@@ -1,16 +1,17 @@
 /**
- * Freezes this build's surface for its release, unless it breaks the frozen one.
+ * Freezes this build's surface for its release, unless it has a break that is not accepted.
  *
  *     npx tsx test/compat/surface/main.ts
  */
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
+import { ACCEPTED_BREAKS } from "./accepted-breaks.ts";
 import { collectSurface } from "./collect.ts";
 import { freeze, readFrozen } from "./frozen.ts";
 import { breaksOf } from "./surface.ts";
 
 const frozen = readFrozen();
 const surface = await collectSurface(frozen.surface);
-const breaks = breaksOf(frozen.surface, surface);
+const breaks = breaksOf(frozen.surface, surface).filter((one) => !ACCEPTED_BREAKS.includes(one));
 if (breaks.length === 0) freeze(SKEP_VERSION, surface);
 else {
   console.error(

@@ -4,6 +4,7 @@ import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { committedDocument } from "../../generate/openapi/committed-document.ts";
 import { exposition } from "../../lib/exposition.ts";
 import { LAST_RELEASE } from "../../lib/release.ts";
+import { ACCEPTED_BREAKS } from "./accepted-breaks.ts";
 import { collectSurface } from "./collect.ts";
 import { commandsOf } from "./commands.ts";
 import { readFrozen } from "./frozen.ts";
@@ -11,22 +12,14 @@ import { servedMetrics, spelledMetrics } from "./metrics.ts";
 import { routesOf } from "./routes.ts";
 import { breaksOf } from "./surface.ts";
 
-/** The breaks since the last release. The changelog names each. */
-const BREAKS = [
-  "POST /skep/v1/restart: body.Unchecked is gone",
-  "POST /skep/v1/services/{}/{}: body.TaskID is gone",
-  "POST /skep/v1/services/{}/{}: body.Volumes is gone",
-  "POST /skep/v1/start: body.Unchecked is gone",
-  "POST /skep/v1/stop: body.Unchecked is gone",
-  "service action keep-volumes is gone",
-];
-
 describe("this build", () => {
   const { release, surface } = readFrozen();
 
   test("keeps the public surface of the last release", async () => {
     expect([LAST_RELEASE, SKEP_VERSION]).toContain(release);
-    expect(breaksOf(surface, await collectSurface(surface)).toSorted()).toEqual(BREAKS);
+    expect(breaksOf(surface, await collectSurface(surface)).toSorted()).toEqual(
+      ACCEPTED_BREAKS.toSorted(),
+    );
   });
 
   test("would not keep it if an answer's field were renamed", () => {

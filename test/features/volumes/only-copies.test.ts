@@ -64,8 +64,6 @@ const DELETES_NO_ONLY_COPY = {
     notify test, raft resume, context use, context update, context clear, login, ui token create,
     ui token rm, access listen, access create, access trust, access update, access grant,
     access hand-over, access rm, access confirm, join-token, reconnect, unlock, unlock-key`,
-  "is an older spelling of a command above": `scale ls, scale pin, scale unpin, network encryption,
-    network ingress, volume policy, http access-log, cluster-name, task-limit, log-limit`,
 };
 
 /** Returns the commands that do something themselves. The settings count as one. */
