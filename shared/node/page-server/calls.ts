@@ -33,7 +33,7 @@ export async function logIn(
   const { name, role, expiresMs } = login;
   const { remoteAddress: address } = incoming.socket;
   logger.info({ address, login: name, role }, "a user logged in to the web page");
-  // `skep ui` also serves the page of 0.6.0, which knows only these names.
+  // For 0.6.0: `skep ui` also serves that release's page, which knows only these names.
   const shown: UiRole = role === "read" ? "read-only" : "operator";
   sendJson(response, 200, { session, role: shown, expiresMs });
 }
