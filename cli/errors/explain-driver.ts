@@ -20,9 +20,7 @@ export async function explainRefusal(
   const command = typedCommand(failed);
   const named = await namerFor(context, refusal.message);
   const reason = parseReason(refusal.reason, named);
-  // A command is found word for word, so it gets its flags before a name replaces an id in it.
-  const advised = context.advise?.(refusal.message) ?? refusal.message;
-  const text = inTypedWords(named(advised), reason, command);
+  const text = inTypedWords(named(refusal.message), reason, command);
   return withNextStep(text, reason, command, await hintsFor(context, reason), context.address);
 }
 

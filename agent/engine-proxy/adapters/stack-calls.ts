@@ -172,7 +172,7 @@ async function takenNames(
       if (!(error instanceof ClusterError) || error.code !== "ALREADY_EXISTS") throw error;
       const taken = `${error.message} in the engine of ${call.parts.host.hostname}`;
       const remove = sh`docker network rm ${Name}`;
-      const Message = `${taken}. Remove it there with docker compose down or ${remove}`;
+      const Message = `${taken}. Remove it there with \`docker compose down\` or \`${remove}\``;
       refusals.push({ Kind: "network", Name, Message });
     }
   }

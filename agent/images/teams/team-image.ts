@@ -95,17 +95,17 @@ export const REFUSALS: Refusals = {
   id: "expected a name, or a name with a SHA-256 digest. An id may be any image that a node has",
   loopback: "this registry is skepd's own. Name the image as it was uploaded",
   foreign:
-    "the managers keep this image for somebody else. Upload your own copy with skep image push",
+    "the managers keep this image for somebody else. Upload your own copy with `skep image push`",
   unknown: (stack, name, why) => {
     const unknown = `the stack ${stack} has no such upload, and no registry confirms it (${why})`;
     const push = sh`skep image push ${name} --stack ${stack}`;
-    return `${unknown}. Upload it with ${push}, or send a login with --with-registry-auth`;
+    return `${unknown}. Upload it with \`${push}\`, or send a login with --with-registry-auth`;
   },
   removed: (stack, name) => {
     const removed = "the managers have removed this upload, because no service used it";
     const push = sh`skep image push ${name} --stack ${stack}`;
     const forget = sh`skep image rm ${name} --stack ${stack}`;
-    return `${removed}. Upload it again with ${push}, or forget it with ${forget}`;
+    return `${removed}. Upload it again with \`${push}\`, or forget it with \`${forget}\``;
   },
 };
 

@@ -145,7 +145,7 @@ export class TeamImages {
     const using =
       `${upload.Name}: using the image that was uploaded to the stack ${stack.Stack} at ` +
       upload.CreatedAt.replace(/\.\d+/, "");
-    const warning = `${using}. For another, run skep image push or skep image rm.`;
+    const warning = `${using}. For another, run \`skep image push\` or \`skep image rm\`.`;
     const found = await this.#uploaded(subject, upload);
     // The leader refuses a listed upload in a service that has more than the team's grants.
     return { ...settledTo(write, { ...found, warning }), allowed: found.image };

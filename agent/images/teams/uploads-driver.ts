@@ -131,7 +131,7 @@ export class Uploads {
     if (caller.kind !== "login") refuse("", notTeamsText(name), "NOT_FOUND");
     const give = sh`skep access update ${caller.name} --stack ${name}`;
     const handOver = sh`skep access hand-over ${name}`;
-    const remedy = `An admin gives it with ${give}, and ${handOver} if it exists`;
+    const remedy = `An admin gives it with \`${give}\`, and \`${handOver}\` if it exists`;
     return refuse(
       "",
       `${caller.name} does not have the stack ${name}. ${remedy}`,

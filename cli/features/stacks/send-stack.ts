@@ -69,7 +69,7 @@ function checkSize(name: string, deploy: StackDeploy): void {
   const why =
     `stack ${name} has ${bytes} bytes as a request: expected at most ${MAX_BYTES}. Its largest ` +
     `objects are ${largest.join(", ")}`;
-  const set = "skep secret set or skep config set";
+  const set = "`skep secret set` or `skep config set`";
   const external = `Create large secrets and configs with ${set}, and declare them as external`;
   const isMostly = (part: object): boolean => 2 * bytesOf(part) > bytes;
   const ofServices = isMostly(Services.map(portsOf)) ? FEWER_PORTS : SMALLER_SERVICES;

@@ -97,7 +97,7 @@ function isGpuOfCluster(
   const setPolicy = "skep settings set volume-policy home";
   const instead = cluster.nodes.some(({ devices }) => devices !== undefined)
     ? "Write its CDI specification on a node that has one (nvidia-ctk cdi generate), or remove the request"
-    : `Nodes report devices if they have an engine, and after an upgrade once ${setPolicy} has run`;
+    : `Nodes report devices if they have an engine, and after an upgrade once \`${setPolicy}\` has run`;
   say("lost", path, `no node reports a GPU. ${instead}`, { awaitsDevice: true });
   return false;
 }

@@ -55,7 +55,7 @@ export function existingVolume(facts: Facts, bind: Bind): VolumePlacing | undefi
   const name = volumeOfFolder(facts.stack, path);
   const message = [
     `the service uses the volume ${name}, and not what ${bind.source} has here. To give the `,
-    `volume up, remove its services and run ${sh`skep volume rm ${name}`}`,
+    `volume up, remove its services and run \`${sh`skep volume rm ${name}`}\``,
   ].join("");
   const remark = isUnused(facts, bind) ? undefined : notice(message);
   return { kind: "volume", path, subpath: relative(path, own), remark };

@@ -123,7 +123,7 @@ export class LeaderSignals implements Reports {
     const silent = edges.find(({ id }) => reports?.stateOf(id) === undefined);
     if (silent) return `the edge ${silent.description?.hostname ?? silent.id} has not reported`;
     const runs = edges.some(({ id }) => reports?.stateOf(id)?.state === "running");
-    return runs ? undefined : "no edge runs: see skep http ls";
+    return runs ? undefined : "no edge runs: see `skep http ls`";
   }
 
   edgeProblem(): string | undefined {

@@ -58,8 +58,10 @@ function withEffect(cause: Finding, effect: Finding): Finding {
   const [first, second] = effect.services;
   const consequence = { text: effect.title, ...(first && !second && { service: first.id }) };
   // An effect on other nodes may have a second cause, so it keeps its advice.
-  const { text: step, command } = effect.next;
-  const advice = command === undefined ? step : `${step} Run \`${command}\`.`;
+  const { text: step, command, runsOn } = effect.next;
+  // The CLI would lead a command in backticks to the cluster, and not to the node that the step names.
+  const mark = runsOn?.kind === "skepd" ? '"' : "`";
+  const advice = command === undefined ? step : `${step} Run ${mark}${command}${mark}.`;
   const text = overlap(cause.nodes, effect.nodes) ? effect.cause : `${effect.cause} ${advice}`;
   // It has the last error, or the place of the failing tasks. Teams read all of a quorum's effects.
   const detail = first !== undefined && cause.kind !== "quorum" ? [{ text }] : [];

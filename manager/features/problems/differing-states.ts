@@ -33,7 +33,7 @@ export function differingStateFindings(scene: Scene): readonly Finding[] {
     evidence: {},
     consequences: [{ text: "A new leader may undo changes" }],
     next: {
-      text: "See which manager is right, and run skep raft repair --from with its name.",
+      text: "See which manager is right, and run `skep raft repair --from` with its name.",
       command: sh`skep raft check`,
     },
     services: [],

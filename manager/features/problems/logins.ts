@@ -24,7 +24,7 @@ export function waitingLoginFindings({ tx, now }: Scene): readonly Finding[] {
   const title = "Logins are refused until root confirms them";
   const cause = `The cluster has gone back to an older state, which lacks any later removal or change of ${namesOf(names)}.`;
   const text =
-    "Remove those that should be gone with skep access rm. Then confirm the others, as root on a manager or over ssh.";
+    "Remove those that should be gone with `skep access rm`. Then confirm the others, as root on a manager or over ssh.";
   const next = {
     text,
     command: sh`skep access confirm`,
@@ -43,7 +43,7 @@ export function fullAuditFindings({ tx, now }: Scene): readonly Finding[] {
   const title = "The audit is full, and has cut records before their time";
   const cause = `It has shortened or removed the newest records of ${namesOf(names)}, who took the most room.`;
   const text =
-    "See what has filled it. If that is ordinary work, save the records, and keep them for less time with skep audit --keep.";
+    "See what has filled it. If that is ordinary work, save the records, and keep them for less time with `skep audit --keep`.";
   const next = { text, command: sh`skep audit --who ${names[0] ?? ""}` };
   return [{ ...WARNING, key: kind, kind, title, cause, startedMs, next }];
 }

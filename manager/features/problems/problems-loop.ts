@@ -142,10 +142,6 @@ export class ProblemsLoop implements ProblemKeeper {
     };
   }
 
-  withAdvice(list: ProblemList): ProblemList {
-    return list;
-  }
-
   ended(): readonly Problem[] {
     return this.#ledger.ended;
   }

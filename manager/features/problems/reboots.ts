@@ -137,7 +137,7 @@ function findingOf(
     title: isExpected
       ? `The node ${name} ${step === "queued" ? "waits for its reboot" : "is being rebooted"}`
       : `The reboot of ${name} has not ended`,
-    cause: `skep node reboot is at the step "${step}". ${time} ${formatMinute(untilMs)}.`,
+    cause: `\`skep node reboot\` is at the step "${step}". ${time} ${formatMinute(untilMs)}.`,
     startedMs: now,
     ...(isExpected && { isExpected }),
     evidence: {},

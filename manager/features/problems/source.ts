@@ -31,8 +31,6 @@ export interface ProblemKeeper extends ProblemSource {
   readonly commits: CommitWatch;
   noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void;
   copy(known: string): LedgerCopy;
-  /** Returns the list, or a part of it, with the commands that its problems and notices advise. */
-  withAdvice(list: ProblemList): ProblemList;
 }
 
 /** Unlike a duty's view, a follower has this one too. */

@@ -104,7 +104,7 @@ function refuseFixedChanges({ stack }: StackWrite, stored: Network, spec: Networ
   const fact = `a deployed network can't change ${changes.join(", or ")}`;
   const rename = "give the network another name in the file, which moves its services to a new one";
   const remove = sh`skep stack rm ${stack}`;
-  const next = `Undo that in the file, or ${rename}, or run ${remove} and deploy again`;
+  const next = `Undo that in the file, or ${rename}, or run \`${remove}\` and deploy again`;
   refuse("", `${fact}. ${next}`, "FAILED_PRECONDITION");
 }
 

@@ -65,7 +65,7 @@ export function parseUploadName(given: string): string {
 }
 
 export function notTeamsText(stack: string): string {
-  const ways = "skep access create or skep access hand-over";
+  const ways = "`skep access create` or `skep access hand-over`";
   return `stack ${stack} not found among the stacks of teams. An admin gives it to a login with ${ways}`;
 }
 

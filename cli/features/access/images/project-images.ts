@@ -75,7 +75,7 @@ async function servicesToBuild(
     if (source !== "build" && (await isThere())) continue;
     if (flag === false) {
       const push = sh`skep image push ${image} --stack ${project.name}`;
-      const remedy = `Deploy without --no-build, or run ${push}`;
+      const remedy = `Deploy without --no-build, or run \`${push}\``;
       throw new CliError(EXIT.failed, `${name}: found no image ${image}. ${remedy}`);
     }
     names.push(name);

@@ -114,7 +114,7 @@ function membershipFault(
     case "active": {
       const extend = Object.hasOwn(known, membership?.nodeId ?? "")
         ? "name this machine first"
-        : "run `skep setup` with only its machines, and then `skep node add`";
+        : "run `skep setup` with only its machines, and then `skep --context NAME node add`";
       return `it is in another Skep cluster. To extend that one, ${extend}. To take the machine out of it, ${leave}`;
     }
     case "locked":

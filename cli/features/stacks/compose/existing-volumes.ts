@@ -55,7 +55,7 @@ export function existingVolumes(facts: VolumeFacts): ExistingVolumes {
     if (!onNode.has(name)) {
       if (volume.external !== true || constraints.length > 0) continue;
       const create = sh`docker volume create ${name}`;
-      const instead = `Make it with ${create}, or give its services a constraint for the node that has it`;
+      const instead = `Make it with \`${create}\`, or give its services a constraint for the node that has it`;
       say(
         "lost",
         `${host} has no volume ${name}, and another node would make an empty one. ${instead}`,

@@ -193,7 +193,6 @@ function limitedViews(views: ViewReader, store: Store, rights: () => Rights): Vi
     list: () => problemListFor(rights(), keeper.list()),
     verdicts: () =>
       store.view((tx) => verdictsFor(rights(), tx, keeper.verdicts(), keeper.list().problems)),
-    withAdvice: (list) => keeper.withAdvice(list),
     ended: () => problemsFor(rights(), keeper.ended()),
     isSettled: () => keeper.isSettled(),
     isStalled: () => keeper.isStalled(),

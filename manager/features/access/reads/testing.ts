@@ -304,7 +304,7 @@ export async function teamsForTest() {
   const users = [{ kind: "volume", bytes: 1, serviceId: "", name: "boss_data", path: "" }];
   const disk = { use: "engine", path: "/", usedBytes: 1, freeBytes: 1, inodesUsed: 0, users };
   const disks = new Map([[NODE_ID, [disk]]]);
-  const keeper = { list: () => list, withAdvice: (part) => part, verdicts, disks };
+  const keeper = { list: () => list, verdicts, disks };
   views.publish(PROBLEMS_VIEW, keeper, life.signal);
   const held = STACKS.map((stack) => [
     `${stack}_data`,

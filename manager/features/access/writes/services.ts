@@ -156,7 +156,7 @@ function checkImage({ tx, rights, mayRun }: Guard, image: string, owner: string)
   if (known.some(({ spec }) => imageOf(spec) === image)) return;
   const given = `TaskTemplate.ContainerSpec.Image: ${show(image)}`;
   const pulled = `an image that ${rights.name} can pull from its registry`;
-  deny(`${given}: expected ${pulled}, or has uploaded with skep up`);
+  deny(`${given}: expected ${pulled}, or has uploaded with \`skep up\``);
 }
 
 /** A stored login may be an admin's. Nodes must not send it anywhere else than it was meant for. */

@@ -43,7 +43,7 @@ export function checkUpload(tx: ReadTx, service: Service, uploads: readonly stri
   const remove = sh`skep image rm ${name} --stack ${stack}`;
   refuse(
     "TaskTemplate.ContainerSpec.Image",
-    `${why}. To run it, name ${image}. To give the name back, run ${remove}`,
+    `${why}. To run it, name ${image}. To give the name back, run \`${remove}\``,
     "FAILED_PRECONDITION",
   );
 }

@@ -101,7 +101,7 @@ function newSubnet(networks: readonly Network[]): NextStep {
   const options = Object.entries(ingress.Options ?? {}).map(([key, value]) => `${key}=${value}`);
   const unpublish = "docker service update --publish-rm PORT --label-rm skep.http";
   return {
-    text: `${choice} take the published ports and sites from all services (${unpublish}). Then replace the network with this command, which chooses a free subnet, and deploy the ports and sites again.`,
+    text: `${choice} take the published ports and sites from all services (\`${unpublish}\`). Then replace the network with this command, which chooses a free subnet, and deploy the ports and sites again.`,
     command: inOrder([
       sh`docker network rm ${name}`,
       sh`docker network create -d overlay --ingress --opt ${options} ${name}`,
