@@ -3,6 +3,12 @@ import { fieldChanges } from "./field-changes.ts";
 
 test.each<[string, object, object, readonly object[]]>([
   ["a value", { A: { B: 1 } }, { A: { B: 2 } }, [{ Field: "A.B", From: 1, To: 2 }]],
+  [
+    "an option without a value",
+    {},
+    { Options: { encrypted: "" } },
+    [{ Field: "Options.encrypted", To: "" }],
+  ],
   ["a value that becomes zero", { A: 3 }, { A: 0 }, [{ Field: "A", From: 3, To: 0 }]],
   ["nothing, spelled differently", { A: "", B: [], C: null }, { D: {}, E: 0, F: false }, []],
   [

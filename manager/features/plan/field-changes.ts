@@ -14,6 +14,8 @@ const NAMES = ["Target", "SecretName", "ConfigName", "Name", "TargetPort"] as co
 
 /** For these fields, 0 or false means something else than no value. */
 const ZERO_COUNTS = /\.(?:Init|MemorySwappiness|SwapBytes)$/;
+/** In these maps a key counts without a value, such as a network's option `encrypted`. */
+const EMPTY_COUNTS = /(?:^|\.)(?:Labels|Options|DriverOpts|Sysctls)\./;
 
 export function fieldChanges(before: object, after: object): readonly FieldChange[] {
   return changesBetween(flatten(before), flatten(after), isSame)
@@ -79,7 +81,7 @@ function flatten(document: object): ReadonlyMap<string, Value | Words> {
   const values = new Map<string, Value | Words>();
   const visit = (path: string, value: unknown): void => {
     if (value === undefined || value === null) return;
-    if (value === "" && !/(?:^|\.)Labels\./.test(path)) return;
+    if (value === "" && !EMPTY_COUNTS.test(path)) return;
     if (Array.isArray(value)) visitList(path, value);
     else if (typeof value === "object") {
       for (const [key, inner] of Object.entries(value)) visit(`${path}${path && "."}${key}`, inner);
