@@ -1,6 +1,7 @@
 /** Upgrades a plain cluster of the previous release, and encrypts its networks under load. */
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
+import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { Capture } from "../../lib/capture.ts";
 import { SKEPD } from "../../lib/cluster.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
@@ -23,10 +24,16 @@ interface Scene {
   readonly clients: readonly Client[];
 }
 
-async function restart(host: Host): Promise<void> {
+async function restart(hosts: Hosts, host: Host): Promise<void> {
   await host.stop();
   host.program = SKEPD;
   await host.start();
+  await eventually(`${host.name} has reported its version`, READY_MS, async () => {
+    const format = "--format={{.Hostname}} {{.SkepVersion}}";
+    return (await hosts.first.skepOk("node", "ls", format)).includes(
+      `${host.name} ${SKEP_VERSION}`,
+    );
+  });
   await eventually(`${host.name} is ready`, READY_MS, () => host.api("/readyz").then(() => true));
 }
 
@@ -70,9 +77,9 @@ async function showsMarker(scene: Scene, what: string): Promise<boolean> {
 
 async function upgrade(scene: Scene): Promise<void> {
   const { hosts, shop } = scene;
-  for (const host of hosts.nodes.slice(0, -1)) await restart(host);
+  for (const host of hosts.nodes.slice(0, -1)) await restart(hosts, host);
   await isRefused(scene, SWITCH, /host-4 runs Skep 0\.6\.0/);
-  await restart(hosts.node(3));
+  await restart(hosts, hosts.node(3));
   assert.doesNotMatch(await hosts.first.skepOk(...shop.deploying()), /network/);
   assert.deepEqual(await shop.encryptedNetworks(), []);
   assert(await showsMarker(scene, "after the upgrade"), "a plain network hides the marker");
@@ -110,7 +117,7 @@ async function comeBack(scene: Scene): Promise<void> {
   await late.powerOn();
   await hosts.first.skepOk(...shop.deploying());
   await hosts.first.skepOk("settings", "set", "network-encryption", "off");
-  await restart(await hosts.leader());
+  await restart(hosts, await hosts.leader());
   run.atEnd(await serveEchoes(await shop.enter(late, await shop.webOn(late))));
   const toLate = await shop.between("guest", late, "shop_default", "to the returned node");
   const all = { ...scene, clients: [...scene.clients, toLate] };
