@@ -19,6 +19,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/setup/reboots/scenario.ts",
       "upgrades and reboots three machines under a site and two databases, and prints each gap",
     ],
+    private: [
+      "features/private/scenario.ts",
+      "follows the tutorial on public addresses, and looks for its passwords wherever others can see",
+    ],
     "encrypt-in-place": [
       "features/encryption/scenario.ts",
       "upgrades a plain cluster, encrypts its networks under load, and prints the gap",

@@ -66,7 +66,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   },
   encryption: {
     onHosts: '"network-encryption", "on"',
-    scenarios: ["encrypt-in-place"],
+    scenarios: ["encrypt-in-place", "private"],
     tests: e2e("encrypted-networks"),
     paths: ["agent/network/tunnel/", "agent/network/packet-sizes.ts"],
   },

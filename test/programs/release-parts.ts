@@ -60,6 +60,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "volume-moves": { args: seeded, minutes: 12 },
     "volume-backups": { args: [], minutes: 6 },
     "machine-sequences": { args: [], minutes: 20 },
+    private: { args: [], minutes: 12 },
     hoster: { args: [], minutes: 12 },
     plugs: { args: [], minutes: 30 },
     survival: { args: [], minutes: 20 },

@@ -41,7 +41,7 @@ export interface AfterNpmTest {
 }
 
 /** These install packages, so they need the machine's network. */
-const DOWNLOADS = /^test\/e2e\/(package(-from-git)?|tutorial|hoster)\.test\.ts$/;
+const DOWNLOADS = /^test\/e2e\/(package(-from-git)?|tutorial|hoster|private)\.test\.ts$/;
 /** These try one program or a browser, and start no cluster. */
 const LIGHT = /^test\/(conformance|page)\//;
 
