@@ -1,6 +1,6 @@
 /**
- * Warns of options that some nodes run a task without. They protect nothing, and services of
- * version 0.1.0 that have them must keep running, so the agent cannot reject them like the others.
+ * Warns of options that some nodes run a task without. They protect nothing, and stored
+ * services that have them must keep running, so the agent cannot reject them like the others.
  */
 import type { NodeDescription } from "../../shared/domain/objects.ts";
 import type { ContainerSpec, ServiceSpec, TaskSpec } from "../../shared/domain/spec.ts";

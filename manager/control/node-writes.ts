@@ -77,7 +77,7 @@ function withCleanLabel(spec: NodeSpec, stored: NodeSpec): NodeSpec {
   return parseSwitch(typed) ? { ...spec, Labels: { ...spec.Labels, [BUILDER_LABEL]: "on" } } : spec;
 }
 
-/** Another value stays as it is and has no effect, because 0.2.0 left the label to its users. */
+/** Another value stays as it is and has no effect, because a user may mean something else by it. */
 function withCleanEdgeLabel(spec: NodeSpec, stored: NodeSpec): NodeSpec {
   const typed = spec.Labels?.[EDGE_LABEL];
   if (typed === undefined || typed === stored.Labels?.[EDGE_LABEL]) return spec;

@@ -33,8 +33,8 @@ function hasManyPorts(json: Uint8Array): boolean {
 }
 
 /**
- * An update sends the whole object back, and version 0.1.0 stored larger ones. Only the gateway's
- * limit holds for those.
+ * An update sends the whole object back, and a stored one may be above the limit. Only the
+ * gateway's limit holds for those.
  */
 export function parseUpdateDocument(tx: ReadTx, request: UpdateRequest): unknown {
   const most = limitOf(request.kind);

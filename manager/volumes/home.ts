@@ -34,7 +34,7 @@ const STARTED_MILESTONES = 5;
 export function hasRun({ status: { state, container }, milestonesMs = [] }: Task): boolean {
   if (["starting", "running", "complete", "failed"].includes(state)) return true;
   if (!isTerminal(state) || container === undefined) return false;
-  // Older versions recorded no milestones.
+  // A task without milestones may have run.
   return milestonesMs.length < ASSIGNED_MILESTONES || milestonesMs.length >= STARTED_MILESTONES;
 }
 

@@ -210,7 +210,7 @@ function standingOf(
   return isListed ? "on-some-nodes" : "new";
 }
 
-/** 0.6.0 noted no split when it removed a service, so only the other nodes' volumes tell of one. */
+/** A record that doesn't tell its writers notes no split, so only other nodes' volumes show one. */
 function maySplitUnnoted(tx: ReadTx, name: string, records: readonly MountRecord[]): boolean {
   const kept = records.filter(({ state }) => state === "kept");
   if (kept.length === 0 || kept.some(tellsWriters)) return false;

@@ -122,7 +122,6 @@ export type MoveStep =
   | "adopting"
   | "starting"
   | "keeping"
-  | "discarding"
   | "undoing"
   | "failed"
   | "probed";
@@ -142,7 +141,7 @@ export type CopyFate = "delete" | "set-aside";
  * - `released`: the operator has accepted that the service's next change leaves these data.
  * - `awaiting`: the service starts no task while an older twin in its stack may write them.
  *
- * A manager of 0.6.0 stores the last two, and gives them no meaning.
+ * For 0.6.0: the last two are states and not fields, which its managers store without reading them.
  */
 export type MountState =
   | "kept"

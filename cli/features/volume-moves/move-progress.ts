@@ -1,6 +1,5 @@
 /** Puts the progress of a volume's move into words. */
 
-import type { MoveStep } from "../../../shared/domain/objects.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
@@ -9,7 +8,7 @@ import { formatBytes } from "../../../shared/util/size.ts";
 const RATE_WINDOW_MS = 10_000;
 const MIN_WINDOW_MS = 1_000;
 
-const STEP_WORDS: Readonly<Record<MoveStep, (move: MoveReport) => string>> = {
+const STEP_WORDS: Readonly<Record<MoveReport["Step"], (move: MoveReport) => string>> = {
   probing: () => "checking the nodes",
   copying: ({ Pass }) => (Pass > 1 ? "copying what has changed" : "copying"),
   stopping: ({ Services }) => `stopping ${Services.join(", ") || "the tasks"}`,

@@ -70,7 +70,7 @@ export class ScaleLoop {
     const range = service && rangeOf(service.spec);
     const wasAsleep = this.#asleep.delete(id);
     if (service && isStopped(service)) return this.#services.delete(id);
-    // Skep 0.2.0 stored the label unchecked.
+    // A stored label may not have passed this check.
     if (!service || !range || whyNotSeveral(service.spec, range.max) !== undefined) {
       return this.#services.delete(id);
     }

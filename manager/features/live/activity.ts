@@ -16,11 +16,7 @@ export interface ServiceSample {
 }
 
 /** A task counts as running only if it is healthy, and its node is not down. */
-export function replicasOf({
-  nodes,
-  services,
-  tasks,
-}: LiveMaps): NonNullable<Activity["replicas"]> {
+export function replicasOf({ nodes, services, tasks }: LiveMaps): Activity["replicas"] {
   const counts = new Map([...services.keys()].map((id) => [id, { running: 0, placed: 0 }]));
   for (const task of tasks.values()) {
     const count = counts.get(task.service);

@@ -156,7 +156,7 @@ export class LiveFeed {
     if (changes.some(({ table }) => table === "access" || table === "ownedStack"))
       this.#sendLogins();
     const election = term === this.#term ? undefined : this.#electionOf(term, origin);
-    // An entry of an earlier version may only remove objects, and say no time at all.
+    // An entry without a time that only removes objects counts as written with the last one.
     this.#atMs = origin.writtenMs || newestWrite(changes) || this.#atMs;
     this.#batches.push({
       index,
@@ -257,7 +257,6 @@ function* take<T>(all: Iterator<T>, count: number): Generator<T> {
   }
 }
 
-/** Of entries that were written before they had a time. */
 function newestWrite(changes: readonly Change[]): Instant {
   return changes.reduce((newest, { after }) => Math.max(newest, after?.meta.updatedMs ?? 0), 0);
 }

@@ -4,6 +4,7 @@
  * requests and replicas.
  */
 
+import { withReplicas } from "../../../shared/domain/migration/activity.ts";
 import type { Activity, ActivityChart } from "../../../shared/features/live/activity.ts";
 import type { LiveMaps } from "../../../shared/features/live/live-tables.ts";
 import type {
@@ -138,7 +139,7 @@ type UsageLine = Extract<LiveLine, { kind: "usage" }> & Activity;
 type Measured = UsageTotals & Pick<Activity, "requests">;
 
 function parseUsage(line: string): UsageLine {
-  return JSON.parse(line) as UsageLine;
+  return withReplicas(JSON.parse(line) as UsageLine);
 }
 
 function pointsOf(of: ChartOf, { atMs, nodes, services }: UsageLine): readonly UsagePoint[] {

@@ -2,7 +2,7 @@
  * Gives each place, which is a host and a path, one owner.
  *
  * A request that claims another service's place is refused. Two specs can still name one place,
- * because a failed update goes back by itself, and because 0.2.0 stored the label unchecked. The
+ * because a failed update goes back by itself, and because a stored label may be unchecked. The
  * service whose claim was accepted (`Service.httpPlaces`) keeps the place then.
  */
 

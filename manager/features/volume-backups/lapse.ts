@@ -5,6 +5,10 @@
  * choose the words, so a cause that is missing there is noticed all the same.
  */
 
+import {
+  findUnnamedService,
+  isPlacedByService,
+} from "../../../shared/domain/migration/volume-backups.ts";
 import type { Service, VolumeBackup } from "../../../shared/domain/objects.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import {
@@ -50,11 +54,9 @@ export function askedFor(tx: ReadTx, services: Iterable<Service>): ReadonlyMap<s
 /** Returns the service that backed the volume up, unless it was removed. */
 function ownerOf(tx: ReadTx, { id: name, serviceId }: VolumeBackup): Service | undefined {
   if (serviceId !== undefined) return tx.get("service", serviceId);
-  // A record of 0.3.0 names no service.
-  return [...tx.all("service")].find(({ id, spec, previousSpec = {} }) =>
-    [spec, previousSpec].some(
-      (one) => settingsOf(one) !== undefined && volumesToBackUp({ id, spec: one }).includes(name),
-    ),
+  return findUnnamedService(
+    tx.all("service"),
+    (service) => settingsOf(service.spec) !== undefined && volumesToBackUp(service).includes(name),
   );
 }
 
@@ -62,13 +64,10 @@ export function isAccepted(record: VolumeBackup | undefined): boolean {
   return record?.schedule === "" && record.lapse === undefined;
 }
 
-/**
- * A record that names no service has no heir, so the acceptance outlives the service. A last backup
- * of 0.3.0 has no place, and only its service leads to its repository.
- */
+/** A record that names no service has no heir, so the acceptance outlives the service. */
 export function withAcceptedStop(stored: VolumeBackup): VolumeBackup {
   const { serviceId: _, ...record } = stored;
-  return { ...(record.last && !record.last.place ? stored : record), schedule: "" };
+  return { ...(isPlacedByService(stored) ? stored : record), schedule: "" };
 }
 
 /** True if the volume still has the data that a service backed up until its removal. */

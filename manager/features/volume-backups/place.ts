@@ -1,6 +1,7 @@
 /** Tells whether a backup goes to the repository that has held the earlier ones. */
 
 import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
+import { isPlacedByService, wentToPlace } from "../../../shared/domain/migration/volume-backups.ts";
 import type {
   BackupRepository,
   BackupSecrets,
@@ -54,10 +55,8 @@ export function heldSeriesOf(tx: ReadTx, name: string, secrets: BackupSecrets): 
   const place = placeOf(tx, secrets);
   const known = tx.get("backupRepository", `${place}/${name}`);
   if (known !== undefined || last === undefined) return known?.series;
-  if (last.place !== undefined) return last.place === place ? last.series : undefined;
-  // Skep 0.3.0 stored no place.
   const [secret] = tx.by("secret", "name", secrets.repository ?? "");
-  return secret !== undefined && secret.meta.createdMs > last.endedMs ? undefined : last.series;
+  return wentToPlace(last, place, secret) ? last.series : undefined;
 }
 
 /**
@@ -109,14 +108,14 @@ export function folderRepositories(tx: ReadTx): readonly FolderRepository[] {
     if (!FOLDER.test(text)) return [];
     const hash = placeHash(text);
     const recorded = [...tx.all("backupRepository")].filter(({ place }) => place.startsWith(hash));
-    // Skep 0.3.0 stored no place.
-    const older = [...tx.all("volumeBackup")].flatMap(({ id: volume, last, serviceId }) => {
-      const service = serviceId && last && !last.place ? tx.get("service", serviceId) : undefined;
+    const byService = [...tx.all("volumeBackup")].filter(isPlacedByService);
+    const unrecorded = byService.flatMap(({ id: volume, serviceId }) => {
+      const service = serviceId && tx.get("service", serviceId);
       const isHere = service && secretsOfService(tx, service).repository === Secret;
       const home = isHere ? tx.get("volumeHome", volume) : undefined;
       return home === undefined ? [] : { volume, nodeId: home.nodeId };
     });
-    return [...recorded, ...older].map((one) => ({
+    return [...recorded, ...unrecorded].map((one) => ({
       Volume: shownName(one.volume),
       NodeID: one.nodeId,
       Secret,

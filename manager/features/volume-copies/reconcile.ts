@@ -5,6 +5,7 @@
  * INVARIANT: a list never moves a home. It keeps tasks from starting only in a node's first list
  * after a restore of the cluster, when the managers can't know better.
  */
+import { repeatedCopies } from "../../../shared/domain/migration/volumes.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, VolumeCopy } from "../../../shared/domain/objects.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
@@ -16,7 +17,6 @@ import {
   HOLDING,
   type Holding,
 } from "../../../shared/features/volume-copies/copies-topic.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isHomesCopy, newCopy } from "../../volumes/copies.ts";
@@ -94,7 +94,7 @@ interface NodeList {
 export function changesOf(tx: ReadTx, node: Node, holdings: Holdings): readonly CopyChange[] {
   const list = nodeList(tx, node, holdings);
   const own = [...tx.by("volumeCopy", "node", node.id), ...inheritedRecords(list)];
-  const twins = twinsIn(own);
+  const twins = repeatedCopies(own);
   const changes = own.flatMap((stored) => decideChange(list, stored, twins.has(stored)) ?? []);
   const added = [...holdings].flatMap(([volume, { copies }]) =>
     copies.flatMap((found) => decideNewRecord(list, volume, found) ?? []),
@@ -227,17 +227,6 @@ function inheritedRecords(list: NodeList): readonly VolumeCopy[] {
     return isOurTask || !isReachable(records.nodeOf(copy.nodeId));
   };
   return [...holdings.keys()].flatMap((name) => records.recordedCopiesOf(name).filter(isInherited));
-}
-
-/**
- * Returns the records that repeat another, which 0.4.0 wrote for a machine that joined again. Their
- * orders would replace each other for ever. A record with a decision or a dispute stays.
- */
-function twinsIn(copies: readonly VolumeCopy[]): ReadonlySet<VolumeCopy> {
-  const rank = ({ fate, isDisputed }: VolumeCopy): number => (isDisputed ? 0 : fate ? 1 : 2);
-  const sorted = copies.toSorted((a, b) => rank(a) - rank(b));
-  const alike = groupBy(sorted, ({ volume, name, identity }) => `${volume} ${name} ${identity}`);
-  return new Set([...alike.values()].flatMap((records) => records.slice(1)));
 }
 
 function placeOf(node: Node): Pick<VolumeCopy, "nodeId" | "hostname"> {

@@ -152,7 +152,6 @@ type LateStep = Exclude<MoveStep, "probing" | "copying" | "stopping" | "finishin
 export const AFTERMATH: Readonly<Record<LateStep, (facts: MoveFacts) => Verdict>> = {
   starting,
   keeping,
-  discarding: ({ isDone, waitsFor }) => (isDone ? { kind: "remove" } : wait(waitsFor)),
   undoing,
   failed,
   probed: removeAfter(LINGER_MS),

@@ -124,9 +124,6 @@ const ORDERS: Readonly<Record<MoveStep, (input: Input) => Pair>> = {
   adopting: adopt,
   starting: setAside,
   keeping: setAside,
-  discarding: ({ volume, transfer }) => ({
-    source: !!volume.oldCopy && { ...transfer, action: "discard" },
-  }),
   undoing: ({ tx, move, transfer }) => ({
     target: !move.hasRecordedCopies && {
       ...transfer,

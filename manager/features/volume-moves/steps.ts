@@ -10,7 +10,6 @@
  * | `adopting`   | the target has the volumes under their names; then the homes change  |
  * | `starting`   | the old copies are set aside, and the tasks run at the new home      |
  * | `keeping`    | a week after a task has run at the new home; then it is removed      |
- * | `discarding` | the source has deleted its old copies; only 0.3.0 and 0.4.0 begin it |
  * | `undoing`    | the target has put away what it got; the tasks run where they were   |
  * | `failed`     | the move is removed, after a while                                   |
  * | `probed`     | the same, for a dry run                                              |
@@ -29,7 +28,6 @@ export const EDGES: Readonly<Record<MoveStep, readonly MoveStep[]>> = {
   adopting: ["starting", "undoing"],
   starting: ["keeping"],
   keeping: [],
-  discarding: [],
   undoing: ["failed"],
   failed: [],
   probed: [],

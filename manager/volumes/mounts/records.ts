@@ -60,7 +60,7 @@ export function imageVolumesOf({ spec, imageVolumes }: Service): MountRecord["im
   return imageVolumes?.find(({ image }) => image === imageOf(spec));
 }
 
-/** Marks among a record's `otherNames`, which 0.6.0 can store. No storage has such a name. */
+/** For 0.6.0: marks among `otherNames`, since it would drop a field. No storage has such a name. */
 const SEVERAL_WRITERS = "(several-writers)";
 const ONE_WRITER = "(one-writer)";
 
@@ -73,7 +73,7 @@ export function isOfSeveralWriters({ otherNames = [] }: MountRecord): boolean {
   return otherNames.includes(SEVERAL_WRITERS);
 }
 
-/** False for a record of 0.6.0, which does not say how many replicas its service had. */
+/** False for a record without a mark, which does not say how many replicas its service had. */
 export function tellsWriters(record: MountRecord): boolean {
   return isOfSeveralWriters(record) || record.otherNames?.includes(ONE_WRITER) === true;
 }
@@ -123,7 +123,7 @@ export function withId(record: MountRecord): MountRecord {
 
 /**
  * The data of a pinned record count only at its target. The mark is the storage's own name among
- * `otherNames`, which a manager of 0.5.0 can store.
+ * `otherNames`.
  */
 export function pinned(record: MountRecord): MountRecord {
   return { ...record, otherNames: [...(record.otherNames ?? []), record.name] };

@@ -48,7 +48,7 @@ export function planSecondLook(tx: ReadTx, service: Service, record: MountRecord
   return { service, record, isLeft: true, beforeMs, hasOldTask, isKeptByOther };
 }
 
-/** 0.5.0 recorded a dropped mount even if another service kept the storage. */
+/** True if the service wrote the storage before the record was made, so the data were never left. */
 function wroteBefore(tx: ReadTx, { id }: Service, record: MountRecord): boolean {
   return tx
     .by("task", "service", id)

@@ -205,7 +205,7 @@ function haveCommonNode(tx: ReadTx, a: ServiceSpec, b: ServiceSpec): boolean {
   return nodesFor(tx, b).some((node) => own.has(node));
 }
 
-/** Says whether these files have deployed the service. Another checkout or 0.4.0 leaves a doubt. */
+/** Says whether these files have deployed the service. Another checkout or no record leaves a doubt. */
 function originOf({ files = [] }: Service, names: readonly string[]): "same" | "other" | "unknown" {
   if (files.length === 0 || names.length === 0) return "unknown";
   if (files.every((file) => names.includes(file))) return "same";

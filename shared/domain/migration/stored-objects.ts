@@ -1,6 +1,6 @@
 /** Turns an object that any release has stored into today's shape. */
 
-import type { Node, Service, SpecRevision, StackVersion, Task } from "../objects.ts";
+import type { Node, Service, SpecRevision, StackVersion, Task, VolumeMove } from "../objects.ts";
 import {
   withNodeReasons,
   withRevisionOrigin,
@@ -8,6 +8,7 @@ import {
   withUnmetConditions,
   withUpdateReason,
 } from "./reasons.ts";
+import { withoutDiscarding } from "./volumes.ts";
 
 /**
  * Returns the same object if nothing in it is old, and otherwise a copy with the same `meta`.
@@ -22,6 +23,7 @@ interface Migrated {
   readonly specRevision: SpecRevision;
   readonly stackVersion: StackVersion;
   readonly task: Task;
+  readonly volumeMove: VolumeMove;
 }
 
 /** In the order in which they run. */
@@ -35,6 +37,8 @@ const STEPS: { readonly [K in keyof Migrated]: readonly Step<Migrated[K]>[] } = 
   stackVersion: [withStackOrigin],
 
   task: [],
+
+  volumeMove: [withoutDiscarding],
 };
 
 /** @param table the object's kind, as the store names it */

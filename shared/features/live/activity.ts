@@ -12,8 +12,8 @@ export interface RequestTotals {
 /** What a manager records of all services at one time. */
 export interface Activity {
   readonly atMs: Instant;
-  /** By the service's id. Absent in the history of Skep 0.2.0. */
-  readonly replicas?: Readonly<Record<string, readonly [running: number, wanted: number]>>;
+  /** By the service's id. */
+  readonly replicas: Readonly<Record<string, readonly [running: number, wanted: number]>>;
   /** Absent while no service has routes. */
   readonly requests?: RequestTotals;
 }

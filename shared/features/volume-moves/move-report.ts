@@ -27,7 +27,8 @@ export interface MoveReport {
   /** The id of that node, because two may have one hostname. */
   readonly ToID?: string;
   readonly Cause: MoveCause;
-  readonly Step: MoveStep;
+  // For 0.6.0: only its leader answers with "discarding".
+  readonly Step: MoveStep | "discarding";
   readonly Pass: number;
   /** The size of the volumes, and how much of it the present pass has done. */
   readonly Bytes: number;

@@ -9,13 +9,11 @@
  * | finishing        | `send`, last pass   | `fill`, last pass   |
  * | adopting         |                     | `adopt`             |
  * | starting         | `set-aside`         |                     |
- * | discarding       | `discard`           |                     |
  * | undoing          |                     | `abandon`           |
  *
  * Every order is idempotent, because a node may get it again after its own restart or an election.
  * A node ends its work on an order that is changed or withdrawn, and drops a withdrawn order's
- * report. A node deletes nothing without an order. Where nodes and managers know copies-topic.ts,
- * only that topic's orders delete; otherwise `discard` and `abandon` do.
+ * report. A node deletes nothing without an order.
  */
 
 import type { ChosenCopy } from "../../domain/objects.ts";
@@ -69,7 +67,7 @@ interface SourceOrders {
    * name as `oldCopy`. It is done without `oldCopy` if the node has neither the volume nor its copy.
    */
   readonly "set-aside": { readonly identity: string };
-  /** Deletes the old copy that this transfer has set aside. */
+  /** For 0.6.0: its leader may order to delete the old copy that this transfer has set aside. */
   readonly discard: object;
 }
 

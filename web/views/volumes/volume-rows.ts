@@ -2,7 +2,7 @@
 
 import type { Advice } from "../../../shared/domain/advice.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
-import type { MoveCause, MoveStep } from "../../../shared/domain/objects.ts";
+import type { MoveCause } from "../../../shared/domain/objects.ts";
 import { movingIn } from "../../../shared/domain/old-texts/volume.ts";
 import { dropWarning, stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
@@ -94,7 +94,7 @@ function sizeOf({ Name, Backup }: VolumeReport, moves: readonly MoveReport[]): V
   return move && { bytes: move.Bytes, source: "move", at: move.CreatedAt };
 }
 
-export const STEPS: Readonly<Record<MoveStep, readonly [word: string, tone: Tone]>> = {
+export const STEPS: Readonly<Record<MoveReport["Step"], readonly [word: string, tone: Tone]>> = {
   probing: ["Checking the nodes", "busy"],
   copying: ["Copying", "busy"],
   stopping: ["Stopping the tasks", "busy"],
