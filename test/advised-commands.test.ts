@@ -7,6 +7,7 @@ import { describe, expect, test } from "vitest";
 import { EXAMPLES } from "../cli/program/examples.ts";
 import { programFor } from "../cli/program/program.ts";
 import { sh } from "../shared/util/command-line.ts";
+import { inProd } from "./lib/addressed.ts";
 import { projectFiles } from "./lib/project-files.ts";
 
 const ROOT = fileURLToPath(new URL("..", import.meta.url));
@@ -109,6 +110,12 @@ describe("advice", () => {
     const ofCluster = /^(?:skep (?!network doctor|backup ls)|docker (?:service|network|swarm) )/;
     expect(commands.filter((text) => !ofCluster.test(text))).toEqual([]);
   });
+});
+
+test("a message puts a command that it advises within a sentence in backticks", () => {
+  const bare = /\b(?:[Rr]un|[Ss]ee|type|use|with|or) (skep [a-z][\w -]*)/g;
+  const messages = SOURCES.filter(({ file }) => !/^web\/|\/testing[./]/.test(file));
+  expect(matchesOf(messages, bare).filter(({ text }) => inProd(text) !== text)).toEqual([]);
 });
 
 test.for(Object.values(EXAMPLES).flat())("the CLI parses the help's example `%s`", ([line]) => {

@@ -86,7 +86,6 @@ export interface ResponseFor<Answer> extends ServerResponse {
   readonly takes?: (answer: Answer) => void;
 }
 
-/** @param commands their list. If it is empty, the client searches the texts */
 export function sendJson<Answer>(
   response: ResponseFor<Answer>,
   value: NoInfer<Answer>,

@@ -1,6 +1,6 @@
 /** Decides where a task with local volumes or folders may run, or what it waits for. */
 
-import type { Alternative } from "../../shared/domain/advice.ts";
+import type { Advice, Alternative } from "../../shared/domain/advice.ts";
 import { runOf } from "../../shared/domain/labels/run-label.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { isAnswering } from "../../shared/domain/nodes/node-absence.ts";
@@ -14,7 +14,7 @@ import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.
 import type { Instant } from "../../shared/util/clock.ts";
 import { inOrder, sh } from "../../shared/util/command-line.ts";
 import { recoveryAdvice } from "../volumes/advice.ts";
-import { choiceOf, emptyStart, type WordedAdvice } from "../volumes/alternatives.ts";
+import { choiceOf, emptyStart } from "../volumes/alternatives.ts";
 import { earlierWriter, isKeeper, isSameSlot, type Need, renamedWriter } from "../volumes/claim.ts";
 import { hasNamesake } from "../volumes/copies.ts";
 import { currentHome, isLive } from "../volumes/current-home.ts";
@@ -61,7 +61,7 @@ export type VolumeChoice =
       readonly reason: TaskError;
       readonly until?: Instant;
       /** The commands of the error as a list, which is not stored. */
-      readonly advice?: WordedAdvice;
+      readonly advice?: Advice;
     };
 
 export interface VolumeTask {

@@ -5,6 +5,7 @@
  * INVARIANT: the first command line ends the task's wait, however many commands that takes.
  */
 
+import type { Advice } from "../../shared/domain/advice.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { freeCopyAdvice } from "../../shared/domain/task-reasons/volumes.ts";
@@ -14,7 +15,7 @@ import { type CommandLine, inOrder } from "../../shared/util/command-line.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { paragraphOf } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
-import { alternativesOf, emptyStart, type Way, type WordedAdvice } from "./alternatives.ts";
+import { alternativesOf, emptyStart, type Way } from "./alternatives.ts";
 import { canAnswer, isDisputed } from "./copies.ts";
 import { describeBackups } from "./last-backup.ts";
 import { isLost, type VolumeRecords } from "./records.ts";
@@ -30,7 +31,7 @@ import {
   unmeasuredCopies,
 } from "./recovery.ts";
 
-export interface VolumeAdvice extends WordedAdvice {
+export interface VolumeAdvice extends Advice {
   /** All of it as one paragraph, for a task's error and for the readers of 0.4.0. */
   readonly text: string;
   /** When an age in the text changes. */
@@ -287,7 +288,7 @@ function listOf(
   ways: readonly Way[],
   isFirstSafe: boolean,
   away: string | undefined,
-): WordedAdvice {
+): Advice {
   const facts = ways.filter(({ line }) => line === "").map((way) => describeWay(way).text);
   const intro = paragraphOf([away, ...facts]);
   return { ...(intro && { intro }), alternatives: alternativesOf(records, ways, isFirstSafe) };

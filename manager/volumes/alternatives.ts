@@ -1,6 +1,6 @@
 /** Words each way to go on with a task's volumes as an alternative: what it does, and what it loses. */
 
-import type { Alternative } from "../../shared/domain/advice.ts";
+import type { Advice, Alternative } from "../../shared/domain/advice.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { shownName, titleOf } from "../../shared/domain/volumes/folders.ts";
@@ -11,16 +11,6 @@ import { formatBytes } from "../../shared/util/size.ts";
 import { isDisputed } from "./copies.ts";
 import { isLost, type VolumeRecords } from "./records.ts";
 import { dataTimeOf, emptyStartOf, isTheVolume, type Source } from "./recovery.ts";
-
-export interface WordedAlternative extends Omit<Alternative, "text"> {
-  readonly text: string;
-}
-
-/** An `Advice` whose texts still have their commands. */
-export interface WordedAdvice {
-  readonly intro?: string;
-  readonly alternatives: readonly WordedAlternative[];
-}
 
 /** One way to go on. */
 export interface Way {
@@ -45,7 +35,7 @@ export function alternativesOf(
   records: VolumeRecords,
   ways: readonly Way[],
   isFirstSafe: boolean,
-): readonly WordedAlternative[] {
+): readonly Alternative[] {
   const stepsOf = ({ sources }: Way): readonly Step[] =>
     sources.flatMap((source) => stepOf(records, source) ?? []);
   const withData = ways.filter(({ sources }) =>
@@ -68,7 +58,7 @@ export function alternativesOf(
 }
 
 /** The last resort. */
-export function emptyStart(records: VolumeRecords, names: readonly string[]): WordedAlternative {
+export function emptyStart(records: VolumeRecords, names: readonly string[]): Alternative {
   const { text, loses } = wordsOf([withoutData(records, names)]);
   return { command: emptyStartOf(records, names), text, ...(loses !== "" && { loses }) };
 }
@@ -81,9 +71,9 @@ export function emptyStart(records: VolumeRecords, names: readonly string[]): Wo
 export function choiceOf(
   records: VolumeRecords,
   homes: readonly VolumeHome[],
-  advice: WordedAdvice | undefined,
-  last?: WordedAlternative,
-): WordedAdvice {
+  advice: Advice | undefined,
+  last?: Alternative,
+): Advice {
   const { intro, alternatives: others = [] } = advice ?? {};
   const isNew = last !== undefined && others.every(({ command }) => command !== last.command);
   const alternatives = isNew ? [...others, last] : others;
@@ -100,8 +90,8 @@ export function choiceOf(
 export function dataChoice(
   records: VolumeRecords,
   homes: readonly VolumeHome[],
-  advice: WordedAdvice,
-): WordedAdvice {
+  advice: Advice,
+): Advice {
   const lost = homes.filter((home) => isLost(records, home)).map(({ id }) => id);
   return choiceOf(records, homes, advice, emptyStart(records, lost));
 }
@@ -110,7 +100,7 @@ function wordsOf(steps: readonly Step[]): { readonly text: string; readonly lose
   const losses = new Set(steps.flatMap(({ loses }) => loses ?? []));
   const all = [...new Set(steps.map(({ does }) => does))].join(", and ");
   return {
-    text: `${all.charAt(0).toUpperCase()}${(all).slice(1)}.`,
+    text: `${all.charAt(0).toUpperCase()}${all.slice(1)}.`,
     loses: [...losses].join(", and "),
   };
 }

@@ -52,10 +52,8 @@ export function introOf({ intro = "", alternatives }: Advice): string {
   return alternatives.length > 1 ? `${intro} Choose one:`.trim() : intro;
 }
 
-type Commands = { readonly alternatives: readonly AdvisedCommand[] };
-
-export function isSameChoice(a: Commands, b: Commands): boolean {
-  const commandsOf = ({ alternatives }: Commands): string =>
+export function isSameChoice(a: Advice, b: Advice): boolean {
+  const commandsOf = ({ alternatives }: Advice): string =>
     alternatives.map(({ command }) => command).join("\n");
   return a.alternatives.length > 0 && commandsOf(a) === commandsOf(b);
 }

@@ -108,14 +108,8 @@ export async function writeStack(parts: ProxyParts, exchange: Exchange): Promise
   if (answer.status !== 200) return relayJson(response, answer);
   const result = answer.value as StackResult;
   const Refusals = [...refusals, ...result.Refusals];
-  if (given.Check !== true && Refusals.length > 0) {
-    const texts = Refusals.map(({ Kind, Name, Message }) => ({
-      Kind,
-      Name,
-      Message,
-    }));
-    refuse("", refusalText(decodedName(stack), texts));
-  }
+  if (given.Check !== true && Refusals.length > 0)
+    refuse("", refusalText(decodedName(stack), Refusals));
   const Warnings = [...result.Warnings];
   for (const { name: Name, spec, seen, warnings } of settled) {
     const path = `${root}/services/${encodeURIComponent(Name)}`;

@@ -178,11 +178,10 @@ const ADVICE: Readonly<Record<Exclude<Trouble, "other">, string>> = {
 
 /** `repositoryName` begins the names of a stack's repositories in the cluster's place so. */
 const TEAMS_REPOSITORY = /\/_[^/]+\.[^/]+$/;
-const TEAMS_PASSWORD = [
-  "wrong password: the stack's password comes from that of the cluster's backups, and does not open the repository. ",
-  "An admin adds it with `restic key add`, or names the earlier secret with ",
-  "`skep backup schedule --password`",
-].join("");
+const TEAMS_PASSWORD =
+  "wrong password: the stack's password comes from that of the cluster's backups, and does not open the repository. " +
+  "An admin adds it with `restic key add`, or names the earlier secret with " +
+  "`skep backup schedule --password`";
 
 /** restic prints Go's stack after an error that it did not expect: a function, and then its file. */
 const STACK_FRAME = /^\S+\n\s*\S+\.(go|s):\d+$/gm;

@@ -19,7 +19,7 @@ export function registerHandOver(access: Command, context: CliContext): void {
       const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/hand-over` as const;
       const body: HandOverRequest = { Volumes: volume };
       const report = await context.api().call(path, { method: "POST", body });
-      say(context, `${(linesOf(stack, report)).join("\n")}\n`);
+      say(context, `${linesOf(stack, report).join("\n")}\n`);
     });
 }
 

@@ -15,10 +15,9 @@ export const SECRET_WARNING: string =
   "It holds the root certificate's key, the join tokens and every secret, unencrypted: " +
   "keep it as safe as the managers.\n";
 
-export const UNLOCK_KEY_NOTE: string = [
-  "The next start of skepd needs the unlock key of the backup's time. Save it now: ",
-  "`docker swarm unlock-key`",
-].join("");
+export const UNLOCK_KEY_NOTE: string =
+  "The next start of skepd needs the unlock key of the backup's time. Save it now: " +
+  "`docker swarm unlock-key`";
 
 export async function createFile(
   context: CliContext,

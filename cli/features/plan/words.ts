@@ -230,7 +230,7 @@ export function whyText(given: WhyReport, now: number, address?: Address): strin
     ExitCode: task.ExitCode ?? "",
     Message: task.Err ?? task.Message,
   }));
-  return `${(text).join("")}\n${table(rows, PAST_COLUMNS)}`;
+  return `${text.join("")}\n${table(rows, PAST_COLUMNS)}`;
 }
 
 function scaleText({ Min, Max, Signals, Decision, LastChange }: ScaleReport, now: number): string {
@@ -248,7 +248,7 @@ function volumeText(volume: VolumeReport, now: number): string {
   const noun = Name.startsWith("/") ? "Folder" : "Volume";
   const warnings = volumeWarnings(volume).map((warning) => `  ! ${warning}\n`);
   const backup = Backup === undefined ? "" : ` Last backup: ${lastBackupText(Backup, now)}.`;
-  return `${noun} ${Name}${place}.${backup}\n${(warnings).join("")}`;
+  return `${noun} ${Name}${place}.${backup}\n${warnings.join("")}`;
 }
 
 const PAST_COLUMNS = {

@@ -95,10 +95,9 @@ function writerLines({ twinWriters = [] }: ProblemList, style: Style): readonly 
     ({ storage, services }) =>
       `${fewOf(services).join(", ")} write the ${storage} with the same image and command.`,
   );
-  const advice = [
-    "Two writers destroy the data of most databases. After a rename, remove the old service ",
-    "with `skep service rm`. If both may write, add the label skep.volume=shared.",
-  ].join("");
+  const advice =
+    "Two writers destroy the data of most databases. After a rename, remove the old service " +
+    "with `skep service rm`. If both may write, add the label skep.volume=shared.";
   const lines = [...fewOf(facts), advice].flatMap((text) => wrapped(text, style));
   return labelled("Writers", lines);
 }

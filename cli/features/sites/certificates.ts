@@ -120,10 +120,10 @@ function readText(flag: string, file: string): string {
 
 function accountText(status: AcmeStatus): string {
   if (status.State === "off") {
-    return [
-      "The cluster has no ACME account, and contacts no CA. To name one, and agree to the CA's terms:\n",
-      "  skep http acme --email ADDRESS --directory letsencrypt\n",
-    ].join("");
+    return (
+      "The cluster has no ACME account, and contacts no CA. To name one, and agree to the CA's terms:\n" +
+      "  skep http acme --email ADDRESS --directory letsencrypt\n"
+    );
   }
   const { TermsOfService: terms } = status;
   return factLines(18, [

@@ -53,10 +53,9 @@ export function existingVolume(facts: Facts, bind: Bind): VolumePlacing | undefi
   const path = withParents(own).find((one) => names.has(volumeOfFolder(facts.stack, one)));
   if (path === undefined) return undefined;
   const name = volumeOfFolder(facts.stack, path);
-  const message = [
-    `the service uses the volume ${name}, and not what ${bind.source} has here. To give the `,
-    `volume up, remove its services and run \`${sh`skep volume rm ${name}`}\``,
-  ].join("");
+  const message =
+    `the service uses the volume ${name}, and not what ${bind.source} has here. To give the ` +
+    `volume up, remove its services and run \`${sh`skep volume rm ${name}`}\``;
   const remark = isUnused(facts, bind) ? undefined : notice(message);
   return { kind: "volume", path, subpath: relative(path, own), remark };
 }
@@ -126,10 +125,10 @@ export function earlierFolder(facts: Facts, bind: Bind, peers: Peers): string | 
     mounted && sh`skep service rm ${mounted.service}`,
     home && sh`skep volume forget ${path}`,
   ].filter((step) => step !== undefined);
-  return [
-    `${path}${home ? ` on ${hostnameOf(facts, home.nodeId)}` : ""} may have its data. To use them, `,
-    `write that path into the file. To go on without them: ${(steps).join(" && ")}`,
-  ].join("");
+  return (
+    `${path}${home ? ` on ${hostnameOf(facts, home.nodeId)}` : ""} may have its data. To use them, ` +
+    `write that path into the file. To go on without them: ${steps.join(" && ")}`
+  );
 }
 
 /** Names a node if the services of the folder can't run on the one that the CLI talks to. */

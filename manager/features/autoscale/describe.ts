@@ -86,10 +86,8 @@ function verdictOf(
       return ["no task", `${asks}, but the count does not rise until a task runs.`];
     case "starting":
       return ["starting", `${asks}, but the count does not fall until the task has started.`];
-    case "no-room": {
-      const why = obstacle.text;
-      return ["no room", `A task has no node, so the count does not rise: ${why}.`];
-    }
+    case "no-room":
+      return ["no room", `A task has no node, so the count does not rise: ${obstacle.text}.`];
     case "update":
       return ["updating", `${asks}, but the count does not fall until the update has ended.`];
     case "signal": {

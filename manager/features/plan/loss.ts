@@ -82,9 +82,7 @@ export function expectLoss(
       : `can lose ${name}${registry}${fewer}${writes}`;
     const past = `the node ${name} is down already, and \`skep status\` says what that costs`;
     const headline = node.status.state === "down" ? past : `${who} ${verdict}`;
-    // A cost may quote a task's error, or why an image or a restore has failed.
-    const told = costs.map((cost) => ({ ...cost, text: cost.text }));
-    return { nodeId: node.id, headline, isIndispensable, costs: told };
+    return { nodeId: node.id, headline, isIndispensable, costs };
   };
   const waitMs = Math.max(0, ...guests.map((one) => one.waitMs).filter(Number.isFinite));
   return { node, waitMs: up < needed ? undefined : waitMs, report };

@@ -1,6 +1,5 @@
 /** Groups the tasks that are not running yet by their reason, and explains it node by node. */
 
-import type { Advice } from "../../../shared/domain/advice.ts";
 import type { NodeAnswer, WaitingTasks } from "../../../shared/domain/api/plan-report.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
@@ -27,15 +26,15 @@ export function isWaiting(task: Task): boolean {
   return isWanted(task) && (compareTaskStates(state, "assigned") < 0 || isHeldByAgent);
 }
 
-export type WaitAdvice<Choice> = { readonly Cause?: string; readonly Choice?: Choice };
+export type WaitAdvice = Pick<WaitingTasks, "Cause" | "Choice">;
 
-export function waitingTasks<Choice = Advice>(
+export function waitingTasks(
   tx: ReadTx,
   tasks: readonly Task[],
   view: SchedulerView,
   now: Instant,
-  advise?: (task: Task) => WaitAdvice<Choice>,
-): readonly (Omit<WaitingTasks, "Choice"> & WaitAdvice<Choice>)[] {
+  advise?: (task: Task) => WaitAdvice,
+): readonly WaitingTasks[] {
   const groups = new Map<string, Task[]>();
   for (const task of tasks) {
     const key = JSON.stringify([reasonOf(tx, task, now), task.specVersion, task.status.state]);

@@ -1,7 +1,8 @@
 /** Answers `skep why`: what does a service wait for, and why is a task where it is? */
 
-import { isSameChoice } from "../../../shared/domain/advice.ts";
+import { type Advice, isSameChoice } from "../../../shared/domain/advice.ts";
 import type { PastTask, WhyReport } from "../../../shared/domain/api/plan-report.ts";
+import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
@@ -22,10 +23,9 @@ import { chooseByVolumes } from "../../scheduler/volume-choice.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { heldServices, heldText } from "../../task-limit/demand.ts";
 import { type ManagersMemory, taskLimitOf } from "../../task-limit/limit.ts";
-import type { WordedAdvice } from "../../volumes/alternatives.ts";
 import { needsOf } from "../../volumes/claim.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
-import { reportVolumes, type VolumeRow } from "../volumes/report.ts";
+import { reportVolumes } from "../volumes/report.ts";
 import { hostnameOf, slotLabel } from "./display-names.ts";
 import { type WaitAdvice, waitingRollouts, waitingTasks, waitingUpdate } from "./waiting.ts";
 
@@ -62,7 +62,7 @@ export function explainName(
   const held = heldServices(tx, limit.max).get(service.id);
   const names = wanted.flatMap((task) => needsOf(view.volumes, task)).map((need) => need.name);
   const Volumes = reportVolumes(visible === tx ? view.volumes : VolumeView.of(visible), names);
-  const advise = (task: Task): WaitAdvice<WordedAdvice> =>
+  const advise = (task: Task): WaitAdvice =>
     // The scheduler's commands may name the services of any stack.
     choiceFields(task, Volumes, visible === tx ? schedulersAdvice(view, task, now) : undefined);
   const report = {
@@ -87,7 +87,7 @@ export function explainName(
   return { ...report, Nodes: explainNodes(view, current, now) };
 }
 
-function schedulersAdvice(view: SchedulerView, task: Task, now: Instant): WordedAdvice | undefined {
+function schedulersAdvice(view: SchedulerView, task: Task, now: Instant): Advice | undefined {
   const requirements = view.requirementsOf(task);
   if (requirements === undefined || !isKind(reasonOf(task.status), "home", "split-homes"))
     return undefined;
@@ -99,9 +99,9 @@ function schedulersAdvice(view: SchedulerView, task: Task, now: Instant): Worded
 /** The report has each choice once: with a volume, or else with the task. */
 function choiceFields(
   task: Task,
-  volumes: readonly VolumeRow[],
-  advice: WordedAdvice | undefined,
-): WaitAdvice<WordedAdvice> {
+  volumes: readonly VolumeReport[],
+  advice: Advice | undefined,
+): WaitAdvice {
   const Cause = causeOf(reasonOf(task.status));
   const told = volumes.flatMap(({ Choice }) => Choice ?? []);
   const isNew = advice?.alternatives[0] && !told.some((one) => isSameChoice(one, advice));

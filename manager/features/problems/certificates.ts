@@ -3,12 +3,13 @@
 import { onSystem } from "../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
+import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import { theCluster } from "../../store/the-cluster.ts";
-import { type HostStatus, renewAdvice } from "../sites/certificates/status.ts";
+import { renewAdvice } from "../sites/certificates/status.ts";
 import { type Finding, keyFor, nodeSubject, ownedBy, type Scene } from "./finding.ts";
 import { gistOf, hashOf, namesOf, sentence } from "./wording.ts";
 
@@ -31,7 +32,7 @@ const NOTHING = { kind: "certificate", evidence: {}, consequences: [], services:
 
 export function siteCertificateFindings(
   scene: Scene,
-  statuses: ReadonlyMap<string, HostStatus>,
+  statuses: ReadonlyMap<string, CertificateStatus>,
   ownerOf: (host: string) => string | undefined = () => undefined,
 ): readonly Finding[] {
   const troubled = [...statuses].flatMap(([host, status]) => {

@@ -2,13 +2,7 @@
 
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
-import type {
-  Consequence,
-  NextStep,
-  Problem,
-  ProblemKind,
-  Subject,
-} from "../../../shared/domain/verdict/problem.ts";
+import type { Problem, ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { commonOwner } from "../../store/owners.ts";
@@ -18,11 +12,7 @@ import type { VolumeRecords } from "../../volumes/records.ts";
 import type { StackHistory } from "../stacks/versions.ts";
 
 /** Something that is wrong now. The ledger gives it an id, or finds the problem that it continues. */
-export interface Finding
-  extends Omit<Problem, "id" | "endedMs" | "cause" | "consequences" | "next"> {
-  readonly cause: string;
-  readonly consequences: readonly Consequence[];
-  readonly next: NextStep;
+export interface Finding extends Omit<Problem, "id" | "endedMs"> {
   /** Equal causes have equal keys. */
   readonly key: string;
   /**

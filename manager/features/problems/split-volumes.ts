@@ -57,14 +57,13 @@ function noticeOf(tx: ReadTx, service: Service): Notice | undefined {
       : `Deploy it with one replica, and without ${RANGE_LABEL.name}`;
   return {
     kind: "split-volume",
-    text: [
-      `The replicas of ${Name} don't see each other's files: ${namesOf(subjects.map(({ name }) => name))} `,
-      `each have their own ${names}. If the program allows several writers, they can share one. `,
-      `1. While nothing writes, merge the files, which overwrites those of the same name: ${copies(volumes, kept, others)}. `,
-      `2. ${scale}. `,
-      `3. Add ${VOLUME_LABEL.name}=shared under deploy.labels, and run \`skep up\`. `,
+    text:
+      `The replicas of ${Name} don't see each other's files: ${namesOf(subjects.map(({ name }) => name))} ` +
+      `each have their own ${names}. If the program allows several writers, they can share one. ` +
+      `1. While nothing writes, merge the files, which overwrites those of the same name: ${copies(volumes, kept, others)}. ` +
+      `2. ${scale}. ` +
+      `3. Add ${VOLUME_LABEL.name}=shared under deploy.labels, and run \`skep up\`. ` +
       `To keep a volume on each node, add ${VOLUME_LABEL.name}=anywhere instead.`,
-    ].join(""),
     services: [serviceSubject(service)],
     nodes: subjects,
     ...ownedBy([service.owner]),

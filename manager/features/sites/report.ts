@@ -6,6 +6,7 @@ import { wakes } from "../../../shared/domain/specs/replica-range.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
+import type { CertificateStatus } from "../../../shared/features/sites/certificate-report.ts";
 import type { HostName } from "../../../shared/features/sites/host-name.ts";
 import type { HttpReport, RouteReport } from "../../../shared/features/sites/http-report.ts";
 import { redirectsOf, routesOf, taskPortsOf } from "../../../shared/features/sites/labels.ts";
@@ -18,7 +19,7 @@ import { edgesIn, sitesIn } from "../../store/sites.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
-import { certificatesOf, type HostStatus } from "./certificates/status.ts";
+import { certificatesOf } from "./certificates/status.ts";
 import { ownerOf } from "./claims.ts";
 import { closedWarnings, idleClaims, reportClaims } from "./closed-places.ts";
 import { portConflicts } from "./edge-ports.ts";
@@ -60,17 +61,15 @@ export function reportHttp(tx: ReadTx, views: ViewReader, now: Instant): HttpRep
   return { Routes, Edges, ...settings, Warnings };
 }
 
-type ReportedRoute = RouteReport & Pick<RouteReport, "Host" | "Path">;
-
 interface Around {
   readonly reports: EdgeReports | undefined;
-  readonly certificates: ReadonlyMap<HostName, HostStatus>;
+  readonly certificates: ReadonlyMap<HostName, CertificateStatus>;
   /** True if HAProxy runs on at least one edge. */
   readonly isServed: boolean;
   readonly now: Instant;
 }
 
-function reportSite(tx: ReadTx, service: Service, around: Around): readonly ReportedRoute[] {
+function reportSite(tx: ReadTx, service: Service, around: Around): readonly RouteReport[] {
   const spec = servedSpec(service);
   const tasks = tx.by("task", "service", service.id);
   const wanted = tasks.filter(isWanted);
@@ -86,15 +85,12 @@ function reportSite(tx: ReadTx, service: Service, around: Around): readonly Repo
     WantedTasks: slotsOf(wanted),
     ...(canary && { CanaryPercent: canary.percent }),
   };
-  const problemOf = (
-    place: string,
-    own: string = "",
-  ): Pick<ReportedRoute, "Problem" | "TakenBy"> => {
+  const problemOf = (place: string, own = ""): Pick<RouteReport, "Problem" | "TakenBy"> => {
     const owner = ownerOf(tx, place);
     if (owner?.id !== service.id) return takenBy(owner?.spec.Name ?? "");
     return { Problem: around.isServed ? own : "no edge runs HAProxy" };
   };
-  const ofHost = (Host: HostName): Pick<ReportedRoute, "Host" | "Certificate"> => {
+  const ofHost = (Host: HostName): Pick<RouteReport, "Host" | "Certificate"> => {
     const Certificate = around.certificates.get(Host);
     return { Host, ...(Certificate && { Certificate }) };
   };

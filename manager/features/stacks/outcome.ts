@@ -22,12 +22,10 @@ export interface StackWrite extends ClusterActionContext {
   readonly outcome: Outcome;
 }
 
-type Remark = Omit<StackRemark, "Message"> & { readonly Message: string };
-
 class Outcome {
   readonly changes: StackChange[] = [];
-  readonly warnings: Remark[] = [];
-  readonly refusals: Remark[] = [];
+  readonly warnings: StackRemark[] = [];
+  readonly refusals: StackRemark[] = [];
   readonly mounts: MountReport[] = [];
 
   /** Records a refusal of `step` and returns undefined, so that the other objects get their turn. */

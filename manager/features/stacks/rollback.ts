@@ -74,14 +74,12 @@ const ARGUMENTS = object({
   Undoes: object({ Version: uint64, Began: object({ Index: uint64, Count: uint64 }) }),
 });
 type Arguments = TypeOf<typeof ARGUMENTS>;
-type Answer = StackRollback;
-
 export const rollBackStack: ClusterAction = (document) => rollingBack(document, false);
 export const checkStackRollback: ClusterAction = (document) => rollingBack(document, true);
 
-function rollingBack(document: unknown, isCheck: boolean): ClusterAct<{ answer: Answer }> {
+function rollingBack(document: unknown, isCheck: boolean): ClusterAct<{ answer: StackRollback }> {
   const given = conform(document, ARGUMENTS, "");
-  const steps = (write: StackWrite): Answer => ({
+  const steps = (write: StackWrite): StackRollback => ({
     ...(isCheck ? check : apply)(write, given),
     ...(given.WithSpecs && {
       Specs: specsOf(write.tx, membersOf(write.tx, "service", write.stack).map(nameOf)),
@@ -91,7 +89,7 @@ function rollingBack(document: unknown, isCheck: boolean): ClusterAct<{ answer: 
 }
 
 /** Compares what runs before and after, because a scaled service may keep its replicas. */
-function check(write: StackWrite, given: Arguments): Answer {
+function check(write: StackWrite, given: Arguments): StackRollback {
   const { tx, stack } = write;
   const running = () => ({ services: membersOf(tx, "service", stack), networks: [] });
   const before = running();
@@ -99,7 +97,7 @@ function check(write: StackWrite, given: Arguments): Answer {
   return { ...result, Difference: differenceOf(tx, before, running()) };
 }
 
-function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): Answer {
+function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): StackRollback {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
   const began = Undoes && { Index: 0, Count: 0, ...Undoes.Began };

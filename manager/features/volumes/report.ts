@@ -1,15 +1,15 @@
 /** Describes volumes for `skep volume ls` and `skep why`. */
 
+import type { Advice } from "../../../shared/domain/advice.ts";
 import type { VolumeReport, VolumeState } from "../../../shared/domain/api/volume-report.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
 import { shownName, titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { EXTERNAL } from "../../../shared/domain/volumes/volume-identity.ts";
-import type { BackupSummary } from "../../../shared/features/volume-backups/backup-report.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { paragraphOf } from "../../../shared/util/plain-text.ts";
 import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
-import { choiceOf, emptyStart, type WordedAdvice } from "../../volumes/alternatives.ts";
+import { choiceOf, emptyStart } from "../../volumes/alternatives.ts";
 import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isOnEveryNode, isTiedVolume } from "../../volumes/home.ts";
@@ -21,14 +21,9 @@ import type { VolumeView } from "../../volumes/volume-view.ts";
 import { reportCopy } from "./copy-report.ts";
 import { reportSource } from "./source-report.ts";
 
-export interface VolumeRow extends Omit<VolumeReport, "Advice" | "Choice"> {
-  readonly Advice?: string;
-  readonly Choice?: WordedAdvice;
-}
-
 /** Leaves out volumes that neither have a home nor need one. */
-export function reportVolumes(view: VolumeView, names: Iterable<string>): readonly VolumeRow[] {
-  const rows = new Map<string, VolumeRow>();
+export function reportVolumes(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
+  const rows = new Map<string, VolumeReport>();
   for (const row of rowsOf(view, names)) {
     // Each service has a home of its own for a folder, but users see one folder on one node.
     const key = `${row.NodeID} ${row.Name}`;
@@ -42,27 +37,7 @@ export function reportVolumes(view: VolumeView, names: Iterable<string>): readon
   return [...rows.values()].sort((a, b) => compareNames(a.Name, b.Name));
 }
 
-export function withStoredCommands(report: VolumeRow): VolumeReport {
-  const { StaysBecause, Move, Backup } = report;
-  return {
-    ...report,
-    ...(StaysBecause && { StaysBecause }),
-    ...(Move?.Error && { Move: { ...Move, Error: Move.Error } }),
-    ...(Backup && { Backup: backupWithCommands(Backup) }),
-  };
-}
-
-function backupWithCommands(summary: BackupSummary): BackupSummary {
-  const { Error: error, Warning, Stopped } = summary;
-  return {
-    ...summary,
-    ...(error && { Error: error }),
-    ...(Warning && { Warning }),
-    ...(Stopped && { Stopped }),
-  };
-}
-
-function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRow[] {
+function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeReport[] {
   return [...new Set(names)].sort(compareNames).flatMap((name) => {
     const home = currentHome(view, name);
     const backup = view.backups.get(name);
@@ -132,12 +107,12 @@ function adviceOf(
   view: VolumeView,
   name: string,
   home: VolumeHome | undefined,
-): Pick<VolumeRow, "Advice" | "Choice"> {
+): Pick<VolumeReport, "Advice" | "Choice"> {
   const beside = (): readonly string[] => view.namesBeside([name]);
   const dispute = isDisputed(view, name) ? disputeAdvice(view, beside()) : undefined;
   const homesOf = (names: readonly string[]): readonly VolumeHome[] =>
     names.map((one) => currentHome(view, one)).filter(binds);
-  const choice = (fact: string, { intro, alternatives }: WordedAdvice): WordedAdvice => ({
+  const choice = (fact: string, { intro, alternatives }: Advice): Advice => ({
     intro: paragraphOf([`${titleOf(name)} ${fact}.`, intro]),
     alternatives,
   });

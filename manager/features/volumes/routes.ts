@@ -3,15 +3,14 @@ import { acting } from "../../api/ask-leader.ts";
 import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
 import { clusterWaits } from "../../volumes/policy.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
-import { reportVolumes, withStoredCommands } from "./report.ts";
+import { reportVolumes } from "./report.ts";
 
 const listVolumes: HandlerOf<"GET /skep/v1/volumes"> = (request, ports) =>
   read(ports, request.signal, (tx) => {
     const view = VolumeView.of(tx);
     const service = request.query.get("service");
     const rows = reportVolumes(view, [...view.names(), ...view.backups.keys()]);
-    const asked = rows.filter(({ Services }) => service === null || Services.includes(service));
-    return json(asked.map(withStoredCommands));
+    return json(rows.filter(({ Services }) => service === null || Services.includes(service)));
   });
 
 const getPolicy: HandlerOf<"GET /skep/v1/volumes/policy"> = (request, ports) =>

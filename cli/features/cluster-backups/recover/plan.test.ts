@@ -138,7 +138,7 @@ test("of two snapshots that are named for one folder, none is restored", () => {
   expect(steps).toMatchObject([waits, waits]);
 });
 
-test("the closing text keeps the commands of its steps, and of the volumes that wait", () => {
+test("each command of the closing text reaches the cluster", () => {
   const Nodes = [node("a"), node("b"), node("c")];
   const survey = { Self: { ID: "n" }, Nodes, Hosts: [], FloatingAddresses: [], Unsaved: [] };
   const waiting = [{ volume: volume("data"), reason: dumpText(volume("data")) }];
@@ -148,6 +148,10 @@ test("the closing text keeps the commands of its steps, and of the volumes that 
     "skep --context prod recover --start data",
     "skep --context prod recover",
     "skep --context prod volume forget NAME",
+    "docker --context prod swarm join-token manager",
+    "docker --context prod node update --label-rm x --label-rm y n",
+    "docker --context prod node rm b c",
+    "skep --context prod status",
   ]);
 });
 

@@ -70,10 +70,10 @@ export function dumpText({ Name, Path, Snapshot }: MissingVolume): string {
   if (Snapshot === undefined)
     return `its files come from a backup that paused no task, of which only the dump is reliable. Check them, and run \`${start}\``;
   const place = Path ?? `the folder that \`${sh`docker volume inspect ${Name}`}\` names`;
-  return [
-    "it is restored, but its backup paused no task, so only the dump of skep.backup.command is reliable. ",
-    `Copy the dump out of ${place}, delete the database's files, run \`${start}\`, and load the dump`,
-  ].join("");
+  return (
+    "it is restored, but its backup paused no task, so only the dump of skep.backup.command is reliable. " +
+    `Copy the dump out of ${place}, delete the database's files, run \`${start}\`, and load the dump`
+  );
 }
 
 export function planText(
@@ -176,10 +176,8 @@ function waitingText(waiting: readonly Waiting[]): readonly string[] {
       const users = Services.length === 0 ? "" : ` (used by ${Services.join(", ")})`;
       return `  ${titleOf(Name)}${users}: ${reason}`;
     }),
-    [
-      "`skep recover` tries again, and takes several --take and --start at once. ",
+    "`skep recover` tries again, and takes several --take and --start at once. " +
       "To start without the data of one: `skep volume forget NAME`",
-    ].join(""),
   ];
 }
 

@@ -55,7 +55,7 @@ function gapText({ gap: { expectedMs, atMostMs } }: ServiceRow): string {
 
 function listText(heading: string, remarks: readonly Remark[]): string {
   const lines = remarks.map((one) => `- ${remarkLine(one)}\n`);
-  return `${heading}\n${(lines).join("")}`;
+  return `${heading}\n${lines.join("")}`;
 }
 
 function nextText({ nodes, sideBySide: { settings, init, join, ports } }: CheckReport): string {
@@ -76,6 +76,6 @@ function nextText({ nodes, sideBySide: { settings, init, join, ports } }: CheckR
       : [["On each other node, with the token of `skep join-token worker`:", join]]),
     ["On this machine:", next],
   ];
-  const lines = steps.map((step, at) => `${at + 1}. ${(step).join("\n     ")}\n`);
-  return `To start Skep beside the Swarm on ${outside.join(", ")}:\n${(lines).join("")}`;
+  const lines = steps.map((step, at) => `${at + 1}. ${step.join("\n     ")}\n`);
+  return `To start Skep beside the Swarm on ${outside.join(", ")}:\n${lines.join("")}`;
 }

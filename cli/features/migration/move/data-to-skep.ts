@@ -92,11 +92,11 @@ export function whyNotTakeData(facts: Facts, movers: readonly Mover[]): string |
     const home = homeOf(facts, name);
     if (home === undefined || nodes.some(({ id }) => id === home.NodeID))
       return faultOfHome(facts, name);
-    return [
-      `the Swarm has ${titleOf(name)} for ${where}, but Skep last had its data on ${home.Node}. `,
-      `If those are the right data, give the service a constraint for ${home.Node} in the Swarm, and import again. `,
-      `To go on with the Swarm's: \`${sh`skep volume forget ${shownName(name)}`}\``,
-    ].join("");
+    return (
+      `the Swarm has ${titleOf(name)} for ${where}, but Skep last had its data on ${home.Node}. ` +
+      `If those are the right data, give the service a constraint for ${home.Node} in the Swarm, and import again. ` +
+      `To go on with the Swarm's: \`${sh`skep volume forget ${shownName(name)}`}\``
+    );
   });
 }
 

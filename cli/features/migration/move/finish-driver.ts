@@ -91,7 +91,7 @@ async function prepare(
     ...(isLocked ? ["The copy needs the key that `docker swarm unlock-key` prints now."] : []),
     "After that, `skep migrate back` no longer works.",
   ];
-  say(context, `${(lines).join("\n")}\n`);
+  say(context, `${lines.join("\n")}\n`);
   if (asks) {
     await confirm(context, "Go on?");
     await check();

@@ -39,10 +39,10 @@ export function troubleOfNodes(facts: Facts): string | undefined {
 function silenceOf({ nodes }: Facts, { id, hostname, trouble }: NodeFacts): string {
   const hasNamesake = nodes.some((one) => one.hostname === hostname && !one.trouble);
   if (!hasNamesake) return `${hostname} ${trouble}`;
-  return [
-    `node ${id} ${trouble}, and may be another machine than the ${hostname} that answers. `,
-    `If it is the same one, or is off for good: \`${sh`skep node rm ${id}`}\``,
-  ].join("");
+  return (
+    `node ${id} ${trouble}, and may be another machine than the ${hostname} that answers. ` +
+    `If it is the same one, or is off for good: \`${sh`skep node rm ${id}`}\``
+  );
 }
 
 export function changeInSwarm({ name, swarm, migration }: Member): string | undefined {
@@ -85,10 +85,10 @@ export function otherSpecInSkep(facts: Facts, member: Member): string | undefine
   const fields = specDifferences(facts, member, "skep");
   if (fields.length === 0) return undefined;
   const first = migration.heading === undefined ? "" : "`skep migrate back` and ";
-  return [
-    `${name} has another spec in Skep than the Swarm runs: ${fields.join(", ")}. `,
-    `To run the Swarm's spec, run ${first}\`skep migrate import\` first. To run Skep's, add --force`,
-  ].join("");
+  return (
+    `${name} has another spec in Skep than the Swarm runs: ${fields.join(", ")}. ` +
+    `To run the Swarm's spec, run ${first}\`skep migrate import\` first. To run Skep's, add --force`
+  );
 }
 
 export function otherSpecInSwarm(facts: Facts, member: Member): string | undefined {

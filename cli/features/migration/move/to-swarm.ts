@@ -115,11 +115,11 @@ export function refusalOfBack(facts: Facts, isForced: boolean): string | undefin
 
 /** A service that is created in the Swarm first would run beside Skep's, or on other data. */
 function whyLeft(names: readonly string[]): string {
-  return [
-    `the Swarm can't take back ${names.join(", ")}, which would stay in Skep without this group: `,
-    `run \`${sh`skep service rm ${names}`}\` first, and deploy to the Swarm afterwards, `,
-    "with a constraint for the node of any data",
-  ].join("");
+  return (
+    `the Swarm can't take back ${names.join(", ")}, which would stay in Skep without this group: ` +
+    `run \`${sh`skep service rm ${names}`}\` first, and deploy to the Swarm afterwards, ` +
+    "with a constraint for the node of any data"
+  );
 }
 
 /** The Swarm knows no homes, so a service that went back with 0 replicas could start anywhere later. */

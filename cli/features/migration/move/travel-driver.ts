@@ -117,10 +117,8 @@ async function take(
   const stuck = (reason: string): CliError =>
     new CliError(
       EXIT.notConverged,
-      [
-        `${group.name} is not back in the Swarm yet: ${oneLine(reason)}\n`,
+      `${group.name} is not back in the Swarm yet: ${oneLine(reason)}\n` +
         "Fix that, and go on with `skep migrate back` or `skep migrate move`.",
-      ].join(""),
     );
   if (to === "swarm") {
     const reason = await drive(ports, to, timeoutMs, isForced);

@@ -86,9 +86,9 @@ export function subnetCaution(swarm: SwarmSnapshot, network: ApiNetwork): string
   }
   const fixed = fixedSubnetsOf(swarm, network).join(", ");
   if (fixed === "") return undefined;
-  return [
-    `can't keep its subnet ${fixed}, which the Swarm holds on the same engines. `,
-    "Change what names these addresses. To choose the new subnet and its size: ",
-    `\`${sh`skep migrate import --subnet ${network.Name}=CIDR`}\``,
-  ].join("");
+  return (
+    `can't keep its subnet ${fixed}, which the Swarm holds on the same engines. ` +
+    "Change what names these addresses. To choose the new subnet and its size: " +
+    `\`${sh`skep migrate import --subnet ${network.Name}=CIDR`}\``
+  );
 }

@@ -191,12 +191,11 @@ export function stepObstacles(
   const hasty = new Set(bringing.flatMap(({ volume }) => volume.FailsOver ?? []));
   return [
     ...steps.flatMap((step) => (step.kind === "obstacle" ? step.why : [])),
-    ...[...hasty].map((name) =>
-      [
-        `${name} does not wait for its volumes, and would start empty on the new machine. Run `,
-        `\`${sh`skep service update --detach --label-add skep.volume=home ${name}`}\``,
+    ...[...hasty].map(
+      (name) =>
+        `${name} does not wait for its volumes, and would start empty on the new machine. Run ` +
+        `\`${sh`skep service update --detach --label-add skep.volume=home ${name}`}\`` +
         " first.",
-      ].join(""),
     ),
     ...groupsOf(bringing).flatMap((group) => anchorObstacle(facts, group) ?? []),
   ];

@@ -56,7 +56,7 @@ export function replacementText(plan: Replacement): string {
     ...(waiting.length > 0 ? ["Left for you to do:", ...bullets(waiting)] : []),
     ...[...edgeText(plan), ...(isLost ? [caution] : [])].map(escapedLine),
   ];
-  return `${(lines).join("\n")}\n`;
+  return `${lines.join("\n")}\n`;
 }
 
 function entryText({ facts, machine, inheritance }: Replacement): readonly string[] {

@@ -77,7 +77,7 @@ export async function replace(
   const facts = await readCluster(context, old.ID);
   const { readings, ...data } = await planData(context, facts);
   const refusal = refusalOf(data, () => options.abandonData === true);
-  if (refusal.length > 0) throw unchanged(old, `\n${(refusal).join("\n")}`);
+  if (refusal.length > 0) throw unchanged(old, `\n${refusal.join("\n")}`);
   const members = await readMembers(context.api(), context.signal);
   // The new machine may have a lost one's name and address.
   const nodes = members.nodes.filter(({ id }) => !isLost || id !== old.ID);

@@ -107,10 +107,9 @@ function unusedFolders(facts: ClusterFacts): readonly LeftData[] {
     .filter((home) => isFolder(home) && home.Services.length === 0)
     .map(({ Name }) => ({
       key: `folder ${Name}`,
-      text: [
-        `The folder ${Name} has the data of a former service, and Skep moves no folders. `,
+      text:
+        `The folder ${Name} has the data of a former service, and Skep moves no folders. ` +
         `\`${sh`skep volume forget ${Name}`}\` gives it up.`,
-      ].join(""),
       isOnlyCopy: true,
     }));
 }

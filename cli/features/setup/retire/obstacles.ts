@@ -95,12 +95,11 @@ export function homeObstacles(facts: ClusterFacts, { refusals }: Rehearsal): rea
   const folders = homesOn(facts).filter(isFolder);
   const used = folders.filter(({ Services }) => Services.length > 0);
   return [
-    ...used.map(({ Name, Services }) =>
-      [
-        `The folder ${Name} has the data of ${Services.join(", ")}, and Skep moves no folders. `,
-        "Stop the service, copy the folder to another node, ",
+    ...used.map(
+      ({ Name, Services }) =>
+        `The folder ${Name} has the data of ${Services.join(", ")}, and Skep moves no folders. ` +
+        "Stop the service, copy the folder to another node, " +
         `run \`${sh`skep volume forget ${Name}`}\`, and deploy with a constraint for that node.`,
-      ].join(""),
     ),
     ...refusals.map((refusal) => `${capital(refusal)}.`),
   ];
@@ -126,11 +125,11 @@ export function oldCopyObstacles(
     if (verdict === undefined) return [];
     const use = sh`skep volume use ${Volume} ${name} --copy ${ID}`;
     const discard = sh`skep volume discard ${Volume} --copy ${ID}`;
-    return [
-      `${describeVerdict(verdict)}. Its volume ${Volume} has moved away from ${name}, which has `,
-      "the copy from before the move. ",
-      `Fix the service, go back with \`${use}\`, or give that copy up with \`${discard}\`.`,
-    ].join("");
+    return (
+      `${describeVerdict(verdict)}. Its volume ${Volume} has moved away from ${name}, which has ` +
+      "the copy from before the move. " +
+      `Fix the service, go back with \`${use}\`, or give that copy up with \`${discard}\`.`
+    );
   });
 }
 
@@ -189,17 +188,16 @@ export function imageObstacles(
     if (holders.length > 0 && lacking.length === 0) return [];
     const lack = holders.length === 0 ? "no other node has it" : `${lacking[0]} lacks it`;
     const update = sh`skep service update --image ${image} ${Spec.Name ?? ID}`;
-    return [
-      `${Spec.Name} runs the image ${image}, which was built on ${name}, and ${lack}. `,
-      `Build or load it on a manager, then run \`${update}\`.`,
-    ].join("");
+    return (
+      `${Spec.Name} runs the image ${image}, which was built on ${name}, and ${lack}. ` +
+      `Build or load it on a manager, then run \`${update}\`.`
+    );
   });
-  const kept = keptImages.map((image) =>
-    [
-      `${name} keeps the image ${image} for the cluster, and the manager that answers has no copy `,
-      "yet. Managers fetch it automatically if their disks have room; ",
+  const kept = keptImages.map(
+    (image) =>
+      `${name} keeps the image ${image} for the cluster, and the manager that answers has no copy ` +
+      "yet. Managers fetch it automatically if their disks have room; " +
       "`skep image ls` shows it then.",
-    ].join(""),
   );
   return [...built, ...kept];
 }

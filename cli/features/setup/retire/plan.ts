@@ -96,7 +96,7 @@ export function planText(plan: Retirement, moves: readonly MoveReport[]): string
     ...(left.length > 0 ? ["Left behind:", ...bullets(left.map(({ text }) => text))] : []),
     ...(edge === undefined ? [] : [escapedLine(edgeText(name, edge.Addr))]),
   ];
-  return `${(lines).join("\n")}\n`;
+  return `${lines.join("\n")}\n`;
 }
 
 function edgeText(name: string, address: string): string {

@@ -130,8 +130,8 @@ export function planText(plan: UpgradePlan): string {
     troubles.length > 0 && "These problems exist already, and will not stop the upgrade:",
     ...troubles.map((trouble) => `  - ${trouble}`),
   ];
-  const escaped = lines.filter((line) => typeof line === "string").map((line) => escapedLine(line));
-  return `${table(rows, COLUMNS)}${(escaped).join("\n")}\n`;
+  const escaped = lines.filter((line) => typeof line === "string").map(escapedLine);
+  return `${table(rows, COLUMNS)}${escaped.join("\n")}\n`;
 }
 
 export function troublesOf({ problems, verdicts }: Cluster): readonly string[] {

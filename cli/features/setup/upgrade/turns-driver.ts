@@ -72,6 +72,6 @@ export function refusing(verb: string): (obstacles: readonly string[]) => void {
   return (obstacles) => {
     if (obstacles.length === 0) return;
     const lines = obstacles.map((obstacle) => `\n  ${escapedLine(obstacle)}`);
-    throw new CliError(EXIT.failed, `cannot ${verb}, and nothing was changed:${(lines).join("")}`);
+    throw new CliError(EXIT.failed, `cannot ${verb}, and nothing was changed:${lines.join("")}`);
   };
 }

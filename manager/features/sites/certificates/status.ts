@@ -22,10 +22,6 @@ export const NO_ACCOUNT: string = `the cluster has no ACME account. ${NAME_ONE}`
 export const NO_WILDCARDS =
   "a wildcard needs a certificate of your own, in the label skep.http.tls";
 
-export interface HostStatus extends Omit<CertificateStatus, "Problem"> {
-  readonly Problem?: string;
-}
-
 interface Outlook {
   /** True if the leader can't get the certificate by just going on. */
   readonly hasFailed?: boolean;
@@ -43,7 +39,7 @@ export function certificatesOf(
   now: Instant,
   views: ViewReader = NO_VIEWS,
   ignored: ReadonlySet<NodeId> = new Set(),
-): ReadonlyMap<HostName, HostStatus> {
+): ReadonlyMap<HostName, CertificateStatus> {
   const delivery = views.read(DELIVERY);
   return new Map(
     [...wantedOf(tx)].map(([host, want]) => [
@@ -60,7 +56,7 @@ function statusOf(
   now: Instant,
   delivery: DeliveryView | undefined,
   ignored: ReadonlySet<NodeId>,
-): HostStatus {
+): CertificateStatus {
   const served = servedOf(tx, host, want);
   const { hasFailed, problem: own, nextMs } = outlookOf(tx, host, want, now, delivery);
   const isExpired = served !== undefined && served.certificate.notAfterMs <= now;
