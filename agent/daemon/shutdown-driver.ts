@@ -23,7 +23,7 @@ export interface ShutdownOptions {
 
 /** With time to drain and to kill. systemd forces a reboot that takes 30 minutes. */
 export const SHUTDOWN_MS: number = 2 * MAX_STOP_MS + 120_000;
-/** A leader of 0.4.0 gives no orders. */
+/** How long the tasks wait for the leader's orders, which may not come. */
 const ORDERS_MS = 2_000;
 
 /** Most tasks stop at once. */

@@ -286,7 +286,7 @@ export class ClusterMember {
   }
 
   #refused(reason: string): void {
-    // Managers of 0.3.0 refuse an expired certificate with the same code as a removed node.
+    // A node with an expired certificate can return, so no refusal ends its membership.
     if (this.#over.signal.aborted || this.#isExpired || !this.#mayStepDown()) return;
     this.#options.onGone({ kind: "refused", reason });
   }

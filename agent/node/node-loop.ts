@@ -453,7 +453,7 @@ export class NodeLifecycle implements NodeLife {
     const { stateDir, apiSocket, hostname, managerSettings } = this.#options;
     const start = { kind: "start", stateDir, apiSocket, listenAddr, advertiseAddr } as const;
     const key = unlockKey === "" ? {} : { unlockKey };
-    return { ...start, tagsCallers: true, hostname, how, ...key, ...managerSettings };
+    return { ...start, hostname, how, ...key, ...managerSettings };
   }
 
   get #timeoutMs(): number {

@@ -96,7 +96,6 @@ function explain(error: unknown, stateDir: string): unknown {
     const message = `this node can't return as the same node: ${why}`;
     return new ClusterError("FAILED_PRECONDITION", message, { cause: error });
   };
-  if (error.code === "UNIMPLEMENTED") return refusal("upgrade the managers to Skep 0.4.0 or later");
   if (error.code !== "PERMISSION_DENIED") return error;
   return refusal(`${error.message}. Instead, ${wayOutOf(stateDir)}`);
 }

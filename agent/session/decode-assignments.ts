@@ -60,7 +60,6 @@ function decodeSpec(wire: skep.v1.AssignedSpec.$Properties): AssignedSpec {
     id: wire.id ?? "",
     spec,
     ...(auth && auth.length > 0 && { registryAuth: auth }),
-    ...(wire.newVolumeMounts?.length && { newVolumeMounts: wire.newVolumeMounts }),
     networks: (wire.networks ?? []).map(({ id, specJson }) => ({
       id: id ?? "",
       spec: parseJsonBytes<NetworkSpec>(specJson ?? new Uint8Array(), "network spec"),

@@ -2,7 +2,6 @@
  * Holds the tasks that the managers assigned to this node, with their specs, secrets and configs.
  */
 
-import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import type { Config, NodeDescription, Secret, Task } from "../../shared/domain/objects.ts";
 import type { ContainerSpec, FileTarget, ServiceSpec } from "../../shared/domain/spec.ts";
 import {
@@ -12,7 +11,7 @@ import {
 } from "../../shared/domain/specs/expand-spec.ts";
 import { TemplateError } from "../../shared/domain/specs/template.ts";
 import { isLaterPart, partsAt } from "../../shared/domain/volumes/packed-folders.ts";
-import { ANY_MARKED, type VolumeOwner } from "../../shared/domain/volumes/volume-identity.ts";
+import type { VolumeOwner } from "../../shared/domain/volumes/volume-identity.ts";
 import { invariant } from "../../shared/util/errors.ts";
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { NodeLocalNetwork, RunnableFile, RunnableTask } from "../runtime/runtime.ts";
@@ -24,8 +23,6 @@ export interface AssignedSpec {
   readonly registryAuth?: Uint8Array;
   /** Absent in files of older agents. */
   readonly networks?: readonly NodeLocalNetwork[];
-  /** From a leader of 0.4.0: the indexes of the mounts that may get only a volume which Skep has made. */
-  readonly newVolumeMounts?: readonly number[];
 }
 
 /** The owners of teams' volumes, by the indexes of their mounts. */
@@ -108,26 +105,15 @@ export class Assignment {
     const { task } = assigned;
     if (written === undefined) throw new TaskRejected(`spec ${assigned.specRevision} is missing`);
     const context = contextOf(task, written, nodeId, node);
-    const {
-      registryAuth: auth,
-      networks = [],
-      newVolumeMounts = [],
-    } = this.specs.get(assigned.specRevision) ?? {};
+    const { registryAuth: auth, networks = [] } = this.specs.get(assigned.specRevision) ?? {};
     try {
       const spec = expandSpec(written, context);
       const files = this.#files(spec, context);
       const credentials = auth === undefined ? {} : { registryAuth: auth };
-      const older = {
-        stack: stackOrRunsStack(spec) ?? "STACK",
-        owner: "",
-        identities: [ANY_MARKED],
-      };
-      const owners =
-        assigned.volumeOwners ?? Object.fromEntries(newVolumeMounts.map((at) => [at, older]));
       const own = {
         ...credentials,
         ...(assigned.checksEarly && { checksEarly: assigned.checksEarly }),
-        ...(Object.keys(owners).length > 0 && { volumeOwners: owners }),
+        ...(assigned.volumeOwners && { volumeOwners: assigned.volumeOwners }),
       };
       return { task, spec, nodeLocalNetworks: networks, ...own, ...files };
     } catch (error) {

@@ -1,10 +1,10 @@
-import { describe, expect, test } from "vitest";
+import { expect, test } from "vitest";
 import { TaskRejected } from "../runtime/runtime.ts";
 import { Assignment } from "./assignment.ts";
 import { withOwnedVolumes } from "./volumes-driver.ts";
 
-/** Resolves with the marks of the task's two mounts. Without `identities`, the leader runs 0.4.0. */
-async function prepare(found, identities?) {
+/** Resolves with the marks of the task's two mounts. */
+async function prepare(found, identities) {
   const Mounts = ["shop_given", "shop_{{.Task.Slot}}"].map((Source) => ({
     Type: "volume",
     Source,
@@ -12,8 +12,8 @@ async function prepare(found, identities?) {
   const Labels = { "com.docker.stack.namespace": "shop" };
   const spec = { Name: "shop_db", Labels, TaskTemplate: { ContainerSpec: { Mounts } } };
   const assignment = new Assignment();
-  const volumeOwners = identities && { 1: { stack: "shop", owner: "own", identities } };
-  assignment.specs.set("s@1", { id: "s@1", spec, newVolumeMounts: [1] });
+  const volumeOwners = { 1: { stack: "shop", owner: "own", identities } };
+  assignment.specs.set("s@1", { id: "s@1", spec });
   assignment.tasks.set("t", { task: { id: "t", slot: 2 }, specRevision: "s@1", volumeOwners });
   const volumeIdentity = async (name) => (name === "shop_2" ? found : "created:1");
   const runnable = assignment.runnable("t", "n", {});
@@ -47,14 +47,4 @@ test.each([
   ["external", ["task:*", "created:5"]],
 ])("rejects a task for the volume %j if its team has %j", async (found, its) => {
   await expectRejected(prepare(found, its));
-});
-
-describe("under a leader of 0.4.0", () => {
-  test.each(["", "task:earlier", "task:earlier.own"])("accepts the volume %j", async (found) => {
-    expect(await prepare(found)).toEqual([undefined, "t"]);
-  });
-
-  test.each(["created:1", "unmarked", "external"])("rejects the volume %j", async (found) => {
-    await expectRejected(prepare(found));
-  });
 });

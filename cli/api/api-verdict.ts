@@ -1,7 +1,6 @@
 /** Turns the objects of Docker's API into what a verdict needs to know. A Swarm's do as well. */
 
 import type { ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
-import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { LABELS } from "../../shared/domain/gen/labels.ts";
 import { SERVE_LABEL } from "../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
@@ -174,5 +173,5 @@ export function verdictsOf(
 
 export function managersLevel(nodes: readonly ApiNode[]): number {
   const managers = nodes.filter(({ ManagerStatus }) => ManagerStatus !== undefined);
-  return Math.min(...managers.map(({ FeatureLevel = BASE_LEVEL }) => FeatureLevel));
+  return Math.min(...managers.map(({ FeatureLevel = 0 }) => FeatureLevel));
 }

@@ -277,7 +277,7 @@ export class ApiClient {
     throw new MissingRouteError(EXIT.failed, message);
   }
 
-  /** Managers before 0.5.0 name no version in their answers, but the ping of their skepd does. */
+  /** The oldest managers name no version in their answers, but the ping of their skepd does. */
   async #versionIfTooOld(first: IncomingMessage): Promise<string | undefined> {
     const { onTooOld } = this.#listeners;
     if (onTooOld === undefined) return undefined;

@@ -1,6 +1,6 @@
 /** Remembers each context's managers. A file that is missing or damaged is learned again. */
 import { readFileSync } from "node:fs";
-import { mkdir, rm } from "node:fs/promises";
+import { mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { PortStatus } from "../../shared/features/access/api.ts";
 import { loginHosts, MANAGERS_HEADER, MANAGERS_PATH } from "../../shared/features/access/api.ts";
@@ -67,14 +67,12 @@ export async function learnManagers(
   const request = { method: "GET", path: MANAGERS_PATH, headers: { [MANAGERS_HEADER]: "ask" } };
   const answer = await clientOf(from).send({ ...request, timeoutMs: LEARN_TIMEOUT_MS });
   const text = await readText(answer);
-  // A cluster of 0.4.0 has no list, so a stored one is that of an earlier cluster at this address.
-  if (answer.statusCode === 404) await rm(fileOf(context), { force: true });
   if (isRefusal(answer)) return {};
   const port: PortStatus = JSON.parse(text);
   // A new manager reports the addresses of its port a moment later.
   const isEarly = port.Port !== undefined && port.Managers.some(({ State }) => State === "unknown");
   const version = isEarly ? "" : String(answer.headers[MANAGERS_HEADER]);
-  const nodes = port.Managers.map(({ ID = "", Node, Address }) => ({ ID, Node, Address }));
+  const nodes = port.Managers.map(({ ID, Node, Address }) => ({ ID, Node, Address }));
   const before = readManagers(context);
   const setUp = [...knownLogins(process.env).keys()].map((ID) => ({ ID }));
   const earlier = { nodes: [...(before.nodes ?? []), ...setUp] };

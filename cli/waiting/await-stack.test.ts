@@ -58,24 +58,20 @@ test("goes on after an election", async () => {
 });
 
 test.each([
-  ["dial", 6, true],
-  ["dial", 5, false],
-  ["unix", 6, false],
-])(
-  "over %s, a manager of level %d is asked to wait for a change: %s",
-  async (kind, FeatureLevel, asks) => {
-    const paths = [];
-    const answers = {
-      "/nodes": [{ ...node(1), ManagerStatus: {}, FeatureLevel }],
-      "/tasks": [task("t", "starting", { ServiceID: "web" })],
-      "/skep/v1/why/shop_web": { Waiting: [] },
-    };
-    const target = { name: "ssh://box/skep.sock", address: { kind } };
-    const { ended } = wait((_now, _interrupt, path) => paths.push(path), 20_000, answers, target);
-    await expect(ended).rejects.toThrow("is not up");
-    expect(paths.includes("/skep/v1/stacks/shop/change")).toBe(asks);
-  },
-);
+  ["dial", true],
+  ["unix", false],
+])("over %s, a manager is asked to wait for a change: %s", async (kind, asks) => {
+  const paths = [];
+  const answers = {
+    "/nodes": [{ ...node(1), ManagerStatus: {} }],
+    "/tasks": [task("t", "starting", { ServiceID: "web" })],
+    "/skep/v1/why/shop_web": { Waiting: [] },
+  };
+  const target = { name: "ssh://box/skep.sock", address: { kind } };
+  const { ended } = wait((_now, _interrupt, path) => paths.push(path), 20_000, answers, target);
+  await expect(ended).rejects.toThrow("is not up");
+  expect(paths.includes("/skep/v1/stacks/shop/change")).toBe(asks);
+});
 
 test("watches tasks that run at the timeout to the end", async () => {
   await expect(wait(() => {}, 1_000).ended).resolves.toBeUndefined();

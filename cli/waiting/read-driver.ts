@@ -2,11 +2,7 @@
 
 import type { KnownPath } from "../../shared/contract/lookup.ts";
 import type { ApiInfo, ApiService, ApiTask } from "../../shared/domain/api/api-types.ts";
-import {
-  CHANGE_LEVEL,
-  type StackChange,
-  type StackVersionReport,
-} from "../../shared/domain/api/stack.ts";
+import type { StackChange, StackVersionReport } from "../../shared/domain/api/stack.ts";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { hideValues } from "../../shared/domain/specs/quoted-values.ts";
 import { isUnhealthy } from "../../shared/domain/verdict/task-words.ts";
@@ -16,7 +12,7 @@ import { bounded } from "../../shared/node/with-timeout.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
-import { managersLevel, taskFacts } from "../api/api-verdict.ts";
+import { taskFacts } from "../api/api-verdict.ts";
 import { stackPath } from "../api/stack-api.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { framesOf, isMultiplexed } from "../base/frames.ts";
@@ -78,12 +74,11 @@ export async function readSnapshot(
 export async function awaitChange(
   { api, signal }: CliContext,
   stack: string,
-  { services, others, nodes }: Snapshot,
+  { services, others }: Snapshot,
   ms: number,
 ): Promise<boolean> {
   const kind = api().target.address.kind;
-  if ((kind !== "dial" && kind !== "tls") || managersLevel([...nodes.values()]) < CHANGE_LEVEL)
-    return false;
+  if (kind !== "dial" && kind !== "tls") return false;
   const own = [...services.values()].flatMap((service) => [service, ...service.tasks]);
   const after = [...own, ...(others?.values() ?? [])].reduce(
     (newest, { Version }) => Math.max(newest, Version?.Index ?? 0),

@@ -17,7 +17,7 @@ export async function askSoleImages(
     const answer = await askLeader(ports, asked, withTimeout(signal, TIMEOUT_MS));
     return (answer as { readonly images: readonly SoleImage[] }).images;
   } catch {
-    // `skep status` must also answer during an election, and under a leader of 0.5.0.
+    // `skep status` must also answer during an election.
     return [];
   }
 }

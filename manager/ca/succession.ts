@@ -10,11 +10,6 @@ import type { RaftMember } from "../raft/consensus.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 
-/** Nodes of an earlier level neither store a succession nor stop for one. */
-export const SUCCESSION_LEVEL = 4;
-/** A manager of an earlier level would let in the logins that wait for `skep access confirm`. */
-export const WAITING_LEVEL = 5;
-
 /** @param nodes as they were before the managers were replaced */
 export function nextSuccession(
   { succession: last }: Cluster,

@@ -380,7 +380,6 @@ export class LeaderLoop {
     }
     this.#watch.forget(id);
     this.#incoming.forget(id);
-    this.#reports.forget(id);
     this.#reports.settleAgain([]);
     const session = this.#sessions.get(id);
     if (session !== undefined) {

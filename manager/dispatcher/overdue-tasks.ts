@@ -1,19 +1,15 @@
 /** Finds the tasks whose node has been down for longer than they wait for it. */
 
-import { levelOf } from "../../shared/domain/feature-level.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { MemberRow } from "./network-wire.ts";
-
-/** Behind a firewall, an older node answers no probe, although its tasks may serve. */
-const PROBES_LEVEL = 5;
 
 export class OverdueTasks {
   /** The nodes that are down, each with its overdue tasks. */
   readonly #down = new Map<NodeId, Set<TaskId>>();
 
   putNode(id: NodeId, node: Node | undefined): void {
-    if (node?.status.state !== "down" || levelOf(node) < PROBES_LEVEL) this.#down.delete(id);
+    if (node?.status.state !== "down") this.#down.delete(id);
     else if (!this.#down.has(id)) this.#down.set(id, new Set());
   }
 

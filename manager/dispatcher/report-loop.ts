@@ -34,7 +34,6 @@ export interface ReportOptions {
   readonly complain: (nodeId: NodeId, reason: string) => void;
 }
 
-const DEVICES_LEVEL = 3;
 const RETRY_MS = 100;
 const STATUSES = "task statuses";
 const NODES = "node states";
@@ -50,8 +49,6 @@ export class ReportLoop {
   readonly #contested = new Map<NodeId, NodeDescription | undefined>();
   /** The claims that may be refused. Only a session's first message has one. */
   readonly #claims = new Map<NodeId, AddressClaim>();
-  /** Descriptions as they were sent, of which the devices are not stored yet. */
-  readonly #withheld = new Map<NodeId, NodeDescription>();
   readonly #statusWriter: Reconciler;
   readonly #overtaker: Reconciler;
   readonly #nodeWriter: Reconciler;
@@ -79,11 +76,9 @@ export class ReportLoop {
       for (const change of changes) this.#smallStarts.note(tx, change);
     });
     if (this.#statuses.size > 0 && this.#smallStarts.nodes.size > 0) this.#overtaker.wake();
-    this.#levelMayHaveRisen();
   }
 
-  node(nodeId: NodeId, told: NodeUpdate): void {
-    const update = this.#storable(nodeId, told);
+  node(nodeId: NodeId, update: NodeUpdate): void {
     if (update.description !== undefined) this.#contested.delete(nodeId);
     const { addresses = this.#claims.get(nodeId), description, state } = update;
     const isDoubtful = addresses?.source !== undefined || addresses?.isGone === true;
@@ -95,26 +90,6 @@ export class ReportLoop {
     this.#nodeWriter.wake();
   }
 
-  /** Storing a node's devices would raise the level in use, although nobody asked for that. */
-  #storable(nodeId: NodeId, update: NodeUpdate): NodeUpdate {
-    if (update.description === undefined) return update;
-    this.#withheld.delete(nodeId);
-    const { devices, ...description } = update.description;
-    if (devices === undefined || this.#storesDevices()) return update;
-    this.#withheld.set(nodeId, update.description);
-    return { ...update, description };
-  }
-
-  #storesDevices(): boolean {
-    return this.#options.store.view((tx) => tx.level) >= DEVICES_LEVEL;
-  }
-
-  /** Stores the nodes' devices once a write, such as a service with a device, has raised the level. */
-  #levelMayHaveRisen(): void {
-    if (this.#withheld.size === 0 || !this.#storesDevices()) return;
-    for (const [nodeId, description] of [...this.#withheld]) this.node(nodeId, { description });
-  }
-
   /**
    * Another node may have released the name, key or address.
    * @param also nodes whose address now lies within a cluster network
@@ -123,15 +98,9 @@ export class ReportLoop {
     const { store } = this.#options;
     for (const nodeId of new Set([...this.#contested.keys(), ...also])) {
       const description =
-        this.#withheld.get(nodeId) ??
-        this.#contested.get(nodeId) ??
-        store.view((tx) => tx.get("node", nodeId))?.description;
+        this.#contested.get(nodeId) ?? store.view((tx) => tx.get("node", nodeId))?.description;
       if (description !== undefined) this.node(nodeId, { description });
     }
-  }
-
-  forget(nodeId: NodeId): void {
-    this.#withheld.delete(nodeId);
   }
 
   orphans(): void {

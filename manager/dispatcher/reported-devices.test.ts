@@ -3,7 +3,7 @@ import { encodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import type { NodeDevices } from "../../shared/domain/objects.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
-import { node, service } from "../../test/lib/objects.ts";
+import { node } from "../../test/lib/objects.ts";
 import { storeForTest } from "../store/testing.ts";
 import { parseDescription } from "./parse-description.ts";
 import { ReportLoop } from "./report-loop.ts";
@@ -39,7 +39,7 @@ test("a report with too many or too long names is refused", () => {
   );
 });
 
-test("a node's devices are stored only once something else has raised the level", async () => {
+test("a node's devices are stored with its description", async () => {
   const { store } = storeForTest();
   await store.update((tx) => tx.create("node", NODE));
   const lead = new AbortController();
@@ -48,14 +48,6 @@ test("a node's devices are stored only once something else has raised the level"
   const options = { store, clock: systemClock, logger: silentLogger, onWritten() {}, complain };
   const reports = new ReportLoop(options, lead.signal);
   const stored = () => store.view((tx) => tx.get("node", NODE.id))?.description;
-  const soon = { timeout: 20_000 };
-
-  reports.node(NODE.id, { description: { ...DESCRIPTION, engineVersion: "2" } });
-  await vi.waitFor(() => expect(stored()?.engineVersion).toBe("2"), soon);
-  expect([stored()?.devices, store.view((tx) => tx.level)]).toEqual([undefined, 2]);
-
-  const Labels = { "skep.device": "/dev/fuse" };
-  await store.update((tx) => tx.create("service", service("web", { Labels })));
-  reports.noteChanges([]);
-  await vi.waitFor(() => expect(stored()?.devices).toEqual(DEVICES), soon);
+  reports.node(NODE.id, { description: DESCRIPTION });
+  await vi.waitFor(() => expect(stored()?.devices).toEqual(DEVICES), { timeout: 20_000 });
 });

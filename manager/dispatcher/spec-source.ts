@@ -72,15 +72,6 @@ export function volumeOwnersOf(tx: ReadTx, task: Task, spec: ServiceSpec): Uint8
   return jsonBytes(Object.fromEntries(owners));
 }
 
-/** A node of 0.4.0 accepts only what Skep has made for the mounts with these indexes. */
-function newVolumeMounts(tx: ReadTx, spec: ServiceSpec): number[] {
-  return mountsOf(spec).flatMap(({ Type, Source = "" }, at) => {
-    const name = Type === "volume" ? patternOf(Source, spec.Name) : undefined;
-    const record = name ? recordOfVolume(tx, name) : undefined;
-    return record?.isNew && !record.hasOptions ? at : [];
-  });
-}
-
 export class SpecSource {
   readonly #logger: Logger;
   readonly #made = new WeakMap<SpecRevision, SourceSpec & { readonly team: string | undefined }>();
@@ -104,13 +95,10 @@ export class SpecSource {
           ? service.previousRegistryAuth
           : undefined;
     const { spec, serviceId } = revision;
-    const guarded = service?.owner === undefined ? [] : newVolumeMounts(tx, spec);
     const team = isHostImage(imageOf(spec)) ? undefined : service?.owner;
-    const isCurrent =
-      known?.team === team && (known?.wire.newVolumeMounts?.length ?? 0) === guarded.length;
     if (
       known !== undefined &&
-      isCurrent &&
+      known.team === team &&
       (auth === undefined || known.wire.registryAuth === auth)
     )
       return known;
@@ -120,7 +108,6 @@ export class SpecSource {
       serviceId,
       networks: [...nodeLocalNetworks(tx, spec, team)],
     };
-    if (guarded.length > 0) wire.newVolumeMounts = guarded;
     if (auth !== undefined) wire.registryAuth = auth;
     const made = { spec, wire, team };
     this.#made.set(revision, made);

@@ -88,7 +88,7 @@ function applyStatus(tx: WriteTx, task: Task, update: ReportedStatus, now: Insta
   const hasEnded = reported.state === "orphaned" && !isTerminal(task.status.state);
   const status: TaskStatus = hasEnded ? { ...reported, state: "shutdown" } : reported;
   if (!counts(task.status, status)) return;
-  // A result that nobody has asked for would raise the feature level in use.
+  // Only a task with a traffic check has a result.
   const revision = status.check && specRevisionId(task.serviceId, task.specVersion);
   if (revision && !checkOf(tx.get("specRevision", revision)?.spec)) return;
   const after = copyTask(task);

@@ -52,8 +52,7 @@ type Answerer = (call: Pick<ApiRequest, "header" | "body" | "signal">) => Promis
 /** Throws for an unknown page, before the request's body is read. */
 export type Router = (method: string, url: string) => Answerer;
 
-/** @param isOldSkepd true if skepd runs 0.4.0, whose callers have no kind */
-export function createRouter(ports: RouterPorts, isOldSkepd = false): Router {
+export function createRouter(ports: RouterPorts): Router {
   const router = findMyWay({ ignoreTrailingSlash: true, maxParamLength: 512 });
   const handlers = new Map<unknown, Handler>();
   for (const route of routesOf(ports.features)) {
@@ -74,7 +73,7 @@ export function createRouter(ports: RouterPorts, isOldSkepd = false): Router {
     const query = new URLSearchParams(target.query);
     const version = target.version ?? MAX_API_VERSION;
     return async ({ header, body, signal }) => {
-      const caller = parseApiCaller(header(CALLER_HEADER) ?? "", isOldSkepd);
+      const caller = parseApiCaller(header(CALLER_HEADER) ?? "");
       const client = clientWithUser(header(CLIENT_HEADER) ?? "", caller, header(USER_HEADER));
       const guard = query.get(GUARD_PARAMETER);
       const control = sentBy(ports.control, caller, { client, ...(guard && { guard }) });

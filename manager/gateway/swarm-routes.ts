@@ -1,6 +1,7 @@
 /** /swarm and /nodes. */
 
 import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
+import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.ts";
 import { lookUpNode } from "../api/lookup.ts";
 import { updateRequest, warningsIn } from "../api/requests.ts";
@@ -109,7 +110,7 @@ const swarmInfo: HandlerOf<"GET /skep/v1/swarm-info"> = (request, ports) =>
       Nodes: tx.count("node"),
       Managers: managers,
       Cluster: renderClusterInfo(cluster, ports.issuerOf(signerOf(cluster))),
-      FeatureLevel: tx.level,
+      FeatureLevel: Math.max(BASE_LEVEL, tx.level),
       Warnings: warnings.length > 0 ? warnings : null,
     });
   });

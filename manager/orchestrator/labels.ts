@@ -63,7 +63,6 @@ export const UPDATE_TIMEOUT_LABEL: Label<number> = {
 
 export const FAILOVER_LABEL: Label<number | "never"> = {
   name: "skep.failover",
-  level: 3,
   expected: `never, or ${DURATION.expected}`,
   examples: ["3s", "5m", "never"],
   parse: (text) => (text === "never" ? text : DURATION.parse(text)),

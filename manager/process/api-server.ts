@@ -52,7 +52,7 @@ export async function serveApis(
     now: () => base.clock.now(),
   };
   port.serve(createGrpcServer(base, services, ports, firstStart));
-  const router = createRouter(ports, base.start.tagsCallers !== true);
+  const router = createRouter(ports);
   await serveHttp(base, services, ports, router);
   await serveWriteChannel(base, ports, router);
 }

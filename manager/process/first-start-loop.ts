@@ -122,8 +122,8 @@ export class FirstStart {
   }
 
   /**
-   * Answers name no version, but releases before 0.4.0 lack this call, which changes nothing. A
-   * manager of 0.4.0 is found through its leader: that is an earlier one, or hears its agent.
+   * Answers name no version, but the oldest releases lack this call, which changes nothing. Any
+   * other old manager is found through its leader: that is an earlier one, or hears its agent.
    */
   async #ask(address: string): Promise<"yes" | "too-old" | "no"> {
     const { identity, signal } = this.#base;

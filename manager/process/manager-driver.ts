@@ -188,7 +188,6 @@ class Manager implements RunningManager {
       stateDir: start.stateDir,
       socket: liveSocketOf(start.apiSocket),
       historyBytes: start.historyBytes ?? 0,
-      isOldSkepd: start.tagsCallers !== true,
     });
     this.#live = live;
     this.#closers.push(() => live.close());

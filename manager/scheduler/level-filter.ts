@@ -1,10 +1,10 @@
 /** Keeps a task off agents of the previous release if they would ignore a field of its spec. */
 
 import {
+  BASE_LEVEL,
   type Feature,
   featuresOfShape,
   levelOf,
-  PEER_LEVEL,
   runsVersion,
   valuesOf,
 } from "../../shared/domain/feature-level.ts";
@@ -20,7 +20,7 @@ const MONITOR_SOCKET: Need = { name: "the read-only Docker socket", level: MONIT
 /** @param shape of a task's spec */
 export function levelFilter(shape: Shape): Filter<Need> {
   const newestFirst = featuresOfShape(shape)
-    .filter(({ level }) => level > PEER_LEVEL)
+    .filter(({ level }) => level > BASE_LEVEL)
     .toSorted((a, b) => b.level - a.level);
   return {
     name: "level",

@@ -27,7 +27,7 @@ type Declared = readonly [name: string, level: number];
 function ofMessage(message: protobuf.Type, least: number): readonly Declared[] {
   return message.fieldsArray.flatMap((field) => {
     const tagged = Number(/@level\((\d+)\)/.exec(field.comment ?? "")?.[1] ?? 0);
-    const own = STORED.includes(field) ? KINDS[tableNamed(field.name)].level : tagged;
+    const own = STORED.includes(field) ? (KINDS[tableNamed(field.name)].level ?? 0) : tagged;
     const level = Math.max(least, own);
     const { resolvedType: inner } = field;
     const below = inner instanceof protobuf.Type ? ofMessage(inner, level) : [];
@@ -46,7 +46,7 @@ function ofShape(shape: Shape, path: string, least: number): readonly Declared[]
 
 function declared(): ReadonlyMap<string, number> {
   const ofKinds = TABLE_NAMES.flatMap((table): readonly Declared[] => {
-    const { level, spec } = KINDS[table];
+    const { level = BASE_LEVEL, spec } = KINDS[table];
     const labels = table === "service" ? SERVICE_LABELS : [];
     return [
       ...(spec === undefined ? [] : ofShape(spec, `spec ${table}`, level)),

@@ -1,8 +1,8 @@
 /**
  * Marks the entry that raises the level in use: a zero byte and the level precede its StoreBatch.
  *
- * No protobuf message begins with a zero byte, so a manager of 0.2.0 refuses this entry when the
- * leader sends it, and gets no later one. It would drop a new field and go on with another state.
+ * No protobuf message begins with a zero byte, so even a release that knows no levels refuses this
+ * entry, and gets no later one. It would drop a new field and go on with another state.
  */
 const MARK = 0;
 const MARK_BYTES = 2;

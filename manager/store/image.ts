@@ -3,7 +3,7 @@
  * anywhere.
  */
 import { skep } from "../../proto/messages.ts";
-import { BASE_LEVEL, FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
+import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { needsLevel } from "./entry-form.ts";
 import { decodeStoreObject, encodeStoreObject, type Row, TABLE_NAMES } from "./schema.ts";
@@ -17,7 +17,7 @@ const MAX_FRAME_BYTES = 1 << 30;
 
 /** Equal states give equal bytes. */
 export function* imageChunks(frozen: FrozenTx): Iterable<Uint8Array> {
-  if (frozen.level > BASE_LEVEL) yield encodeFrame([{ level: frozen.level }]);
+  if (frozen.level > 0) yield encodeFrame([{ level: frozen.level }]);
   let frame: skep.v1.StoreObject.$Properties[] = [];
   for (const table of TABLE_NAMES) {
     for (const object of frozen.all(table)) {
@@ -52,7 +52,7 @@ export async function readImage(chunks: AsyncIterable<Uint8Array>): Promise<Stat
 export class ImageReader {
   readonly #onRow: (row: Row) => void;
   #rest: Uint8Array = new Uint8Array();
-  #level: number = BASE_LEVEL;
+  #level = 0;
 
   constructor(onRow: (row: Row) => void) {
     this.#onRow = onRow;

@@ -1,17 +1,16 @@
 import { describe, expect, test } from "vitest";
 import { skep } from "../../proto/messages.ts";
 import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
-import { decodeMountRecord } from "../../shared/domain/gen/objects.ts";
+import { decodeNetwork } from "../../shared/domain/gen/objects.ts";
 import type { Node, NodeRole, NodeState } from "../../shared/domain/objects.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
-import type { LogIndex, NodeId, ServiceId, Term } from "../../shared/util/ids.ts";
+import type { LogIndex, ServiceId, Term } from "../../shared/util/ids.ts";
 import { LABELS_WITH_NEWEST, NEWEST_LABEL } from "../../test/lib/newest-label.ts";
 import { META, node, service, task } from "../../test/lib/objects.ts";
-import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { isStoreBatch, whyLater } from "./entry-form.ts";
 import { raisedLevel, raisingEntry } from "./entry-level.ts";
 import { imageChunks, readImage } from "./image.ts";
-import { checkMayManage, levelWarnings, managersLevel } from "./managers-level.ts";
+import { checkMayManage, levelWarnings } from "./managers-level.ts";
 import { encodeStoreObject } from "./schema.ts";
 import { State } from "./state.ts";
 import { type StoreForTest, storeForTest } from "./testing.ts";
@@ -38,34 +37,20 @@ async function clusterOf(...nodes: readonly Node[]): Promise<StoreForTest> {
   return made;
 }
 
-const HOME = {
-  id: "data",
-  meta: META,
-  nodeId: "w" as NodeId,
-  hostname: "w",
-  engine: "",
-  used: true,
-  identity: "",
-};
 const labelled = (Labels: Record<string, string>) => service("db", { Labels });
 
 const addNewest = (tx: WriteTx): void => tx.create("service", labelled({ [NEWEST_LABEL]: "on" }));
-const addHome = (tx: WriteTx): void => tx.create("volumeHome", HOME);
+const raisedBy = (entries): number[] => entries.flatMap(({ data }) => raisedLevel(data) || []);
 
-test("a task's reason raises no level, and is stored once the level in use is 5", async () => {
-  const { store } = await clusterOf(running("a", SKEP_VERSION));
-  const reason = { kind: "no-container" };
-  const failed = task("t", "s", { state: "failed" });
-  const status = { ...failed.status, err: "No such container" };
-  const stored = () => store.view((tx) => [tx.level, tx.get("task", "t").status]);
-  const tell = (tx) => tx.update("task", { ...tx.get("task", "t"), status: { ...status, reason } });
-  const before = store.view((tx) => tx.level);
-  await store.update((tx) => tx.create("task", { ...failed, status: { ...status, reason } }));
-  await store.update(tell);
-  expect(stored()).toEqual([before, status]);
-  await store.update((tx) => tx.create("mountRecord", decodeMountRecord({ id: "m", meta: META })));
-  await store.update(tell);
-  expect(stored()).toEqual([5, { ...status, reason }]);
+test.each([0, 3, 5])("the first write raises level %i to the base level", async (level) => {
+  const state = new State();
+  state.level = level;
+  const { store, entries } = storeForTest();
+  await store.restore(0 as LogIndex, streamOf(imageChunks(state.freeze())));
+  expect((await readImage(streamOf(store.image().chunks()))).level).toBe(level);
+  for (const id of ["t1", "t2"]) await store.update((tx) => tx.create("task", task(id, "web")));
+  expect(raisedBy(entries)).toEqual([6]);
+  expect((await readImage(streamOf(store.image().chunks()))).level).toBe(6);
 });
 
 describe("a label of this build's level", () => {
@@ -85,8 +70,8 @@ describe("a label of this build's level", () => {
           "Skep 0.6.0 (level 6): upgrade it to Skep 0.7.0 or later, or demote it",
       },
     });
-    expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([2, 2]);
-    expect(entries.filter(({ data }) => raisedLevel(data) > 0)).toEqual([]);
+    expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([2, 6]);
+    expect(raisedBy(entries)).toEqual([6]);
   });
 
   test("raises the level in use, on followers and in snapshots too", async () => {
@@ -106,12 +91,11 @@ test.each([
     "0.6.0 (level 6) and is down",
   ],
   ["a manager without a description", running("b", undefined), "b has not reported its version"],
-  ["a manager with any text for a version", running("b", "next"), "runs Skep next (level 2)"],
+  ["a manager with any text for a version", running("b", "next"), "runs Skep next: upgrade"],
   ["a promoted worker", running("b", "0.6.0", { role: "worker", wanted: "manager" }), "host-b"],
   ["a demoted manager in Raft", running("b", "0.6.0", { wanted: "worker" }), "host-b"],
 ])("%s holds the level back", async (_what, other, words) => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), other);
-  expect(store.view(managersLevel)).toBe(6);
   await expect(store.update(addNewest)).rejects.toThrow(words);
 });
 
@@ -121,21 +105,20 @@ test.each([
   ["a manager of a release candidate", running("b", "0.10.0-rc.1")],
 ])("%s does not hold the level back", async (_what, other) => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), other);
-  expect(store.view(managersLevel)).toBe(FEATURE_LEVEL);
   await store.update(addNewest);
+  expect(store.view((tx) => tx.level)).toBe(FEATURE_LEVEL);
 });
 
 test("a manager that is stored as 0.5.0 counts as 0.6.0, with which it may come back", async () => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.5.0"));
-  await store.update(addHome);
-  expect(store.view((tx) => [tx.level, managersLevel(tx)])).toEqual([3, 6]);
+  await store.update((tx) => tx.create("service", service("web", { Labels: { "skep.backup": "none" } })));
   await expect(store.update(addNewest)).rejects.toThrow("host-b runs Skep 0.5.0");
 });
 
 test("the leader's own outdated description refuses nothing", async () => {
   const { store } = await clusterOf(running("loopback", "0.6.0"));
   await store.update(addNewest);
-  expect(store.view(managersLevel)).toBe(7);
+  expect(store.view((tx) => tx.level)).toBe(7);
 });
 
 test("the level stays in use after the last such object has gone", async () => {
@@ -143,9 +126,9 @@ test("the level stays in use after the last such object has gone", async () => {
   await store.update(addNewest);
   await store.update((tx) => tx.remove("service", "db"));
   await store.update((tx) => tx.create("node", running("joining", undefined)));
-  expect(store.view(managersLevel)).toBe(7);
+  expect(store.view((tx) => tx.level)).toBe(7);
   await store.update(addNewest);
-  expect(entries.filter(({ data }) => raisedLevel(data) > 0)).toHaveLength(1);
+  expect(raisedBy(entries)).toEqual([6, 7]);
 });
 
 test("only a node of the level in use may manage, and `docker info` names one below it", async () => {
@@ -165,24 +148,22 @@ test("only a node of the level in use may manage, and `docker info` names one be
 test("a closure that throws raises no level", async () => {
   const { store } = await clusterOf(running("a", SKEP_VERSION));
   const failing = store.update((tx) => {
-    addHome(tx);
+    addNewest(tx);
     throw new Error("changed its mind");
   });
   await Promise.allSettled([failing, store.update((tx) => tx.create("task", task("t", "web")))]);
-  expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([1, 2]);
+  expect(store.view((tx) => [tx.count("task"), tx.level])).toEqual([1, 6]);
 });
 
-test("a field raises the level in use to its own", async () => {
-  const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.6.0"));
-  await store.update((tx) => tx.create("service", { ...service("db"), hasAuthExceptions: true }));
-  expect(store.view((tx) => tx.level)).toBe(5);
-});
-
-test("fields without a value need no level", async () => {
-  const { store } = await clusterOf(running("b", "0.6.0"));
-  const cluster = { ...clusterForTest(), waitsForVolumes: false, maxTasks: 0 };
-  await store.update((tx) => tx.create("cluster", cluster));
-  expect(store.view((tx) => tx.level)).toBe(2);
+test("a field raises the level in use to its own, if it has a value", async () => {
+  const { store } = await clusterOf(running("a", SKEP_VERSION));
+  const network = decodeNetwork({ id: "n", meta: META });
+  await store.update((tx) => tx.create("network", { ...network, keepsPlainMtu: false }));
+  expect(store.view((tx) => tx.level)).toBe(6);
+  await store.update((tx) =>
+    tx.update("network", { ...tx.get("network", "n"), keepsPlainMtu: true }),
+  );
+  expect(store.view((tx) => tx.level)).toBe(7);
 });
 
 test("a label that 0.1.0 stored keeps its service changeable, but gets no new value", async () => {

@@ -1,11 +1,10 @@
 /** Tells which features the leader may store, and which nodes may manage what is stored. */
 
 import {
-  FEATURE_LEVEL,
+  BASE_LEVEL,
   type Feature,
   levelOf,
   levelOfVersion,
-  PEER_LEVEL,
   releasesWith,
   runsVersion,
 } from "../../shared/domain/feature-level.ts";
@@ -25,15 +24,7 @@ function managers(tx: ReadTx): readonly Node[] {
 
 /** A manager that is stored with a version before the previous release holds no write back. */
 function leastLevelOf(node: Node): number {
-  return Math.max(PEER_LEVEL, levelOf(node));
-}
-
-/**
- * The highest feature level that the leader may store. It never falls below the level in use,
- * since no manager of a lower level gets the log.
- */
-export function managersLevel(tx: ReadTx): number {
-  return Math.max(tx.level, Math.min(FEATURE_LEVEL, ...managers(tx).map(leastLevelOf)));
+  return Math.max(BASE_LEVEL, levelOf(node));
 }
 
 /**

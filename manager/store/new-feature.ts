@@ -31,7 +31,7 @@ function featuresOfLabel({ name, level, laterValues = {}, parse }: Label): reado
 }
 
 function featuresOfKind(table: TableName, labels: readonly Label[]): readonly Feature[] {
-  const { level, noun, spec } = KINDS[table];
+  const { level = BASE_LEVEL, noun, spec } = KINDS[table];
   const ofLabels = (table === "service" ? labels : []).flatMap(featuresOfLabel);
   return [
     { name: noun, level, path: [] },
@@ -52,7 +52,8 @@ export function featuresByTable(labels: readonly Label[]): FeaturesByTable {
 
 /**
  * Finds the feature of the highest level that `after` uses anew. A value that the object had
- * before does not count: 0.1.0 stored any label, and its services must stay changeable.
+ * before does not count: an earlier release may have stored it without a meaning, and the object
+ * must stay changeable.
  * @param above only features of a higher level count
  */
 export function newFeature(

@@ -9,7 +9,6 @@
 import { notFound } from "../../shared/domain/api/refusals.ts";
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { Meta, Task } from "../../shared/domain/objects.ts";
-import { REASON_LEVEL } from "../../shared/domain/task-reasons/reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { encodeUpdate } from "./actions.ts";
@@ -193,8 +192,7 @@ export class OverlayTx implements WriteTx {
     return this.#base.count(table) + this.#layers[table].added;
   }
 
-  create<T extends TableName>(table: T, given: Tables[T]): void {
-    const object = this.#storable(table, given);
+  create<T extends TableName>(table: T, object: Tables[T]): void {
     if (this.get(table, object.id as IdOf<T>) !== undefined) {
       throw new ClusterError("ALREADY_EXISTS", `${table} ${object.id} already exists`);
     }
@@ -203,8 +201,7 @@ export class OverlayTx implements WriteTx {
     this.#write(table, object.id, created, 1);
   }
 
-  update<T extends TableName>(table: T, given: Tables[T]): void {
-    const object = this.#storable(table, given);
+  update<T extends TableName>(table: T, object: Tables[T]): void {
     const before = this.get(table, object.id as IdOf<T>);
     if (before === undefined) throw notFound(table, object.id);
     if (before.meta.versionIndex !== object.meta.versionIndex) {
@@ -221,15 +218,6 @@ export class OverlayTx implements WriteTx {
     if (this.get(table, id as IdOf<typeof table>) === undefined) throw notFound(table, id);
     this.#entry.add({ remove: { table, id } });
     this.#write(table, id, null, -1);
-  }
-
-  /** Nobody asks for a task's reason, so it must not raise the level in use and end the way back. */
-  #storable<T extends TableName>(table: T, object: Tables[T]): Tables[T] {
-    if (table !== "task" || this.#level >= REASON_LEVEL) return object;
-    const { status } = object as Task;
-    if (status.reason === undefined) return object;
-    const { reason: _, ...rest } = status;
-    return { ...object, status: rest };
   }
 
   /**

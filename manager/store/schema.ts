@@ -95,8 +95,8 @@ export interface IndexRule<T> {
 type Messages = skep.v1.StoreObject.$Properties;
 
 interface Kind<T extends TableName> {
-  /** The feature level that brought the kind. Its later fields have a tag in types.proto. */
-  readonly level: number;
+  /** Only of a kind that the previous release lacks. A new field has its tag in types.proto. */
+  readonly level?: number;
   /** One object, for messages. */
   readonly noun: string;
   readonly encode: (value: Tables[T]) => NonNullable<Messages[T]>;
@@ -158,7 +158,6 @@ export const EVERY_STOPPING = "/";
 /** In the order of an image. */
 export const KINDS: { readonly [T in TableName]: Kind<T> } = {
   node: {
-    level: 2,
     noun: "a node",
     encode: encodeNode,
     decode: decodeNode,
@@ -184,7 +183,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     spec: NODE_SPEC,
   },
   service: {
-    level: 2,
     noun: "a service",
     encode: encodeService,
     decode: decodeService,
@@ -216,7 +214,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     spec: SERVICE_SPEC,
   },
   task: {
-    level: 2,
     noun: "a task",
     encode: encodeTask,
     decode: decodeTask,
@@ -235,7 +232,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   network: {
-    level: 2,
     noun: "a network",
     encode: encodeNetwork,
     decode: decodeNetwork,
@@ -244,7 +240,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     spec: NETWORK_SPEC,
   },
   cluster: {
-    level: 2,
     noun: "a swarm",
     encode: encodeCluster,
     decode: decodeCluster,
@@ -253,7 +248,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     spec: SWARM_SPEC,
   },
   secret: {
-    level: 2,
     noun: "a secret",
     encode: encodeSecret,
     decode: decodeSecret,
@@ -262,7 +256,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     spec: SECRET_SPEC,
   },
   config: {
-    level: 2,
     noun: "a config",
     encode: encodeConfig,
     decode: decodeConfig,
@@ -271,7 +264,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     spec: SECRET_SPEC,
   },
   specRevision: {
-    level: 2,
     noun: "a version of a service",
     encode: encodeSpecRevision,
     decode: decodeSpecRevision,
@@ -285,7 +277,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   volume: {
-    level: 2,
     noun: "a cluster volume",
     encode: encodeVolume,
     decode: decodeVolume,
@@ -293,7 +284,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   volumeHome: {
-    level: 3,
     noun: "the home of a volume",
     encode: encodeVolumeHome,
     decode: decodeVolumeHome,
@@ -301,7 +291,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   volumeBackup: {
-    level: 3,
     noun: "the backups of a volume",
     encode: encodeVolumeBackup,
     decode: decodeVolumeBackup,
@@ -309,7 +298,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   volumeMove: {
-    level: 3,
     noun: "the move of a volume",
     encode: encodeVolumeMove,
     decode: decodeVolumeMove,
@@ -322,7 +310,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   stackVersion: {
-    level: 3,
     noun: "a version of a stack",
     encode: encodeStackVersion,
     decode: decodeStackVersion,
@@ -330,7 +317,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   hostCertificate: {
-    level: 3,
     noun: "the certificate of a site",
     encode: encodeHostCertificate,
     decode: decodeHostCertificate,
@@ -338,7 +324,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   receiver: {
-    level: 3,
     noun: "a receiver of notifications",
     encode: encodeReceiver,
     decode: decodeReceiver,
@@ -346,7 +331,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   volumeCopy: {
-    level: 4,
     noun: "a copy of a volume",
     encode: encodeVolumeCopy,
     decode: decodeVolumeCopy,
@@ -354,7 +338,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   lastingVolume: {
-    level: 4,
     noun: "the volume of a removed service",
     encode: encodeLastingVolume,
     decode: decodeLastingVolume,
@@ -362,7 +345,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   backupRepository: {
-    level: 4,
     noun: "a repository of backups",
     encode: encodeBackupRepository,
     decode: decodeBackupRepository,
@@ -373,7 +355,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   clusterBackup: {
-    level: 4,
     noun: "the schedule of the cluster's backups",
     encode: encodeClusterBackup,
     decode: decodeClusterBackup,
@@ -381,7 +362,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   backupDrill: {
-    level: 4,
     noun: "a drill of the backups",
     encode: encodeBackupDrill,
     decode: decodeBackupDrill,
@@ -389,7 +369,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   access: {
-    level: 4,
     noun: "a login",
     encode: encodeAccess,
     decode: decodeAccess,
@@ -397,7 +376,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   ownedStack: {
-    level: 4,
     noun: "a team's stack",
     encode: encodeOwnedStack,
     decode: decodeOwnedStack,
@@ -405,7 +383,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   ownedVolume: {
-    level: 4,
     noun: "a team's volume",
     encode: encodeOwnedVolume,
     decode: decodeOwnedVolume,
@@ -413,7 +390,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   uploadedImage: {
-    level: 4,
     noun: "an uploaded image",
     encode: encodeUploadedImage,
     decode: decodeUploadedImage,
@@ -421,7 +397,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   auditRecord: {
-    level: 4,
     noun: "the audit",
     encode: encodeAuditRecord,
     decode: decodeAuditRecord,
@@ -429,7 +404,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   stackOrigin: {
-    level: 5,
     noun: "the record of a stack's git repository",
     encode: encodeStackOrigin,
     decode: decodeStackOrigin,
@@ -437,7 +411,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   mountRecord: {
-    level: 5,
     noun: "the record of a mount's data",
     encode: encodeMountRecord,
     decode: decodeMountRecord,
@@ -449,7 +422,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
     events: false,
   },
   stackCommand: {
-    level: 5,
     noun: "the order of a stack's deploys",
     encode: encodeStackCommand,
     decode: decodeStackCommand,

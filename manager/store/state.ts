@@ -1,5 +1,3 @@
-/** The committed state at one Raft index. Only log entries change it. No I/O, no clock. */
-import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { BucketTable, type FrozenTable } from "./bucket-table.ts";
 import { type Row, TABLE_NAMES } from "./schema.ts";
 import { TableIndexes } from "./table-indexes.ts";
@@ -14,7 +12,7 @@ interface TableState {
 
 export class State implements ReadTx {
   index = 0;
-  level: number = BASE_LEVEL;
+  level = 0;
   readonly #tables: Readonly<Record<TableName, TableState>>;
 
   constructor() {

@@ -1,5 +1,6 @@
 /** One manager's store: Raft's state machine, and the API to read, write and watch it. */
 
+import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import type { Clock } from "../../shared/util/clock.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
@@ -221,7 +222,8 @@ export class RaftStore implements Store, StateMachine {
       }
     }
     this.#queue.wrote(turn, at, entry.actions);
-    await this.#propose(consensus, entry, overlay.level, done);
+    // Any write may use what the base level has, so the first one bars the releases below it.
+    await this.#propose(consensus, entry, Math.max(BASE_LEVEL, overlay.level), done);
   }
 
   #overlay(entry: EntryDraft): OverlayTx {

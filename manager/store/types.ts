@@ -125,7 +125,10 @@ export type NamedTable = "service" | "network" | "secret";
 export interface ReadTx {
   /** The last Raft entry in this view. */
   readonly index: number;
-  /** The feature level in use: the highest of all that was ever stored. It never falls. */
+  /**
+   * The feature level in use: the highest of all that was ever stored. It never falls. It is below
+   * the base level only until a leader of this release has written.
+   */
   readonly level: number;
   get<T extends TableName>(table: T, id: IdOf<T>): Tables[T] | undefined;
   /** Ordered by id. */

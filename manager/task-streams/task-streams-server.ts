@@ -51,15 +51,10 @@ type Caller = CallContext["caller"];
 const OPEN_TIMEOUT_MS = 10_000;
 /** Leaves time for a lost SYN. A node's fallback must still fit into the time of its client. */
 const FALLBACK_AFTER_MS = 2_000;
-const NEEDS_UPGRADE =
-  ": its connection for the stream did not arrive. Behind a proxy that passes only TLS, the node " +
-  "needs Skep 0.5.0";
 
 interface Awaited {
   readonly nodeId: NodeId;
   readonly opened: (stream: NodeStream) => void;
-  /** The node has got a ticket, and knows no other path. */
-  lacksFallback?: boolean;
 }
 
 export class TaskStreams {
@@ -104,13 +99,8 @@ export class TaskStreams {
       return await new Promise<NodeStream>((resolve, reject) => {
         const what = taskId === undefined ? "its images" : `task ${taskId}`;
         const late = `node ${nodeId} did not open a stream to ${what} within 10 s`;
-        const awaited: Awaited = { nodeId, opened: resolve };
-        bounded.addEventListener("abort", () => {
-          reject(
-            new ClusterError("UNAVAILABLE", late + (awaited.lacksFallback ? NEEDS_UPGRADE : "")),
-          );
-        });
-        this.#awaited.set(streamId, awaited);
+        bounded.addEventListener("abort", () => reject(new ClusterError("UNAVAILABLE", late)));
+        this.#awaited.set(streamId, { nodeId, opened: resolve });
         const request = { streamId, nodeId, taskId: taskId ?? "" };
         this.#options.control.reachTask(request, bounded).catch(reject);
       });
@@ -122,11 +112,8 @@ export class TaskStreams {
   #connect(purpose: Purpose, call: ConnectCall, caller: Caller, tickets: Tickets): void {
     this.#expected(purpose, caller);
     this.#requireLeaderFor(purpose);
-    const awaited = this.#awaited.get(purpose.streamId ?? "");
-    if (awaited !== undefined) awaited.lacksFallback = !purpose.hasFallback;
     const late = new ClusterError("DEADLINE_EXCEEDED", "the stream's connection did not come");
-    const waitMs = purpose.hasFallback ? FALLBACK_AFTER_MS : OPEN_TIMEOUT_MS;
-    const timer = setTimeout(() => call.fail(late), waitMs);
+    const timer = setTimeout(() => call.fail(late), FALLBACK_AFTER_MS);
     call.onClose(() => clearTimeout(timer));
     const ticket = tickets.issue(call.signal, (socket) => {
       clearTimeout(timer);

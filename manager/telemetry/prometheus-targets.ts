@@ -7,7 +7,6 @@
  */
 
 import type { TargetGroup } from "../../shared/contract/cluster.ts";
-import { levelOf } from "../../shared/domain/feature-level.ts";
 import { parsePort } from "../../shared/domain/network/values.ts";
 import { DEFAULT_METRICS_ADDR, METRICS_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
@@ -18,12 +17,9 @@ import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
 
 const LABEL_PORT = /^[1-9]\d{0,4}$/;
-/** Older nodes don't know the setting `metrics-port`. */
-export const METRICS_PORT_LEVEL = 6;
 
 export function followsMetricsPort(node: Node): boolean {
-  const isDefault = node.description?.metricsAddr === DEFAULT_METRICS_ADDR;
-  return isDefault && levelOf(node) >= METRICS_PORT_LEVEL;
+  return node.description?.metricsAddr === DEFAULT_METRICS_ADDR;
 }
 
 function nodeLabels(node: Node): Record<string, string> {

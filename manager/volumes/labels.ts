@@ -5,7 +5,6 @@ const VALUES = oneOf("home", "anywhere", "shared", "follow", "shared,follow");
 
 export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow" | "shared,follow"> = {
   name: "skep.volume",
-  level: 3,
   laterValues: { "shared,follow": 7 },
   ...VALUES,
   respell: (text) => {
@@ -19,7 +18,6 @@ export const VOLUME_LABEL: Label<"home" | "anywhere" | "shared" | "follow" | "sh
 
 export const REPLICATED_LABEL: Label<"on" | "off"> = {
   name: "skep.volume.replicated",
-  level: 5,
   ...SWITCH,
   about:
     "Says that a replica with an empty volume [gets the data from the others](../guides/volumes.md#replicas-that-copy-their-data).",
@@ -28,7 +26,6 @@ export const REPLICATED_LABEL: Label<"on" | "off"> = {
 /** The value is the greatest age of a backup that the leader restores automatically, in milliseconds. */
 export const RESTORE_LABEL: Label<number> = {
   name: "skep.backup.restore",
-  level: 6,
   otherWords: ["backupautorestore", "autorestore", "restore"],
   ...DURATION,
   examples: ["15m"],

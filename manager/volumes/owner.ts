@@ -4,14 +4,13 @@
  *
  * | the record                       | the other volumes that are the team's                        |
  * |----------------------------------|--------------------------------------------------------------|
- * | of a login's claim               | none, except what Skep has made on the nodes that ran 0.4.0  |
- * | of a claim that 0.4.0 has stored | the home's, and all that Skep has made                       |
+ * | of a login's claim               | none, except what Skep has made on the nodes that it names   |
+ * | of a claim without identities    | the home's, and all that Skep has made                       |
  * | of a hand-over or an admin's use | any, until it is bound: then the home's, and what Skep made  |
  *
  * A replica's volume has no home. Where it may lack the mark, the record names its node.
  */
 
-import { levelOf } from "../../shared/domain/feature-level.ts";
 import type { OwnedVolume, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
@@ -29,7 +28,6 @@ import { mayBeSame, patternOf, recordOfVolume } from "../store/volume-patterns.t
 import { binds } from "./home.ts";
 import { clusterWaits, needsHome, waitsForHome } from "./policy.ts";
 
-const OWNER_LEVEL = 5;
 const MAX_IDENTITIES = 100;
 const SLOT = /\{\{\s*\.Task\.Slot\s*\}\}/g;
 
@@ -66,9 +64,8 @@ export function volumeOwnerOn(tx: ReadTx, name: string, nodeId: NodeId): VolumeO
 }
 
 /** Returns the fields of the record for a name that a login claims. */
-export function newClaim(tx: ReadTx): Pick<OwnedVolume, "isNew" | "identities" | "olderNodeIds"> {
-  const older = [...tx.all("node")].flatMap((node) => (levelOf(node) < OWNER_LEVEL ? node.id : []));
-  return { isNew: true, identities: [NO_VOLUME], ...(older.length > 0 && { olderNodeIds: older }) };
+export function newClaim(): Pick<OwnedVolume, "isNew" | "identities"> {
+  return { isNew: true, identities: [NO_VOLUME] };
 }
 
 /**
@@ -82,18 +79,14 @@ export function vouchedNodes(tx: ReadTx, name: string): Pick<OwnedVolume, "older
   return isLost || others.length === 0 ? {} : { olderNodeIds: others };
 }
 
-/**
- * Keeps the volumes of a team's replica the team's, if they may lack its mark: the record stands for
- * any volume so far, or the node runs 0.4.0, to which it may have gone back since the claim.
- */
+/** A team keeps the volumes of its replicas that lack its mark, while the record stands for any. */
 export function noteUnmarked(tx: WriteTx, task: Task): void {
   const { nodeId, serviceId, specVersion, volumes = [] } = task;
-  const node = tx.get("service", serviceId)?.owner && tx.get("node", nodeId);
-  if (!node || tx.level < OWNER_LEVEL) return;
+  if (!tx.get("service", serviceId)?.owner || tx.get("node", nodeId) === undefined) return;
   const { spec = {} } = tx.get("specRevision", specRevisionId(serviceId, specVersion)) ?? {};
   for (const name of recordNamesOf(tx, task, spec)) {
     const record = recordOfVolume(tx, name);
-    if (record === undefined || !(isOpen(record) || levelOf(node) < OWNER_LEVEL)) continue;
+    if (record === undefined || !isOpen(record)) continue;
     const { olderNodeIds = [] } = record;
     const isHomed =
       volumes.some((one) => one.name === name) || tx.get("volumeHome", name)?.nodeId === nodeId;
@@ -105,12 +98,11 @@ export function noteUnmarked(tx: WriteTx, task: Task): void {
 /**
  * Notes that the home's volume is its team's. A record that stands for any volume is bound to that
  * one, unless a task may need another node's.
- * @param level by default the one in use, so that a task's start does not end the way back
  */
-export function bindOwner(tx: WriteTx, home: VolumeHome, level: number = tx.level): void {
+export function bindOwner(tx: WriteTx, home: VolumeHome): void {
   const { id, nodeId, identity } = home;
   const [record, team] = [recordOfVolume(tx, id), volumeOwnerOn(tx, id, nodeId)];
-  if (record === undefined || team === undefined || identity === "" || level < OWNER_LEVEL) return;
+  if (record === undefined || team === undefined || identity === "") return;
   const mayLeave = ({ id: serviceId, spec }: Service): boolean =>
     localVolumesOf(spec, serviceId, 1).some(
       (one) => one.name === id && !(needsHome(spec, one) && waitsForHome(spec, clusterWaits(tx))),

@@ -3,7 +3,6 @@
 import type { VolumeMove } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { KINDS } from "../store/schema.ts";
 import type { State } from "../store/state.ts";
 import { binds, forgotten, formerHome } from "./home.ts";
 
@@ -15,7 +14,6 @@ function isAtRest({ step, volumes }: VolumeMove): boolean {
 
 /** ../features/volume-copies then asks each node what it has. */
 export function doubtVolumes(state: State, backupMs: Instant, atMs: Instant): void {
-  state.level = Math.max(state.level, KINDS.volumeCopy.level);
   for (const cluster of [...state.all("cluster")])
     state.put("cluster", Object.freeze({ ...cluster, restored: { backupMs, atMs } }));
   for (const move of [...state.all("volumeMove")])

@@ -8397,8 +8397,6 @@ export namespace skep {
 
             networks: skep.v1.NodeLocalNetwork.$Properties[];
 
-            newVolumeMounts: number[];
-
             static encode(message: skep.v1.AssignedSpec.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignedSpec & skep.v1.AssignedSpec.$Shape;
@@ -8417,8 +8415,6 @@ export namespace skep {
                 serviceId?: (string|null);
 
                 networks?: (skep.v1.NodeLocalNetwork.$Properties[]|null);
-
-                newVolumeMounts?: (number[]|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -25098,7 +25098,6 @@ export const skep = $root.skep = (() => {
 
             const AssignedSpec = function (properties) {
                 this.networks = [];
-                this.newVolumeMounts = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -25114,8 +25113,6 @@ export const skep = $root.skep = (() => {
             AssignedSpec.prototype.serviceId = "";
 
             AssignedSpec.prototype.networks = $util.emptyArray;
-
-            AssignedSpec.prototype.newVolumeMounts = $util.emptyArray;
 
             AssignedSpec.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -25135,8 +25132,6 @@ export const skep = $root.skep = (() => {
                 if (message.networks != null && message.networks.length)
                     for (let i = 0; i < message.networks.length; ++i)
                         $root.skep.v1.NodeLocalNetwork.encode(message.networks[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.newVolumeMounts != null && message.newVolumeMounts.length)
-                    writer.uint32(/* id 10, wireType 2 =*/82).uint32s(message.newVolumeMounts);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25212,20 +25207,6 @@ export const skep = $root.skep = (() => {
                             if (!(message.networks && message.networks.length))
                                 message.networks = [];
                             message.networks.push($root.skep.v1.NodeLocalNetwork.decode(reader, reader.size(), $undefined, _depth + 1));
-                            continue;
-                        }
-                    case 10: {
-                            if (wireType === 2) {
-                                if (!(message.newVolumeMounts && message.newVolumeMounts.length))
-                                    message.newVolumeMounts = [];
-                                reader.uint32s(message.newVolumeMounts);
-                                continue;
-                            }
-                            if (wireType !== 0)
-                                break;
-                            if (!(message.newVolumeMounts && message.newVolumeMounts.length))
-                                message.newVolumeMounts = [];
-                            message.newVolumeMounts.push(reader.uint32());
                             continue;
                         }
                     }

@@ -3,28 +3,25 @@ import { atLevel, list, object, string } from "../util/document.ts";
 import { FEATURE_LEVEL, featuresOfShape, levelOfVersion, valuesOf } from "./feature-level.ts";
 
 test.each([
-  ["", 2],
-  ["0.1.0", 2],
-  ["0.2.9", 2],
-  ["0.3.0", 3],
-  ["0.3.0-rc.1", 3],
-  ["0.4.0", 4],
-  ["0.5.0", 5],
+  ["", 0],
+  ["0.5.9", 0],
+  ["0.6.0-rc.1", 6],
   ["0.6.0", 6],
+  ["0.7.0", 7],
   ["0.10.0", FEATURE_LEVEL],
   ["1.0.0", FEATURE_LEVEL],
-  ["next", 2],
-  ["1e9.0.0", 2],
-  ["0.3", 2],
+  ["next", 0],
+  ["1e9.0.0", 0],
+  ["0.7", 0],
 ])("the version %j has level %i", (version, level) => {
   expect(levelOfVersion(version)).toBe(level);
 });
 
 test("finds a field's values inside lists", () => {
-  const shape = object({ Mounts: list(object({ Source: string, Owner: atLevel(3, string) })) });
+  const shape = object({ Mounts: list(object({ Source: string, Owner: atLevel(7, string) })) });
   const features = featuresOfShape(shape, ["spec"]);
   expect(features).toEqual([
-    { name: "the field Mounts.Owner", level: 3, path: ["spec", "Mounts", "Owner"] },
+    { name: "the field Mounts.Owner", level: 7, path: ["spec", "Mounts", "Owner"] },
   ]);
   const of = (stored: unknown): unknown => features.flatMap((one) => valuesOf(stored, one));
   expect(of({ spec: { Mounts: [{ Source: "a" }, { Owner: "" }, { Owner: "pg" }] } })).toEqual([

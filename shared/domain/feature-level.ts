@@ -7,23 +7,23 @@ import type { Node } from "./objects.ts";
 
 /** The level of this build. */
 export const FEATURE_LEVEL = 7;
-/** The level of the previous release. Every node that takes part in the cluster has it. */
-export const PEER_LEVEL: number = FEATURE_LEVEL - 1;
-/** The level of all that 0.2.0 and 0.1.0 have stored, and of a node without a version. */
-export const BASE_LEVEL = 2;
+/**
+ * The level of the previous release. Every node that takes part in the cluster has it, and so does
+ * each kind, field and label that names no level.
+ */
+export const BASE_LEVEL = 6;
+/** Of a version before the previous release, and of a node that has reported none. */
+const NO_LEVEL = 0;
 
-/** The first release of each level above the base, oldest first. */
+/** The first release of each level, oldest first. */
 const RELEASES = [
-  { major: 0, minor: 3, level: 3 },
-  { major: 0, minor: 4, level: 4 },
-  { major: 0, minor: 5, level: 5 },
   { major: 0, minor: 6, level: 6 },
   { major: 0, minor: 7, level: 7 },
 ] as const;
 
 /** A kind, a field or a label that came after the base level. */
 export interface Feature {
-  /** For messages, like "the label skep.volume". */
+  /** For messages, like "the label skep.api=full". */
   readonly name: string;
   readonly level: number;
   /** The properties that lead to its value. A list on the way stands for each of its items. */
@@ -43,25 +43,26 @@ export function levelOfVersion(version: string): number {
   const reached = RELEASES.filter(
     (one) => major > one.major || (major === one.major && minor >= one.minor),
   );
-  return reached.at(-1)?.level ?? BASE_LEVEL;
+  return reached.at(-1)?.level ?? NO_LEVEL;
 }
 
-/** The first release that has a level, like "0.4.0". Empty for a level that this build lacks. */
+/** The first release that has a level, like "0.7.0". Empty for a level that this build lacks. */
 export function releaseOf(level: number): string {
   const first = RELEASES.find((one) => one.level >= level);
   return first ? `${first.major}.${first.minor}.0` : "";
 }
 
-/** The releases that have a level, like "Skep 0.4.0 or later". */
+/** The releases that have a level, like "Skep 0.7.0 or later". */
 export function releasesWith(level: number): string {
   const first = releaseOf(level);
   return first ? `Skep ${first} or later` : "a later release of Skep";
 }
 
-/** Continues a node's name, like "runs Skep 0.4.0 (level 4)". */
+/** Continues a node's name, like "runs Skep 0.6.0 (level 6)". */
 export function runsVersion(version: string | undefined): string {
-  if (!version) return `has not reported its version (level ${BASE_LEVEL})`;
-  return `runs Skep ${version} (level ${levelOfVersion(version)})`;
+  if (!version) return "has not reported its version";
+  const level = levelOfVersion(version);
+  return level === NO_LEVEL ? `runs Skep ${version}` : `runs Skep ${version} (level ${level})`;
 }
 
 /** The fields of a document that have a level. `above` leads to the document. */

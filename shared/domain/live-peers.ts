@@ -3,14 +3,14 @@
  * stored says nothing about that, because a whole cluster may be stopped and then upgraded.
  */
 import { plainLine } from "../util/plain-text.ts";
-import { levelOfVersion, PEER_LEVEL, releaseOf } from "./feature-level.ts";
+import { BASE_LEVEL, levelOfVersion, releaseOf } from "./feature-level.ts";
 import { SKEP_VERSION } from "./version.ts";
 
-export const PREVIOUS_RELEASE: string = releaseOf(PEER_LEVEL);
+export const PREVIOUS_RELEASE: string = releaseOf(BASE_LEVEL);
 
-/** @param version empty from a manager of 0.2.0, whose API names none */
+/** A node that names no version is too old as well. */
 export function isTooOld(version: string): boolean {
-  return levelOfVersion(version) < PEER_LEVEL;
+  return levelOfVersion(version) < BASE_LEVEL;
 }
 
 /** Says that a node is too old, and which step to take. */

@@ -6,7 +6,6 @@
  */
 import {
   anything,
-  atLevel,
   base64,
   boolean,
   choice,
@@ -120,8 +119,8 @@ const FROM_LABELS = object({
   PostStart: list(HOOK),
   PreStop: list(HOOK),
   /** The end of a client's input ends the container's. Only a one-off run has this. */
-  StdinOnce: atLevel(4, boolean),
-  Check: atLevel(5, TRAFFIC_CHECK),
+  StdinOnce: boolean,
+  Check: TRAFFIC_CHECK,
 });
 
 const CONTAINER = object({
@@ -153,7 +152,7 @@ const CONTAINER = object({
   CapabilityDrop: since("1.41", list(string)),
   Ulimits: since("1.41", list(ULIMIT)),
   OomScoreAdj: since("1.46", integer(-1000, 1000)),
-  FromLabels: atLevel(3, FROM_LABELS),
+  FromLabels: FROM_LABELS,
 });
 
 const GENERIC_RESOURCE = object({
@@ -279,13 +278,13 @@ const SWARM = object({
   }),
   TaskDefaults: object({
     LogDriver: DRIVER,
-    LogLimit: atLevel(4, object({ MaxSize: string, MaxFiles: uint32, Off: boolean })),
+    LogLimit: object({ MaxSize: string, MaxFiles: uint32, Off: boolean }),
   }),
   EncryptionConfig: object({ AutoLockManagers: boolean }),
-  NetworkDefaults: atLevel(4, object({ Encrypted: boolean })),
-  ClientDefaults: atLevel(6, object({ Careful: boolean })),
-  ImageCopies: atLevel(6, object({ Off: boolean })),
-  MetricsPort: atLevel(6, object({ Open: boolean })),
+  NetworkDefaults: object({ Encrypted: boolean }),
+  ClientDefaults: object({ Careful: boolean }),
+  ImageCopies: object({ Off: boolean }),
+  MetricsPort: object({ Open: boolean }),
 });
 
 const IPAM_POOL = object({

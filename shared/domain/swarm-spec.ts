@@ -91,7 +91,7 @@ export function mergeSwarmSpec(current: SwarmSpec, wanted: SwarmSpec): SwarmSpec
       ExternalCAs: wanted.CAConfig?.ExternalCAs ?? [],
       ForceRotate: wanted.CAConfig?.ForceRotate ?? current.CAConfig?.ForceRotate ?? 0,
     },
-    // An empty limit means the default, and would raise the level in use for nothing.
+    // An empty limit means the default.
     TaskDefaults: { ...defaults, ...(Object.keys(LogLimit).length > 0 && { LogLimit }) },
     EncryptionConfig: {
       AutoLockManagers: wanted.EncryptionConfig?.AutoLockManagers ?? false,

@@ -8,7 +8,7 @@ export const SKEP_VERSION = "0.7.0";
  * for upgrades node by node.
  */
 export const PROTOCOL_VERSION = 2;
-/** Version 1 (0.1.0) had no port for Raft. */
+/** The version that the previous release speaks. */
 const OLDEST_PROTOCOL_VERSION = 2;
 
 /**

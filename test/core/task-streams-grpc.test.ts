@@ -232,18 +232,6 @@ describe("behind a proxy that passes only TLS", () => {
     const stream = await nodes.a.toTransfer(proxyOf.a.addr, "x", signal);
     await expect(text(stream)).rejects.toThrow("must reach the leader's advertised address");
   });
-
-  test("the client of a node of 0.4.0 learns the cause", async () => {
-    const { nodes, channels, streams } = await start();
-    const gone = new AbortController();
-    nodes.a.open = ({ streamId }) => {
-      const call = channels.a.open(taskStreamsService.connect);
-      call.onMessage(() => gone.abort());
-      call.send({ streamId });
-      call.end();
-    };
-    await expect(streams.reach({ nodeId: "a" }, gone.signal)).rejects.toThrow("passes only TLS");
-  });
 });
 
 test("one broken connection neither warns nor keeps a node from the direct path", async () => {

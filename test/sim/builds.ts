@@ -12,7 +12,7 @@ import {
   TABLE_NAMES,
 } from "../../manager/store/schema.ts";
 import { skep } from "../../proto/messages.ts";
-import { PEER_LEVEL } from "../../shared/domain/feature-level.ts";
+import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { FIELD_FEATURES } from "../../shared/domain/gen/levels.ts";
 import { PREVIOUS_RELEASE } from "../../shared/domain/live-peers.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
@@ -33,7 +33,7 @@ export const THIS_BUILD: Build = {
   readSnapshot: (chunks) => chunks,
 };
 
-export const PREVIOUS_BUILD: Build = releaseAt(PEER_LEVEL, PREVIOUS_RELEASE);
+export const PREVIOUS_BUILD: Build = releaseAt(BASE_LEVEL, PREVIOUS_RELEASE);
 
 /** Knows the mark on the entry that raises the level, and refuses that entry. */
 function releaseAt(level: number, version: string): Build {
@@ -99,7 +99,7 @@ function unknownKind(): Error {
 }
 
 function isKnown(table: string, level: number): boolean {
-  return TABLE_NAMES.some((name) => name === table && KINDS[name].level <= level);
+  return TABLE_NAMES.some((name) => name === table && (KINDS[name].level ?? BASE_LEVEL) <= level);
 }
 
 function knownPart({ table, object }: Row, level: number): Row["object"] {

@@ -89,7 +89,7 @@ function Headline({ summary }: { readonly summary: Summary }): JSX.Element {
   );
 }
 
-/** It tells of the present. A manager of 0.4.0 has no answer, and the page then shows no line. */
+/** It tells of the present. */
 function FailoverNotice(): JSX.Element | null {
   const path = moment.value === undefined && !isStale.value ? INDISPENSABLE_PATH : undefined;
   const changed = `${nodes.ids.value.length} ${serviceRows.value.length} ${problems.value.length}`;

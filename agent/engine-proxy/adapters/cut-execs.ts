@@ -13,7 +13,7 @@ const reasons = new Map<string, string>();
 
 export function watchExec(id: string, client: Duplex, node: Duplex): void {
   node.once("error", (error) => {
-    // A node of 0.3.0 also breaks its stream off when a command has left input unread.
+    // A break after the end of the output has cut nothing.
     if (!(error instanceof ClusterError) || client.writableFinished) return;
     reasons.set(id, error.message);
     setTimeout(() => reasons.delete(id), REMEMBER_MS).unref();

@@ -24,7 +24,7 @@ import { requireUncutExec, watchExec } from "./cut-execs.ts";
 import { type Exchange, engineOf, type ProxyParts } from "./exchange.ts";
 import { answerRaised } from "./raised-answers.ts";
 
-/** The task's node may run the previous release, which refuses a newer version. */
+/** For 0.6.0: the task's node may run that release, which refuses a newer version. */
 const NODE_API_VERSION: ApiVersion = { major: 1, minor: 51 };
 
 interface RemoteTask {

@@ -189,7 +189,7 @@ function peerProbes(model: NetworkModel, kernel: KernelFacts): readonly Wanted[]
       return addresses.flatMap((address) => {
         const from = senderTo(network, address);
         const full = fullBytes(mtu, address);
-        // Release 0.2.0 has no server on the ingress network, but its refusal also comes back.
+        // A node may have no server on the ingress network, but its refusal also comes back.
         const to = { nodeId, from, network: network.name, address, mayRefuse: network.ingress };
         return [SMALL_BYTES, full]
           .filter((bytes) => bytes >= SMALL_BYTES)

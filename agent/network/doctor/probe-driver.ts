@@ -11,7 +11,7 @@ import type { Probe } from "./probe.ts";
 
 const PROGRAM = packageFile("dist/agent/network/doctor/main.js");
 const TRANSPORTS = ["udp", "tcp"] as const;
-/** A firewall may drop only UDP, only TCP, or only DNS. 0.5.0 answers no empty datagram. */
+/** A firewall may drop only UDP, only TCP, or only DNS. */
 const PEER_PROBES = [{}, { to: "table" }, { to: "node" }] as const;
 /** Concurrent containers; each takes a process. */
 const WIDTH = 4;

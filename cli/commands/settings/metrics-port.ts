@@ -1,7 +1,7 @@
 /** The setting `metrics-port`, and the nodes that Prometheus can't scrape in spite of it. */
 import { METRICS_PORT } from "../../../shared/domain/nodes/default-ports.ts";
 import { bareHost } from "../../../shared/util/host-port.ts";
-import { requireLevel } from "../../api/node-versions.ts";
+import { requirePeers } from "../../api/node-versions.ts";
 import type { CliContext } from "../../context/context.ts";
 import { changeSpec, type Get } from "./cluster-spec.ts";
 
@@ -23,7 +23,7 @@ export async function unscrapedNotes(get: Get): Promise<readonly string[]> {
 export async function setMetricsPort(context: CliContext, Open: boolean): Promise<void> {
   const { Spec } = await context.api().call("/swarm");
   if (Open === (Spec.MetricsPort?.Open === true)) return;
-  await requireLevel(context, 6, "the setting metrics-port");
+  await requirePeers(context);
   await changeSpec(context, () => ({ MetricsPort: { Open } }));
   if (Open) context.note(`A firewall or a NAT must pass ${METRICS_PORT}/tcp between the nodes.\n`);
 }

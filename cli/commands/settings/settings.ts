@@ -27,7 +27,7 @@ import {
 } from "../../../shared/domain/specs/log-limit.ts";
 import { CLUSTER_NAME } from "../../../shared/domain/swarm-spec.ts";
 import { formatGoDuration, parseDurationWithDays } from "../../../shared/util/duration.ts";
-import { requireLevel } from "../../api/node-versions.ts";
+import { requirePeers } from "../../api/node-versions.ts";
 import { parseCount, parseInteger, usageError } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { printUnlockKey } from "../cluster.ts";
@@ -261,6 +261,6 @@ async function setCareful(context: CliContext, Careful: boolean): Promise<void> 
 async function setImageCopies(context: CliContext, Off: boolean): Promise<void> {
   const { Spec } = await context.api().call("/swarm");
   if (Off === (Spec.ImageCopies?.Off === true)) return;
-  await requireLevel(context, 6, "the setting image-copies");
+  await requirePeers(context);
   await changeSpec(context, () => ({ ImageCopies: { Off } }));
 }

@@ -87,8 +87,7 @@ async function trust(
       ["In the job", loginAt(Host)],
     ]),
   );
-  // Scripts hand the line above to jobs, and skep 0.4.0 takes only one address.
-  const better = "With skep 0.5.0 or later, a job survives the loss of that manager";
+  const better = "With all managers named, a job survives the loss of that manager";
   if (managers !== Host) context.note(`${better}: ${loginAt(managers)}\n`);
 }
 

@@ -78,7 +78,7 @@ async function restore(context: CliContext, file: string, options: RestoreOption
   context.write(
     `${describe(facts)}Swarm restored: current node (${nodeId}) is now its only manager.\n\n` +
       "The former managers are kept as nodes that are down. Keep those machines off, or wipe them once this\n" +
-      "cluster has all that you need. From Skep 0.4.0 on, one that reaches this cluster stops managing, and\n`skep info` there says how it joins again.\n",
+      "cluster has all that you need. One that reaches this cluster stops managing, and\n`skep info` there says how it joins again.\n",
   );
   await warnOfRestoredLogins(context);
   const { UnlockKey } = await context.api().call("/swarm/unlockkey");

@@ -21,15 +21,9 @@ export async function warnOfRestoredLogins(context: CliContext): Promise<void> {
   const valid = (logins ?? []).filter(({ ExpiresAt }) => Date.parse(ExpiresAt) > context.now());
   if (valid.length === 0) return;
   const names = valid.map(({ Name, Role }) => `${Name} (${Role})`).join(", ");
-  // A cluster of 0.4.0 lets them in at once.
-  const [state, last] = valid.some(({ Waits }) => Waits)
-    ? ["wait", `. Then let them in: \`${CONFIRM}\``]
-    : ["are valid", ""];
   warn(
     context,
-    [
-      `these logins ${state} with the rights and keys that they had in the backup, `,
-      `also if they were removed since: ${names}. ${NEXT_STEP}${last}`,
-    ].join(""),
+    "these logins wait with the rights and keys that they had in the backup, also if they were " +
+      `removed since: ${names}. ${NEXT_STEP}. Then let them in: \`${CONFIRM}\``,
   );
 }

@@ -1,4 +1,5 @@
 /** `skep backup schedule`, `now` and `sheet`: the cluster's backups in a restic repository. */
+
 import { type Command, Option } from "commander";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
 import type {
@@ -13,13 +14,13 @@ import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { mayAsk } from "../../api/guard-driver.ts";
+import { requirePeers } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { escapedTexts, factLines, renderObject } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
 import { confirm } from "../../context/confirm-driver.ts";
 import { type CliContext, sayObject, warn } from "../../context/context.ts";
 import { followBackup } from "../volume-backups/follow-backup.ts";
-import { requireLevel } from "../volume-backups/restore.ts";
 import { sheetText } from "./sheet.ts";
 
 interface ScheduleOptions extends BackupSecrets {
@@ -44,7 +45,6 @@ interface NowOptions {
 const SCHEDULE = "/skep/v1/backup/schedule";
 const RUN = "/skep/v1/backup/run";
 const SETTINGS = [...SECRET_ROLES, "keep", "timezone", "teams", "stacks"] as const;
-const STACKS_LEVEL = 6;
 const NODES_GET_KEYS =
   "with --stacks, each node that stores a volume with backups gets the storage's keys. It can't read " +
   "the backups of the cluster or of other stacks, but it can delete them, unless the storage forbids that";
@@ -133,12 +133,12 @@ async function schedule(
   if (cron === undefined && SETTINGS.every((name) => options[name] === undefined))
     return showSchedule();
   const Secrets = Object.fromEntries(SECRET_ROLES.map((role) => [role, options[role]]));
-  if (teams) await requireLevel(context, "--teams");
+  if (teams || stacks) await requirePeers(context);
   if (stacks) await confirmStacks(context, options);
   const users = { Teams: teams, Stacks: stacks };
   const body = { Schedule: cron, Timezone: timezone, Keep: keep, Secrets, ...users };
   const set = await context.api().call(SCHEDULE, { method: "POST", body });
-  for (const name of set.ShutOut ?? [])
+  for (const name of set.ShutOut)
     warn(context, `${name} has no place for its backups now, so they will fail`);
   if (SECRET_ROLES.every((role) => options[role] === undefined)) return showSchedule();
   for (const warning of set.Warnings) warn(context, warning);
@@ -156,7 +156,6 @@ async function schedule(
 
 /** A script gets only the warning, because the option says what it wants. */
 async function confirmStacks(context: CliContext, { yes }: ScheduleOptions): Promise<void> {
-  await requireLevel(context, "--stacks", STACKS_LEVEL);
   warn(context, NODES_GET_KEYS);
   if (!yes && mayAsk(context)) await confirm(context, "Open the storage to all stacks?");
 }

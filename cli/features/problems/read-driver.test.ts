@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { verdictsOf } from "../../api/api-verdict.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { crashed, node, service, task } from "../../waiting/testing.ts";
 import { readStatus } from "./read-driver.ts";
@@ -38,7 +39,17 @@ test("names the setup where docker's context leads to a plain engine", async () 
   await expect(read({ "/skep/v1/problems": refuse })).rejects.toThrow("`skep setup USER@HOST`");
 });
 
-test("derives the verdicts at a manager of 0.3.0, which sends none", async () => {
+test("takes no empty list from a manager that is too old", async () => {
+  const old = { ...node(1), SkepVersion: "0.3.0", ManagerStatus: { Leader: true } };
+  const answers = {
+    "/skep/v1/problems": () => CLEAR,
+    "/nodes": () => [old],
+    "/services": () => [],
+  };
+  await expect(read(answers)).rejects.toThrow("runs Skep 0.3.0");
+});
+
+test("a client derives verdicts from services and tasks", () => {
   const once = { TaskTemplate: { RestartPolicy: { Condition: "none" } } };
   const services = [
     service("web", [task("a", "running")], { Mode: { Replicated: { Replicas: 2 } } }),
@@ -52,14 +63,10 @@ test("derives the verdicts at a manager of 0.3.0, which sends none", async () =>
   const tasks = services.flatMap(({ ID, tasks }) =>
     tasks.map((one) => ({ ...one, ServiceID: ID })),
   );
-  const { list } = await read({
-    "/skep/v1/problems": () => CLEAR,
-    "/nodes": () => [{ ...node(1), SkepVersion: "0.3.0", ManagerStatus: { Leader: true } }],
-    "/services": () => services,
-    "/tasks": () => tasks,
-  });
-  expect(list.problems).toEqual([]);
-  expect(list.services.map(({ id, state, isOk, reason }) => [id, state, isOk, reason])).toEqual([
+  const verdicts = verdictsOf(services, tasks, [node(1)]).toSorted((a, b) =>
+    a.id.localeCompare(b.id),
+  );
+  expect(verdicts.map(({ id, state, isOk, reason }) => [id, state, isOk, reason])).toEqual([
     ["app", "starting", false, "it waits for shop_db: healthy"],
     ["cron", "asleep", true, "it waits for its next run"],
     ["db", "down", false, "volume data is gone (host-1)"],

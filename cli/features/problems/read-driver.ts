@@ -4,9 +4,8 @@ import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
 import type { EvidenceList } from "../../../shared/domain/verdict/evidence.ts";
 import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
-import { compareNames } from "../../../shared/util/compare-names.ts";
-import { verdictsOf } from "../../api/api-verdict.ts";
 import { isKnownLimited } from "../../api/is-limited.ts";
+import { refuseTooOld } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { NO_CLUSTER_YET } from "../../base/system-errors.ts";
 import type { AnswerAt, OptionsAt } from "../../connection/api-client.ts";
@@ -60,12 +59,9 @@ async function readConfirmed(context: CliContext, isLimited: boolean): Promise<C
   const [nodes, services] = await Promise.all([ask(context, "/nodes"), ask(context, "/services")]);
   const [list, leader] = await Promise.all([readProblems(context), readLeader(context, isLimited)]);
   if (!isClear(list)) return { list, ...leader };
-  const summary = { nodes, services };
-  if (list.services !== undefined) return { list, summary, ...leader };
-  // A manager of 0.3.0 sends no verdicts, and its empty list is no proof that the services are well.
-  const verdicts = verdictsOf(services, await ask(context, "/tasks"), nodes);
-  const byName = verdicts.toSorted((a, b) => compareNames(a.name, b.name));
-  return { list: { ...list, services: byName }, summary, ...leader };
+  // The empty list of a manager that is too old is no proof that the services are well.
+  refuseTooOld(nodes);
+  return { list, summary: { nodes, services }, ...leader };
 }
 
 async function readProblems(context: CliContext): Promise<ProblemList> {

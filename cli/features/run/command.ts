@@ -107,7 +107,7 @@ async function run(
           body: request,
         });
   const created = await creating;
-  for (const { Name, IsStopping } of created.Others ?? []) {
+  for (const { Name, IsStopping } of created.Others) {
     const state = IsStopping
       ? "is still stopping"
       : `still runs. \`${sh`skep service rm ${Name}`}\` ends it`;

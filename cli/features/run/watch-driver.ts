@@ -44,11 +44,8 @@ export class RunWatch {
   async linger(): Promise<never> {
     const path = `${RUNS_PATH}/${this.#run.ID}/watch` as const;
     const { signal } = this.#over;
-    // A manager of 0.4.0 takes it for a watch.
-    for (let after: string | undefined; ; ) {
-      const options = { method: "POST", query: { after, linger: true }, signal } as const;
-      after = (await this.#context.api().call(path, options)).Mark;
-    }
+    for (;;)
+      await this.#context.api().call(path, { method: "POST", query: { linger: true }, signal });
   }
 
   close(): void {

@@ -1,8 +1,6 @@
 /** `skep up` and `skep stack deploy`, which deploy Compose files, and `skep stack`. */
 import { type Command, Option } from "commander";
-import { UNDO_LEVEL } from "../../../shared/domain/api/stack.ts";
 import { type GuardOptions, withGuards } from "../../api/guard-driver.ts";
-import { requireLevel } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { usageError } from "../../base/units.ts";
 import { type CliContext, gather, parsed } from "../../context/context.ts";
@@ -125,7 +123,6 @@ async function deploy(
   // `skep plan` sets this variable. In a plan the end is reached at once, or never.
   const isPlan = process.env["SKEP_PLAN"] !== undefined;
   const [resolved, began] = isPlan ? [await read()] : await withStart(context, read);
-  if (options.rollback) await requireLevel(context, UNDO_LEVEL, "--rollback");
   const { isLikeDocker = false } = options;
   const result = await deployProject(context, resolved, {
     ...options,

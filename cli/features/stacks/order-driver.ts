@@ -1,23 +1,15 @@
 /** Takes a command's place in the order of deploys, which the leader keeps. */
 
-import { type CommandStart, ORDER_LEVEL, START_PATH } from "../../../shared/domain/api/stack.ts";
+import { type CommandStart, START_PATH } from "../../../shared/domain/api/stack.ts";
 import { SELF_PATH } from "../../../shared/features/access/api.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
-import { managersLevel } from "../../api/api-verdict.ts";
 import { stackPath } from "../../api/stack-api.ts";
-import { type CliContext, filtersQuery } from "../../context/context.ts";
+import { withoutRoute } from "../../connection/api-client.ts";
+import type { CliContext } from "../../context/context.ts";
 
-/** Trying the route would not do: 0.4.0 records a limited login's unknown route as a denial. */
-async function keepsOrder({ api, signal }: CliContext): Promise<boolean> {
-  const query = { filters: filtersQuery(["role=manager"]) };
-  const nodes = await api().call("/nodes", { query, signal });
-  return managersLevel(nodes) >= ORDER_LEVEL;
-}
-
-/** Undefined while a manager is too old. */
-export async function askStart(context: CliContext): Promise<CommandStart | undefined> {
-  if (!(await keepsOrder(context))) return undefined;
-  return context.api().call(START_PATH, { signal: context.signal });
+/** Undefined if the server is no skepd, or one that is too old. The deploy says so later. */
+export function askStart(context: CliContext): Promise<CommandStart | undefined> {
+  return context.api().call(START_PATH, { signal: context.signal }).catch(withoutRoute);
 }
 
 /** Asks while Compose reads the project, which takes longer. A project's fault is reported at once. */
@@ -38,9 +30,8 @@ export function withStart<Read>(
 
 /** A deploy that is still building must not bring the stack back. */
 export async function announceRemoval(context: CliContext, stack: string): Promise<void> {
-  if (!(await keepsOrder(context))) return;
+  const self = await context.api().call(SELF_PATH).catch(withoutRoute);
   // For a limited login, a stack that is not its own does not exist.
-  const { Role, Stacks } = await context.api().call(SELF_PATH);
-  if (Role !== "admin" && !Stacks.includes(stack)) return;
+  if (self === undefined || (self.Role !== "admin" && !self.Stacks.includes(stack))) return;
   await context.api().call(stackPath(stack, "removal"), { method: "POST", signal: context.signal });
 }

@@ -19,6 +19,8 @@ function clusterWith(runs, ServiceID: string, State: string) {
   const task = { ServiceID, NodeID: "n", DesiredState: "shutdown", Status: { State: "running" } };
   const call = async (path, { method, query } = {}) => {
     if (path.endsWith("/volumes")) return { IsDone: true, Volumes: [], Unlisted: [] };
+    if (path === "/skep/v1/access/self") return { Role: "admin" };
+    if (path.endsWith("/removal")) return {};
     if (method !== undefined) return writes.push(`${method} ${path}`);
     if (path === "/services") return query.filters.includes("skep.run") ? runs : [];
     if (path === "/nodes")

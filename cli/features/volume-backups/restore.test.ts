@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { registerRestore } from "./restore.ts";
 
 const ANSWERS = {
-  "/nodes": [{ Spec: { Role: "manager" }, ManagerStatus: {}, FeatureLevel: 5 }],
+  "/nodes": [{ Spec: { Role: "manager" }, ManagerStatus: {}, Status: { State: "ready" } }],
   "/services": [{ Spec: { Name: "shop_db", Labels: { "com.docker.stack.namespace": "shop" } } }],
   "/skep/v1/access/self": {},
   "/skep/v1/volumes": [

@@ -1,6 +1,6 @@
 /** `skep volume snapshots`, `restore` and `extract`. */
+
 import type { Command } from "commander";
-import { releasesWith } from "../../../shared/domain/feature-level.ts";
 import type { BackupSecrets } from "../../../shared/domain/objects.ts";
 import type {
   SnapshotList,
@@ -11,11 +11,7 @@ import {
   SECRET_ROLES,
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { shortSnapshotId } from "../../../shared/features/volume-backups/backups-topic.ts";
-import {
-  EXTRACT_PATH,
-  namesIn,
-  READING_LEVEL,
-} from "../../../shared/features/volume-backups/extract.ts";
+import { EXTRACT_PATH, namesIn } from "../../../shared/features/volume-backups/extract.ts";
 import { repositoryName } from "../../../shared/features/volume-backups/repository.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -23,8 +19,8 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { managersLevel } from "../../api/api-verdict.ts";
 import { type GuardOptions, guard, guarded, mayAsk, withGuards } from "../../api/guard-driver.ts";
+import { requirePeers } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { formatAgo } from "../../base/units.ts";
@@ -124,7 +120,7 @@ export function registerRestore(volume: Command, context: CliContext): void {
     if (from !== undefined) {
       if (from.includes("") || from.length !== Math.max(1, names.length))
         throw new CliError(EXIT.usage, "--from: expected one name for each volume, or one stack");
-      await requireLevel(context, "--from");
+      await requirePeers(context);
     }
     if (stack !== undefined) return restoreStack(context, stack, options);
     const sources = from && (await namesOf(context, from, options));
@@ -155,7 +151,7 @@ function registerExtract(volume: Command, context: CliContext): void {
       checkSubject([typed, Path, destination], {});
       const [Name = typed] = await namesOf(context, [typed], options);
       const target = await freeTarget(destination, namesIn(Path).at(-1) ?? repositoryName(Name));
-      await requireLevel(context, "`skep volume extract`");
+      await requirePeers(context);
       const { snapshot, ...others } = options;
       const choice = { ...others, ...(snapshot !== undefined && { snapshot: [snapshot] }) };
       for (const { ID, Time } of await chooseSnapshots(context, [{ Name }], choice)) {
@@ -170,17 +166,6 @@ function registerExtract(volume: Command, context: CliContext): void {
       }
     },
   );
-}
-
-/** An older leader would ignore the other volume's name, or answer that it knows no such request. */
-export async function requireLevel(
-  context: CliContext,
-  what: string,
-  level: number = READING_LEVEL,
-): Promise<void> {
-  if (managersLevel(await context.api().call("/nodes")) >= level) return;
-  const needs = `${what} needs ${releasesWith(level)} on every manager`;
-  throw new CliError(EXIT.failed, `${needs}. Run \`skep upgrade\` first`);
 }
 
 /** A mistyped target would become a new volume, with a copy of the data that nobody expects. */

@@ -34,7 +34,7 @@ async function down(folder, ...args) {
   const path = "/skep/v1/stacks/shop/volumes";
   const context = contextWith({
     [path]: { IsDone: true, Volumes: [], Unlisted: [] },
-    "/nodes": [{ ManagerStatus: {} }],
+    "/skep/v1/access/self": { Role: "admin" },
   });
   const program = new Command();
   registerDown(program, context);

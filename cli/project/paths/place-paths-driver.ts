@@ -14,7 +14,6 @@ import { birthIn } from "../../../shared/domain/volumes/volume-identity.ts";
 import { lookAtPath, UNKNOWN_PATH } from "../../../shared/node/look-at-path.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { isInFolder, plainPath } from "../../../shared/util/plain-path.ts";
-import { requirePeers } from "../../api/node-versions.ts";
 import { type CliContext, filtersQuery } from "../../context/context.ts";
 import type { Remark } from "../remark.ts";
 import { type Bind, bindsOf, isMade, mountsOf } from "./binds.ts";
@@ -62,8 +61,6 @@ async function placeBinds(context: CliContext, given: Project): Promise<PlacedPa
   const facts = { ...project, ...cluster, ...checkouts, ...here, seesProject };
   const { unread, ...placed } = planPaths(facts);
   if (unread.length === 0) return refuseMissing(context, facts, placed);
-  // An older leader would give the task to a node that mounts the folder's archive as a file.
-  await requirePeers(context);
   const folders = await packFolders(context, facts, unread);
   return refuseMissing(context, facts, planPaths({ ...facts, folders }));
 }

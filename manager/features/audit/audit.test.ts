@@ -78,11 +78,10 @@ function addJane() {
   });
 }
 
-test("stores nothing, and keeps the way back, until it is turned on", async () => {
+test("stores nothing until it is turned on", async () => {
   await ask(ROOT, "POST", "/services/create", specOf("web", []));
   await exec("web.1");
   expect((await ask(ROOT, "GET", "/skep/v1/audit")).json).toEqual({ Records: [], Older: 0 });
-  expect(gateway.store.view((tx) => tx.level)).toBeLessThan(4);
 });
 
 test("writes a change and its record in one entry, with the fields and without their values", async () => {

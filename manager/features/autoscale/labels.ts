@@ -41,7 +41,6 @@ function texts(what: string, example: string): LabelValues<string> {
 
 export const CPU_LABEL: Label<UsageTarget> = {
   name: "skep.scale.cpu",
-  level: 3,
   ...CPU_TARGETS,
   misplaced: (spec) => needs()(spec) ?? whyNoTarget(spec, "cpu", CPU_LABEL),
   about: "Each task should use [this much CPU](../guides/autoscaling.md#cpu-and-memory).",
@@ -49,7 +48,6 @@ export const CPU_LABEL: Label<UsageTarget> = {
 
 export const MEMORY_LABEL: Label<UsageTarget> = {
   name: "skep.scale.memory",
-  level: 3,
   ...MEMORY_TARGETS,
   misplaced: (spec) => needs()(spec) ?? whyNoTarget(spec, "memory", MEMORY_LABEL),
   about: "Each task should use [this much memory](../guides/autoscaling.md#cpu-and-memory).",
@@ -57,7 +55,6 @@ export const MEMORY_LABEL: Label<UsageTarget> = {
 
 export const REQUESTS_LABEL: Label<number> = {
   name: "skep.scale.requests",
-  level: 3,
   ...PER_TASK,
   misplaced: needs({ [HTTP_LABEL.name]: "shop.example.com:8080" }),
   about: "Each task should have this many [open requests](../guides/autoscaling.md#requests).",
@@ -67,7 +64,6 @@ const needsRedis = needs({ "skep.scale.redis": "jobs" });
 
 export const REDIS_LABEL: Label<string> = {
   name: "skep.scale.redis",
-  level: 3,
   ...texts("the key of a list or a stream", "jobs"),
   respell: (text) =>
     /^rediss?:\/\//i.test(text) ? { problem: "the address goes in skep.scale.redis.url" } : text,
@@ -81,7 +77,6 @@ export const REDIS_LABEL: Label<string> = {
 
 export const REDIS_URL_LABEL: Label<ServerUrl> = {
   name: "skep.scale.redis.url",
-  level: 3,
   ...serverUrls({
     plain: "redis",
     ports: [6379, 6379],
@@ -95,7 +90,6 @@ export const REDIS_URL_LABEL: Label<ServerUrl> = {
 
 export const REDIS_TARGET_LABEL: Label<number> = {
   name: "skep.scale.redis.target",
-  level: 3,
   ...PER_TASK,
   misplaced: needsRedis,
   about: "Each task should have this many entries of the backlog.",
@@ -103,7 +97,6 @@ export const REDIS_TARGET_LABEL: Label<number> = {
 
 export const REDIS_GROUP_LABEL: Label<string> = {
   name: "skep.scale.redis.group",
-  level: 3,
   ...texts("the name of a stream's consumer group", "workers"),
   misplaced: needsRedis,
   about: "Only this consumer group counts. The default is the group with the largest backlog.",
@@ -111,7 +104,6 @@ export const REDIS_GROUP_LABEL: Label<string> = {
 
 export const REDIS_SECRET_LABEL: Label<string> = {
   ...REDIS_SECRET,
-  level: 3,
   misplaced: needsRedis,
   about: "This secret holds the password for Redis.",
 };
@@ -120,7 +112,6 @@ const needsPromql = needs({ "skep.scale.promql": "sum(jobs_waiting)" });
 
 export const PROMQL_LABEL: Label<string> = {
   name: "skep.scale.promql",
-  level: 3,
   otherWords: ["scaleprometheus", "scalequery"],
   ...texts("a query that gives one number", "sum(jobs_waiting)"),
   misplaced: needs({
@@ -132,7 +123,6 @@ export const PROMQL_LABEL: Label<string> = {
 
 export const PROMQL_URL_LABEL: Label<ServerUrl> = {
   name: "skep.scale.promql.url",
-  level: 3,
   ...serverUrls({
     plain: "http",
     ports: [80, 443],
@@ -146,7 +136,6 @@ export const PROMQL_URL_LABEL: Label<ServerUrl> = {
 
 export const PROMQL_TARGET_LABEL: Label<number> = {
   name: "skep.scale.promql.target",
-  level: 3,
   ...PER_TASK,
   misplaced: needsPromql,
   about: "Each task should have this share of the query's result.",
@@ -154,14 +143,12 @@ export const PROMQL_TARGET_LABEL: Label<number> = {
 
 export const PROMQL_SECRET_LABEL: Label<string> = {
   ...PROMQL_SECRET,
-  level: 3,
   misplaced: needsPromql,
   about: "This secret holds a bearer token, or the password of the address's user.",
 };
 
 export const WINDOW_LABEL: Label<number> = {
   name: "skep.scale.window",
-  level: 3,
   otherWords: ["scalecooldown", "scaledown", "scaleidle"],
   ...DURATION,
   misplaced: needs(),
@@ -170,7 +157,6 @@ export const WINDOW_LABEL: Label<number> = {
 
 export const WARMUP_LABEL: Label<number> = {
   name: "skep.scale.warmup",
-  level: 3,
   ...DURATION,
   misplaced: needs(),
   about:

@@ -1,5 +1,5 @@
 /** Makes this manager's local backups, and keeps them under the key of its log. Needs no quorum. */
-import { levelOfVersion } from "../../../shared/domain/feature-level.ts";
+import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { isTooOld } from "../../../shared/domain/live-peers.ts";
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import {
@@ -117,7 +117,7 @@ export class LocalBackups {
   keepTooOld(): void {
     const version = this.#version;
     if (version === undefined || !isTooOld(version)) return;
-    if (this.#options.store.view((tx) => tx.level) <= levelOfVersion(version))
+    if (this.#options.store.view((tx) => tx.level) < BASE_LEVEL)
       this.#retrying(this.#freeze(0, version));
   }
 

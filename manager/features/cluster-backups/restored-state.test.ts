@@ -58,17 +58,17 @@ test.each<[string, Partial<Cluster>[], string]>([
 const TOKEN = { id: "t", name: "ops", expiresMs: 60 };
 
 test.each([
-  ["a login", [], [{ id: "a", name: "jane", expiresMs: 1 }], 5],
-  ["a token of the page", [TOKEN], [], 5],
-  ["only an expired token", [{ ...TOKEN, expiresMs: 40 }], [], 4],
+  ["a login", [], [{ id: "a", name: "jane", expiresMs: 1 }], [true]],
+  ["a token of the page", [TOKEN], [], [true]],
+  ["only an expired token", [{ ...TOKEN, expiresMs: 40 }], [], []],
 ])(
-  "makes all wait in a backup with %s, and raises the level only for that",
-  (_, uiTokens, logins, level) => {
+  "makes all wait in a backup with %s, and marks the base level",
+  (_, uiTokens, logins, waiting) => {
     const state = stateWith([{ uiTokens }]);
     for (const login of logins) state.put("access", login);
     adoptState(state, node("new", "manager"), 50);
     const all = [...state.all("access"), ...clusterOf(state, "c1").uiTokens];
-    expect(all.map(({ waits }) => waits)).toEqual(level === 5 ? [true] : []);
-    expect(state.level).toBe(level);
+    expect(all.map(({ waits }) => waits)).toEqual(waiting);
+    expect(state.level).toBe(6);
   },
 );

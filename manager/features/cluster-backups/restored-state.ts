@@ -3,11 +3,12 @@
  * of the old managers. Pure.
  */
 
+import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { DOWN_BECAUSE } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Cluster, Node } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import { nextSuccession, WAITING_LEVEL, withWaitingTokens } from "../../ca/succession.ts";
+import { nextSuccession, withWaitingTokens } from "../../ca/succession.ts";
 import type { State } from "../../store/state.ts";
 import { doubtVolumes } from "../../volumes/restored.ts";
 import { rescheduled } from "../volume-backups/runs.ts";
@@ -45,6 +46,8 @@ function formerManager(node: Node, now: Instant): Node {
 
 /** @param backupMs when the backup was made */
 export function adoptState(state: State, self: Node, now: Instant, backupMs: Instant = 0): void {
+  // The records that a restore adds need the base level.
+  state.level = Math.max(state.level, BASE_LEVEL);
   doubtVolumes(state, backupMs, now);
   for (const cluster of [...state.all("cluster")]) {
     const founding = { founderId: self.id, atMs: now, isRestore: true };
@@ -53,7 +56,6 @@ export function adoptState(state: State, self: Node, now: Instant, backupMs: Ins
     const [next, logins] = [withWaitingTokens(cluster, now), [...state.all("access")]];
     state.put("cluster", Object.freeze({ ...next, succession }));
     for (const login of logins) state.put("access", Object.freeze({ ...login, waits: true }));
-    if (logins[0] ?? next.uiTokens?.[0]) state.level = Math.max(state.level, WAITING_LEVEL);
   }
   for (const node of [...state.all("node")]) {
     const isManager = node.spec.Role === "manager" || node.role === "manager";

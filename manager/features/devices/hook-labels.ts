@@ -33,14 +33,12 @@ function isComplete(hook: ContainerHook | undefined): boolean {
 
 export const POST_START_LABEL: Label<Hooks> = {
   name: HOOK_LABEL_NAMES.postStart,
-  level: 3,
   ...HOOKS,
   about: "[These commands](../guides/compose.md#hooks) run in each container after its start.",
 };
 
 export const PRE_STOP_LABEL: Label<Hooks> = {
   name: HOOK_LABEL_NAMES.preStop,
-  level: 3,
   ...HOOKS,
   about:
     "[These commands](../guides/compose.md#hooks) run in each container before its stop signal.",

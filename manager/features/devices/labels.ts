@@ -14,14 +14,12 @@ import { parseSwitch, respellList } from "../../../shared/util/typed-text.ts";
 
 export const PRIVILEGED_LABEL: Label<"on" | "off"> = {
   name: "skep.privileged",
-  level: 3,
   ...SWITCH,
   about: "The containers are [privileged](../guides/devices.md), and so are root on their nodes.",
 };
 
 export const SHM_SIZE_LABEL: Label<number> = {
   name: "skep.shm-size",
-  level: 3,
   otherWords: ["shm"],
   ...SIZE,
   about: "The size of each container's [`/dev/shm`](../guides/devices.md).",
@@ -30,7 +28,6 @@ export const SHM_SIZE_LABEL: Label<number> = {
 /** The value has each path as `ON_HOST:IN_CONTAINER:PERMISSIONS`, and each CDI name as it is. */
 export const DEVICE_LABEL: Label<readonly string[]> = {
   name: "skep.device",
-  level: 3,
   expected: "/dev/ON_HOST[:/dev/IN_CONTAINER][:rwm] or vendor.com/class=name, with commas between",
   examples: ["/dev/dri", "/dev/serial/by-id/usb-stick:/dev/ttyUSB0:rw", "vendor.com/class=name"],
   parse: (text) =>
@@ -45,7 +42,6 @@ export const DEVICE_LABEL: Label<readonly string[]> = {
 
 export const GPUS_LABEL: Label<readonly string[]> = {
   name: "skep.gpus",
-  level: 3,
   expected: "all, or the indexes or UUIDs of GPUs with commas between",
   examples: ["all", "0,1"],
   parse: (text) => {
@@ -65,7 +61,6 @@ export const GPUS_LABEL: Label<readonly string[]> = {
 
 export const ENGINE_OPTIONS_LABEL: Label<EngineOptions> = {
   name: "skep.engine-options",
-  level: 3,
   expected: 'a JSON object of options, like {"PidMode":"host"}',
   examples: ['{"PidMode":"host"}'],
   parse: (text) => {

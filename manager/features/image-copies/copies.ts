@@ -1,7 +1,6 @@
 /** Chooses the nodes that get a second copy of an image, and lists the images that lack one. */
 
 import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
-import { levelOfVersion } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../shared/domain/task-state.ts";
@@ -49,8 +48,6 @@ export interface CopiesView extends HoldersView {
 }
 
 const HOLDERS = 2;
-/** Older nodes ignore the orders. */
-const LEVEL = 6;
 /** A copy from a holder passes through the leader's machine. */
 const COPIES_AT_ONCE = 4;
 const RETRY: Backoff = { firstMs: 30_000, mostMs: 3_600_000 };
@@ -127,10 +124,7 @@ export class Copies {
     }
     const { isConnected, countOn } = this.#view;
     const nodes = [...tx.all("node")]
-      .filter(
-        ({ id, description }) =>
-          levelOfVersion(description?.skepVersion ?? "") >= LEVEL && isConnected(id),
-      )
+      .filter(({ id }) => isConnected(id))
       .sort((a, b) => countOn(a.id) - countOn(b.id) || a.id.localeCompare(b.id));
     const ableFor = ableAmong(nodes);
     for (const [service, holders] of lacking) {

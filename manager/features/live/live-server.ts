@@ -33,8 +33,6 @@ export interface LivePorts {
   readonly slots: Slots;
   readonly loop: LiveLoop;
   readonly pageFiles: PageFiles;
-  /** True if skepd runs 0.4.0, whose callers have no kind. */
-  readonly isOldSkepd: boolean;
 }
 
 const MAX_BUCKETS = 2_000;
@@ -147,7 +145,7 @@ async function answer(
   const isRead = request.method === "GET" || request.method === "HEAD";
   if (handler === undefined || !isRead) throw noRoute();
   request.resume();
-  const caller = parseApiCaller(String(request.headers[CALLER_HEADER] ?? ""), ports.isOldSkepd);
+  const caller = parseApiCaller(String(request.headers[CALLER_HEADER] ?? ""));
   // Refuses an unknown login before it waits for a turn.
   ports.loop.limitsOf(caller);
   const asked = { request, response, query: new URLSearchParams(query), caller, ports };

@@ -30,7 +30,7 @@ const post = (message: FromLive): void => port.postMessage(message);
 const log = (level: "info" | "warn", message: string): void =>
   post({ kind: "log", level, message });
 
-const { socket, stateDir, sealingKey, historyBytes, isOldSkepd } = workerData as LiveThreadOptions;
+const { socket, stateDir, sealingKey, historyBytes } = workerData as LiveThreadOptions;
 const folder = join(stateDir, FOLDER);
 
 /** Undefined: this process keeps no history. */
@@ -94,7 +94,6 @@ const server = createLiveServer({
   slots: new Slots(ANSWERS_AT_ONCE),
   loop,
   pageFiles,
-  isOldSkepd,
 });
 
 async function changeKeys(change: Extract<ToLive, { kind: "keys" }>["change"]): Promise<void> {

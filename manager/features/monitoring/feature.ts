@@ -1,5 +1,3 @@
-/** Tells the nodes to open their metrics port, and which addresses may read it. */
-import { levelOf } from "../../../shared/domain/feature-level.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import {
@@ -13,11 +11,10 @@ import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { followsMetricsPort, METRICS_PORT_LEVEL } from "../../telemetry/prometheus-targets.ts";
+import { followsMetricsPort } from "../../telemetry/prometheus-targets.ts";
 
-/** An older node gets no answers, because it would pass on the requests of its containers. */
 function rowOf(node: Node | undefined): NodeAddress | undefined {
-  if (!node?.status.addr || levelOf(node) < METRICS_PORT_LEVEL) return undefined;
+  if (!node?.status.addr) return undefined;
   return { address: node.status.addr, isOpen: followsMetricsPort(node) };
 }
 

@@ -1,7 +1,6 @@
 /** The leader's duty: tells each receiver of the cluster's problems and deploys. */
 import type { Receiver } from "../../../shared/domain/objects.ts";
 import type { ProblemSource } from "../../api/problem-source.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { onChange } from "../../store/on-change.ts";
 import { type CourierPorts, startCourier } from "./courier-loop.ts";
 import { isLostQuorum } from "./lost-quorum.ts";
@@ -43,11 +42,9 @@ export function startNotifying(
         const { cluster, problems: all } = source.list();
         const problems = all.filter((problem) => !isLostQuorum(problem));
         const manager = store.view((tx) => managerName(tx, consensus.status()));
-        const hasOlderManager = store.view(managersLevel) < 6;
         return (receiver, outbox) => ({
           cluster,
           manager,
-          hasOlderManager,
           problems: problemsFor(receiver, outbox, problems),
           ended: source.ended(),
           verdicts: () => source.verdicts(),

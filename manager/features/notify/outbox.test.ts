@@ -237,14 +237,6 @@ describe("an outage within a lasting problem", () => {
     expect(world.run(20)).toEqual(["ended b"]);
   });
 
-  test("is not told as improved while a manager of 0.5.0 could send the message", () => {
-    const world = courier({ hasOlderManager: true });
-    const down = { service: "db", startedMs: world.now };
-    world.run(20, [lost(down)]);
-    expect(world.run(100, [lost({ ...down, endedMs: world.now })])).toEqual([]);
-    expect(world.run(20)).toEqual(["ended b"]);
-  });
-
   test("needs no message of its own if it ends before the first one", () => {
     const world = courier();
     const down = { service: "db", startedMs: world.now };

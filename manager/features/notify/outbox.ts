@@ -52,8 +52,6 @@ export interface Situation {
   readonly problems: readonly Problem[];
   /** How many problems last, if these are not all. */
   readonly open?: number;
-  /** A manager of 0.5.0 may take the lead, and would send a message without its `improved`. */
-  readonly hasOlderManager?: boolean;
   readonly ended?: readonly Problem[];
   readonly verdicts?: () => readonly Verdict[];
   /** The deploys after the outbox's index and up to `index`, oldest first. */
@@ -104,9 +102,7 @@ export function compose(outbox: Outbox, situation: Situation, id: string, now: I
   const isLimited = now < spentUntilMs - (BURST - 1) * INTERVAL_MS;
   if (pending !== undefined || now < retryMs || isLimited) return outbox;
   const lasting = new Map(situation.problems.map((problem) => [problem.id, problem]));
-  const turns = turnsOf(outbox.problems, lasting).filter(
-    ({ list }) => list !== "improved" || !situation.hasOlderManager,
-  );
+  const turns = turnsOf(outbox.problems, lasting);
   const others = dueOf(outbox.problems).filter(
     (due) => !turns.some(({ tracked }) => tracked === due.tracked),
   );

@@ -169,17 +169,11 @@ export class PlanThreads implements Plans {
     await Promise.all([...this.#open.keys()].map((id) => this.close(id, SKEPD)));
   }
 
-  /** An older leader has no such action, and would not look at the lists either. */
   async #volumeLists(): Promise<CopiedLists> {
     const asked = { action: "copy-volume-lists", argumentsJson: NO_BYTES };
     const signal = withTimeout(new AbortController().signal, REQUEST_TIMEOUT_MS);
-    try {
-      const result = await this.#options.control?.actOnCluster(asked, signal);
-      return result === undefined ? {} : (parseJson(result.answerJson) as CopiedLists);
-    } catch (error) {
-      if (error instanceof ClusterError && error.code === "FAILED_PRECONDITION") return {};
-      throw error;
-    }
+    const result = await this.#options.control?.actOnCluster(asked, signal);
+    return result === undefined ? {} : (parseJson(result.answerJson) as CopiedLists);
   }
 
   /** For a limited caller, the plans of others are missing. */

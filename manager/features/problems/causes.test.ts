@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { withCausesJoined } from "./causes.ts";
 import { EMPTY_LEDGER, record } from "./ledger.ts";
-import { forLevel5 } from "./older-managers.ts";
 
 const subjects = (...ids) => ids.map((id) => ({ id, name: id }));
 const finding = (kind, more = {}) => ({
@@ -76,14 +75,6 @@ test("a disk explains a failure only once it is full", () => {
   const loop = finding("failing-loop", { explainedBy: ["disk"] });
   expect(withCausesJoined([finding("disk"), loop])).toHaveLength(2);
   expect(withCausesJoined([finding("disk", { severity: "critical" }), loop])).toHaveLength(1);
-});
-
-test("a manager of 0.5.0 gets each problem, under a kind that it knows", () => {
-  const ledger = record(EMPTY_LEDGER, [site, engine], 1_000, true);
-  expect(forLevel5(ledger).open).toMatchObject([
-    { problem: { kind: "mixed-versions", title: "unreachable-site", severity: "critical" } },
-    { problem: { kind: "engine" } },
-  ]);
 });
 
 test("of two findings that explain each other, one stays", () => {

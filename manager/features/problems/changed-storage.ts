@@ -1,7 +1,6 @@
 /** Finds the running tasks whose next start would mount other storage than they have. */
 
 import { inUserShell, onSystem } from "../../../shared/domain/advice.ts";
-import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
@@ -24,8 +23,6 @@ export type Reported = ChangedMount & { readonly service: Service; readonly node
 type Changed = Exclude<Reported, { owner: number }>;
 
 const MAX_CAUSES = 3;
-/** Nodes of a lower feature level report nothing. */
-const REPORTS_SINCE = 6;
 /** By then, a node whose task or skepd has just started has reported. */
 const SPLIT_MS = 30_000;
 const NEXT_FINDS = { missing: "nothing", empty: "an empty folder", filled: "other files" } as const;
@@ -93,7 +90,6 @@ function isSplit({ tx, views }: Scene, { service, source, change, node }: Change
     if (task.status.state !== "running" || !isWanted(task)) return false;
     const reports = [...(views.read(CHANGED_STORAGE)?.get(other.id)?.values() ?? [])];
     const hasShare =
-      levelOf(other) >= REPORTS_SINCE &&
       other.status.state === "ready" &&
       reports.every((one) => one.source !== source || "owner" in one);
     return change === "plain" || hasShare;

@@ -43,7 +43,6 @@ import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { json } from "../../api/route.ts";
 import { askSoleImages } from "../../api/sole-images.ts";
 import { LACKS_VOLUMES } from "../../orchestrator/slot-rescue.ts";
-import { managersLevel } from "../../store/managers-level.ts";
 import { onChange } from "../../store/on-change.ts";
 import type { Store } from "../../store/types.ts";
 import type { DutyView, ViewReader } from "../../topics/duty-views.ts";
@@ -58,7 +57,6 @@ import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
 import { FROZEN_TASKS } from "./frozen-tasks.ts";
 import { IPV4_ONLY } from "./ipv4-only.ts";
 import { LOCAL_BACKUP_ERRORS } from "./local-backups.ts";
-import { forLevel5 } from "./older-managers.ts";
 import { OOM_KILLS } from "./oom-kills.ts";
 import { NEEDS_REBOOT, rebootingFamily } from "./reboots.ts";
 import { shutdownOrdersOf } from "./shutdown-orders.ts";
@@ -80,14 +78,10 @@ const COPY = object({ Known: string });
 /** These two actions write nothing. */
 const copyProblems: ClusterAction = (document) => {
   const { Known = "" } = conform(document, COPY, "");
-  return (tx, _now, { views, subject }) => {
+  return (_tx, _now, { views, subject }) => {
     // A follower that is up to date names itself.
     keeperOf(views).commits.confirm(subject as NodeId);
-    const copy = keeperOf(views).copy(Known);
-    const mayBeOlder = subject === "" && managersLevel(tx) < 6;
-    return {
-      answer: mayBeOlder && copy.ledger ? { ...copy, ledger: forLevel5(copy.ledger) } : copy,
-    };
+    return { answer: keeperOf(views).copy(Known) };
   };
 };
 

@@ -1,6 +1,5 @@
 /** Finds nodes that are down. Those that went down together are one finding, with what they cause. */
 
-import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { absenceOf, isAnswering } from "../../../shared/domain/nodes/node-absence.ts";
@@ -13,7 +12,6 @@ import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { paragraphOf, plainLine } from "../../../shared/util/plain-text.ts";
-import { SUCCESSION_LEVEL } from "../../ca/succession.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -203,18 +201,14 @@ function expiryOf(
   const workers = nodes.filter(({ role }) => role === "worker").slice(0, MAX_CERTIFICATES);
   const expired = workers.flatMap((node) => {
     const endMs = lifeOf(node.certificatePem)?.notAfterMs ?? Number.POSITIVE_INFINITY;
-    return endMs <= now && absenceOf(node) !== "gone"
-      ? { name: hostnameOf(node), endMs, node }
-      : [];
+    return endMs <= now && absenceOf(node) !== "gone" ? { name: hostnameOf(node), endMs } : [];
   });
   const [first] = expired;
   if (first === undefined) return undefined;
   const names = namesOf(expired.map(({ name }) => name));
-  const isOld = expired.some(({ node }) => levelOf(node) < SUCCESSION_LEVEL);
-  const upgrade = isOld ? "upgrade Skep to 0.4.0 or later, and then " : "";
   const orElse = advice?.text ?? "If it is gone for good, see skep volume ls.";
   const join = {
-    text: `On ${names}, ${upgrade}run the join command that this prints. A node returns as the same node, with its volumes.`,
+    text: `On ${names}, run the join command that this prints. A node returns as the same node, with its volumes.`,
     command: sh`skep join-token worker`,
   };
   const list = {

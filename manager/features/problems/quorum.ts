@@ -32,7 +32,6 @@ export function membersDespite(
   problems: readonly Pick<Problem, "kind" | "nodes" | "lostManagers">[],
   members: readonly RaftMember[],
 ): readonly RaftMember[] {
-  // A leader of 0.5.0 sets no `lostManagers`.
   const lost = problems.flatMap(({ kind, nodes, lostManagers = [] }) =>
     kind === "quorum" || kind === "lost-node" ? nodes.map(({ id }) => id) : lostManagers,
   );

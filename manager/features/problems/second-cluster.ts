@@ -1,6 +1,6 @@
 /** Finds a second cluster with this one's id, and former managers that could form one. */
 
-import { levelOf } from "../../../shared/domain/feature-level.ts";
+import { BASE_LEVEL, levelOf } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import { madeBy } from "../../../shared/domain/nodes/manager-ipc.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
@@ -8,7 +8,7 @@ import { isWanted } from "../../../shared/domain/task-state.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { paragraphOf } from "../../../shared/util/plain-text.ts";
-import { isFormerManager, SUCCESSION_LEVEL } from "../../ca/succession.ts";
+import { isFormerManager } from "../../ca/succession.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
@@ -51,8 +51,8 @@ function successorFindings({ views, now }: Scene): readonly Finding[] {
 }
 
 /**
- * The old managers whose nodes the cluster still has. Skep 0.3.0 kept no record of them, so
- * they may show only as managers that are down and outside Raft.
+ * The old managers whose nodes the cluster still has. Those without a record in the succession
+ * show only as managers that are down and outside Raft.
  */
 export function isOldManager(tx: ReadTx, node: Node): boolean {
   const { id, role, spec, manager, status } = node;
@@ -67,7 +67,7 @@ export function isOldManager(tx: ReadTx, node: Node): boolean {
 
 /** True if the node's manager stops when it hears of this cluster. */
 export function willStop(tx: ReadTx, node: Node): boolean {
-  return isFormerManager(theCluster(tx), node.id) && levelOf(node) >= SUCCESSION_LEVEL;
+  return isFormerManager(theCluster(tx), node.id) && levelOf(node) >= BASE_LEVEL;
 }
 
 function formerManagerFindings(scene: Scene): readonly Finding[] {
@@ -92,7 +92,7 @@ function formerManagerFindings(scene: Scene): readonly Finding[] {
       ...common,
       severity: "critical",
       title: `The old cluster still runs at ${namesOf(managing.map(({ addr }) => addr))}`,
-      cause: `${made} The old managers go on, as they do if they had their quorum then, or run Skep 0.3.0.`,
+      cause: `${made} The old managers go on, as they do if they had their quorum then, or run a Skep that is too old.`,
       consequences: [TWO_COPIES],
       next: {
         text: `If this cluster is a rehearsal, switch its machines off. Otherwise switch the old managers off. ${MERGE}`,
@@ -142,7 +142,7 @@ function adviceForOthers(tx: ReadTx, nodes: readonly Node[]): string {
     used.length > 0 && `Don't wipe ${named(used)}: this cluster has volumes or tasks there.`,
     nodes.every((node) => willStop(tx, node))
       ? "An old manager that reaches this cluster stops managing, and skep info there says how it joins again."
-      : "Start no old manager as it is: with Skep 0.3.0 among them, it would not stop managing.",
+      : "Start no old manager as it is: one of them may not stop managing when it reaches this cluster.",
   ];
   return paragraphOf(sentences);
 }

@@ -1,12 +1,10 @@
 /** Chooses what the leader asks the nodes, and remembers when they last reached a lost machine. */
 
-import { levelOf } from "../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   LOSS_PROBES,
-  PROBES_LEVEL,
   type Probe,
   type ProbeReport,
 } from "../../../shared/features/restore-on-loss/probes-topic.ts";
@@ -118,5 +116,5 @@ export class Probes {
 }
 
 function canProbe(node: Node): boolean {
-  return node.status.state === "ready" && levelOf(node) >= PROBES_LEVEL;
+  return node.status.state === "ready";
 }

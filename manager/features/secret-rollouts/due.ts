@@ -49,10 +49,7 @@ export function rolloutsOf(tx: ReadTx, now: Instant): readonly Rollout[] {
   });
 }
 
-/**
- * The length of the stored delay tells a deploy from `skep secret set`. A field for that would end
- * a cluster's way back to 0.2.0 at an ordinary deploy.
- */
+/** The length of the stored delay tells a deploy from `skep secret set`. */
 function timesOf(pending: Rollout["pending"], now: Instant): Pick<Rollout, "dueMs" | "deploy"> {
   const last = pending.reduce((a, b) => (dataVersionOf(b) > dataVersionOf(a) ? b : a));
   const { rolloutAtMs: at = now, meta, spec } = last;

@@ -111,7 +111,7 @@ describe("a deploy", () => {
     const shop = await shopForTest();
     const before = shop.index();
     const checked = await shop.deploy(SHOP, { Check: true });
-    expect([shop.index(), shop.store.view((tx) => tx.level)]).toEqual([before, 2]);
+    expect(shop.index()).toBe(before);
     expect(changesOf(checked)).toEqual(changesOf(await shop.deploy(SHOP)));
   });
 

@@ -7,7 +7,7 @@ import { keepsImageVolumes } from "../../../shared/domain/volumes/image-volumes.
 import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { judgeMounts, storeMounts } from "../../control/mount-writes.ts";
-import { KINDS, nameKey } from "../../store/schema.ts";
+import { nameKey } from "../../store/schema.ts";
 import { writeRecords } from "../../volumes/mounts/records.ts";
 import type { Files, MountChange, MountRequest } from "../../volumes/mounts/scene.ts";
 import { baseName } from "../../volumes/mounts/twins.ts";
@@ -76,10 +76,7 @@ export function settleStackMounts(
   );
 }
 
-/**
- * Notes the files and the image's `VOLUME` of the services with data, for the next deploy's check.
- * For a service of an earlier release, that alone does not raise the level in use.
- */
+/** Notes the files and the image's `VOLUME` of the services with data, for the next deploy's check. */
 export function noteDeploy(
   { tx }: StackWrite,
   wanted: readonly WantedService[],
@@ -87,14 +84,13 @@ export function noteDeploy(
 ): void {
   const { files = [] } = deploy;
   if (files.length + deploy.seen.size === 0) return;
-  const isInUse = tx.level >= KINDS.mountRecord.level || tx.count("mountRecord") > 0;
   for (const { spec, stored } of wanted) {
     const [service] = tx.by("service", "name", spec.Name ?? "");
     if (service === undefined) continue;
     const isWritten = service.specVersion !== stored?.specVersion;
     const hasMoved =
       files.length > 0 && !isSame((service.files ?? files).map(baseName), files.map(baseName));
-    const mayNote = hasMoved || (isWritten && (stored === undefined || isInUse));
+    const mayNote = hasMoved || isWritten;
     const seen = deploy.seen.get(spec.Name ?? "");
     const mayAdopt = keepsImageVolumes(spec) && seen !== undefined && seen.Paths?.length !== 0;
     if (!mayNote || (writtenBy(service).length === 0 && !mayAdopt)) continue;

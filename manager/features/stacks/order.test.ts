@@ -163,13 +163,6 @@ test("a deploy must read again if one of its services has changed since it read 
   ]);
 });
 
-test("a deploy that changes nothing does not raise the level in use", async () => {
-  const shop = await orderedShop();
-  await shop.deploy({ Services: [web(1)] });
-  await shop.up([web(1)]);
-  expect(shop.store.view((tx) => tx.level)).toBeLessThan(5);
-});
-
 test("keeps one record for repeated deploys, and a bounded number in all", async () => {
   const shop = await orderedShop();
   for (const version of [1, 2, 2]) await shop.up([web(version)]);

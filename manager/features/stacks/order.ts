@@ -3,12 +3,7 @@
  * A command leaves a record only with its write, so one that is killed blocks nobody.
  */
 
-import {
-  type CommandStart,
-  ORDER_LEVEL,
-  type ProjectSource,
-  type StackResult,
-} from "../../../shared/domain/api/stack.ts";
+import type { CommandStart, ProjectSource, StackResult } from "../../../shared/domain/api/stack.ts";
 import type { Service, StackCommand } from "../../../shared/domain/objects.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
@@ -17,7 +12,7 @@ import { clientName } from "../../control/service-writes.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { hasMembers, nameOf } from "./members.ts";
+import { nameOf } from "./members.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { type Deploy, STACK_NAME } from "./parse-deploy.ts";
 import { isSourceEntry, sourceEntry } from "./sources.ts";
@@ -146,12 +141,9 @@ export function refuseOvertaken(
 
 /** Stores the command, and forgets those that it makes needless, and the oldest of too many. */
 export function noteCommand(write: StackWrite, asked: Asked): void {
-  const { tx, stack, outcome } = write;
+  const { tx, stack } = write;
   const { began = { Index: tx.index, Count: Number.MAX_SAFE_INTEGER }, prunes, kept = [] } = asked;
   const { source } = asked;
-  // A command that changes nothing must not end an upgraded cluster's way back.
-  const changes = asked.kind === "removal" ? hasMembers(tx, stack) : outcome.isChanged;
-  if (!changes && tx.level < ORDER_LEVEL) return;
   const command: StackCommand = {
     id: write.newId(),
     meta: newMeta(),

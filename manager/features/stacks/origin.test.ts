@@ -64,11 +64,11 @@ describe("a stack's repository", () => {
     expect(await repositoryOf(shop)).toMatchObject({ Root: "1".repeat(40) });
   });
 
-  test("is not stored if an unchanged deploy would raise the level in use", async () => {
+  test("is stored by a deploy that changes nothing else", async () => {
     const shop = await shopForTest();
     await shop.deploy(web(1));
     await shop.deploy(web(1), checkout("a"));
-    expect(await repositoryOf(shop)).toBeUndefined();
+    expect(await repositoryOf(shop)).toMatchObject({ Remotes: ["git.example/a"] });
   });
 });
 

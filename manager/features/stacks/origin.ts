@@ -10,7 +10,6 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mountsOf } from "../../../shared/domain/volumes/kept-mounts.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { KINDS } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { mayBeSame, patternOf } from "../../store/volume-patterns.ts";
 import { binds } from "../../volumes/home.ts";
@@ -27,11 +26,7 @@ export function noteOrigin(
   { checkout, found, isPart }: Deploy,
   changed: readonly { readonly spec: ServiceSpec }[],
 ): void {
-  const { level } = KINDS.stackOrigin;
   const stored = tx.get("stackOrigin", stack);
-  // A deploy that changes nothing does not raise the level in use.
-  const mayStore = changed.length > 0 || tx.level >= level;
-  if (stored === undefined && !mayStore) return;
   const last = lastOf(stored);
   const own = checkout && repositoryOf(checkout, last);
   const repository = isPart ? (last ?? own) : (own ?? last);
@@ -41,7 +36,7 @@ export function noteOrigin(
     mounted.includes(name) || found.Names.includes(name) || isStored(tx, name);
   const volumes = (stored?.volumes ?? []).filter(({ name }) => exists(name));
   for (const name of [...mounted, ...changed.flatMap(({ spec }) => volumesOf(spec, stack))]) {
-    // A volume from before 0.5.0, or of a deploy without git, is that of the stack's repository.
+    // A volume without a record, as after a deploy without git, is that of the stack's repository.
     const first = exists(name) ? (last ?? own) : own;
     if (first && !volumes.some((one) => one.name === name))
       volumes.push({ name, repository: first });

@@ -176,7 +176,7 @@ function judge(
   const held = canAnswer(node) ? copies?.holdings.get(nodeId) : undefined;
   const found = held?.get(name)?.copies.find(({ role }) => role === "other");
   if (found === undefined)
-    return { Kept: `${hostname} needs Skep 0.4.0 to list its volumes`, IsOutOfReach: true };
+    return { Kept: `${hostname} has not listed its volumes`, IsOutOfReach: true };
   // The engine made this one for a task, without labels.
   const isAnonymous = isEngineName(name) && mounts.some(isLasting);
   const isNamed = mounts.length > 0 || declared.includes(name);

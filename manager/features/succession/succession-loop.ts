@@ -262,7 +262,7 @@ export class SuccessionLoop implements SecondCluster {
         timeoutMs: CALL_MS,
       });
     } catch (error) {
-      // A manager of 0.3.0, which has no claim and stops for none.
+      // A manager that is too old for this call has no claim, and stops for none.
       if (error instanceof ClusterError && error.code === "UNIMPLEMENTED") return {};
       logger.debug(
         { address, err: messageOf(error) },

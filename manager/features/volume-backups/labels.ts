@@ -33,14 +33,12 @@ export const DEFAULT_PAUSE_MS = 60_000;
 const MAX_PAUSE_MS = 24 * 3_600_000;
 
 const ofBackups = {
-  level: 3,
   misplaced: (spec: ServiceSpec): string | undefined => lacks(spec, BACKUP_LABEL_NAME),
 };
 
 /** The schedule of the cluster's backups takes these values too. */
 export const SCHEDULE_LABEL: Label<string> = {
   name: BACKUP_LABEL_NAME,
-  level: 3,
   otherWords: ["backups", "backupschedule", "backupcron"],
   expected: `a cron expression, like 0 3 * * *, or ${MANUAL}`,
   examples: ["0 3 * * *", "@daily", MANUAL],
@@ -96,7 +94,6 @@ const COMMAND_LABEL: Label<readonly string[]> = {
 const DUMP_ONLY_LABEL: Label<"on" | "off"> = {
   ...ofBackups,
   name: `${BACKUP_LABEL_NAME}.dump-only`,
-  level: 6,
   ...SWITCH,
   about: "Says that the volumes hold [only a dump of other services' data](backups.md#series).",
 };

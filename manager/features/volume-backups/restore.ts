@@ -71,9 +71,7 @@ export const restoreVolumes: AnsweringAction<MoveReport> = (document) => {
       // A faulty secret refuses the request instead of failing the move.
       accessOf(tx, secrets, source);
       const takenMs = Math.max(0, Date.parse(Time) || now);
-      // A dry run names the source after the id, because a stored `fromVolume` raises the level.
-      const other =
-        source !== name && (DryRun ? { id: `${id}/${source}` } : { fromVolume: source });
+      const other = source !== name && { fromVolume: source };
       snapshots.set(name, { snapshot: { id, takenMs, bytes, secrets, ...other } });
     }
     const names = [...snapshots.keys()];

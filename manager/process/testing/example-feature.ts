@@ -9,7 +9,6 @@ import type { ReadTx } from "../../store/types.ts";
 
 const EXPIRE_LABEL: Label<number> = {
   name: "skep.expire",
-  level: 3,
   ...DURATION,
   about: "The service is removed after that time.",
 };

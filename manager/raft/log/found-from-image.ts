@@ -1,6 +1,5 @@
 /** Writes the raft state of a new cluster from an older cluster's image. */
 import { EMPTY_CONF_STATE } from "raft-ts";
-import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { Rng } from "../../../shared/util/rng.ts";
 import { applyMemberChange, NO_MEMBERS } from "../membership.ts";
@@ -53,6 +52,5 @@ export async function foundFromImage(options: ImageFoundation): Promise<void> {
     { kind: "snapshot-restored", index, term },
   ]);
   await wal.close();
-  const marked = level > BASE_LEVEL ? { level } : {};
-  await writeIdentity(disk, RAFT_DIR, { clusterId, nodeId, raftId, peers: [], ...marked });
+  await writeIdentity(disk, RAFT_DIR, { clusterId, nodeId, raftId, peers: [], level });
 }

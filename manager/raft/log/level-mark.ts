@@ -4,7 +4,6 @@
  * INVARIANT: the mark is durable before an entry or a snapshot of its level is on the disk.
  */
 import { type Entry, EntryType } from "raft-ts";
-import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
 import { SerialQueue } from "../../../shared/node/slots.ts";
 import type { Disk } from "./disk.ts";
 import { RAFT_DIR } from "./raft-folders.ts";
@@ -22,7 +21,7 @@ export class LevelMark {
     this.#disk = disk;
     this.#identity = identity;
     this.#format = format;
-    this.#level = identity.level ?? BASE_LEVEL;
+    this.#level = identity.level ?? 0;
   }
 
   /** Returns the write that must precede these entries, if any. */

@@ -26,5 +26,5 @@ export const ANY_FORMAT: StateFormat = {
   isEntry: () => true,
   whyLater: () => undefined,
   raisedLevel: () => 0,
-  checkImage: () => ({ level: BASE_LEVEL, push: () => {}, end: () => {} }),
+  checkImage: () => ({ level: 0, push: () => {}, end: () => {} }),
 };

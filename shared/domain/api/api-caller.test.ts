@@ -10,7 +10,6 @@ test.each([
   { kind: "nobody", ...named },
 ])("reads the kind $kind as it was written", (caller) => {
   expect(parseApiCaller(formatApiCaller(caller))).toEqual(caller);
-  expect(parseApiCaller(formatApiCaller(caller), true)).toEqual(caller);
 });
 
 test.each([
@@ -27,11 +26,7 @@ test.each([
   expect(() => parseApiCaller(text)).toThrow("skep-caller");
 });
 
-test("reads the callers of 0.4.0, and names Skep itself as that release does", () => {
-  const old = (caller) => parseApiCaller(JSON.stringify(caller), true);
-  expect(old(named)).toEqual({ kind: "admin", ...named });
-  expect(old({ ...named, accessId: "id" })).toEqual({ kind: "login", accessId: "id", ...named });
-  expect(() => parseApiCaller("", true)).toThrow("missing");
+test("names Skep itself as the previous release does", () => {
   expect(formatApiCaller(SKEPD)).toBe('{"name":"skepd","from":"its own work"}');
 });
 

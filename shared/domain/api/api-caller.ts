@@ -36,7 +36,7 @@ export type ApiCaller = Identity & {
 export const SKEPD: ApiCaller = { kind: "skep", name: "skepd", from: "its own work" };
 export const UNIX_SOCKET = "the unix socket";
 
-/** A leader of 0.4.0 knows Skep's own writes by exactly this text. */
+/** A manager knows Skep's own writes by exactly this text. */
 const SKEPD_TEXT = JSON.stringify({ name: SKEPD.name, from: SKEPD.from });
 export const USER_NAME: RegExp = /^\w[\w.@-]{0,39}$/;
 const KIND = choice("admin", "login", "nobody");
@@ -60,7 +60,7 @@ function ascii(text: string): string {
 
 export function formatApiCaller(caller: ApiCaller): string {
   if (caller.kind === "skep") return SKEPD_TEXT;
-  // A leader of 0.6.0 would refuse the kind `reader`. skepd passes on only a reader's reads.
+  // For 0.6.0: its leader would refuse the kind `reader`. skepd passes on only a reader's reads.
   const sent = caller.kind === "reader" ? { ...caller, kind: "admin", role: "read" } : caller;
   return ascii(JSON.stringify(sent));
 }
@@ -82,8 +82,7 @@ export function clientWithUser(client: string, caller: ApiCaller, user = ""): st
 /** The headers of skepd's own requests. */
 export const AS_SKEPD: Readonly<Record<string, string>> = callerHeaders(SKEPD);
 
-/** @param mayLackKind true if the sender runs 0.4.0, whose callers are admins unless they have an id */
-export function parseApiCaller(text: string, mayLackKind = false): ApiCaller {
+export function parseApiCaller(text: string): ApiCaller {
   if (text === "")
     refuse(CALLER_HEADER, "missing: expected who makes this request", "UNAUTHENTICATED");
   if (text === SKEPD_TEXT) return SKEPD;
@@ -92,13 +91,12 @@ export function parseApiCaller(text: string, mayLackKind = false): ApiCaller {
     from = "",
     accessId,
     images,
-    ...given
+    kind,
+    role,
   } = conform(documentOf(text), CALLER, CALLER_HEADER);
-  const implied = accessId === undefined ? "admin" : "login";
-  const kind = given.kind ?? (mayLackKind ? implied : undefined);
   const named = { name, from, ...(images && { images }) };
   if (kind === "login" && accessId !== undefined) return { kind, accessId, ...named };
-  if (kind === "admin" && given.role === "read") return { kind: "reader", ...named };
+  if (kind === "admin" && role === "read") return { kind: "reader", ...named };
   if ((kind === "admin" || kind === "nobody") && accessId === undefined) return { kind, ...named };
   const expected = "expected the kind admin or nobody, or login with an accessId";
   return refuse(CALLER_HEADER, expected, "UNAUTHENTICATED");

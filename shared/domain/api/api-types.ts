@@ -39,7 +39,6 @@ export interface ApiNode extends Versioned {
     readonly State: string;
     readonly Addr?: string;
     readonly Message?: string;
-    /** Managers of 0.4.0 send only the message. */
     readonly SkepSickness?: Sickness;
     readonly SkepReason?: NodeReason;
   };
@@ -69,7 +68,7 @@ export interface ApiService extends Versioned {
   readonly UpdateStatus?: {
     readonly State?: string;
     readonly Message?: string;
-    /** A Swarm and managers of 0.4.0 send only the message. */
+    /** A Swarm sends only the message. */
     readonly SkepReason?: UpdateReason;
     readonly StartedAt?: string;
   };
@@ -96,7 +95,7 @@ export interface ApiTask {
     readonly State: string;
     readonly Message?: string;
     readonly Err?: string;
-    /** Read it with `apiReason`, because a manager of 0.4.0 sends none. */
+    /** What `Err` says, as a value. A Swarm sends none. */
     readonly SkepReason?: TaskReason;
     /** The last result of a running task's traffic check. */
     readonly SkepCheck?: {

@@ -17,10 +17,8 @@ export interface StackSpec {
   readonly Services: readonly ServiceSpec[];
 }
 
-/** Answers with a `CommandStart`. Every manager must have `ORDER_LEVEL`. */
+/** Answers with a `CommandStart`. */
 export const START_PATH = "/skep/v1/command-start";
-/** From this feature level on, the leader orders the commands of a stack. */
-export const ORDER_LEVEL = 5;
 
 /** When a command began, without a clock. Of two commands, the later has the greater pair. */
 export interface CommandStart {
@@ -41,7 +39,7 @@ export interface StackDeploy {
   readonly ReadAfter?: number;
   /** Removes the stack's services that `Spec` lacks. */
   readonly Prune?: boolean;
-  /** The names of services that `Prune` leaves. A leader of 0.4.0 ignores this field. */
+  /** The names of services that `Prune` leaves. */
   readonly Keep?: readonly string[];
   /** The project's Compose files, like `shop/compose.yaml`. Empty if they have no names. */
   readonly Files?: readonly string[];
@@ -60,7 +58,7 @@ export interface StackDeploy {
   readonly FoundVolumes?: FoundVolumes;
   /** Replicas share the volumes that this deploy creates, as under Compose. 0.6.0 ignores this field. */
   readonly SharesVolumes?: boolean;
-  /** The git checkout that has the project. A leader of 0.4.0 ignores this field. */
+  /** The git checkout that has the project. */
   readonly Checkout?: Checkout;
   /** With `Began`: a later `Check` answers with it. A leader of 0.6.0 ignores this field. */
   readonly Source?: ProjectSource;
@@ -162,7 +160,7 @@ export interface StackRemark {
   readonly Kind: StackObjectKind;
   readonly Name: string;
   readonly Message: string;
-  /** Absent before 0.5.0, and for what no code decides on. */
+  /** Absent for what no code decides on. */
   readonly Reason?: ErrorReason;
   /** True for a refusal that is about the caller's rights. */
   readonly IsDenied?: boolean;
@@ -183,9 +181,9 @@ export interface MountReport {
 export interface StackResult {
   /** The names of the services that a deploy has started: stopped ones, and those without attempts. */
   readonly Started?: readonly string[];
-  /** The stack's version after the deploy. Managers that keep no versions yet give none. */
+  /** The stack's version after the deploy. */
   readonly Version?: number;
-  /** The leader's time at a deploy. Its clock also gives tasks their `UpdatedAt`. Absent before 0.4.0. */
+  /** The leader's time at a deploy. Its clock also gives tasks their `UpdatedAt`. */
   readonly DeployedAt?: string;
   /** Only for a `Check`: the git repository that has last deployed the stack, or left its volumes. */
   readonly Repository?: GitRepository | undefined;
@@ -198,23 +196,19 @@ export interface StackResult {
   readonly Changes: readonly StackChange[];
   /** What a wait must find running, by the service's id. Only for `Began` or `WithSpecs`. */
   readonly Specs?: Readonly<Record<string, ServiceSpec>>;
-  /** What becomes of the data of the changed services, if they have any. Absent before 0.5.0. */
+  /** What becomes of the data of the changed services, if they have any. */
   readonly Mounts?: readonly MountReport[];
   readonly Warnings: readonly StackRemark[];
   /** Only a `Check` has any, for all objects at once. A deploy fails with them instead. */
   readonly Refusals: readonly StackRemark[];
 }
 
-/** A rollback with this as `Undoes` takes back that deploy or nothing. An older leader ignores it. */
+/** A rollback with this as `Undoes` takes back that deploy or nothing. */
 export interface OwnDeploy {
   readonly Version: number;
   readonly Began: CommandStart;
 }
 
-export const UNDO_LEVEL = 6;
-
-/** From this level on, a manager answers `GET /skep/v1/stacks/NAME/change`. */
-export const CHANGE_LEVEL = 6;
 export const MAX_CHANGE_WAIT_MS = 10_000;
 
 /** The answer to `POST /skep/v1/stacks/NAME/rollback`, which takes `To` and `WithSpecs`. */

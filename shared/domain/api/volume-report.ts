@@ -27,7 +27,7 @@ export interface VolumeReport {
   readonly NodeID: string;
   readonly Node: string;
   readonly State: VolumeState;
-  /** While a move or a restore is under way. Managers of 0.4.0 say it only in `State`. */
+  /** While a move or a restore is under way. */
   readonly Moving?: { readonly To: string; readonly IsRestore: boolean };
   /** Tells the home's volume from a later one of the same name: see volume-identity.ts. */
   readonly Identity?: string;
@@ -44,10 +44,10 @@ export interface VolumeReport {
   readonly Copies?: readonly CopyReport[];
   /** Says what can stand in for a lost volume, or names a copy that a person must decide about. */
   readonly Advice?: string;
-  /** The same advice as a list. Absent from a manager of 0.4.0. */
+  /** The same advice as a list. */
   readonly Choice?: Advice;
   readonly Backup?: BackupSummary;
-  /** Only while the home's node is down or removed. Absent from a manager of 0.5.0. */
+  /** Only while the home's node is down or removed. */
   readonly Source?: VolumeSource;
   /** With `Source`: the other volumes and folders of the tasks that use this one. */
   readonly Beside?: readonly string[];

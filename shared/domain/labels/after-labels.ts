@@ -19,7 +19,6 @@ export const AFTER_LABEL: Label<readonly Dependency[]> = {
 /** The label is valid without `skep.after`, so that `--label-rm skep.after` releases a service. */
 export const AFTER_UPDATES_LABEL: Label<"on" | "off"> = {
   name: "skep.after.updates",
-  level: 3,
   ...SWITCH,
   about:
     "[Updates wait too](../guides/order-and-balance.md#update-in-order) for what `skep.after` names.",

@@ -18,7 +18,6 @@ export const API_DEFAULT_LABEL = "io.skep.api-default";
 
 export const API_LABEL: Label<ApiAccess> = {
   name: "skep.api",
-  level: 3,
   laterValues: { monitor: MONITOR_LEVEL, full: MONITOR_LEVEL },
   ...withSynonyms(oneOf("read", "monitor", "full", "engine"), { readonly: "read", ro: "read" }),
   about: "The tasks get this API at [`/var/run/docker.sock`](../guides/docker-socket.md).",

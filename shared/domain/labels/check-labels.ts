@@ -38,7 +38,6 @@ function parseWords(text: string): readonly string[] | undefined {
 
 export const CHECK_LABEL: Label<TrafficCheck> = {
   name: HOOK_LABEL_NAMES.check,
-  level: 5,
   otherWords: ["readiness", "readinessprobe", "lbhealthcheck"],
   expected: 'PORT/PATH for HTTP, cmd:COMMAND for a shell, or a command as a JSON list like ["ok"]',
   examples: ["8008/primary", "cmd:test -e /run/ready", '["/app","ready"]'],
@@ -57,7 +56,6 @@ export const CHECK_LABEL: Label<TrafficCheck> = {
 
 export const CHECK_INTERVAL_LABEL: Label<number> = {
   name: "skep.lb.check.interval",
-  level: 5,
   ...DURATION,
   examples: ["5s"],
   misplaced: (spec) => lacks(spec, CHECK_LABEL.name),
@@ -66,7 +64,6 @@ export const CHECK_INTERVAL_LABEL: Label<number> = {
 
 export const SERVE_LABEL: Label<Serve> = {
   name: "skep.lb.serve",
-  level: 5,
   ...oneOf("all", "one"),
   misplaced: (spec) => lacks(spec, CHECK_LABEL.name),
   about:

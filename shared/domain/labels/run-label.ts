@@ -27,7 +27,6 @@ export function runName(service: string, id: string): string {
 
 export const RUN_LABEL: Label<Run> = {
   name: "skep.run",
-  level: 4,
   expected: "the value that `skep run` sets",
   examples: ['{"Service":"shop_web","Stack":"shop","End":"client"}'],
   parse: parseRun,

@@ -16,7 +16,6 @@ export interface FixedAddress {
 
 export const FIXED_ADDRESS_LABEL: Label<readonly FixedAddress[]> = {
   name: "skep.address",
-  level: 3,
   expected: "entries NETWORK=ADDRESS, with one address of each family for a network at most",
   examples: ["backend=10.1.0.53"],
   parse: parseFixedAddresses,

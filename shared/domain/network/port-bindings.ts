@@ -16,7 +16,6 @@ export type PortBindings = ReadonlyMap<string, readonly BindAddress[]>;
 
 export const BIND_LABEL: Label<PortBindings> = {
   name: "skep.publish.bind",
-  level: 3,
   expected: "entries ADDRESS:[PUBLISHED]:TARGET[/PROTOCOL], like 127.0.0.1:8081:8080/tcp",
   examples: ["127.0.0.1:8081:8080/tcp,[::1]::53/udp"],
   parse: parseBindings,

@@ -31,11 +31,6 @@ export interface ManagerStart {
   readonly stateDir: string;
   /** Serves the Docker API's swarm routes to skepd. */
   readonly apiSocket: string;
-  /**
-   * True if each caller has a kind (api-caller.ts). A skepd of 0.4.0 sends none, and starts a newer
-   * manager if its files were upgraded while it ran.
-   */
-  readonly tagsCallers?: boolean;
   /** host:port for control traffic. */
   readonly listenAddr: string;
   /** host:port for other nodes. */

@@ -18,7 +18,6 @@ export type SignalName = (typeof SIGNALS)[number];
 
 export const RANGE_LABEL: Label<Range> = {
   name: "skep.scale",
-  level: 3,
   otherWords: ["autoscale", "autoscaling", "hpa"],
   expected: "the least and the most replicas, like 2..20",
   examples: ["2..20", "0..10"],

@@ -30,9 +30,6 @@ export type TaskReason =
 
 export type ReasonKind = TaskReason["kind"];
 
-/** The feature level from which tasks store their reason. */
-export const REASON_LEVEL = 5;
-
 export function isKind<const Kind extends ReasonKind>(
   reason: TaskReason | undefined,
   ...kinds: readonly Kind[]

@@ -168,10 +168,7 @@ export interface Consequence {
   readonly service?: string;
 }
 
-/**
- * Read it with `adviceOf`, because a manager of 0.4.0 sends no alternatives. Its own command is the
- * one to begin with.
- */
+/** Read it with `adviceOf`. Its own command is the one to begin with. */
 export interface NextStep extends Partial<Advice>, Partial<AdvisedCommand> {
   /** The advice as one paragraph, in whole sentences. */
   readonly text: string;

@@ -28,7 +28,6 @@ const NOTE_FIELDS: Readonly<Record<string, (value: unknown) => boolean>> = {
 
 export const PATHS_LABEL: Label<PathNotes> = {
   name: "skep.paths",
-  level: 3,
   expected: 'JSON like {"/srv/data":{"Node":"NODE_ID"}}',
   examples: ['{"/srv/data":{"Node":"x7k2m9q4w1e8r5t3y6u0i2o4p"}}'],
   parse: parseNotes,

@@ -15,7 +15,6 @@ import { isUnnamed, mountsOf, targetOf } from "./kept-mounts.ts";
 
 export const IMAGE_VOLUMES_LABEL: Label<"keep" | "discard"> = {
   name: "skep.image-volumes",
-  level: 4,
   ...oneOf("keep", "discard"),
   otherWords: ["anonymousvolumes", "anonvolumes"],
   about:

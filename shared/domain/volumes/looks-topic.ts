@@ -59,7 +59,7 @@ export const NONE: Content = { kind: "none" };
 export const SEEDED: Content = { kind: "none", isSeeded: true };
 export const UNKNOWN: Content = { kind: "unknown" };
 
-/** A node that answers has a row with this key. Nodes of 0.5.0 have none. */
+/** A node that answers has a row with this key. */
 export const CAN_LOOK = "can-look";
 /** A node answers within this time. */
 export const LOOK_TIMEOUT_MS = 7_000;

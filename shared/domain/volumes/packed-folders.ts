@@ -16,7 +16,6 @@ export const MAX_FOLDER_ENTRIES = 5_000;
 /** Nodes go by the references. The label keeps the cluster from going back to a release that can't. */
 export const FOLDERS_LABEL: Label<readonly string[]> = {
   name: "skep.copied-folders",
-  level: 4,
   expected: "absolute paths, separated by commas",
   examples: ["/srv,/etc/nginx/conf.d"],
   parse: (text) => (text.startsWith("/") ? text.split(/,(?=\/)/) : undefined),

@@ -86,7 +86,6 @@ export function isSameVolume(expected: string, found: string): boolean {
 /** Tells a team's volume from any other one of that name. */
 export interface VolumeOwner {
   readonly stack: string;
-  /** Empty from a leader of 0.4.0. */
   readonly owner: string;
   /** The volumes that are the team's without its mark. An empty one stands for any. */
   readonly identities: readonly string[];

@@ -153,8 +153,7 @@ export interface PortStatus {
 }
 
 export interface ManagerPort {
-  /** Absent from a leader of 0.4.0. */
-  readonly ID?: string;
+  readonly ID: string;
   readonly Node: string;
   /** Without a port. */
   readonly Address: string;

@@ -19,8 +19,8 @@ export interface ScheduleReport extends BackupSummary {
 
 export interface ScheduleChange extends ScheduleReport {
   readonly Warnings: readonly string[];
-  /** The services whose backups have lost their place by this change. Skep 0.5.0 does not say it. */
-  readonly ShutOut?: readonly string[];
+  /** The services whose backups have lost their place by this change. */
+  readonly ShutOut: readonly string[];
 }
 
 /** What the operator must keep outside the cluster. */

@@ -101,7 +101,7 @@ export interface LiveTask {
   readonly createdMs: Instant;
   /** What it waits for, or why it failed. */
   readonly message?: string;
-  /** The same as a value. A manager of 0.4.0 sends none. */
+  /** The same as a value. */
   readonly reason?: TaskReason;
   readonly exitCode?: number;
   readonly unhealthy?: true;

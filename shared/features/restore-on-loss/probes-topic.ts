@@ -17,9 +17,6 @@ export interface ProbeReport {
   readonly isFound: boolean;
 }
 
-/** Nodes from this feature level on answer. */
-export const PROBES_LEVEL = 6;
-
 const REPORT = object({ isFound: boolean });
 
 export const LOSS_PROBES: Topic<Probe, ProbeReport> = {

@@ -40,8 +40,8 @@ export interface CreatedRun {
   readonly IsProcess: boolean;
   /** The paths that the run can't write, because another task does. */
   readonly ReadOnly: readonly string[];
-  /** The service's other runs that have not ended. Absent before 0.5.0. */
-  readonly Others?: readonly { readonly Name: string; readonly IsStopping: boolean }[];
+  /** The service's other runs that have not ended. */
+  readonly Others: readonly { readonly Name: string; readonly IsStopping: boolean }[];
 }
 
 /** The body of `POST /skep/v1/stacks/NAME/run`. `Spec` has one service, which is not deployed. */

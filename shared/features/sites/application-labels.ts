@@ -3,7 +3,6 @@ import { DURATION, type Label, lacks, SWITCH } from "../../domain/labels/service
 
 export const STRIP_LABEL: Label<"on" | "off"> = {
   name: "skep.http.strip",
-  level: 4,
   ...SWITCH,
   misplaced: (spec) => lacks(spec, "skep.http"),
   otherWords: ["stripprefix", "httpstripprefix", "httpstrippath"],
@@ -17,7 +16,6 @@ export const MAX_WAIT_MS: number = 30 * 60_000;
 /** The value is a number of milliseconds. */
 export const WAIT_LABEL: Label<number> = {
   name: "skep.http.wait",
-  level: 4,
   ...DURATION,
   expected: "a duration from 1s to 30m, like 2m",
   examples: ["2m"],

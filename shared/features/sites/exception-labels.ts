@@ -7,13 +7,10 @@ import type { Unclear } from "../../util/typed-text.ts";
 import { isWildcard, parseHostName } from "./host-name.ts";
 import { itemsOf, NETWORKS, type Network } from "./network-list.ts";
 
-const EXCEPTIONS_LEVEL = 5;
-
 const misplaced = (spec: ServiceSpec): string | undefined => lacks(spec, "skep.http.auth");
 
 export const EXCEPT_LABEL: Label<readonly Network[]> = {
   name: "skep.http.auth.except",
-  level: EXCEPTIONS_LEVEL,
   ...NETWORKS,
   expected: `${NETWORKS.expected}, but no /0, which would let everybody in`,
   parse: (text) => (/\/0+(?:,|$)/.test(text) ? undefined : NETWORKS.parse(text)),
@@ -24,7 +21,6 @@ export const EXCEPT_LABEL: Label<readonly Network[]> = {
 
 export const COOKIE_LABEL: Label<"on" | "off"> = {
   name: "skep.http.auth.cookie",
-  level: EXCEPTIONS_LEVEL,
   ...SWITCH,
   misplaced,
   otherWords: ["httpauthbearer", "httpauthsession", "httpbearer"],
@@ -58,7 +54,6 @@ function respellOrigins(text: string): string | Unclear {
 
 export const ORIGINS_LABEL: Label<readonly Origin[]> = {
   name: "skep.http.auth.origins",
-  level: EXCEPTIONS_LEVEL,
   expected: `up to ${MAX_ORIGINS} origins like https://app.example.com, without a wildcard or a path`,
   examples: ["https://app.example.com,http://localhost:5173"],
   parse: (text) => {

@@ -20,7 +20,6 @@ import {
 
 export const HTTP_LABEL: Label<readonly RouteEntry[]> = {
   name: "skep.http",
-  level: 3,
   expected: "HOST:PORT or HOST:PORT/PATH, several with commas between them",
   examples: ["shop.example.com:8000", "example.com:80,grpc://example.com:9000/shop.Orders"],
   parse: parseRoutes,
@@ -33,7 +32,6 @@ export const HTTP_LABEL: Label<readonly RouteEntry[]> = {
 
 export const REDIRECT_LABEL: Label<readonly RedirectEntry[]> = {
   name: "skep.http.redirect",
-  level: 3,
   expected: "HOST or HOST=TARGET, several with commas between them",
   examples: ["www.example.com", "old.example.com=example.com"],
   parse: parseRedirects,
@@ -48,7 +46,6 @@ const SECRET_NAME = /^[a-zA-Z0-9](?:[\w.-]*[a-zA-Z0-9])?$/;
 /** The value is the secret's name as the label has it, which may lack its stack's prefix. */
 export const TLS_LABEL: Label<string> = {
   name: "skep.http.tls",
-  level: 3,
   expected: "secret:NAME, of a secret with a certificate and its key",
   examples: ["secret:wildcard"],
   parse: (text) => {
@@ -65,7 +62,6 @@ export const TLS_LABEL: Label<string> = {
 /** The value is a percentage. */
 export const CANARY_SHARE_LABEL: Label<number> = {
   name: "skep.http.canary",
-  level: 3,
   expected: "a whole percentage from 0% to 100%",
   examples: ["5%"],
   parse: (text) => (/^(?:[1-9]?\d|100)%$/.test(text) ? Number.parseInt(text, 10) : undefined),

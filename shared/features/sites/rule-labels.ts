@@ -11,14 +11,11 @@ import { EXCEPTION_LABELS } from "./exception-labels.ts";
 import { HTTP_LABEL, hasRoutes, TLS_LABEL, taskPortsOf } from "./labels.ts";
 import { NETWORKS, type Network } from "./network-list.ts";
 
-export const RULES_LEVEL = 4;
-
 /** A misplaced label has no effect, so nothing but the lack of routes may count as that. */
 const misplaced = (spec: ServiceSpec): string | undefined => lacks(spec, HTTP_LABEL.name);
 
 export const ALLOW_LABEL: Label<readonly Network[]> = {
   name: "skep.http.allow",
-  level: RULES_LEVEL,
   ...NETWORKS,
   misplaced,
   isProtection: true,
@@ -29,7 +26,6 @@ export const ALLOW_LABEL: Label<readonly Network[]> = {
 /** The value is the secret's name as the label has it, which may lack its stack's prefix. */
 export const AUTH_LABEL: Label<string> = {
   name: "skep.http.auth",
-  level: RULES_LEVEL,
   expected: "secret:NAME, of a secret with a line from `skep http password` for each user",
   examples: ["secret:staging-users"],
   parse: TLS_LABEL.parse,
@@ -50,7 +46,6 @@ export const MAX_PERIOD_MS = 3_600_000;
 
 export const RATE_LABEL: Label<Rate> = {
   name: "skep.http.rate",
-  level: RULES_LEVEL,
   expected: "REQUESTS/PERIOD, like 100/10s, with up to a million requests in 1s to 1h",
   examples: ["100/10s"],
   parse: parseRate,

@@ -19,10 +19,7 @@ import type { Trust } from "./trust.ts";
 
 /** The key of this row is the service's id. No two rows have the same host and path. */
 export interface SiteOrder {
-  /**
-   * A row with `rules` is `protected`. An edge of 0.3.0 would ignore a new field and serve the site
-   * to anybody, but it skips a row of an unknown kind, also one that it finds on its disk.
-   */
+  /** A row with `rules` is `protected`, so that an edge which knows no rules skips it. */
   readonly kind: "site" | "protected";
   readonly rules?: EntryRules;
   readonly id: ServiceId;
@@ -66,8 +63,8 @@ export interface EntryRules {
   readonly users?: readonly string[];
   readonly rate?: Rate;
   /**
-   * This field and the next two are exceptions to `users`. An edge of 0.4.0 ignores them, and asks
-   * for the password. Visitors from these networks need none.
+   * This field and the next two are exceptions to `users`. Visitors
+   * from these networks need none.
    */
   readonly except?: readonly Network[];
   /** The edge answers the preflights of these origins. */

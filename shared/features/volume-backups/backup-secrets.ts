@@ -22,7 +22,6 @@ export type SecretRole = Exclude<keyof BackupSecrets, "team">;
 function secretLabel(suffix: string, example: string, holds: string): Label<string> {
   return {
     name: `${BACKUP_LABEL_NAME}.${suffix}`,
-    level: 3,
     expected: "the name of a secret",
     examples: [example],
     parse: (text) => (isSecretName(text) ? text : undefined),

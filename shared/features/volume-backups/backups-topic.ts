@@ -88,7 +88,7 @@ export interface ListOrder {
   readonly access: RepositoryAccess;
   /** Only the snapshots whose id begins with this are listed. */
   readonly prefix?: string;
-  /** Later snapshots are left out, so that they leave room for older ones. Skep 0.4.0 lists them. */
+  /** Later snapshots are left out, so that they leave room for older ones. */
   readonly untilMs?: number;
   readonly acceptedSnapshot?: string;
 }

@@ -6,8 +6,6 @@ import { refuse, show } from "../../util/document.ts";
 import type { RepositoryAccess } from "./repository.ts";
 
 export const EXTRACT_PATH = "/skep/v1/volumes/extract";
-/** This feature level brought the extraction, and the restore of another volume's snapshot. */
-export const READING_LEVEL = 5;
 const MAX_PATH_LENGTH = 4_096;
 
 export interface ExtractOrder {

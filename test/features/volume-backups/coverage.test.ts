@@ -27,12 +27,10 @@ describe("a volume without backups", () => {
   test("is no problem with skep.backup=none", async () => {
     await deploy();
     await backUp();
-    const level = () => cluster.store.view((tx) => tx.level);
-    expect(level()).toBeLessThan(6);
     const Labels = { ...LABELS, "skep.backup": "none" };
     expect(await cluster.update("db", { Labels })).toEqual([]);
     await cluster.run();
-    expect([problems(), summary().Schedule, level()]).toEqual([[], "", 6]);
+    expect([problems(), summary().Schedule]).toEqual([[], ""]);
     expect(coverage()).toMatch(/^the cluster has no backup/);
   });
 

@@ -10,10 +10,9 @@ beforeEach(startLeader);
 describe("another volume's snapshot", () => {
   const Volumes = [{ Name: "staging", From: "data", ID: SNAPSHOT }];
 
-  test("is read with that volume's secrets, and only such a restore stores level 5", async () => {
+  test("is read with that volume's secrets", async () => {
     await deploy();
     await backUp();
-    expect(cluster.store.view((tx) => tx.level)).toBe(4);
     const { ID } = await act("restore-volumes", { Volumes });
     const [{ name, snapshot }] = cluster.store.view((tx) => tx.get("volumeMove", ID).volumes);
     expect([name, snapshot.fromVolume, snapshot.secrets.repository]).toEqual([
@@ -21,10 +20,9 @@ describe("another volume's snapshot", () => {
       "data",
       "url",
     ]);
-    expect(cluster.store.view((tx) => tx.level)).toBe(5);
   });
 
-  test("is looked for in that volume's repository by a dry run, which keeps the level", async () => {
+  test("is looked for in that volume's repository by a dry run", async () => {
     await deploy();
     await backUp();
     const { ID } = await act("restore-volumes", { Volumes, DryRun: true });
@@ -33,7 +31,6 @@ describe("another volume's snapshot", () => {
     );
     const snapshot = { id: SNAPSHOT, access: { location: "/mnt/b/data" } };
     expect(orders).toMatchObject([{ order: { action: "probe", from: { snapshot } } }]);
-    expect(cluster.store.view((tx) => tx.level)).toBe(4);
   });
 
   test("is refused if that volume is the target", async () => {

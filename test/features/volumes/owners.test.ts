@@ -137,17 +137,6 @@ describe("the unmarked volume of a team's replica stays the team's", () => {
       false,
     ]);
   });
-
-  test("when its node has gone back to 0.4.0 since the claim", async () => {
-    const cluster = await start({ isNew: true, identities: ["task:none"] });
-    await cluster.store.update((tx) => {
-      const node = tx.get("node", "b");
-      tx.update("node", { ...node, description: { ...node.description, skepVersion: "0.4.0" } });
-    });
-    await scale(cluster, 2);
-    expect(["task:t", "created:9"].map((one) => isTeams(cluster, "b", one))).toEqual([true, false]);
-    expect(isTeams(cluster, "a", "task:t")).toBe(false);
-  });
 });
 
 describe("a team's service with skep.volume=follow", () => {

@@ -20,7 +20,7 @@ export function registerImport(migrate: Command, context: CliContext): void {
       const subnets = new Map(Object.entries(parsePairs(options.subnet ?? [], "--subnet")));
       const skep = context.api();
       if ((await skep.find(MIGRATING_PATH)) === undefined) {
-        const message = `${skep.target.name} is no skepd of 0.3.0 or later. Name skepd with -H`;
+        const message = `${skep.target.name} is no skepd, or one that is too old. Name skepd with -H`;
         throw new CliError(EXIT.failed, message);
       }
       const { changes, left, warnings } = await locked(skep, (lost) =>

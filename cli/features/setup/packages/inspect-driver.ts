@@ -53,7 +53,7 @@ export async function inspectPackage(file: string): Promise<ServerPackage> {
   if (field("Package") !== "skep") throw wrong("Package", '"skep"');
   if (!parts.data.has(START_OF_SKEPD)) throw refusal(`it lacks /${START_OF_SKEPD}`);
   const debianVersion = field("Version");
-  if (!/^\d[A-Za-z0-9.+~-]*$/.test(debianVersion)) throw wrong("Version", "one such as 0.4.0");
+  if (!/^\d[A-Za-z0-9.+~-]*$/.test(debianVersion)) throw wrong("Version", "one such as 0.7.0");
   const architecture = [...ARCHITECTURES, "all" as const].find(
     (one) => one === field("Architecture"),
   );

@@ -3,7 +3,7 @@
  * no steps, and a run after an interruption has those that are left.
  */
 
-import { PEER_LEVEL, releasesWith } from "../../../../shared/domain/feature-level.ts";
+import { BASE_LEVEL, releasesWith } from "../../../../shared/domain/feature-level.ts";
 import { isTooOld } from "../../../../shared/domain/live-peers.ts";
 import { isPublicAddress } from "../../../../shared/domain/network/public-address.ts";
 import { whyJoinIsRefused } from "../../../../shared/domain/network/public-links.ts";
@@ -189,12 +189,12 @@ function joinFault(
     return "it has a skepd that is not the package's, and would run instead. Remove that (`npm uninstall -g skep`), and the file /etc/systemd/system/skepd.service";
   }
   if (isTooOld(version)) {
-    return `it would get Skep ${version}, and this skep sets up ${releasesWith(PEER_LEVEL)}. Use that version's skep`;
+    return `it would get Skep ${version}, and this skep sets up ${releasesWith(BASE_LEVEL)}. Use that version's skep`;
   }
   if (cluster === undefined) return undefined;
   const versions = new Set(cluster.nodes.flatMap((one) => (one.isManager ? one.version : [])));
   if (!versions.has(version)) {
-    const theirs = [...versions].join(" and ") || "0.2.0";
+    const theirs = [...versions].join(" and ") || "an older Skep";
     return `it would get Skep ${version}, but the managers run ${theirs}. Run \`skep upgrade\` first, or give their version with --package`;
   }
   const subnet = cluster.subnets.find((one) => isWithin(one, ip));

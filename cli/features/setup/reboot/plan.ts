@@ -19,7 +19,8 @@ import type { AddressStatus } from "../../../../shared/features/sites/floating/a
 import { formatExactDuration } from "../../../../shared/util/duration.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { DAY_MS } from "../../../../shared/util/time-units.ts";
-import { isJob, managersLevel } from "../../../api/api-verdict.ts";
+import { isJob } from "../../../api/api-verdict.ts";
+import { tooOldAmong } from "../../../api/node-versions.ts";
 import { joinLines } from "../../../base/output.ts";
 import type { LoginOptions } from "../machines/login-driver.ts";
 import { isDown, isReady, nameOf } from "../nodes.ts";
@@ -45,9 +46,6 @@ interface Choice extends Record<"nodes" | "down", readonly ApiNode[]> {
   readonly queued: Reboot;
 }
 
-/** Older managers would take the label's drain for an ordinary one, and move volumes. */
-const LEVEL = 5;
-
 /** Returns the nodes that an earlier run of the same command has not finished. */
 function leftOver({ nodes, atMs }: Cluster, request: RebootRequest): readonly ApiNode[] {
   return nodes.filter(({ Spec }) => {
@@ -72,7 +70,7 @@ export function choose(
   // A node that an earlier run has begun returns before the others are judged.
   const judged = left.some(({ Spec }) => rebootOf(Spec)) ? [] : nodes;
   const obstacles = [
-    managersLevel(cluster.nodes) < LEVEL && "This needs Skep 0.5.0 on all managers.",
+    ...tooOldAmong(cluster.nodes.filter((node) => node.ManagerStatus && !isDown(node))),
     nodes.some(({ ID }) => ID === ownId) &&
       "This command runs on one of these nodes, and would end with it. Run it on another computer.",
     ...down.map((node) => named.length > 0 && `${nameOf(node)} is down.`),

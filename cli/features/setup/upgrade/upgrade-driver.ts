@@ -238,7 +238,5 @@ async function backUp(context: CliContext, managers: Managers, file: string): Pr
   await saveBackup({ ...context, api: () => api }, "/skep/v1/backup", file);
   context.write(`The backup is ${file} (mode 0600).\n`);
   context.note(SECRET_WARNING);
-  context.note(
-    "Delete it after the upgrade. From 0.4.0 on, each manager keeps an encrypted one.\n",
-  );
+  context.note("Delete it after the upgrade. Each manager keeps an encrypted one.\n");
 }

@@ -23,7 +23,7 @@ function compareCandidates(a: string | undefined, b: string | undefined): number
   return compareNames(a, b);
 }
 
-/** Like "0.3" for "0.2.7". */
+/** Like "0.7" for "0.6.2". */
 export function seriesAfter(version: string): string {
   const [major, minor] = version.split(".");
   return `${major}.${Number(minor) + 1}`;

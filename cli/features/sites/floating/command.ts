@@ -1,8 +1,7 @@
 /** `skep http address` manages the addresses that move to an edge that serves. */
+
 import type { Command } from "commander";
-import { releasesWith } from "../../../../shared/domain/feature-level.ts";
 import {
-  ASK_LEADER_LEVEL,
   parseFloatingAddress,
   SCRIPT_FILE,
 } from "../../../../shared/features/sites/floating/address.ts";
@@ -11,8 +10,7 @@ import {
   edgesWith,
 } from "../../../../shared/features/sites/floating/address-report.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import { managersLevel } from "../../../api/api-verdict.ts";
-import { CliError, EXIT } from "../../../base/exit.ts";
+import { requirePeers } from "../../../api/node-versions.ts";
 import { type OutputOptions, renderRows } from "../../../base/output.ts";
 import { type CliContext, warn, withOutput } from "../../../context/context.ts";
 
@@ -50,7 +48,7 @@ export function registerAddresses(http: Command, context: CliContext): void {
     )
     .action(async (Address: string, options: AddOptions) => {
       const { interface: Interface, script: Script, askLeader: AskLeader } = options;
-      if (AskLeader) await requireAskLeader(context);
+      if (AskLeader) await requirePeers(context);
       const body = { Address, Interface, Script, AskLeader };
       const { Warnings = [] } = await context.api().call(PATH, { method: "POST", body });
       context.write(`${Address}\n`);
@@ -76,15 +74,6 @@ export function registerAddresses(http: Command, context: CliContext): void {
     const { Addresses } = await context.api().call(PATH);
     context.write(renderRows(Addresses.map(rowOf), COLUMNS, Addresses, options));
   });
-}
-
-async function requireAskLeader({ api }: CliContext): Promise<void> {
-  if (managersLevel(await api().call("/nodes")) >= ASK_LEADER_LEVEL) return;
-  const needed = releasesWith(ASK_LEADER_LEVEL);
-  throw new CliError(
-    EXIT.failed,
-    `--ask-leader needs ${needed} on all managers: run \`skep upgrade\``,
-  );
 }
 
 function rowOf(status: AddressStatus): Record<keyof typeof COLUMNS | "ID", string> {

@@ -11,6 +11,7 @@ import { sh } from "../../../../shared/util/command-line.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { managersLevel } from "../../../api/api-verdict.ts";
 import { isLimited } from "../../../api/is-limited.ts";
+import { refuseTooOld } from "../../../api/node-versions.ts";
 import { type CliContext, filtersQuery } from "../../../context/context.ts";
 import { networkKeysOf, PREDEFINED } from "../../../project/convert/networks.ts";
 import { type ClusterFacts, fullName } from "../../../project/convert/scope.ts";
@@ -31,6 +32,7 @@ export async function clusterFacts(context: CliContext, stack: string): Promise<
     isLimited(context),
     runningSpecs(context, stack),
   ]);
+  refuseTooOld(nodes);
   return {
     level: managersLevel(nodes),
     nodes: nodes.map(({ Description: { Platform, Resources, Devices } = {} }) => ({

@@ -13,7 +13,6 @@ import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import { type GuardOptions, guard } from "../../../api/guard-driver.ts";
-import { requirePeers } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll } from "../../../base/poll.ts";
 import { type CliContext, warn } from "../../../context/context.ts";
@@ -83,8 +82,6 @@ interface Retry {
 interface Prepared {
   readonly cluster: ClusterFacts;
   readonly spec: StackSpec;
-  /** The services that the CLI removes itself. */
-  readonly removals: readonly string[];
   readonly lastImages: StackResult["LastImages"];
   /** What does not depend on the images. */
   readonly request: Pruning &
@@ -118,8 +115,6 @@ async function prepare(
   const { prune = false, strict = false } = options;
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
-  // An older leader would ignore the request without a word.
-  if (options.renewAnonVolumes) await requirePeers(context);
   const paths = await placePaths(context, {
     stack,
     folder,
@@ -136,7 +131,7 @@ async function prepare(
   const isPart = options.send !== undefined;
   const hasMounts = paths.spec.Services.some((one) => mountsOf(one).length > 0);
   const others = isPart && !hasMounts ? { ...cluster, running: [] } : cluster;
-  const { removals = [], ...orphans } = await planPruning(resolved, paths.spec, others, prune);
+  const orphans = await planPruning(resolved, paths.spec, others, prune);
   const pruning = { ...orphans.pruning, ...filesIn(resolved, orphans.names) };
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),
@@ -163,12 +158,11 @@ async function prepare(
   const { spec } = checked ?? paths;
   const request = {
     ...pruning,
-    ...(removals.length > 0 && { Prune: false, Keep: [] }),
     ...(Checkout && { Checkout }),
     ...(!isPart && { Source: sourceOf(resolved, options) }),
     ...storage,
   };
-  return { cluster, spec, removals, request, lastImages: checked?.earlier.LastImages };
+  return { cluster, spec, request, lastImages: checked?.earlier.LastImages };
 }
 
 async function buildAndDeploy(
@@ -183,7 +177,7 @@ async function buildAndDeploy(
   const { isPlan, began } = options;
   const reading = retry?.reading ?? readCheckout(folder);
   const prepared = await prepare(context, resolved, options, reading);
-  const { cluster, spec, removals, request, lastImages = {} } = prepared;
+  const { cluster, spec, request, lastImages = {} } = prepared;
   const builds = isPlan
     ? { built: builtServices(resolved, options) }
     : (retry?.builds ?? (await buildImages(context, resolved, cluster, options, holds)));
@@ -216,10 +210,6 @@ async function buildAndDeploy(
     ...(isPlan && cluster.isLimited && { Unbuilt: buildableImages(project) }),
   };
   // These go first, as in a prune, because a new service may take their ports or volumes.
-  for (const name of removals) {
-    await context.api().call(`/services/${encodeURIComponent(name)}`, { method: "DELETE" });
-    if (!isPlan) context.write(`Removing service ${name}\n`);
-  }
   const resolves = options.resolveImage === "never" ? "never" : "always";
   const sent = options.send?.(deploy) ?? sendStack(context, stack, deploy, resolves, options);
   const result = await sent.catch(async (error: unknown) => {

@@ -18,12 +18,8 @@ interface Planned {
   readonly remarks: readonly Remark[];
   /** The orphans. Absent if Compose can't tell which services those are. */
   readonly names?: readonly string[];
-  /** The orphans that the client removes in place of a leader that would ignore `Keep`. */
-  readonly removals?: readonly string[];
 }
 
-/** This feature level brought `StackDeploy.Keep`. */
-const KEEP_LEVEL = 5;
 const LIST_ALL = ["--profile", "*", "config", "--services"];
 const UNREADABLE = "Compose cannot read the project with all of its profiles";
 
@@ -31,17 +27,16 @@ const UNREADABLE = "Compose cannot read the project with all of its profiles";
 export async function planPruning(
   files: Files,
   { Services }: Pick<StackSpec, "Services">,
-  { running, level }: Pick<ClusterFacts, "running" | "level">,
+  { running }: Pick<ClusterFacts, "running">,
   prunes: boolean,
 ): Promise<Planned> {
   const isListed = (name?: string): boolean => Services.some(({ Name }) => Name === name);
   const unlisted = running.filter(({ Name }) => !isListed(Name));
   const inactiveOf = (keys: readonly string[] = []): readonly string[] =>
     keys.map((key) => fullName(files.project, key)).filter((name) => !isListed(name));
-  // A prune also concerns the services that another deploy brings meanwhile.
-  const inOrder = prunes && level >= KEEP_LEVEL;
   if (unlisted.length === 0) {
-    const pruning = { Prune: prunes, ...(inOrder && { Keep: inactiveOf(keysIn(files)) }) };
+    // A prune also concerns the services that another deploy brings meanwhile.
+    const pruning = { Prune: prunes, ...(prunes && { Keep: inactiveOf(keysIn(files)) }) };
     return { pruning, remarks: [], names: [] };
   }
   const listed = await files.compose(LIST_ALL, { failure: UNREADABLE }).catch((error: unknown) => {
@@ -61,11 +56,10 @@ export async function planPruning(
   }
   const pruning = { Prune: true, Keep: [...new Set([...inactive, ...Keep])] };
   if (orphans.length === 0)
-    return { pruning: inOrder ? pruning : { Prune: false }, remarks: [], names: [] };
+    return { pruning: prunes ? pruning : { Prune: false }, remarks: [], names: [] };
   const lacks = `the file lacks ${orphans.join(", ")}. Such services stay`;
   if (!prunes) return { ...unpruned(`${lacks}, unless you add --prune`), names: orphans };
-  const removals = Keep.length > 0 && level < KEEP_LEVEL ? orphans : [];
-  return { pruning, remarks: [], removals, names: orphans };
+  return { pruning, remarks: [], names: orphans };
 }
 
 /** Lets the leader tell a renamed service from one that other files have deployed. */

@@ -9,13 +9,7 @@ const stepOf = (owner: string) => ({
 const [WEB, OPS, OLD] = ["web", "ops", "old"].map((key) => ({ Name: `shop_${key}` }));
 
 /** The file has web, and ops under a profile that is not active. */
-async function plan(
-  running,
-  prunes: boolean,
-  level = 5,
-  compose = async () => "ops\nweb\n",
-  files = {},
-) {
+async function plan(running, prunes: boolean, compose = async () => "ops\nweb\n", files = {}) {
   const resolved = {
     project: { name: "shop" },
     compose,
@@ -23,29 +17,27 @@ async function plan(
     hasAllSources: false,
     ...files,
   };
-  const planned = await planPruning(resolved, { Services: [WEB] }, { running, level }, prunes);
-  const removals = planned.removals?.join() || undefined;
+  const planned = await planPruning(resolved, { Services: [WEB] }, { running }, prunes);
   return {
     ...planned.pruning,
-    removals,
     said: planned.remarks.map(({ message }) => message).join(),
   };
 }
 
 test("Compose is not asked while the deploy has all services", async () => {
   const compose = vi.fn();
-  expect(await plan([WEB], false, 5, compose)).toEqual({ Prune: false, said: "" });
+  expect(await plan([WEB], false, compose)).toEqual({ Prune: false, said: "" });
   expect(compose).not.toHaveBeenCalled();
 });
 
-test.for([true, false])("an inactive profile's service is no orphan, prune: %s", async (prunes) => {
-  expect(await plan([WEB, OPS, stepOf("shop_ops")], prunes, 4)).toEqual({ Prune: false, said: "" });
+test("an inactive profile's service is no orphan", async () => {
+  expect(await plan([WEB, OPS, stepOf("shop_ops")], false)).toEqual({ Prune: false, said: "" });
 });
 
 test("a prune that finds no orphan still tells the leader which services may exist", async () => {
   const files = { sources: [{ text: "services: { web: {}, ops: {} }" }], hasAllSources: true };
   const pruning = { Prune: true, Keep: ["shop_ops"], said: "" };
-  expect(await plan([WEB], true, 5, vi.fn(), files)).toEqual(pruning);
+  expect(await plan([WEB], true, vi.fn(), files)).toEqual(pruning);
   expect(await plan([WEB, OPS], true)).toEqual(pruning);
 });
 
@@ -59,17 +51,12 @@ test("a prune keeps a profile's steps, and no step that an active service has lo
   expect(await plan(running, true)).toEqual({ Prune: true, Keep, said: "" });
 });
 
-test("the client prunes if a manager of 0.4.0 would remove a profile's service", async () => {
-  expect(await plan([WEB, OLD], true, 4)).toEqual({ Prune: true, Keep: ["shop_ops"], said: "" });
-  expect(await plan([WEB, OPS, OLD], true, 4)).toMatchObject({ removals: "shop_old", said: "" });
-});
-
 test("the files' text decides if Compose can't read the other profiles, unless it lacks a part", async () => {
   const compose = (_args, { failure }) =>
     Promise.reject(new CliError(EXIT.failed, failure, { kind: "docker-failed" }));
   const said = expect.stringContaining("so it may have shop_ops");
   const withText = (text: string, hasAllSources = true) =>
-    plan([WEB, OPS, OLD], true, 5, compose, { sources: [{ text }], hasAllSources });
+    plan([WEB, OPS, OLD], true, compose, { sources: [{ text }], hasAllSources });
   const text =
     "x: &x { ops: !reset {} }\nservices:\n  <<: *x\n  # old: {}\n---\nservices: { web: {} }\n";
   expect(await withText(text)).toEqual({ Prune: true, Keep: ["shop_ops"], said: "" });

@@ -195,7 +195,7 @@ function refuseLeftovers({ IsDone, Volumes, Unlisted }: StackVolumes): void {
   const left = [
     ...Volumes.filter(({ IsOutOfReach }) => IsOutOfReach).map(volumeText),
     ...Unlisted.map(
-      (node) => `any volume on ${escapedLine(node)}, which is down or runs an older Skep`,
+      (node) => `any volume on ${escapedLine(node)}, which is down or does not answer`,
     ),
     ...(IsDone ? [] : ["any volume of a node that has not answered"]),
   ];

@@ -1,9 +1,7 @@
 import { describe, expect, onTestFinished, test } from "vitest";
 import { STACK_LABEL } from "../../../../shared/domain/labels/service-labels.ts";
-import { specRevisionId } from "../../../../shared/util/ids.ts";
 import { silentLogger } from "../../../../shared/util/logger.ts";
 import { settle } from "../../../../test/lib/hand-clock.ts";
-import { SpecSource } from "../../../dispatcher/spec-source.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
 import { homeAt } from "../../../volumes/home.ts";
@@ -157,17 +155,15 @@ describe("a volume", () => {
   });
 
   test("that only an engine has waits for an admin's word", async () => {
-    const { admin, jane, named, store } = await teamsForTest();
+    const { admin, jane, store } = await teamsForTest();
     const Services = [mounting("web", volume("shop_data"))];
     const found = { FoundVolumes: { NodeID: NODE_ID, Names: ["shop_data"] } };
     expect(await denied(jane.deploy({ Services }, found))).toContain(
       "hand-over shop --volume shop_data",
     );
     await ok(jane.deploy({ Services }));
-    const source = new SpecSource(silentLogger);
-    const revision = specRevisionId(named("service", "shop_web").id, 1);
-    const guarded = () => store.view((tx) => source.get(tx, revision).wire.newVolumeMounts);
-    expect(guarded()).toEqual([0]);
+    const guarded = () => store.view((tx) => tx.get("ownedVolume", "shop_data").isNew);
+    expect(guarded()).toBe(true);
     await ok(handOver(admin, "shop", ["shop_data"]));
     expect(guarded()).toBeUndefined();
     await ok(jane.deploy({ Services }, found));

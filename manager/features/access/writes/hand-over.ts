@@ -11,7 +11,6 @@ import type { AnsweringAction } from "../../../api/action.ts";
 import { asking } from "../../../api/ask-leader.ts";
 import type { Route } from "../../../api/route.ts";
 import { FILE_KINDS, versionsOf } from "../../../control/file-versions.ts";
-import { managersLevel } from "../../../store/managers-level.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import { stackOfOwner } from "../../../store/owners.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
@@ -127,7 +126,7 @@ function giveVolumes(
     }
     // An admin who names the stack's own volume means one that a node has refused.
     const home = before?.owner === owner ? undefined : tx.get("volumeHome", id);
-    if (home !== undefined) bindOwner(tx, home, managersLevel(tx));
+    if (home !== undefined) bindOwner(tx, home);
     return { Kind: "volume", Name: id };
   });
 }

@@ -50,7 +50,7 @@ export function claimVolumes(
     if (record && options && !record.hasOptions)
       tx.update("ownedVolume", { ...record, ...options });
     if (record || owner === undefined || !isClaimable(scene, volume)) return [];
-    const isChecked = isNew && !isEngineName(id) && newClaim(tx);
+    const isChecked = isNew && !isEngineName(id) && newClaim();
     tx.create("ownedVolume", { id, meta: newMeta(), owner, ...isChecked, ...options });
     return id;
   });

@@ -82,7 +82,7 @@ export class EvidenceBoard {
       for (const nodeId of probes.keys()) if (isRemoved(nodeId)) probes.delete(nodeId);
   }
 
-  /** Lacks the nodes without this probe, such as those of 0.5.0. */
+  /** Lacks the nodes that have not reported this probe. */
   probesOf(kind: ProbeKind): ReadonlyMap<NodeId, NodeProbe> {
     return this.#probes.get(kind) ?? new Map();
   }

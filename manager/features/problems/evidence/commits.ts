@@ -1,6 +1,5 @@
 /** Judges the evidence that the cluster commits, and names the managers that hold writes up. */
 
-import { levelOf } from "../../../../shared/domain/feature-level.ts";
 import type { EvidenceItem } from "../../../../shared/domain/verdict/evidence.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { RaftMember } from "../../../raft/consensus.ts";
@@ -13,8 +12,6 @@ import { type CommitWatch, SUSPECT_MS, type Suspect, type WriteFault } from "./c
 export const STALLED_MS = 20_000;
 /** A follower judges only after 10 s without an answer, and must not settle on an empty list. */
 const UNANSWERED_GRACE_MS = 8_000;
-/** Followers of an earlier level confirm nothing to the leader. */
-const CONFIRMING_LEVEL = 6;
 
 type Wording = (name: string, leader: string) => Record<"title" | "cause" | "step", string>;
 
@@ -61,7 +58,7 @@ function isAtFault(scene: Scene, { member, fault }: Suspect): boolean {
   const node = scene.tx.get("node", member.nodeId);
   // Its skepd has said that it restarts.
   if (node?.status.state === "disconnected" && !member.reachable) return false;
-  if (fault === "silent" && (node === undefined || levelOf(node) < CONFIRMING_LEVEL)) return false;
+  if (fault === "silent" && node === undefined) return false;
   const graceMs = fault === "unanswered" ? UNANSWERED_GRACE_MS : STALLED_MS - SUSPECT_MS;
   return scene.hasLasted("stalled-writes", member.nodeId, graceMs);
 }

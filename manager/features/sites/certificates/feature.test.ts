@@ -102,7 +102,7 @@ test("a cluster without routes stores nothing", async () => {
   await world.pass(DAY_MS, 3_600_000);
   expect(await world.ok("GET", ACME_PATH)).toEqual({ State: "off" });
   await world.ok("DELETE", ACME_PATH);
-  expect([world.index(), world.store.view((tx) => tx.level)]).toEqual([index, 2]);
+  expect(world.index()).toBe(index);
 });
 
 test.each([

@@ -100,19 +100,10 @@ test.each([
   expect(findings().map(({ severity, title }) => `${severity}: ${title}`)).toEqual(problems);
 });
 
-test("only an address with a script can ask the leader, which an older edge would not do", async () => {
-  const running = (one, skepVersion) => ({
-    ...one,
-    description: { ...one.description, skepVersion },
-  });
-  const { add, list, orders } = await world([
-    running(EDGES[0], "0.6.0"),
-    running(EDGES[1], "0.5.0"),
-  ]);
+test("only an address with a script can ask the leader", async () => {
+  const { add, list, orders } = await world(EDGES);
   await expect(add("192.0.2.50", { AskLeader: true })).rejects.toThrow("add --script");
-  expect(await add("192.0.2.50", { Script: true, AskLeader: true })).toEqual([
-    "the edge host-b does not ask the leader until you upgrade it",
-  ]);
+  expect(await add("192.0.2.50", { Script: true, AskLeader: true })).toEqual([]);
   expect(await list()).toMatchObject([{ Script: true, AskLeader: true }]);
   expect(orders()[0][1].addresses).toMatchObject([{ asksLeader: true }]);
 });

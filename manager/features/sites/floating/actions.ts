@@ -1,11 +1,9 @@
 /** The leader's actions behind `skep http address`. */
 
 import type { Done } from "../../../../shared/contract/common.ts";
-import { levelOf } from "../../../../shared/domain/feature-level.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { FloatingAddress } from "../../../../shared/domain/objects.ts";
 import {
-  ASK_LEADER_LEVEL,
   MAX_ADDRESSES,
   parseDevice,
   parseFloatingAddress,
@@ -69,7 +67,7 @@ export const addAddress: ClusterAction = (document) => {
     const routerId = known?.routerId ?? freeRouterId(all);
     const added = { address, prefix: network.prefix, routerId, ...settings };
     store(tx, known ? all.map((one) => (one === known ? added : one)) : [...all, added]);
-    return warningsOf(tx, AskLeader);
+    return warningsOf(tx);
   };
 };
 
@@ -120,16 +118,12 @@ function checkUnused(tx: ReadTx, address: IpAddress, network: IpNetwork): void {
   }
 }
 
-function warningsOf(tx: ReadTx, asksLeader: boolean): readonly string[] {
+function warningsOf(tx: ReadTx): readonly string[] {
   const candidates = candidatesIn(tx);
   const unable = candidates.filter((one) => "problem" in one);
   const warnings: string[] = unable.map(
     ({ node, problem }) => `the edge ${hostnameOf(node)} can't hold the address: ${problem}`,
   );
-  for (const { node } of candidates) {
-    if (!asksLeader || levelOf(node) >= ASK_LEADER_LEVEL) continue;
-    warnings.push(`the edge ${hostnameOf(node)} does not ask the leader until you upgrade it`);
-  }
   if (candidates.length - unable.length < 2) {
     const command = "`skep http edges`";
     warnings.push(`the address needs two edges to outlast a machine: see ${command}`);

@@ -5,17 +5,13 @@ import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { servedSpec } from "../../../../shared/domain/specs/served-spec.ts";
+import { STRIP_LABEL, WAIT_LABEL } from "../../../../shared/features/sites/application-labels.ts";
 import {
   EXCEPT_LABEL,
   EXCEPTION_LABELS,
 } from "../../../../shared/features/sites/exception-labels.ts";
 import type { EdgeStatus } from "../../../../shared/features/sites/http-report.ts";
-import { HTTP_LABELS } from "../../../../shared/features/sites/labels.ts";
-import {
-  AUTH_LABEL,
-  RULE_LABELS,
-  RULES_LEVEL,
-} from "../../../../shared/features/sites/rule-labels.ts";
+import { AUTH_LABEL, RULE_LABELS } from "../../../../shared/features/sites/rule-labels.ts";
 import type { TrustReport } from "../../../../shared/features/sites/trust.ts";
 import { contains, overlap, parseCidr, parseIp } from "../../../../shared/util/ip.ts";
 import { bareAddress } from "../../../api/json.ts";
@@ -25,11 +21,8 @@ import { openWays, taskNetworkWarnings } from "./checks.ts";
 import { exceptionLabelsOf } from "./exceptions.ts";
 import { isProtected, passwordsIn, specsInForce, usersSecretOf } from "./in-force.ts";
 
-/** The report has fields of their own for the older labels. */
-const OPTION_LABELS = [
-  STICKY_LABEL,
-  ...HTTP_LABELS.filter(({ level = 0 }) => level >= RULES_LEVEL),
-];
+/** The report has fields of their own for a site's other labels. */
+const OPTION_LABELS = [STICKY_LABEL, STRIP_LABEL, WAIT_LABEL];
 
 /** Returns `RouteReport.Rules`. */
 export function shownRules(tx: ReadTx, service: Service): Record<string, string> | undefined {

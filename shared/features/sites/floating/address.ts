@@ -14,8 +14,6 @@ import {
 } from "../../../util/ip.ts";
 
 export const MAX_ADDRESSES = 32;
-/** Older managers and edges ignore `asksLeader`. */
-export const ASK_LEADER_LEVEL = 6;
 /** The operator installs this program on each edge, for addresses that a cloud moves. */
 export const SCRIPT_FILE = "/etc/skep/floating-address";
 

@@ -23,9 +23,6 @@ export interface Pin {
   readonly platforms: SharedBuild["Platforms"];
 }
 
-/** From this level on, skepd removes old builds. A mark would hide them from `docker image prune`. */
-const MARKS_LEVEL = 5;
-
 export function managersEngine(context: CliContext, cluster: ClusterFacts): BuildEngine {
   const api = context.api();
   const mark = ({ name, Id }: BuiltImage): Promise<unknown> => {
@@ -46,11 +43,11 @@ export function managersEngine(context: CliContext, cluster: ClusterFacts): Buil
       await api.pin();
       return api.find(`/images/${name}/json`);
     },
-    ...(cluster.level >= MARKS_LEVEL && { mark }),
+    mark,
     ranOutOfMemory: (withinMs) =>
       api.call(BUILDS_PATH).then(
         ({ OutOfMemoryAgoMs = Number.POSITIVE_INFINITY }) => OutOfMemoryAgoMs <= withinMs,
-        // The build's own error stands, also where an older skepd lacks the route.
+        // The build's own error stands.
         () => false,
       ),
     untag: (name) => api.call(`/images/${name}`, { method: "DELETE", query: { noprune: true } }),

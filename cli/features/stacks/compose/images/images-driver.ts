@@ -69,9 +69,6 @@ export interface Builds {
   readonly pins?: ReadonlyMap<string, Pin>;
 }
 
-/** From this level on, skepd leaves a service its image's id while the digest stays the same. */
-const KEEPS_ID_LEVEL = 5;
-
 export function withPullFlag(
   resolved: ResolvedProject,
   { pull, build }: ImageOptions,
@@ -271,10 +268,7 @@ export async function nameImages(
     const kept = when !== "always" && stored && isSame && !shared ? pinOf(stored) : undefined;
     // The id changes only with the image, because a changed or lost label replaces the tasks.
     const before = isSame ? stored : undefined;
-    const mayDiffer =
-      follows === "build" ||
-      (service.build !== undefined && !isSame) ||
-      (isRebuilt && cluster.level >= KEEPS_ID_LEVEL);
+    const mayDiffer = follows === "build" || (service.build !== undefined && !isSame) || isRebuilt;
     const takesId = mayDiffer && seesEngine && !kept?.image.includes("@");
     const keptId = shared?.image === pinOf(stored ?? {}).image ? idOf(stored) : undefined;
     const id = takesId

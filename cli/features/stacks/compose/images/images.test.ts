@@ -12,10 +12,10 @@ const specOf = (Image: string, id?: string, name = NAME) => ({
 });
 
 /** The service runs the image with the id "old". */
-async function deploy(service, { engine = "old", level = 5, name = NAME, ...options } = {}) {
+async function deploy(service, { engine = "old", name = NAME, ...options } = {}) {
   const context = { api: () => ({ find: async () => ({ Id: engine }) }) };
   const project = { name: "app", services: { web: { image: name, ...service } } };
-  const cluster = { level, running: [specOf(PINNED, "old")] };
+  const cluster = { running: [specOf(PINNED, "old")] };
   const wanted = [specOf(name, undefined, name)];
   const { services } = await nameImages(context, { project }, wanted, cluster, options, {
     built: [],
@@ -47,8 +47,6 @@ test("a service loses the id with the image's name", async () => {
 test("a rebuilt image brings its id, so that a rebuild of the earlier one is noticed", async () => {
   const service = { build: BUILD, pull_policy: "never" };
   expect(await deploy(service, { engine: "new" })).toEqual([NAME, "new"]);
-  // The service may have that image already, and a skepd of 0.4.0 would replace its tasks.
-  expect(await deploy(service, { engine: "new", level: 4 })).toEqual([NAME, "old"]);
 });
 
 test.for([
