@@ -73,8 +73,12 @@ export class DeclaredVolumes {
     const untilMs = Date.now();
     const path = `/volumes/${encodeURIComponent(volume)}`;
     const found = await this.#engine?.client.call<{ Mountpoint: string }>("GET", path, {}, signal);
-    if (!found || !(await hasOnly(hostRoot() + found.Mountpoint, files, signal))) return false;
-    await new Records(this.#images.dataRoot, HOST_DISK).write("seeded", volume, { untilMs });
+    if (!found) return false;
+    const folder = hostRoot() + found.Mountpoint;
+    const fromMs = await HOST_DISK.createdMsOf(folder);
+    if (fromMs === undefined || !(await hasOnly(folder, files, signal))) return false;
+    const records = new Records(this.#images.dataRoot, HOST_DISK);
+    await records.write("seeded", volume, { fromMs, untilMs });
     return true;
   }
 

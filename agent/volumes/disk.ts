@@ -3,8 +3,7 @@ import type { CopySize } from "../../shared/domain/objects.ts";
 
 /** The time in which an engine has filled an empty volume from an image. */
 export interface Seeding {
-  /** Absent for an anonymous volume, which the engine fills when it makes it. */
-  readonly fromMs?: number;
+  readonly fromMs: number;
   readonly untilMs: number;
 }
 
@@ -22,7 +21,7 @@ export interface SurveyRequest {
   readonly sinceMs?: number;
   /** For a folder: the one that was at the path. */
   readonly birth?: string | undefined;
-  /** For a volume. Earlier releases noted no time. */
+  /** For a volume. Without a note, it was filled when its first task's container was made. */
   readonly seeding?: Seeding | "at-creation" | undefined;
   /** Otherwise the walk ends at the first file that is data. */
   readonly measures?: boolean;
@@ -56,6 +55,8 @@ export interface Disk {
   freeBytes(path: string): Promise<number>;
   /** The id stays with a folder through renames and reboots. It is undefined for a missing one. */
   folderIdOf(path: string): Promise<string | undefined>;
+  /** Returns when the folder was made, or undefined for a missing one. */
+  createdMsOf(path: string): Promise<number | undefined>;
   /** A missing folder is empty too. */
   isEmpty(path: string): Promise<boolean>;
   /** Stops counting at `maxFiles`. Folders count as files. */

@@ -70,6 +70,9 @@ export const HOST_DISK: Disk = {
   requireAccess: pathJob("access", (path: string) => access(path, constants.R_OK | constants.W_OK)),
   freeBytes: async (path) => (await fileSystemOf(path)).freeBytes,
   folderIdOf,
+  createdMsOf: pathJob("creation time", async (path: string) => {
+    return (await stat(path).catch(unlessMissing))?.birthtimeMs;
+  }),
   isEmpty,
   measure: (path, maxFiles, signal) => measureFolder([path, maxFiles], signal),
   survey: pathJob("survey", survey),

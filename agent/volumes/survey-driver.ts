@@ -4,7 +4,7 @@ import { lstat, opendir, readdir, realpath, stat } from "node:fs/promises";
 import { basename, dirname, join, relative } from "node:path";
 import { PLACEHOLDERS } from "../../shared/domain/volumes/folders.ts";
 import { followLinks } from "../../shared/node/host-root.ts";
-import type { Seeding, Survey, SurveyRequest } from "./disk.ts";
+import type { Survey, SurveyRequest } from "./disk.ts";
 import { unlessGone } from "./measure-driver.ts";
 import { findProject, matchesIndex, type Project } from "./project-driver.ts";
 import { type Supply, supplyOf } from "./supplied.ts";
@@ -144,7 +144,9 @@ async function supplyIn(walk: Walk, inner: string, stats: Stats): Promise<Supply
 /** An engine copies an image's file with its mtime, and no program can set a ctime. */
 function isSeed({ seeding, stats: top }: Walk, { mtimeMs, ctimeMs }: Stats): boolean {
   if (seeding === undefined) return false;
-  const { fromMs = top.birthtimeMs, untilMs }: Seeding =
-    seeding === "at-creation" ? { untilMs: top.birthtimeMs + SEEDING_MS } : seeding;
+  const { fromMs, untilMs } =
+    seeding === "at-creation"
+      ? { fromMs: top.birthtimeMs, untilMs: top.birthtimeMs + SEEDING_MS }
+      : seeding;
   return mtimeMs < fromMs && fromMs <= ctimeMs && ctimeMs <= untilMs;
 }

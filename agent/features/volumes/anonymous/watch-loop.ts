@@ -31,7 +31,7 @@ export interface AnonymousPorts {
   readonly worker: Pick<TaskWorker, "running" | "known" | "lastSeenOf" | "onStatus">;
   readonly session: Pick<AgentSession, "reportWritten" | "keepsAnonymousVolumes">;
   readonly volumes: Pick<RuntimeVolumes, "root" | "find" | "remove">;
-  readonly disk: Pick<Disk, "survey">;
+  readonly disk: Pick<Disk, "reach" | "createdMsOf" | "survey">;
   readonly records: Pick<Records, "keys" | "read" | "write" | "remove">;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -41,7 +41,8 @@ export interface AnonymousPorts {
 
 interface Watched {
   readonly name: string;
-  hostPath?: string | undefined;
+  /** Set by the first search. */
+  found?: { readonly path: string; readonly fromMs: Instant };
   /** The doubt is over only if a later search reaches its end. */
   content: "none" | "doubt" | "data";
 }
@@ -178,15 +179,17 @@ export class AnonymousWatch {
     signal: AbortSignal,
   ): Promise<Watched["content"]> {
     const { volumes, disk, records } = this.#ports;
-    const seeding = { untilMs };
-    if (volume.hostPath === undefined) {
+    if (volume.found === undefined) {
       const found = await volumes.find(volume.name, signal);
       // Only a plain local volume can have a home.
       if (found === undefined || found.identity === EXTERNAL) return "none";
-      await records.write("seeded", volume.name, seeding);
-      volume.hostPath = found.hostPath;
+      const fromMs = await disk.createdMsOf(await disk.reach(volumes.root, found.hostPath));
+      if (fromMs === undefined) return "doubt";
+      await records.write("seeded", volume.name, { fromMs, untilMs });
+      volume.found = { path: found.hostPath, fromMs };
     }
-    const request = { root: volumes.root, path: volume.hostPath, subpath: "", seeding };
+    const { path, fromMs } = volume.found;
+    const request = { root: volumes.root, path, subpath: "", seeding: { fromMs, untilMs } };
     const { hasData, isPartial, birth } = await disk.survey(request, signal);
     if (hasData) return "data";
     return isPartial || birth === undefined ? "doubt" : "none";

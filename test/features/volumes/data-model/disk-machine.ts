@@ -315,6 +315,7 @@ export class DiskMachine extends VolumeMachine {
     requireAccess: async () => {},
     freeBytes: async () => 2 ** 40,
     folderIdOf: async (path) => this.#folders.get(path)?.id,
+    createdMsOf: async (path) => (this.#folders.has(path) ? 0 : undefined),
     isEmpty: async (path) => !this.#folders.get(path)?.writes.size,
     makeFolder: async (path) => this.#makeFolder(path),
     moveFolder: async (from, to) => {
