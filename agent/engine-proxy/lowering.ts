@@ -70,7 +70,7 @@ export function planVolumePrune(
 }
 
 /**
- * Podman would prune the old copies of moved volumes, and Docker those that 0.3.0 has made. A
+ * An engine would prune the old copies of moved volumes that are not bound to their own folder. A
  * second `label!` would make the client's own one spare less, so such a request stays as it is.
  */
 export function sparingOldCopies(text: string): string {

@@ -11,8 +11,8 @@ import type { FromNameServer, ToNameServer } from "./name-server-protocol.ts";
 
 const PROGRAM = packageFile("dist/agent/name-server/main.js");
 /**
- * Agents of all releases recognize a name server by this ending of one of its first four words. It
- * is the path of the program in release 0.2.0, which must end this server after a downgrade.
+ * Agents recognize a name server by this ending of one of its first four words. It never changes,
+ * because a server outlives its agent, and the agent of any release must end it.
  */
 const MARK = "/agent/network/names/main.js";
 const MARKED_WORDS = 4;

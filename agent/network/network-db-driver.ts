@@ -3,9 +3,11 @@
  * sync each line: after a power loss or damage, an older state is good enough until the managers
  * send a new one.
  */
+
 import { createHash } from "node:crypto";
 import { appendFile, mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { migrateNetworkUpdate } from "../../shared/domain/migration/node-files/network-updates.ts";
 import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
 import { readFileIfAny, writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
@@ -111,9 +113,7 @@ function parseUpdates(text: string): {
   for (const line of lines) {
     const json = line.slice(SUM_CHARS + 1);
     if (line.slice(0, SUM_CHARS) !== sumOf(json)) return { updates, damaged: true };
-    // Version 0.2.0 wrote networkStack.
-    const current = json.replaceAll('"networkStack":', '"networkHost":');
-    updates.push(JSON.parse(current) as Unchecked<NetworkUpdate>);
+    updates.push(migrateNetworkUpdate(JSON.parse(json)));
   }
   return { updates, damaged: torn };
 }

@@ -18,7 +18,7 @@ type NetworkState = skep.v1.NetworkState.$Properties;
 type Acknowledge = (ack: skep.v1.NetworkAck.$Properties) => void;
 
 export interface NetworkDb {
-  /** In order. Unchecked, since an earlier release may have written them. */
+  /** In order. The loop checks them like those of the managers. */
   load(): Promise<readonly Unchecked<NetworkUpdate>[]>;
   /** Calls `whole` to rewrite the file. */
   save(update: NetworkUpdate, whole: () => NetworkUpdate): void;

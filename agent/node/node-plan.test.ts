@@ -72,7 +72,7 @@ const rows: readonly [string, NodeFacts, Partial<NodeFacts>, NodeStep | undefine
   ],
   ["D demoted by certificate", settledManager, { certified: "worker", desired: "worker" }, stop],
   ["D a worker's manager rests", settledWorker, { manager: "resting" }, stop],
-  ["E demoted under 0.3.0, backups left", settledWorker, { localBackups: true }, forget],
+  ["E a worker has backups left", settledWorker, { localBackups: true }, forget],
   ["K a manager keeps its backups", settledManager, { localBackups: true }, undefined],
   ["E demoted, Raft state left", settledWorker, { raftState: true }, forget],
   [

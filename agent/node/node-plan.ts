@@ -54,7 +54,7 @@ export interface NodeFacts extends CertificateFacts {
   /** The manager process was started with other addresses than the node has. */
   readonly managerMoved: boolean;
   readonly raftState: boolean;
-  /** A demotion under 0.3.0 leaves them behind, with all of the cluster's secrets. */
+  /** A failed restore leaves them behind, with all of the cluster's secrets. */
   readonly localBackups: boolean;
   /** The manager's Raft identity is invalid for good. */
   readonly removedFromRaft: boolean;

@@ -17,8 +17,8 @@ const record = (id: string, specRevision: string): StoredTask => ({
 });
 
 const records: readonly StoredTask[] = [
-  { kind: "spec", spec: { id: "web@1", spec: { Name: "web" } } },
-  { kind: "spec", spec: { id: "web@2", spec: { Name: "web" } } },
+  { kind: "spec", spec: { id: "web@1", spec: { Name: "web" }, networks: [] } },
+  { kind: "spec", spec: { id: "web@2", spec: { Name: "web" }, networks: [] } },
   record("t1", "web@1"),
   record("t2", "web@2"),
   { kind: "status", id: "t2" as TaskId, status: status("running") },

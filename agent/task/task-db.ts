@@ -3,6 +3,7 @@
  * manager. It has no secrets, configs or registry credentials, so tasks without a container wait
  * for a manager.
  */
+import { migrateTaskSpec } from "../../shared/domain/migration/node-files/task-specs.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -82,7 +83,11 @@ function parseRecord(line: string): StoredTask | undefined {
     (kind === "task" && typeof assigned?.task?.id === "string" && isStatus(status)) ||
     (kind === "status" && typeof id === "string" && isStatus(status)) ||
     (kind === "gone" && typeof id === "string");
-  return whole ? (value as StoredTask) : undefined;
+  return whole ? migrated(value as StoredTask) : undefined;
+}
+
+function migrated(record: StoredTask): StoredTask {
+  return record.kind === "spec" ? { ...record, spec: migrateTaskSpec(record.spec) } : record;
 }
 
 type Named = { readonly id?: unknown } | null;

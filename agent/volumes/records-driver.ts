@@ -2,7 +2,9 @@
  * Keeps small documents in DATA_ROOT/volume-transfers. The volume store writes one before each step
  * that a crash could leave half done. The others help to tell later whether a storage holds data.
  */
+
 import { join } from "node:path";
+import { migrateVolumeRecord } from "../../shared/domain/migration/node-files/volume-records.ts";
 import type { VolumesByPath } from "../../shared/domain/volumes/image-volumes.ts";
 import type { VolumeSettings } from "../runtime/runtime-volumes.ts";
 import type { Disk, Seeding } from "./disk.ts";
@@ -34,8 +36,8 @@ interface Kinds {
   readonly old: {
     readonly volume: string;
     readonly folderId: string;
-    /** Those that it had under the volume's name. Absent in records of 0.3.0. */
-    readonly settings?: VolumeSettings;
+    /** Those that it had under the volume's name. */
+    readonly settings: VolumeSettings;
   };
   /** When this node's copy was last equal to the other node's, by the transfer's id. */
   readonly copied: { readonly atMs: number };
@@ -62,7 +64,8 @@ export class Records {
 
   async read<Kind extends keyof Kinds>(kind: Kind, key: string): Promise<Kinds[Kind] | undefined> {
     const text = await this.#disk.readText(join(this.#folder, kind, key));
-    return text === undefined ? undefined : (JSON.parse(text) as Kinds[Kind]);
+    if (text === undefined) return undefined;
+    return migrateVolumeRecord(kind, JSON.parse(text)) as Kinds[Kind];
   }
 
   async write<Kind extends keyof Kinds>(

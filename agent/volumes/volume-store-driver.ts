@@ -154,7 +154,7 @@ export class VolumeStore {
     if (team === undefined) return;
     const { transferId = "" } = parseCopyName(name) ?? {};
     const old = name === volume ? undefined : await this.records.read("old", transferId);
-    const mark = old?.settings?.labels[CREATOR_LABEL];
+    const mark = old?.settings.labels[CREATOR_LABEL];
     const found =
       name === volume ? (await this.find(name, signal))?.identity : mark && markedIdentity(mark);
     if (found && isForeign(team, found)) throw refusal(`it has ${foreignText(volume, team)}`);
@@ -333,7 +333,7 @@ export class VolumeStore {
     const aside = await this.#inspect(name, signal);
     if (aside?.folderId === old.folderId) {
       await this.#requireUnused(name, signal);
-      await this.#rename(aside, volume, old.settings ?? NO_SETTINGS, signal);
+      await this.#rename(aside, volume, old.settings, signal);
     }
     const back = await this.#inspect(volume, signal);
     if (back?.folderId !== old.folderId) return undefined;

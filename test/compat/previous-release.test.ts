@@ -1,44 +1,15 @@
 /** Runs the last release's own store beside today's, on the states that each release has left. */
-import { execFileSync } from "node:child_process";
-import { join } from "node:path";
+
 import { Readable } from "node:stream";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { build } from "esbuild";
 import { beforeAll, describe, expect, test } from "vitest";
 import { TABLE_NAMES } from "../../manager/store/schema.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import { systemClock as clock } from "../../shared/node/clock.ts";
 import type { LogIndex } from "../../shared/util/ids.ts";
-import {
-  commitOf,
-  LAST_RELEASE,
-  levelOfRelease,
-  RELEASES,
-  releaseUnavailable,
-} from "../lib/release.ts";
-import { tempFolder } from "../lib/temp-folder.ts";
+import { LAST_RELEASE, levelOfRelease, RELEASES, releaseUnavailable } from "../lib/release.ts";
+import { loadReleased } from "./released-code.ts";
 import { apply, contentOf, readRaft, unpack } from "./stored-files.ts";
-
-const CHECKOUT = fileURLToPath(new URL("../..", import.meta.url));
-
-/** Bundles the release's store from git, with today's packages. */
-async function loadReleasedStore(): Promise<typeof RaftStore> {
-  const folder = tempFolder();
-  const [archive, outfile] = [join(folder, "source.tar"), join(folder, "store.cjs")];
-  const sources = [commitOf(LAST_RELEASE), "manager/store", "proto", "shared"];
-  execFileSync("git", ["-C", CHECKOUT, "archive", "--output", archive, ...sources]);
-  execFileSync("tar", ["-xf", archive, "-C", folder]);
-  await build({
-    entryPoints: [join(folder, "manager/store/store.ts")],
-    nodePaths: [join(CHECKOUT, "node_modules")],
-    tsconfigRaw: {},
-    bundle: true,
-    platform: "node",
-    outfile,
-  });
-  return (await import(pathToFileURL(outfile).href)).RaftStore;
-}
 
 const snapshotOf = (store: RaftStore): AsyncIterable<Uint8Array> =>
   Readable.from(store.image().chunks());
@@ -49,7 +20,7 @@ const withoutMeta = (store: RaftStore): readonly object[] =>
 describe.skipIf(releaseUnavailable(LAST_RELEASE))(`a manager of ${LAST_RELEASE}`, () => {
   let ReleasedStore: typeof RaftStore;
   beforeAll(async () => {
-    ReleasedStore = await loadReleasedStore();
+    ReleasedStore = (await loadReleased("manager", "store/store.ts")).RaftStore;
   });
 
   function releasedStore(): RaftStore {

@@ -27,8 +27,6 @@ export const TABLE: CommandText = cmd`inet skep`;
 export const RETURNS_TABLE: CommandText = cmd`bridge skep`;
 /** On the host and in containers, for what must outlast the other tables. */
 export const CONNECTIONS_TABLE: CommandText = cmd`inet skep_tcp`;
-/** Release 0.2.0 has the entry nodes' zones in this table, which the mesh's table replaces. */
-export const ZONES_TABLE: CommandText = cmd`inet skep_zones`;
 /** For incoming VXLAN packets, also in the tunnels' namespace. */
 export const GUARD_TABLE: CommandText = cmd`inet skep_vxlan`;
 /** On the host, between the bridges and the name server. */

@@ -45,8 +45,7 @@ function arrivingAt(device: CommandText, rules: readonly CommandText[]): NftChai
 
 /**
  * The server knows a client by its address, so that address must belong to the bridge's network.
- * The rule copies the query and leaves the original to `unansweredChains`. Release 0.2.0 removes
- * those chains but not this table, and its server on the host needs the original.
+ * The rule copies the query and leaves the original to `unansweredChains`.
  */
 function queryRules(overlay: NamedOverlay, device: CommandText): readonly CommandText[] {
   const { subnets, ways } = overlay;

@@ -69,7 +69,7 @@ test("refuses limits without cgroups, and any swap limit", () => {
   expect(refusalOf({}, { MemorySwappiness: -1 }, confined)).toBeUndefined();
 });
 
-test("accepts the options that protect nothing, with which version 0.1.0 ran a task", () => {
+test("accepts the options that protect nothing", () => {
   const DNSConfig = { Search: ["lan"], Options: ["ndots:2"] };
   const spec = { DNSConfig, OpenStdin: true, Init: true, OomScoreAdj: 5 };
   expect(

@@ -25,8 +25,8 @@ type Rules<Document> = {
 
 const applied = (): undefined => undefined;
 /**
- * For an option that protects nothing, and with which services of version 0.1.0 ran. The manager
- * warns where it has no effect (manager/control/ignored-options.ts).
+ * For an option that protects nothing, so a task may run without it. The manager warns where it
+ * has no effect (manager/control/ignored-options.ts).
  */
 const appliedIfPossible = applied;
 

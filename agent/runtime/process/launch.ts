@@ -89,8 +89,7 @@ export interface StartedRecord {
   readonly startedMs: number;
   readonly ports: readonly LaunchPort[];
   readonly cgroup: boolean;
-  /** Absent in records of Skep 0.1.0, whose tasks all ran as root: they are ended and replaced. */
-  readonly shim?: { readonly pid: number; readonly startTicks: string };
+  readonly shim: { readonly pid: number; readonly startTicks: string };
 }
 
 /** `exit.json`, written once, by the shim or the agent. */

@@ -1,6 +1,5 @@
 /** Says what a process task's documents mean to the agent. */
 
-import { wentDownIn } from "../../../shared/domain/old-texts/command.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { HealthStatus, Observed } from "../runtime.ts";
 import type { ExitRecord, Launch, StartedRecord } from "./launch.ts";
@@ -27,7 +26,7 @@ export function observedFrom(
     exitCode: exit?.exitCode ?? 0,
     oomKilled: exit?.oomKilled ?? false,
     error: exit === null ? "" : errorOf(launch, exit),
-    ...(exit !== null && (exit.wentDown ?? wentDownIn(exit.error)) && { engineEndedSince: true }),
+    ...(exit?.wentDown && { engineEndedSince: true }),
     startedMs: started?.startedMs ?? null,
     finishedMs: exit?.finishedMs ?? null,
     ports:

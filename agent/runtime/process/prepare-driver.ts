@@ -127,7 +127,7 @@ function ensureVolume(
   isAnothers: (uid: number) => boolean,
 ): void {
   mkdirSync(volumeFolder, { recursive: true });
-  // Skep 0.1.0 left it open to other users.
+  // Also a folder that exists must be closed to other users.
   chmodSync(volumeFolder, 0o700);
   const owner = ownerOf(path);
   if (owner === undefined) {

@@ -1,6 +1,6 @@
 /**
- * Hands a volume that belongs to root to the task that mounts it. Version 0.1.0 ran every task as
- * root, and so does `--user root` until the service drops it.
+ * Hands a volume that belongs to root to the task that mounts it. Root has the files that a service
+ * wrote while its tasks ran as root.
  */
 import { chownSync, existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { readdir, rm } from "node:fs/promises";
@@ -28,7 +28,6 @@ export async function volumeUsers(volumes: readonly string[], tasks: string): Pr
   if (users.size === 0 || !existsSync(tasks)) return users;
   for (const name of (await readdir(tasks)).filter(isTaskFolderName)) {
     const launch = await readDocument(join(tasks, name), "launch.json");
-    // Version 0.1.0 recorded no user for a service without one.
     if (!launch?.user) continue;
     for (const { source } of launch.mounts) users.get(source)?.add(launch.user.uid);
   }

@@ -2,8 +2,10 @@
  * Reads and writes DATA_ROOT/process/<task>/: `launch.json` (what to run), `state.json` (it runs),
  * `exit.json` (it ended), `health`, `log` and `log.1`. Renames make each document appear whole.
  */
+
 import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { migrateProcessDocument } from "../../../shared/domain/migration/node-files/process-documents.ts";
 import { readFileIfAny } from "../../../shared/node/atomic-file.ts";
 import { outputOf } from "../../../shared/node/programs/run.ts";
 import { type ExitRecord, type Launch, SET_UP, type StartedRecord } from "./launch.ts";
@@ -23,7 +25,7 @@ export async function readDocument<Name extends DocumentName>(
   const text = await readFileIfAny(join(folder, name));
   // Documents are not synced. A power cut may leave one empty or with zeros, and has ended its task.
   const isLost = text === undefined || !text.trimEnd().endsWith("}") || text.includes("\0");
-  return isLost ? null : (JSON.parse(text) as Documents[Name]);
+  return isLost ? null : (migrateProcessDocument(name, JSON.parse(text)) as Documents[Name]);
 }
 
 export function writeDocument<Name extends DocumentName>(
@@ -94,7 +96,7 @@ export function isAlive(record: StartedProcess): boolean {
 }
 
 export function isKept({ bootId: boot, shim }: StartedRecord): boolean {
-  return boot === bootId() && shim !== undefined && startTicks(shim.pid) === shim.startTicks;
+  return boot === bootId() && startTicks(shim.pid) === shim.startTicks;
 }
 
 export function childrenOf(pid: number): readonly number[] {

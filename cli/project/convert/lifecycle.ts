@@ -189,7 +189,7 @@ function startTimeoutOf({ project, name, service, startTimeoutMs, stored }: Serv
   // Another label would run a step again, and stop its service for that.
   if (stored !== undefined && ownerOfStep(stored)) return kept;
   const keptMs = stored && labelOf(stored, START_TIMEOUT_LABEL);
-  // The same command must find an unchanged project unchanged, also that of an earlier release.
+  // The same command must find an unchanged project unchanged, however the label spells its time.
   if (stored !== undefined && keptMs === startTimeoutMs) return kept;
   const goesBack = service.deploy?.update_config?.failure_action === "rollback";
   const takesShort = goesBack && (keptMs ?? 0) <= DEFAULT_START_TIMEOUT_MS;

@@ -3,6 +3,7 @@
 import { relative } from "node:path/posix";
 import { isBind } from "../../../shared/domain/labels/api-access.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import { noteOfConstraint } from "../../../shared/domain/migration/pinned-paths.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { hasOneTask } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
@@ -21,9 +22,6 @@ import {
 import type { Facts, PastTask, ProjectFile } from "./facts.ts";
 import { digestOf } from "./travelling-files.ts";
 
-/** In a service that was deployed while a manager ran 0.2.0, such a constraint stands for the label. */
-const NODE_CONSTRAINT = "node.id==";
-
 /**
  * @param file set if the mount could become a config
  * @returns undefined if the mount is to be placed like a new one
@@ -40,7 +38,7 @@ export function keptMount(
   const tasks = facts.tasks.filter(
     ({ service, sources }) => service === stored.Name && sources.includes(source),
   );
-  const note = labelOf(stored, PATHS_LABEL)?.[source] ?? noteOfConstraint(bind, stored);
+  const note = storedNote(bind, stored, source);
   const kept = { kind: "bind", source, isMade: isMade(mount) } as const;
   // The leader refuses the new path unless it is the same folder, or the old one had no data.
   if (hasMovedHere(facts, bind, source, note)) return undefined;
@@ -120,7 +118,7 @@ function isOfOtherCheckout(facts: Facts, bind: Bind, stored: ServiceSpec, mount:
   const isInProject = plainPath(facts.folder) !== "/" && isAtOrIn(old, facts.folder);
   if (isInProject && !facts.innerCheckouts?.some((inner) => isAtOrIn(old, inner))) return false;
   // A path is inside the project in all checkouts, or in none.
-  const note = labelOf(stored, PATHS_LABEL)?.[mount.Source ?? ""] ?? noteOfConstraint(bind, stored);
+  const note = storedNote(bind, stored, mount.Source ?? "");
   if (bind.scope === "outside") {
     const wasInProject = note?.Node !== undefined && note.Found !== true;
     return !wasInProject && facts.absoluteSources?.has(source) !== true;
@@ -132,13 +130,9 @@ function isOfOtherCheckout(facts: Facts, bind: Bind, stored: ServiceSpec, mount:
   );
 }
 
-function noteOfConstraint({ service, scope }: Bind, stored: ServiceSpec): PathNote | undefined {
-  const wanted = service.TaskTemplate?.Placement?.Constraints ?? [];
-  if (scope !== "project" || wanted.some((one) => one.startsWith("node.id"))) return undefined;
-  const last = stored.TaskTemplate?.Placement?.Constraints?.at(-1) ?? "";
-  const isOurs =
-    last.startsWith(NODE_CONSTRAINT) && stored.Labels?.[PATHS_LABEL.name] === undefined;
-  return isOurs ? { Node: last.slice(NODE_CONSTRAINT.length).trim() } : undefined;
+function storedNote(bind: Bind, stored: ServiceSpec, source: string): PathNote | undefined {
+  const note = labelOf(stored, PATHS_LABEL)?.[source];
+  return note ?? (bind.scope === "project" ? noteOfConstraint(stored, bind.service) : undefined);
 }
 
 /** A config would restart a service that runs well, so the file travels once it has changed. */
@@ -166,7 +160,7 @@ function nodesOf(tasks: readonly PastTask[]): readonly string[] {
   return [...new Set((well.length > 0 ? well : last).map(({ nodeId }) => nodeId))];
 }
 
-/** Gives a home to a plain bind mount of Skep 0.2.0 or `docker stack deploy`. That ends no task. */
+/** Gives a home to a plain bind mount, such as one of `docker stack deploy`. That ends no task. */
 function adopted(facts: Facts, bind: Bind, nodes: readonly string[]): PathNote | undefined {
   const { scope, service, source, mount } = bind;
   if (scope === "node" || (scope === "outside" && !isMade(mount))) return undefined;

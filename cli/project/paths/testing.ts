@@ -32,7 +32,7 @@ export function bind(text: string): Mount {
   return { ...plain(text), BindOptions: { CreateMountpoint: true } };
 }
 
-/** As Skep 0.2.0 stored it. */
+/** As `docker stack deploy` stores it. */
 export function plain(text: string): Mount {
   const [Source, Target, option] = text.split(":");
   return { Type: "bind", Source, Target, ...(option === "ro" && { ReadOnly: true }) };

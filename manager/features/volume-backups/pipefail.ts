@@ -1,7 +1,7 @@
 /**
  * Makes a pipeline of the backup's command fail if any of its parts does. Without that,
  * `pg_dump | gzip` succeeds with an empty dump. The choice of the shell is a part of the command,
- * so a node of an older version makes it too.
+ * because only the container knows its shells.
  */
 import type { BackupCommand } from "../../../shared/features/volume-backups/backups-topic.ts";
 

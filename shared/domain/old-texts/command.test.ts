@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { commandErrorIn, wentDownIn } from "./command.ts";
+import { commandErrorIn } from "./command.ts";
 
 // biome-ignore format: a table
 test.each([
@@ -8,11 +8,4 @@ test.each([
   ["restic: it exited with code 1, and gave no reason", "restic: it exited with code 1, and gave no reason", undefined],
 ])("reads the released error %j", (error, summary, output) => {
   expect(commandErrorIn(error)).toEqual({ summary, output });
-});
-
-test.each([
-  ["the machine or the shim of the process went down; its exit code is unknown", true],
-  ["", false],
-])("reads the released exit record with the error %j", (error, wentDown) => {
-  expect(wentDownIn(error)).toBe(wentDown);
 });

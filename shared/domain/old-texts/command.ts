@@ -13,8 +13,3 @@ export function commandErrorIn(error: string): CommandError {
   const [, summary = error, output] = PRINTED.exec(error) ?? [];
   return { summary, ...(output !== undefined && { output }) };
 }
-
-/** Reads the error in the record of a process's exit, which had no other mark until 0.4.0. */
-export function wentDownIn(error: string): boolean {
-  return error === "the machine or the shim of the process went down; its exit code is unknown";
-}

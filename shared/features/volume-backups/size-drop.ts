@@ -9,7 +9,7 @@ import { type Snapshot, shortSnapshotId } from "./backups-topic.ts";
 
 export interface Sizes {
   readonly bytes: number;
-  /** Skep 0.3.0 counted neither files nor dumps. */
+  /** Absent if the snapshot's tags don't say it. */
   readonly files?: number;
   /** The bytes at each path that the backup's command names (see dumps.ts). */
   readonly dumps?: Readonly<Record<string, number>>;

@@ -77,7 +77,7 @@ const LISTS = FAMILIES.map((family) => `nft list set ${TABLE} again_${family}`).
 /** A shell's command. It always succeeds, and prints a failure after what it could list. */
 export const LIST_RENEWED: string = `{ ${LISTS}; } 2>&1 || echo "status=$?"`;
 
-/** Undefined if `LIST_RENEWED` listed both sets, or if there is no table or one of release 0.2.0. */
+/** Undefined if `LIST_RENEWED` listed both sets, or if the table or the sets do not exist yet. */
 export function whyUnlisted(listing: string): string | undefined {
   const status = /^status=(\d+)$/m.exec(listing)?.[1];
   if (status === undefined || listing.includes("Error: No such file")) return undefined;

@@ -197,10 +197,10 @@ const OLDER = cmd`older`;
 const IN_TCP_ZONE = cmd`ct original zone set ${TCP_ZONE}`;
 
 /**
- * Keeps the connections that this container balanced before the ingress network was closed, as by
- * an upgrade from 0.3.0. Their entries are in TCP_ZONE, but the table no longer lists their virtual
- * addresses, and the network's direct connections are in zone 0. So the rules drop the first packet
- * that finds no entry, and give its repetition and the rest of its connection TCP_ZONE.
+ * Keeps the connections that this container balanced before the ingress network was closed. Their
+ * entries are in TCP_ZONE, but the table no longer lists their virtual addresses, and the network's
+ * direct connections are in zone 0. So the rules drop the first packet that finds no entry, and
+ * give its repetition and the rest of its connection TCP_ZONE.
  */
 const OLDER_CHAINS: ReadonlyMap<CommandText, NftChain> = named({
   older: {

@@ -107,8 +107,8 @@ export class HostPlane {
     }
     await this.#applySettings(overlays, signal);
     await this.#wideRoute.apply(overlays, signal);
-    // The path to the name server comes first, because the mesh's table drops the queries that a
-    // name server of release 0.2.0 would still answer.
+    // The path to the name server comes first, because the mesh's table drops every query that
+    // reaches the host itself.
     const unnamed = await this.#applyNames(overlays, signal);
     const services = await this.#mesh.apply(overlays, topology, signal);
     await this.#filter.apply(overlays, signal);

@@ -43,7 +43,7 @@ export class Ownership {
 
   constructor(options: OwnershipOptions) {
     this.#options = options;
-    // Version 0.2.0 locks a file of this name too, and may run beside this one.
+    // The name never changes, because the skepd of another release may run beside this one.
     const { networkHost, name = "stack", folder = SHARED_FOLDER, clock, logger } = options;
     this.#file = join(folder, `${name}-${networkHost.split("/")[1] ?? "0"}.lock`);
     this.#holder = new Supervisor({

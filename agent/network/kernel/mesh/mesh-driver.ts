@@ -1,5 +1,6 @@
 /** Applies the plan of published ports: see plan-mesh.ts. */
 
+import { REPLACED_TABLES } from "../../../../shared/domain/migration/node-files/kernel-tables.ts";
 import { TAKES_PORTS_LABEL } from "../../../../shared/domain/specs/migration-stage.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
@@ -9,9 +10,9 @@ import {
   listeningPorts,
 } from "../../../sockets/listening-ports.ts";
 import type { LeftOut } from "../../parse-rows.ts";
+import { cmd, identifier } from "../commands/command-text.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
 import { HostConnections } from "../connections/connections-driver.ts";
-import { ZONES_TABLE } from "../names.ts";
 import { LiveNftTables, wholeScript } from "../nft/live-tables.ts";
 import { emptyTable } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
@@ -87,7 +88,8 @@ export class Mesh {
 
   async #write(plan: MeshPlan, signal: AbortSignal): Promise<void> {
     const restore = plan.table.chains.size > 0 ? () => this.connections.restore(signal) : undefined;
-    await this.#tables.write([plan.table, plan.returns, emptyTable(ZONES_TABLE)], signal, restore);
+    const replaced = REPLACED_TABLES.map((name) => emptyTable(cmd`inet ${identifier(name)}`));
+    await this.#tables.write([plan.table, plan.returns, ...replaced], signal, restore);
     this.#plan = plan;
   }
 

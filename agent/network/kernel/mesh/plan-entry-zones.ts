@@ -6,8 +6,7 @@
  * hang. In different zones only their replies clash, which the kernel resolves with another source
  * port.
  *
- * INVARIANT: a node has the same zone as under Skep 0.2.0, so connections survive a change of the
- * release.
+ * INVARIANT: every release gives a node the same zone, so connections survive an upgrade.
  */
 
 import { type CommandText, cmd } from "../commands/command-text.ts";

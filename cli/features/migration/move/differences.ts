@@ -1,6 +1,7 @@
 /** Names what differs between a service's spec in the Swarm and its spec in Skep. */
 
 import { taggedImage } from "../../../../shared/domain/images/image-name.ts";
+import { migrateMoveDigest } from "../../../../shared/domain/migration/move-digest.ts";
 import { type Mount, SERVICE_SPEC, type ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { differences } from "../../../../shared/domain/specs/same-spec.ts";
 import { mountsOf, targetOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
@@ -155,13 +156,13 @@ function filesDigest({ TaskTemplate }: ServiceSpec): string {
 export function lossesOfBack(facts: Facts, member: Member): readonly string[] {
   const { swarm, skep, migration } = member;
   if (migration.stage === "held" || migration.stage === "prepared") return [];
-  // A move of Skep 0.3.0 has stored only the first part.
-  const [ofSpec, ofFiles] = (migration.skepDigest ?? "").split(":");
+  const digest = migrateMoveDigest(migration.skepDigest ?? "", filesDigest({}));
+  const [ofSpec, ofFiles] = digest.split(":");
   const isAsMoved = specDigest(skep.spec) === ofSpec;
   const isUntouched = isAsMoved && specDigest(swarm.spec) === migration.swarmDigest;
   const fields = isUntouched ? [] : specDifferences(facts, member, "swarm");
   if (fields.length > 0) return fields;
-  const hasSameFiles = isAsMoved || filesDigest(skep.spec) === (ofFiles ?? filesDigest({}));
+  const hasSameFiles = isAsMoved || filesDigest(skep.spec) === ofFiles;
   return hasSameFiles ? otherImageOf(facts, member) : ["the data of its secrets or configs"];
 }
 
