@@ -60,7 +60,7 @@ export function readRefusal(method: string, path: string): ClusterError {
   return new ClusterError(
     "PERMISSION_DENIED",
     `${method} ${path.slice(0, 100)}: ${API_LABEL.name}=read allows only GET of /_ping, /version, ` +
-      "/info, /services, /tasks, /nodes, /networks and /events. For containers and logs, use the label " +
-      `${API_LABEL.name}=monitor`,
+      "/info, /services, /tasks, /nodes, /networks and /events. For containers and logs, " +
+      `mount the socket and use the label ${API_LABEL.name}=monitor`,
   );
 }
