@@ -201,7 +201,7 @@ function waitBeside(
   const context = {
     api: () => ({ call: async (path: string) => answers[path]() }),
     now: () => (now += 2_000),
-    note: (text) => said.push(String(text).trimEnd()),
+    note: (text) => said.push(text.trimEnd()),
     signal: new AbortController().signal,
   };
   return { said, ended: waitUntilConverged(context, "s", { timeoutMs, quiet }) };

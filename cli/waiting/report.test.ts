@@ -21,7 +21,7 @@ function outcome(evidence: Partial<Evidence>, action = "update", services = SERV
 }
 
 function report(...given: Parameters<typeof outcome>): string {
-  return String(outcome(...given));
+  return outcome(...given);
 }
 
 test.each([

@@ -344,7 +344,7 @@ test.each([
 ])("no command chooses between an unmeasured copy and %s", (_name, advise, state) => {
   const advice = advise(recordsWith(state), [advise === disputeAdvice ? "data" : HOME]);
   const { text } = advice;
-  expect(String(text)).toMatch(/^host-c has a copy/);
+  expect(text).toMatch(/^host-c has a copy/);
   expect(advice).toEqual({ text, intro: text, alternatives: [], isPending: true });
   expect(commandsIn(advice)).toEqual(["skep volume ls"]);
 });

@@ -125,7 +125,7 @@ export class VolumeCluster extends VirtualCluster {
       tx.create("service", write.service);
       tx.create("specRevision", write.revision);
       const ofMounts = settleMounts(tx, write.service.id, undefined, this.#guarding);
-      return [...warnings, ...ofMounts].map(String);
+      return [...warnings, ...ofMounts];
     });
   }
 
@@ -141,7 +141,7 @@ export class VolumeCluster extends VirtualCluster {
       tx.create("specRevision", write.revision);
       const warnings = checkService(tx, spec, service, FEATURES, this.clock.now());
       const ofMounts = settleMounts(tx, service.id, service, this.#guarding);
-      return [...warnings, ...ofMounts].map(String);
+      return [...warnings, ...ofMounts];
     });
   }
 

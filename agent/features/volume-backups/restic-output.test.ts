@@ -101,9 +101,7 @@ test("a killed restic has a likely cause and a next step", () => {
 test("a wrong password names its label, unless the repository is a team's in the cluster's place", () => {
   const said = (...names) =>
     explain(["wrong password or no key found"], `/_a.b/${repositoryName(...names)}`);
-  expect(String(said("shop_data", "shop"))).toMatch(
-    /^wrong password: .*skep backup schedule --password/,
-  );
+  expect(said("shop_data", "shop")).toMatch(/^wrong password: .*skep backup schedule --password/);
   for (const name of ["shop_data.1", "_cluster"])
     expect(said(name)).toContain("skep.backup.password");
 });

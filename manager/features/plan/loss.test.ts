@@ -304,6 +304,6 @@ test("says so if the node is unknown, or down already", async () => {
   expect((await without("nobody")).message).toContain("node nobody not found");
   await cluster.setState("c", "down");
   const { headline } = await without("c");
-  expect(String(headline)).toContain("host-c is down already");
+  expect(headline).toContain("host-c is down already");
   expect(inProd(headline)).toContain("`skep --context prod status`");
 });

@@ -323,7 +323,7 @@ test("an expired certificate's cause is its end", () => {
   const scene = { now: Date.parse(NotAfter) + DAY_MS, hasLasted: () => true };
   const found = siteCertificateFindings(scene, statuses);
   expect(found).toMatchObject([{ cause: "It expired at 2026-03-01 04:00 UTC." }]);
-  expect(String(found[0].next.text)).toContain("`skep secret set own`");
+  expect(found[0].next.text).toContain("`skep secret set own`");
 });
 
 const site = service("shop", {

@@ -10,7 +10,7 @@ test("nobody is told to wipe the machine on which the cluster was restored", () 
     description: { hostname, skepVersion: "0.4.0" },
   });
   state.put("node", { ...named("new", "a", "manager"), manager: { raftId: 1, addr: "a:2377" } });
-  const text = String(adviceFor(state, [named("old", "a"), named("other", "b")]));
+  const text = adviceFor(state, [named("old", "a"), named("other", "b")]);
   expect(text).toMatch(/^Keep b off, or wipe it /);
   expect(text).toMatch(/called a too: don't wipe that one.* skep node rm old\.$/);
 });

@@ -22,7 +22,7 @@ test("a site is closed by default", () => {
 });
 
 test("a site is open by the setting, and if its tasks are processes", () => {
-  expect(String(whyIngressIsOpen(labelled("open"), SITE))).toContain(
+  expect(whyIngressIsOpen(labelled("open"), SITE)).toContain(
     "skep settings set network-ingress closed",
   );
   const process = { TaskTemplate: { ContainerSpec: { Image: "host" } } };

@@ -52,7 +52,7 @@ test.for([
   ["restart", "restart"],
 ])("a refused %s names the %s that gives up the data of one service", ([verb, alone]) => {
   const { text } = decideKeeping({ ...FACTS, verb, spec: db(2) });
-  expect(String(text)).toContain(`\`skep ${alone} --discard-anon-volumes db\``);
+  expect(text).toContain(`\`skep ${alone} --discard-anon-volumes db\``);
 });
 
 test("a lasting mount keeps the volume of the first replica alone", () => {

@@ -38,7 +38,7 @@ async function terminal(listFailure) {
     return client.call(path, options);
   };
   const said = [];
-  const say = (text) => said.push(String(text));
+  const say = (text) => said.push(text);
   const context = {
     api: () => ({ call, target: client.target }),
     note: say,

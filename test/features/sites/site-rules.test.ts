@@ -110,7 +110,7 @@ describe("a site's rules", () => {
     await cluster.run(20);
     report("a", EDGE_KEY, RUNNING);
     expect(orderOf().rules).toEqual({ users: [] });
-    expect(String(list().Routes[0].Problem)).toContain(
+    expect(list().Routes[0].Problem).toContain(
       "nobody can enter, because the secret gone does not exist",
     );
     expect(list().Warnings).toEqual([expect.stringContaining("web: skep.http.rate has no effect")]);

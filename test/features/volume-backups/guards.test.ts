@@ -183,7 +183,7 @@ describe("a volume that is no longer backed up", () => {
     expect(problems()).toHaveLength(1);
   });
 
-  const coverage = () => String(coverageText(cluster.store.view(coverageOf), 0));
+  const coverage = () => coverageText(cluster.store.view(coverageOf), 0);
   const replace = async (name: string, next: string) => {
     await cluster.remove(name);
     await cluster.run();

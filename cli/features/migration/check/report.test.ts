@@ -120,9 +120,9 @@ test.each([
 ])("an encrypted network can't move while %s lacks WireGuard", (host, facts) => {
   const networks = [{ ...network("back"), Options: { encrypted: "" } }];
   const swarm = swarmOf([service("shop_web", { networks: ["back"] })], { nodes, networks });
-  const text = String(reportText(check(swarm, facts)));
+  const text = reportText(check(swarm, facts));
   expect(text).toContain(`WireGuard is missing on ${host}. Install wireguard-tools`);
   expect(text).toContain("on back: can't move");
-  expect(String(reportText(check(swarm)))).toContain("Everything can move");
+  expect(reportText(check(swarm))).toContain("Everything can move");
   expect(inProd(reportText(check(swarm)))).toContain("skep --context prod migrate import");
 });

@@ -139,7 +139,7 @@ describe("the way back", () => {
     world.member("db").skep.tasks = [];
     expect(hostsBack(factsOf(world, [], { c: ["data"] }))).toEqual(["c"]);
     const both = factsOf(world, [], { a: ["data"], c: ["data"] });
-    expect(String(refusalOfBack(both, true))).toContain("a and c each have one");
+    expect(refusalOfBack(both, true)).toContain("a and c each have one");
   });
 
   const another = { Name: "data", Labels: { "skep.created-for": "2" } };
@@ -152,9 +152,7 @@ describe("the way back", () => {
   ])("is refused, also with --force, if the volume %s", async (reason, more, disks) => {
     const world = await inSkep(DB);
     world.member("db").skep.tasks = [];
-    expect(String(refusalOfBack(factsOf(world, [home("data", "c", more)], disks), true))).toContain(
-      reason,
-    );
+    expect(refusalOfBack(factsOf(world, [home("data", "c", more)], disks), true)).toContain(reason);
   });
 
   test("is refused if a slot's volumes are on two nodes", async () => {
@@ -164,9 +162,7 @@ describe("the way back", () => {
       a: ["data"],
       c: ["wal"],
     });
-    expect(String(refusalOfBack(facts, true))).toContain(
-      "needs volume data on a and volume wal on c",
-    );
+    expect(refusalOfBack(facts, true)).toContain("needs volume data on a and volume wal on c");
   });
 
   test.each([
@@ -182,7 +178,7 @@ describe("the way back", () => {
     const world = await inSkep(DB);
     change(world);
     world.writesLeft = 0;
-    expect(String(await drive(world.ports, "swarm", TIMEOUT_MS, true))).toContain(reason);
+    expect(await drive(world.ports, "swarm", TIMEOUT_MS, true)).toContain(reason);
   });
 
   test("replaces a task that somebody has started in the Swarm on another node", async () => {
@@ -211,7 +207,7 @@ describe("a service that only Skep has", () => {
     ["volume", { Mounts: [volume("data")] }],
   ])("is named on the way back of a group whose %s it shares", async (_tie, more) => {
     const facts = await beside(spec("new", more));
-    expect(String(refusalOfBack(facts, false))).toMatch(
+    expect(refusalOfBack(facts, false)).toMatch(
       /^the Swarm can't take back new, .*service rm new.*--force/,
     );
     expect(inProd(refusalOfBack(facts, false))).toContain("skep --context prod service rm new");
@@ -257,7 +253,7 @@ describe("a way back that an earlier run has begun", () => {
     const facts = factsOf(await begun(), [home("data", "b", more)], disks);
     const step = next(facts);
     expect(step.kind).toBe("fail");
-    expect(String(step.reason)).toContain(reason);
+    expect(step.reason).toContain(reason);
     expect(inProd(step.reason)).toContain("skep --context prod volume forget");
   });
 
@@ -266,7 +262,7 @@ describe("a way back that an earlier run has begun", () => {
     const { swarm } = world.member("db");
     swarm.spec = started(swarm.spec, 1);
     const facts = factsOf(world, [home("s1", "b"), home("s2", "c")], { b: ["s1"] });
-    expect(String(next(facts).reason)).toContain("volume s2 is gone from c");
+    expect(next(facts).reason).toContain("volume s2 is gone from c");
   });
 
   /** The Swarm's node b belongs to a node of Skep with another id now. */
@@ -310,7 +306,7 @@ describe("a way back that an earlier run has begun", () => {
   test("starts nothing on a node that has left the Swarm", async () => {
     const facts = factsOf(await begun(), [home("data", "b")], { b: ["data"] });
     facts.nodes[1].swarmId = undefined;
-    expect(String(next(facts).reason)).toContain("on b, which is not in the Swarm");
+    expect(next(facts).reason).toContain("on b, which is not in the Swarm");
   });
 
   /** The node b is down, and a new node of that name answers. */
@@ -332,7 +328,7 @@ describe("a way back that an earlier run has begun", () => {
 
   test.each(["2", undefined])("takes no namesake for the home (machine %s)", async (machine) => {
     const facts = await withNamesake(machine);
-    expect(String(troubleOfNodes(facts))).toContain("`skep node rm skep-b`");
+    expect(troubleOfNodes(facts)).toContain("`skep node rm skep-b`");
     expect(next(facts)).toMatchObject({ kind: "wait", text: expect.stringContaining("b is down") });
   });
 });
@@ -346,7 +342,7 @@ describe("a move", () => {
       { b: ["data"] },
     ],
   ])("is refused, also with --force, if %s", (reason, homes, disks) => {
-    expect(String(refusalOfMove(factsOf(inSwarm(DB), homes, disks), true))).toContain(reason);
+    expect(refusalOfMove(factsOf(inSwarm(DB), homes, disks), true)).toContain(reason);
   });
 
   test("goes on once the outdated home is forgotten", () => {
@@ -368,7 +364,7 @@ describe("a move", () => {
     const world = inSwarm(spec("db", { replicas: 0, Mounts }));
     scaled(world.member("db").skep, 1);
     const facts = factsOf(world, [], { a: ["cache", "data"], c: ["cache", "data"] });
-    expect(String(refusalOfMove(facts))).toMatch(/db has another spec.*volume cache.*volume data/);
+    expect(refusalOfMove(facts)).toMatch(/db has another spec.*volume cache.*volume data/);
     expect(refusalOfMove(facts, true)).toBeUndefined();
   });
 
@@ -415,7 +411,7 @@ describe("a move", () => {
     expect(await drive(world.ports, "swarm", TIMEOUT_MS, true)).toBeUndefined();
     const named = expect.stringContaining("Image (app in the Swarm, app:2 in Skep)");
     const { kind, reason } = await moveGroup(world.ports, TIMEOUT_MS);
-    expect([kind, String(reason)]).toEqual(["refused", named]);
+    expect([kind, reason]).toEqual(["refused", named]);
     expect(inProd(reason)).toContain("skep --context prod migrate import");
     expect(await moveGroup(world.ports, TIMEOUT_MS, true)).toEqual({ kind: "moved" });
     expect(refusalOfBack(world.look(), false)).toEqual(named);

@@ -185,7 +185,7 @@ describe("nothing is written", () => {
     world.writesLeft = 0;
     const outcome = await moveGroup(world.ports, TIMEOUT_MS);
     expect(outcome.kind).toBe("refused");
-    expect(String(outcome.reason)).toContain(reason);
+    expect(outcome.reason).toContain(reason);
   });
 });
 

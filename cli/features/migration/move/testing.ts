@@ -77,7 +77,7 @@ export class FakeClusters {
       logOf: async () => ["its last words"],
       sleep: async () => this.tick(1),
       now: () => this.#now,
-      say: (text) => this.said.push(String(text)),
+      say: (text) => this.said.push(text),
     };
   }
 

@@ -183,7 +183,7 @@ describe("an existing cluster", () => {
     ]);
     expect(rolesOf(planOf(bare("c"), { cluster }))).toBe("w");
     const asked = planOf(bare("c"), { cluster, role: "manager" });
-    expect([rolesOf(asked), asked.warnings.map(String)]).toEqual([
+    expect([rolesOf(asked), asked.warnings]).toEqual([
       "M",
       [expect.stringContaining("2 managers")],
     ]);
@@ -228,7 +228,7 @@ describe("an existing cluster", () => {
     ],
   ])("refuses a new machine (%#)", (given, reason) => {
     expect(
-      String(planOf(bare("b"), { cluster: managers("a"), ...given }).refusals.get("root@b")),
+      planOf(bare("b"), { cluster: managers("a"), ...given }).refusals.get("root@b"),
     ).toContain(reason);
   });
 });

@@ -101,7 +101,7 @@ describe("a lost node's volumes", () => {
       home("y", COPY, { Beside: ["x"], ...more }),
     ];
     const services = [service("db", { TaskTemplate: { Placement: { Constraints } } })];
-    expect(stepObstacles(facts({ volumes, services }), stepsOf(volumes)).map(String)).toEqual(
+    expect(stepObstacles(facts({ volumes, services }), stepsOf(volumes))).toEqual(
       text ? [expect.stringContaining(text)] : [],
     );
   });

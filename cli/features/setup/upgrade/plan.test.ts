@@ -48,7 +48,7 @@ describe("the plan", () => {
       worker("v", OLD),
       worker("w", { ...DOWN, SkepVersion: "" }),
     ];
-    expect(versionObstacles(nodes, to).map(String)).toEqual([
+    expect(versionObstacles(nodes, to)).toEqual([
       expect.stringMatching(/^v runs Skep 0\.5\.0, and .* Upgrade every node to 0\.6\.0 first/),
       expect.stringMatching(/^w runs a Skep before 0\.6\.0, and /),
     ]);

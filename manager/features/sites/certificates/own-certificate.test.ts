@@ -116,7 +116,7 @@ test("refuses an expired version, and says when the one in force has expired", a
   await expect(world.setSecret(old.text)).rejects.toThrow("has a certificate that expired at");
   await world.pass(90 * DAY_MS, 30 * DAY_MS);
   expect(world.status(HOST)).toMatchObject({ State: "expired", Secret: "site" });
-  expect(String(world.status(HOST)?.Problem)).toContain("skep secret set site");
+  expect(world.status(HOST)?.Problem).toContain("skep secret set site");
 });
 
 test("a secret can be removed only when no service uses it", async () => {

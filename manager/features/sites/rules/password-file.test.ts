@@ -37,6 +37,6 @@ test.each([
 ])("refuses bad file %#, and does not quote it", (file, problem) => {
   const result = passwordsOf(Buffer.from(file));
   expect(Object.keys(result)).toEqual(["problem"]);
-  expect(String(result.problem)).toContain(problem);
-  expect(String(result.problem)).not.toContain("hunter");
+  expect(result.problem).toContain(problem);
+  expect(result.problem).not.toContain("hunter");
 });

@@ -43,7 +43,7 @@ test("contacts no CA and stores nothing until an account is named", async () => 
   await world.pass(HOUR_MS, MINUTE_MS);
   expect([world.index(), world.ca.requests, world.checked]).toEqual([index, [], []]);
   expect(world.status(HOST)).toMatchObject({ State: "failed" });
-  expect(String(world.status(HOST)?.Problem)).toMatch(/skep http acme/);
+  expect(world.status(HOST)?.Problem).toMatch(/skep http acme/);
   await world.nameAccount(ACCOUNT);
   await world.until(() => world.certificateRow(HOST));
   expect(world.status(HOST)).toMatchObject({ State: "valid", Issuer: "Test CA R1" });
