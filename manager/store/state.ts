@@ -1,3 +1,4 @@
+/** The committed state at one Raft index. Only log entries change it. No I/O, no clock. */
 import { BucketTable, type FrozenTable } from "./bucket-table.ts";
 import { type Row, TABLE_NAMES } from "./schema.ts";
 import { TableIndexes } from "./table-indexes.ts";

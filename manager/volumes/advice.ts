@@ -32,7 +32,7 @@ import {
 } from "./recovery.ts";
 
 export interface VolumeAdvice extends Advice {
-  /** All of it as one paragraph, for a task's error and for the readers of 0.4.0. */
+  /** All of it as one paragraph, for a task's error and the API's `Advice`. */
   readonly text: string;
   /** When an age in the text changes. */
   readonly until?: Instant;

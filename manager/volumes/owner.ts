@@ -5,12 +5,12 @@
  * | the record                       | the other volumes that are the team's                        |
  * |----------------------------------|--------------------------------------------------------------|
  * | of a login's claim               | none, except what Skep has made on the nodes that it names   |
- * | of a claim without identities    | the home's, and all that Skep has made                       |
  * | of a hand-over or an admin's use | any, until it is bound: then the home's, and what Skep made  |
  *
  * A replica's volume has no home. Where it may lack the mark, the record names its node.
  */
 
+import { claimedIdentities } from "../../shared/domain/migration/volumes.ts";
 import type { OwnedVolume, Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
@@ -58,7 +58,8 @@ export function volumeOwnerOn(tx: ReadTx, name: string, nodeId: NodeId): VolumeO
   const stack = record && !record.hasOptions ? stackOfOwner(tx, record.owner) : undefined;
   if (record === undefined || stack === undefined) return undefined;
   const atHome = tx.get("volumeHome", name)?.identity || NO_VOLUME;
-  const { owner, isNew, identities = isNew ? [ANY_MARKED, atHome] : [""], olderNodeIds } = record;
+  const { owner, isNew, olderNodeIds } = record;
+  const identities = claimedIdentities(record, atHome) ?? [""];
   const older = olderNodeIds?.includes(nodeId) ? [isNew ? ANY_MARKED : ""] : [];
   return { stack, owner, identities: [...older, ...identities] };
 }

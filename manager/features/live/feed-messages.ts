@@ -16,7 +16,6 @@ export interface LiveThreadOptions {
   readonly sealingKey: SealingKey;
   /** 0: keep no history. */
   readonly historyBytes: number;
-  readonly isOldSkepd?: boolean | undefined;
 }
 
 /** The changes of one Raft entry. */

@@ -62,9 +62,9 @@ export class LiveFeed {
   constructor(options: LiveFeedOptions) {
     this.#options = options;
     const { store, clock, logger } = options;
-    const { socket, stateDir, sealingKey, historyBytes, isOldSkepd } = options;
+    const { socket, stateDir, sealingKey, historyBytes } = options;
     // The thread gets a copy of its options, which therefore may hold no functions.
-    const threadOptions = { socket, stateDir, sealingKey, historyBytes, isOldSkepd };
+    const threadOptions = { socket, stateDir, sealingKey, historyBytes };
     this.#thread = new LiveThread(threadOptions, {
       ...{ clock, logger },
       onUsageAsked: (message) => void this.#answer(message),

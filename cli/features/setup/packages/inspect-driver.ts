@@ -22,7 +22,7 @@ const UNPACKERS: Readonly<Record<string, string>> = { xz: "xz", zst: "zstd" };
 export interface ServerPackage {
   /** An absolute path. */
   readonly file: string;
-  /** Like "skep_0.4.0_amd64.deb", whatever the file is called. It is safe in a shell. */
+  /** Like "skep_1.2.3_amd64.deb", whatever the file is called. It is safe in a shell. */
   readonly name: string;
   /** As `skep --version` prints it. */
   readonly version: string;

@@ -48,7 +48,7 @@ export function usersProblem(tx: ReadTx, service: Service): string | undefined {
     : undefined;
 }
 
-/** No request can cause these, but a label that 0.3.0 has stored can. */
+/** No request can cause these, but a label that was stored unchecked can. */
 export function ruleWarnings(tx: ReadTx, service: Service): readonly string[] {
   const { spec } = service;
   const warnings: string[] = [...labelProblems(spec, [...RULE_LABELS, ...EXCEPTION_LABELS])].map(
