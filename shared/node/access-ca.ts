@@ -1,5 +1,4 @@
 /** The certificates of logins and of their port. They come from a CA that no node trusts. */
-import { createHash, X509Certificate } from "node:crypto";
 import type { Instant } from "../util/clock.ts";
 import { createRoot, issuerOf, requestedKey, SINCE_EVER } from "./pki.ts";
 import type { KeyPair } from "./tls-keys.ts";
@@ -52,14 +51,4 @@ function certify(
   const spki = requestedKey(csrPem);
   const key = { spki, keyId: keyIdOf(spki), keyUsage: KEY_USAGE.digitalSignature };
   return writeCertificate({ ...content, ...key, notBeforeMs: SINCE_EVER }, issuerOf(ca));
-}
-
-/** Returns the SHA-256 of a public key's or a certificate's DER, in lower-case hex. */
-export function digestOfDer(der: Uint8Array): string {
-  return createHash("sha256").update(der).digest("hex");
-}
-
-/** `skep login` checks a manager against this text, which is also the audience of a job's token. */
-export function fingerprintOfCa(certPem: string): string {
-  return `sha256:${digestOfDer(new X509Certificate(certPem).raw)}`;
 }

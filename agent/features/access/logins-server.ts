@@ -5,7 +5,7 @@
 import { X509Certificate } from "node:crypto";
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
-import { digestOfDer } from "../../../shared/node/access-ca.ts";
+import { digestOfDer } from "../../../shared/node/fingerprint.ts";
 import type { TlsConnection } from "../../../shared/node/listener/tls-listener.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { spkiOf } from "../../../shared/node/x509.ts";

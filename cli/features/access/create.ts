@@ -11,7 +11,6 @@ import {
   PORT_PATH,
 } from "../../../shared/features/access/api.ts";
 import { writeFileAtomic } from "../../../shared/node/atomic-file.ts";
-import { createSigningRequest } from "../../../shared/node/pki.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
@@ -117,6 +116,8 @@ async function sendWithKey(
     options.address === undefined
       ? usualAddress(status, api.target.name)
       : parseAddress(options.address, "--address", status.Port);
+  // Loading the ASN.1 library would add 20 ms to the start of every command.
+  const { createSigningRequest } = await import("../../../shared/node/pki.ts");
   const { csrPem: CSR, keyPem } = await createSigningRequest();
   // This comes first, because a failure after the cluster's answer would lose the key.
   await reserve(file);

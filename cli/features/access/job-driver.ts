@@ -5,10 +5,9 @@ import { once } from "node:events";
 import { connect, type DetailedPeerCertificate } from "node:tls";
 import { OIDC_PATH } from "../../../shared/features/access/api.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
-import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
+import { fingerprintOfCa } from "../../../shared/node/fingerprint.ts";
 import { FileTooLarge, readInputFile } from "../../../shared/node/input-file.ts";
 import { formatPeer, type PeerAddress } from "../../../shared/node/listener/peer-address.ts";
-import { createSigningRequest } from "../../../shared/node/pki.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { reasonOf } from "../../base/system-errors.ts";
@@ -45,6 +44,8 @@ export async function logInJob(
     throw errors.find((error) => error.exitCode !== EXIT.unavailable) ?? errors[0];
   });
   const Token = await tokenOfJob(options.tokenFile, options.audience ?? fingerprint, signal);
+  // Loading the ASN.1 library would add 20 ms to the start of every command.
+  const { createSigningRequest } = await import("../../../shared/node/pki.ts");
   const { csrPem: CSR, keyPem } = await createSigningRequest();
   const host = hostOf(address);
   // Anybody can show the CA's certificate. This connection verifies that it has signed the manager's.

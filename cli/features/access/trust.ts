@@ -2,7 +2,7 @@
 
 import { Argument, type Command } from "commander";
 import { LOGINS_PATH, PORT_PATH, type TrustSettings } from "../../../shared/features/access/api.ts";
-import { fingerprintOfCa } from "../../../shared/node/access-ca.ts";
+import { fingerprintOfCa } from "../../../shared/node/fingerprint.ts";
 import { readInputText } from "../../../shared/node/input-file.ts";
 import { formatPeer } from "../../../shared/node/listener/peer-address.ts";
 import { shellWord } from "../../../shared/util/plain-text.ts";

@@ -3,7 +3,7 @@
 import type { Done } from "../../../../shared/contract/common.ts";
 import type { UiToken } from "../../../../shared/domain/objects.ts";
 import { type StackGrantsReport, waitsText } from "../../../../shared/features/access/api.ts";
-import { digestOfDer } from "../../../../shared/node/access-ca.ts";
+import { digestOfDer } from "../../../../shared/node/fingerprint.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";

@@ -9,7 +9,7 @@ import {
   PORT_PATH,
 } from "../../../../shared/features/access/api.ts";
 import { DEFAULT_AUDIT_KEEP_MS } from "../../../../shared/features/audit/api.ts";
-import { fingerprintOfCa } from "../../../../shared/node/access-ca.ts";
+import { fingerprintOfCa } from "../../../../shared/node/fingerprint.ts";
 import { createSigningRequest } from "../../../../shared/node/pki.ts";
 import { silentLogger } from "../../../../shared/util/logger.ts";
 import {

@@ -1,7 +1,8 @@
 /** Trades the OIDC token of a CI job for a certificate. */
 import type { Access, AccessTrust } from "../../../../shared/domain/objects.ts";
 import { type JobLogin, OIDC_PATH, waitsText } from "../../../../shared/features/access/api.ts";
-import { certifyLogin, fingerprintOfCa } from "../../../../shared/node/access-ca.ts";
+import { certifyLogin } from "../../../../shared/node/access-ca.ts";
+import { fingerprintOfCa } from "../../../../shared/node/fingerprint.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";

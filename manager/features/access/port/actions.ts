@@ -8,7 +8,7 @@ import {
 } from "../../../../shared/features/access/api.ts";
 import type { PortReport } from "../../../../shared/features/access/port-topic.ts";
 import { parseHostName, respellHostName } from "../../../../shared/features/sites/host-name.ts";
-import { fingerprintOfCa } from "../../../../shared/node/access-ca.ts";
+import { fingerprintOfCa } from "../../../../shared/node/fingerprint.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import {
   boolean,

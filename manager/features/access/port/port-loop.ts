@@ -7,7 +7,7 @@ import {
   PORT_TOPIC,
   type PortReport,
 } from "../../../../shared/features/access/port-topic.ts";
-import { digestOfDer } from "../../../../shared/node/access-ca.ts";
+import { digestOfDer } from "../../../../shared/node/fingerprint.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import { ACCESS_PORTS } from "../../../api/access-ports.ts";
 import type { ActingPorts } from "../../../api/feature.ts";
