@@ -4,6 +4,7 @@ import { type LoginCookies, MAX_USERS } from "../../../../shared/features/sites/
 import { isUserName, SHA_PREFIX } from "../../../../shared/features/sites/users.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
+import { decodeSavedText } from "../../../../shared/util/saved-text.ts";
 
 /** Holds the SHA-1 digest of each user's password, in base64. */
 export type Passwords = ReadonlyMap<string, string>;
@@ -23,14 +24,7 @@ const files: WeakMap<Uint8Array, Passwords | NoPasswords> = new WeakMap();
 
 /** A problem continues "the secret NAME …". One bad line makes the whole file invalid. */
 export function passwordsOf(data: Uint8Array): Passwords | NoPasswords {
-  return cached(files, data, () => readPasswords(textOf(data)));
-}
-
-/** PowerShell's `>` writes UTF-16. The decoder removes a byte order mark. */
-function textOf(data: Uint8Array): string {
-  const [first, second] = data;
-  if (first === 0xff && second === 0xfe) return new TextDecoder("utf-16le").decode(data);
-  return new TextDecoder(first === 0xfe && second === 0xff ? "utf-16be" : "utf-8").decode(data);
+  return cached(files, data, () => readPasswords(decodeSavedText(data)));
 }
 
 function readPasswords(text: string): Passwords | NoPasswords {
