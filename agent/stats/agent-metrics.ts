@@ -1,7 +1,8 @@
 /** Renders the agent's part of /metrics. */
 
 import type { ProcessMetrics } from "../../shared/node/metrics/process-metrics.ts";
-import { gauge, type MetricFamily, renderFamilies } from "../../shared/util/metrics.ts";
+import { renderFamilies } from "../../shared/node/metrics/render.ts";
+import { gauge, type MetricFamily } from "../../shared/util/metrics.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
 
 export interface MetricsSource {
@@ -38,7 +39,7 @@ export class AgentMetrics {
       ]),
       ...[...this.#sources].flatMap((source) => source.families()),
     ];
-    return renderFamilies(families) + (await process.text());
+    return (await renderFamilies(families)) + (await process.text());
   }
 }
 

@@ -1,8 +1,9 @@
 import { describe, expect, test } from "vitest";
 import type { skep } from "../../proto/messages.ts";
+import { renderFamilies } from "../../shared/node/metrics/render.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
-import { gauge, renderFamilies } from "../../shared/util/metrics.ts";
+import { gauge } from "../../shared/util/metrics.ts";
 import { HandClock } from "../../test/lib/hand-clock.ts";
 import { service, task } from "../../test/lib/objects.ts";
 import type { LocalNodeStatus } from "../membership/lifecycle.ts";
@@ -78,16 +79,16 @@ describe("UsageLoop", () => {
     const samples = [sample(1), { ...sample(2), oomKills: 4 }];
     const { loop, reported } = loopOf(async () => [samples.shift()]);
     await loop.sample(never);
-    expect(renderFamilies(loop.families())).not.toContain("container_oom_events_total{");
+    expect(await renderFamilies(loop.families())).not.toContain("container_oom_events_total{");
     await loop.sample(never);
-    expect(renderFamilies(loop.families())).toMatch(/^container_oom_events_total\{.*\} 4$/m);
+    expect(await renderFamilies(loop.families())).toMatch(/^container_oom_events_total\{.*\} 4$/m);
     expect([...reported]).toEqual([["t1", { count: 4 }]]);
   });
 
   test("exports cAdvisor's metric names and labels, plus short labels", async () => {
     const { loop } = loopOf(async () => [sample(10)]);
     await loop.sample(never);
-    const text = renderFamilies(loop.families());
+    const text = await renderFamilies(loop.families());
     const line = text.split("\n").find((l) => l.startsWith("container_cpu_usage_seconds_total{"));
     for (const label of [
       'id="/docker/c0ffee"',
@@ -131,10 +132,10 @@ describe("UsageLoop", () => {
     expect(warnings, "after one missed sample").toEqual([]);
     await loop.sample(never);
     await loop.sample(never);
-    expect(renderFamilies(loop.families())).toContain('skep_runtime_up{node="alpha"} 0\n');
+    expect(await renderFamilies(loop.families())).toContain('skep_runtime_up{node="alpha"} 0\n');
     broken = false;
     await loop.sample(never);
-    expect(renderFamilies(loop.families())).toContain('skep_runtime_up{node="alpha"} 1\n');
+    expect(await renderFamilies(loop.families())).toContain('skep_runtime_up{node="alpha"} 1\n');
     expect(warnings).toEqual(["usage cannot be sampled"]);
     expect(sent).toHaveLength(1);
   });

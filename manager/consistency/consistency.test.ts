@@ -4,9 +4,9 @@ import { FEATURE_LEVEL } from "../../shared/domain/feature-level.ts";
 import type { Cluster, Node, Secret, Task } from "../../shared/domain/objects.ts";
 import { SKEP_VERSION } from "../../shared/domain/version.ts";
 import { backupChunks } from "../../shared/node/backup-file.ts";
+import { renderFamilies } from "../../shared/node/metrics/render.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId, SecretId, ServiceId, TaskId } from "../../shared/util/ids.ts";
-import { renderFamilies } from "../../shared/util/metrics.ts";
 import { HandClock, settle } from "../../test/lib/hand-clock.ts";
 import { META, node, revision, service, task } from "../../test/lib/objects.ts";
 import { readImage } from "../store/image.ts";
@@ -209,7 +209,7 @@ describe("a comparison", () => {
     ]);
     for (const { consistency, errors } of group.managers) {
       expect(errors).toMatchObject([{ count: 4 }]);
-      expect(renderFamilies(comparisonFamilies(consistency.last))).toContain(
+      expect(await renderFamilies(comparisonFamilies(consistency.last))).toContain(
         "\nskep_raft_state_differences 4\n",
       );
     }

@@ -1,48 +1,5 @@
 import { describe, expect, test } from "vitest";
-import {
-  counter,
-  gauge,
-  histogram,
-  labelName,
-  mergeExpositions,
-  renderFamilies,
-} from "./metrics.ts";
-
-describe("rendering", () => {
-  test("escapes labels and omits empty families", () => {
-    const text = renderFamilies([
-      gauge("a", 'with "quotes"\nand lines', [{ labels: { x: 'q"\\\n' }, value: 1.5 }]),
-      counter("b_total", "none", []),
-      counter("c_total", "one", 3),
-    ]);
-    expect(text).toBe(
-      [
-        '# HELP a with "quotes"\\nand lines',
-        "# TYPE a gauge",
-        'a{x="q\\"\\\\\\n"} 1.5',
-        "# HELP c_total one",
-        "# TYPE c_total counter",
-        "c_total 3",
-        "",
-      ].join("\n"),
-    );
-  });
-
-  test("a histogram's buckets are cumulative", () => {
-    const value = { counts: [1, 2, 3], sum: 9 };
-    const text = renderFamilies([
-      histogram("h", "help", [0.1, 1], [{ labels: { m: "x" }, value }]),
-    ]);
-    expect(text.split("\n").slice(2)).toEqual([
-      'h_bucket{m="x",le="0.1"} 1',
-      'h_bucket{m="x",le="1"} 3',
-      'h_bucket{m="x",le="+Inf"} 6',
-      'h_sum{m="x"} 9',
-      'h_count{m="x"} 6',
-      "",
-    ]);
-  });
-});
+import { labelName, mergeExpositions } from "./metrics.ts";
 
 describe("merging", () => {
   test("declares a shared family once, with all samples", () => {

@@ -1,4 +1,4 @@
-/** Renders and merges metrics in Prometheus' text format. */
+/** Describes metrics as values, and merges texts in Prometheus' format. */
 
 export type MetricType = "counter" | "gauge" | "histogram" | "summary";
 export type MetricLabels = Readonly<Record<string, string>>;
@@ -65,34 +65,6 @@ export function histogram(
   return { name, help, type: "histogram", samples };
 }
 
-function escapeValue(value: string): string {
-  return /[\\\n"]/.test(value)
-    ? value.replaceAll("\\", "\\\\").replaceAll("\n", "\\n").replaceAll('"', '\\"')
-    : value;
-}
-
-function renderNumber(value: number): string {
-  if (value === Number.POSITIVE_INFINITY) return "+Inf";
-  return value === Number.NEGATIVE_INFINITY ? "-Inf" : String(value);
-}
-
-function renderSample(family: string, { suffix = "", labels, value }: Sample): string {
-  const pairs = Object.entries(labels).map(([name, text]) => `${name}="${escapeValue(text)}"`);
-  const braces = pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
-  return `${family}${suffix}${braces} ${renderNumber(value)}`;
-}
-
-export function renderFamilies(families: readonly MetricFamily[]): string {
-  let text = "";
-  for (const { name, help, type, samples } of families) {
-    if (samples.length === 0) continue;
-    const described = help.replaceAll("\\", "\\\\").replaceAll("\n", "\\n");
-    text += `# HELP ${name} ${described}\n# TYPE ${name} ${type}\n`;
-    for (const sample of samples) text += `${renderSample(name, sample)}\n`;
-  }
-  return text;
-}
-
 /** `com.docker.x` becomes `com_docker_x`. */
 export function labelName(name: string): string {
   return name.replaceAll(/[^a-zA-Z0-9_]/g, "_");
@@ -104,8 +76,9 @@ interface MergedFamily {
   readonly samples: Map<string, string>;
 }
 
+/** prom-client writes "Nan", which Prometheus accepts. */
 const SAMPLE =
-  /^([a-zA-Z_:][a-zA-Z0-9_:]*)(\{.*\})?\s+([+-]?(?:Inf|NaN|[\d.][\d.eE+-]*)(?:\s+-?\d+)?)\s*$/;
+  /^([a-zA-Z_:][a-zA-Z0-9_:]*)(\{.*\})?\s+([+-]?(?:Inf|Na[Nn]|[\d.][\d.eE+-]*)(?:\s+-?\d+)?)\s*$/;
 const SUFFIX = /_(?:bucket|sum|count|total|created|info)$/;
 
 /** Keeps the first of equal series, since Prometheus refuses duplicates. */

@@ -26,9 +26,10 @@ import { MemoryTelemetryStore } from "../../manager/telemetry/memory-store.ts";
 import { ManagerMetrics } from "../../manager/telemetry/metrics/metrics-loop.ts";
 import { DutyViews } from "../../manager/topics/duty-views.ts";
 import { ProcessMetrics } from "../../shared/node/metrics/process-metrics.ts";
+import { renderFamilies } from "../../shared/node/metrics/render.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { silentLogger } from "../../shared/util/logger.ts";
-import { mergeExpositions, renderFamilies } from "../../shared/util/metrics.ts";
+import { mergeExpositions } from "../../shared/util/metrics.ts";
 import { HandClock } from "./hand-clock.ts";
 import { node, service, task } from "./objects.ts";
 
@@ -67,7 +68,7 @@ function addScaled(tx: WriteTx): ScaledService {
   return scaled;
 }
 
-function edgeText(): string {
+function edgeText(): Promise<string> {
   const traffic = { ...new Traffic().of("shop" as ServiceId), started: 1 };
   return renderFamilies(edgeFamilies(true, [{ name: "shop", traffic, open: 1, readyTasks: 1 }]));
 }
@@ -134,7 +135,8 @@ async function managerText(): Promise<string> {
   const text = await metrics.text();
   stop.abort();
   return (
-    text + renderFamilies(evidenceFamilies([{ kind: "disk", node: NODE, state: "ok", ageMs: 0 }]))
+    text +
+    (await renderFamilies(evidenceFamilies([{ kind: "disk", node: NODE, state: "ok", ageMs: 0 }])))
   );
 }
 
@@ -196,5 +198,5 @@ async function agentText(): Promise<string> {
 }
 
 export async function exposition(): Promise<string> {
-  return mergeExpositions([await agentText(), edgeText(), await managerText()]);
+  return mergeExpositions([await agentText(), await edgeText(), await managerText()]);
 }

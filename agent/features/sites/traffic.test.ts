@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { renderFamilies } from "../../../shared/util/metrics.ts";
+import { renderFamilies } from "../../../shared/node/metrics/render.ts";
 import { edgeFamilies, Meter, Traffic } from "./traffic.ts";
 
 const row = (count) => [{ name: "b0", open: 0, started: count, finished: [0, count, 0, 0, 0, 0] }];
@@ -13,7 +13,7 @@ test("gives a backend's next owner none of the last one's requests", () => {
   expect([traffic.of("old").started, traffic.of("new").finished[1]]).toEqual([5, 2]);
 });
 
-test("keeps counting response times when HAProxy empties its table", () => {
+test("keeps counting response times when HAProxy empties its table", async () => {
   const [traffic, meter] = [new Traffic(), new Meter()];
   const shop = traffic.of("shop");
   meter.readCounts(row(6), () => shop);
@@ -27,7 +27,7 @@ test("keeps counting response times when HAProxy empties its table", () => {
   ]) {
     meter.readResponses(new Map(table), (backend) => (backend === "b0" ? shop : undefined));
   }
-  const text = renderFamilies(
+  const text = await renderFamilies(
     edgeFamilies(true, [{ name: "shop", traffic: shop, open: 0, readyTasks: 1 }]),
   );
   expect(text).toContain('skep_http_response_seconds_bucket{service="shop",le="10"} 5\n');

@@ -2,8 +2,8 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { RECEIVERS_PATH } from "../../../shared/features/notify/receiver-report.ts";
+import { renderFamilies } from "../../../shared/node/metrics/render.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
-import { renderFamilies } from "../../../shared/util/metrics.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
@@ -186,7 +186,9 @@ describe("the leader", () => {
       "slow: started web",
     ]);
     const views = { read: () => courierPorts.counts };
-    const text = store.view((tx) => renderFamilies(notifyMetrics().families(tx, true, 0, views)));
+    const text = await renderFamilies(
+      store.view((tx) => notifyMetrics().families(tx, true, 0, views)),
+    );
     expect(text).toContain('skep_notifications_sent_total{receiver="good"} 2');
     expect(text).toContain('skep_notifications_failed_total{receiver="down"} 5');
     expect(text).toContain('skep_notifications_failed_attempts{receiver="down"} 5');

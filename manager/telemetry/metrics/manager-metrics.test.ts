@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import type { Task } from "../../../shared/domain/objects.ts";
-import { renderFamilies } from "../../../shared/util/metrics.ts";
+import { renderFamilies } from "../../../shared/node/metrics/render.ts";
 import { node, service, task } from "../../../test/lib/objects.ts";
 import { FEATURES } from "../../process/features.ts";
 import { storeForTest } from "../../store/testing.ts";
@@ -180,7 +180,7 @@ test("incremental counts equal a full recount", async () => {
         renderFamilies(
           store.view((tx) => metrics.families(tx, true)).filter(({ type }) => type === "gauge"),
         );
-      expect(gauges(counted)).toBe(gauges(reloaded));
+      expect(await gauges(counted)).toBe(await gauges(reloaded));
     }),
     { numRuns: 50 },
   );

@@ -1,13 +1,13 @@
 /** Collects and renders one manager's metrics. */
 
 import { ProcessMetrics } from "../../../shared/node/metrics/process-metrics.ts";
+import { renderFamilies } from "../../../shared/node/metrics/render.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import {
   counter,
   gauge,
   histogram,
   type MetricFamily,
-  renderFamilies,
   type Sample,
 } from "../../../shared/util/metrics.ts";
 import type { FeatureMetrics, ManagerFeature } from "../../api/feature.ts";
@@ -121,7 +121,7 @@ export class ManagerMetrics {
         : [gauge("skep_open_plans", "Copies of the cluster for `skep plan`.", openPlans())]),
       ...(taskStreams === undefined ? [] : streamFamilies(taskStreams())),
     ];
-    return renderFamilies(families) + (await this.#process.text());
+    return (await renderFamilies(families)) + (await this.#process.text());
   }
 
   #leads(): boolean {

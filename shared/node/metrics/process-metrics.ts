@@ -1,7 +1,7 @@
 /** Metrics of a Node process. */
 import { collectDefaultMetrics, Registry } from "prom-client";
-import { renderFamilies } from "../../util/metrics.ts";
 import { EventLoopLag } from "./event-loop.ts";
+import { renderFamilies } from "./render.ts";
 
 export type ProcessName = "agent" | "manager";
 
@@ -27,7 +27,7 @@ export class ProcessMetrics {
   }
 
   async text(): Promise<string> {
-    const lag = renderFamilies(this.lag.families({ process: this.#process }));
+    const lag = await renderFamilies(this.lag.families({ process: this.#process }));
     return `${(await this.#registry.metrics()).trimEnd()}\n${lag}`;
   }
 

@@ -117,7 +117,10 @@ function life(version, release): void {
       'skep_http_response_seconds_count{service="shop"} 4',
       'skep_http_open_requests{service="shop"} 0',
     ];
-    await edge.until("all are counted", () => lines.every((line) => edge.metrics.includes(line)));
+    await edge.until("all are counted", async () => {
+      const text = await edge.metrics();
+      return lines.every((line) => text.includes(line));
+    });
     expect(edge.reports.sites.get("load/shop")).toEqual({
       kind: "load",
       open: 0,

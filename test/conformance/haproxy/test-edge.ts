@@ -10,8 +10,8 @@ import { NetworkModel } from "../../../agent/network/model.ts";
 import { commandLineOf } from "../../../agent/supervisor/leftovers-driver.ts";
 import { parseRedirects, parseRoutes } from "../../../shared/features/sites/route-text.ts";
 import { systemClock } from "../../../shared/node/clock.ts";
+import { renderFamilies } from "../../../shared/node/metrics/render.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
-import { renderFamilies } from "../../../shared/util/metrics.ts";
 import { freePort } from "../../lib/free-port.ts";
 import { debianRoot } from "../../lib/hosts/debian.ts";
 import { BOOKWORM, FORKY } from "../../lib/hosts/engines.ts";
@@ -220,7 +220,7 @@ export class TestEdge {
     return this.reports.sites.get("edge");
   }
 
-  get metrics(): string {
+  metrics(): Promise<string> {
     return renderFamilies(this.capability.metrics());
   }
 

@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { storeForTest } from "../../../manager/store/testing.ts";
 import { ClusterMetrics } from "../../../manager/telemetry/metrics/cluster-metrics.ts";
-import { renderFamilies } from "../../../shared/util/metrics.ts";
+import { renderFamilies } from "../../../shared/node/metrics/render.ts";
 import { HandClock } from "../../lib/hand-clock.ts";
 import { unavailable } from "../../lib/machine.ts";
 import { node, service, task } from "../../lib/objects.ts";
@@ -28,7 +28,7 @@ async function inputSeries(): Promise<readonly object[]> {
   });
   const metrics = new ClusterMetrics();
   store.view((tx) => metrics.load(tx));
-  const text = renderFamilies(store.view((tx) => metrics.families(tx, true)));
+  const text = await renderFamilies(store.view((tx) => metrics.families(tx, true)));
   return [...text.matchAll(/^([a-z].*) (\d+)$/gm)].map(([, series, value]) => ({
     series,
     values: `${value}x10`,

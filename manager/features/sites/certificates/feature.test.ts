@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { connect, createServer } from "node:tls";
 import { describe, expect, onTestFinished, test } from "vitest";
-import { renderFamilies } from "../../../../shared/util/metrics.ts";
+import { renderFamilies } from "../../../../shared/node/metrics/render.ts";
 import { NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { storeForTest } from "../../../store/testing.ts";
 import { NO_VIEWS } from "../../../topics/duty-views.ts";
@@ -148,9 +148,9 @@ describe("a cluster with all three sources and a failing host", () => {
     await world.createSite("shop", "shop.example.com:80,shop.test:80,lost.example.com:80");
     await world.until(() => world.certificateRow("shop.example.com"));
     await world.until(() => world.recordOf("lost.example.com")?.failure?.count === 3);
-    const scrape = (isLeader: boolean): string =>
-      world.store.view((tx) =>
-        renderFamilies(metrics.families(tx, isLeader, world.clock.now(), NO_VIEWS)),
+    const scrape = (isLeader: boolean): Promise<string> =>
+      renderFamilies(
+        world.store.view((tx) => metrics.families(tx, isLeader, world.clock.now(), NO_VIEWS)),
       );
     return { ...world, events, scrape };
   }
@@ -163,11 +163,11 @@ describe("a cluster with all three sources and a failing host", () => {
       ["shop.example.com", "create", undefined],
       ["shop.test", "create", undefined],
     ]);
-    const text = scrape(true);
+    const text = await scrape(true);
     expect(text.match(/expiry_timestamp_seconds\{host=".*"\} 1707\d{6}\n/g)).toHaveLength(3);
     expect(text).toContain('skep_http_certificate_failed_attempts{host="lost.example.com"} 3');
     expect(text).toContain('skep_http_certificate_failures_total{cause="self-check"} 3');
-    expect(scrape(false)).not.toContain("skep_http");
+    expect(await scrape(false)).not.toContain("skep_http");
   });
 
   test("shows no key in an answer, an event, a metric or the log", async () => {
@@ -189,7 +189,7 @@ describe("a cluster with all three sources and a failing host", () => {
       await world.ok("POST", CA_PATH),
       world.events,
       world.logged,
-      world.scrape(true),
+      await world.scrape(true),
     ]);
     expect(shown).toContain(ACCOUNT.Email);
     expect(shown).not.toMatch(new RegExp(`PRIVATE|${BindingKey}`));
