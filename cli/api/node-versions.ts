@@ -1,6 +1,6 @@
 /**
- * The CLI only warns of a cluster that is too old. These are for the few commands that such a
- * cluster would misunderstand without a word.
+ * The CLI warns of a cluster that is too old. The commands that such a cluster would misunderstand
+ * without a word refuse it.
  */
 
 import type { ApiNode } from "../../shared/domain/api/api-types.ts";

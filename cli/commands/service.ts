@@ -204,7 +204,7 @@ async function withEndedProtections(
   const ended = PROTECTION_LABELS.map(({ name }) => name).filter(
     (name) => present.Labels?.[name] !== undefined && spec.Labels?.[name] === undefined,
   );
-  // 0.6.0 refuses the value, and needs none.
+  // For 0.6.0: it refuses the value, and needs none.
   if (ended.length === 0 || managersLevel(await api().call("/nodes", { signal })) < 7) return spec;
   return withLabels(spec, Object.fromEntries(ended.map((name) => [name, OFF])));
 }

@@ -9,10 +9,9 @@ const STEP_MS = 250;
 const VOLUME = { ContainerSpec: { Mounts: [{ Type: "volume", Source: "data", Target: "/data" }] } };
 const replicas = (Replicas: number) => ({ Mode: { Replicated: { Replicas } } });
 
-function far(down: boolean, skepVersion = "0.5.0"): Node {
+function far(down: boolean): Node {
   const plain = node({ id: "b1", moved: false, down, process: false, on: ["front"] });
-  const description = { ...plain.description, skepVersion };
-  return { ...plain, description, ...(down && { downSinceMs: DOWN_AT }) };
+  return { ...plain, ...(down && { downSinceMs: DOWN_AT }) };
 }
 
 /** A task on node b1, and what network host a hears of it. Task 4 has no service. */
@@ -77,10 +76,4 @@ test("begins again when the node has been back", () => {
   expect([row()?.nodeDown, row()?.overdue]).toEqual([undefined, undefined]);
   put("node", { ...far(true), downSinceMs: DOWN_AT + 13_500 });
   expect(overdueAfterMs()).toBe(27_000);
-});
-
-test("says nothing of a node of 0.4.0, which may answer no probe", () => {
-  const { put, row, overdueAfterMs } = world({});
-  put("node", far(true, "0.4.0"));
-  expect([overdueAfterMs(), row()?.nodeDown]).toEqual([undefined, undefined]);
 });

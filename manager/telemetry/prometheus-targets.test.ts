@@ -95,23 +95,19 @@ test.each([
 });
 
 test.each([
-  ["the default", "127.0.0.1:9323", "0.6.0", "192.0.2.1:9323"],
-  ["its own address", ":9400", "0.6.0", "192.0.2.1:9400"],
-  ["its own address on loopback", "127.0.0.1:9400", "0.6.0", undefined],
-  ["no metrics", "", "0.6.0", undefined],
-  ["an older Skep", "127.0.0.1:9323", "0.5.0", undefined],
-])(
-  "with metrics-port on, finds a node with %s",
-  async (_name, metricsAddr, skepVersion, target) => {
-    const { store } = storeForTest();
-    const n1 = node("n1", { addr: "192.0.2.1" });
-    await store.update((tx) => {
-      tx.create("cluster", { ...clusterForTest(), spec: { MetricsPort: { Open: true } } });
-      tx.create("node", { ...n1, description: { ...n1.description, metricsAddr, skepVersion } });
-    });
-    expect(store.view((tx) => prometheusTargets(tx))[0]?.targets[0]).toBe(target);
-  },
-);
+  ["the default", "127.0.0.1:9323", "192.0.2.1:9323"],
+  ["its own address", ":9400", "192.0.2.1:9400"],
+  ["its own address on loopback", "127.0.0.1:9400", undefined],
+  ["no metrics", "", undefined],
+])("with metrics-port on, finds a node with %s", async (_name, metricsAddr, target) => {
+  const { store } = storeForTest();
+  const n1 = node("n1", { addr: "192.0.2.1" });
+  await store.update((tx) => {
+    tx.create("cluster", { ...clusterForTest(), spec: { MetricsPort: { Open: true } } });
+    tx.create("node", { ...n1, description: { ...n1.description, metricsAddr } });
+  });
+  expect(store.view((tx) => prometheusTargets(tx))[0]?.targets[0]).toBe(target);
+});
 
 function published(targetPort: number, publishedPort: number) {
   return { ...hostPort(publishedPort), targetPort };

@@ -26,7 +26,7 @@ export type CommandTarget =
 
 export interface AdvisedCommand {
   readonly command: CommandLine;
-  /** An author may leave it out for the cluster. A problem's commands have it since 0.6.0. */
+  /** An author may leave it out for the cluster. A problem's commands always have it. */
   readonly runsOn?: CommandTarget;
 }
 

@@ -16,7 +16,7 @@ export async function unscrapedNotes(get: Get): Promise<readonly string[]> {
     .filter(({ ID, Status }) => !hosts.get(ID)?.includes(Status.Addr ?? ""))
     .map(
       ({ ID, Description }) =>
-        `${Description?.Hostname ?? ID} is not scraped: it has its own metrics-addr, or runs a Skep before 0.6.0.`,
+        `${Description?.Hostname ?? ID} is not scraped: it has its own metrics-addr.`,
     );
 }
 

@@ -5,7 +5,7 @@ import { requireLevel, requirePeers } from "../../api/node-versions.ts";
 import type { CliContext } from "../../context/context.ts";
 import { changeSpec } from "./cluster-spec.ts";
 
-/** The managers of this level encrypt a network in place. */
+/** For 0.6.0: only the managers of this level encrypt a network in place. */
 const SWITCH_LEVEL = 7;
 
 export async function setEncryption(context: CliContext, Encrypted: boolean): Promise<void> {

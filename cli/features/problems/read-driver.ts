@@ -75,7 +75,7 @@ async function readProblems(context: CliContext): Promise<ProblemList> {
   }
 }
 
-/** Only a leader of 0.6.0 or later has evidence. Without one, the status keeps its exit code. */
+/** Only a leader has evidence. Without one, the status keeps its exit code. */
 export async function readEvidence(context: CliContext): Promise<EvidenceList | undefined> {
   try {
     return await ask(context, "/skep/v1/evidence");

@@ -18,6 +18,7 @@ export function withSocketLimit(
   const hasWholeApi = stored !== undefined && asksOnlyToRead(stored) && !isSocketLimited(stored);
   if (!asksOnlyToRead(spec) || hasWholeApi) return spec;
   const isNew = stored === undefined || apiAccessOf(stored) !== "monitor";
+  // For 0.6.0: its managers refuse the label that limits the socket.
   if (isNew && cluster.level < MONITOR_LEVEL) {
     say(
       "refused",

@@ -13,7 +13,7 @@ import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
 import { newNode } from "../../ca/issuance.ts";
 import { clusterForTest } from "../../gateway/testing/gateway.ts";
-import { readImage } from "../../store/image.ts";
+import { imageChunks, readImage } from "../../store/image.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { storeForTest } from "../../store/testing.ts";
 import { LocalBackups } from "./local-backups-loop.ts";
@@ -50,6 +50,16 @@ async function managerForTest() {
   return { store, clock, files, backups, start, read, Name, folder: join(stateDir, "backups") };
 }
 
+/** Leaves the state as a release wrote it that lacks the base level. */
+async function lowerLevel(store, level: number): Promise<void> {
+  const state = await readImage(Readable.from(store.image().chunks()));
+  state.level = level;
+  await store.restore(
+    store.view((tx) => tx.index),
+    Readable.from(imageChunks(state.freeze())),
+  );
+}
+
 test("a backup is encrypted, and its damage is noticed", async () => {
   const { read, Name, folder } = await managerForTest();
   expect(Buffer.from((await read(NONE)).get("secret", "s").data).toString()).toBe("sesame");
@@ -77,7 +87,7 @@ test.each([
   await expect(read(keyOf(gone))).rejects.toThrow("the unlock key is wrong");
 });
 
-test.each(["0.5.0", "0.4.0"])(
+test.each(["0.6.0", "0.4.0"])(
   "the backup from before an upgrade from %s lacks what the new version writes next",
   async (from) => {
     const { store, files, backups, read } = await managerForTest();
@@ -86,6 +96,7 @@ test.each(["0.5.0", "0.4.0"])(
         const node = tx.get("node", "n");
         tx.update("node", { ...node, description: { ...EMPTY, skepVersion } });
       });
+      if (skepVersion === "0.4.0") await lowerLevel(store, 4);
       backups.keepTooOld();
     }
     await store.update((tx) => tx.remove("secret", "s"));

@@ -18,7 +18,7 @@ import type { NodeId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { ReadTx } from "../../store/types.ts";
 
-/** The nodes of this level can try tunnels, and switch a network whose containers run. */
+/** For 0.6.0: only the nodes of this level can try tunnels, and switch a network whose containers run. */
 const SWITCH_LEVEL = 7;
 const MAX_ERROR_LENGTH = 200;
 

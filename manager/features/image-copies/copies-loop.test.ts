@@ -85,10 +85,9 @@ test("one other node gets a copy, and a third one when that node is drained", as
   expect(await copies()).toMatchObject([{ on: "c" }]);
 });
 
-test("neither an excluded node nor one of the last release gets a copy", async () => {
-  const { setVersion, copies, sole } = await open({ Constraints: ["node.id!=b"] });
-  await setVersion("c", "0.5.0");
-  expect([await copies(), sole().length]).toEqual([[], 1]);
+test("an excluded node gets no copy", async () => {
+  const { copies } = await open({ Constraints: ["node.id!=b", "node.id!=c"] });
+  expect(await copies()).toEqual([]);
 });
 
 test("a failed copy goes to the next node and is retried later; only a manager gets the login", async () => {

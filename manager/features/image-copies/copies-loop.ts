@@ -75,7 +75,7 @@ export class ImageCopiesLoop {
       if (this.#answers.has(nodeId)) this.#wake();
     });
     this.#work = topics.open(IMAGE_WORK, (nodeId) => this.#noteWork(nodeId));
-    // A node of 0.6.0 asks nothing until it has had orders.
+    // For 0.6.0: its node asks nothing until it has had orders.
     this.#questions.order(new Map());
     this.#wake = runDuty(ports, signal, {
       apply: (change) => {

@@ -7,21 +7,20 @@ import { ordersOf, withoutMetricsFamily } from "./feature.ts";
 async function cluster(Open: boolean) {
   const { store } = storeForTest();
   const nodes = [
-    ["n1", "127.0.0.1:9323", "0.6.0"],
-    ["n2", "", "0.6.0"],
-    ["n3", "127.0.0.1:9323", "0.5.0"],
+    ["n1", "127.0.0.1:9323"],
+    ["n2", ""],
   ];
   await store.update((tx) => {
     tx.create("cluster", { ...clusterForTest(), spec: { MetricsPort: { Open } } });
-    for (const [id, metricsAddr, skepVersion] of nodes) {
+    for (const [id, metricsAddr] of nodes) {
       const one = node(id, { addr: `192.0.2.${id[1]}` });
-      tx.create("node", { ...one, description: { ...one.description, metricsAddr, skepVersion } });
+      tx.create("node", { ...one, description: { ...one.description, metricsAddr } });
     }
   });
   return store;
 }
 
-test("tells the nodes whose port is open, and admits no older node", async () => {
+test("tells the nodes whose port is open", async () => {
   const rows = new Map([
     ["n1", { address: "192.0.2.1", isOpen: true }],
     ["n2", { address: "192.0.2.2", isOpen: false }],

@@ -53,7 +53,6 @@ export const SCHEDULE_LABEL: Label<string> = {
 
 const BACKUP_LABEL: Label<string> = {
   ...SCHEDULE_LABEL,
-  laterValues: { [NO_BACKUP]: 6 },
   expected: `a cron expression, like 0 3 * * *, or ${MANUAL}, or ${NO_BACKUP}`,
   examples: [...SCHEDULE_LABEL.examples, NO_BACKUP],
   parse: (text) => (text === NO_BACKUP ? text : SCHEDULE_LABEL.parse(text)),

@@ -67,7 +67,7 @@ export interface StackDeploy {
    * anonymous volumes start empty.
    */
   readonly AnonymousVolumes?: "keep" | "renew";
-  /** Asks a leader of 0.6.0 to adopt the volumes of an image that no node can read. Later ones always do. */
+  /** For 0.6.0: asks its leader to adopt the volumes of an image that no node can read. Later ones always do. */
   readonly AdoptsLater?: boolean;
   /**
    * The names of services for which nobody has asked for a newer image. A moved tag is guarded,
@@ -227,7 +227,7 @@ export interface StackVersionReport {
   readonly Version: number;
   readonly CreatedAt: string;
   readonly Cause: string;
-  /** The cause as a value. Managers of 0.4.0 don't tell. */
+  /** The cause as a value. */
   readonly Origin?: StackVersionOrigin;
   readonly Client: string;
   readonly Changes: readonly string[];

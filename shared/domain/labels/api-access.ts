@@ -7,7 +7,7 @@ import { type Label, oneOf, withSynonyms } from "./service-labels.ts";
 /** "full" is skepd's own API, and "monitor" is its lists, events, stats and logs. */
 export type ApiAccess = "read" | "monitor" | "full" | "engine";
 
-/** An older node gives a task with "monitor" the whole API. */
+/** For 0.6.0: its node gives a task with "monitor" the whole API. */
 export const MONITOR_LEVEL = 7;
 
 /**

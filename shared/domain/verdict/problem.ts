@@ -64,7 +64,7 @@ export interface Problem {
   readonly title: string;
   /** Why, in whole sentences: "Its process exits with code 3 after about 40 s." */
   readonly cause: string;
-  /** Absent from a manager before 0.6.0, and in a team's view of a problem that is not its own. */
+  /** Absent in a team's view of a problem that is not its own. */
   readonly impact?: Impact;
   readonly startedMs: Instant;
   /** Absent while the problem lasts. */

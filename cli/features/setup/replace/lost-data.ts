@@ -51,9 +51,7 @@ function stepOf(volume: VolumeReport, reading: Reading | undefined): VolumeStep 
   const obstacle = (why: string): VolumeStep => ({ volume, kind: "obstacle", why });
   switch (Source?.Kind) {
     case undefined:
-      return obstacle(
-        `The managers are older than 0.6.0, and don't name the source of ${Name}. ${FOLLOW_ADVICE}`,
-      );
+      return obstacle(`The managers don't name the source of ${Name}. ${FOLLOW_ADVICE}`);
     case "unknown":
       return obstacle(`A node still measures its copy of ${Name}. Try again in a moment.`);
     case "unneeded":

@@ -139,7 +139,8 @@ function anonymousVolumes(
 ): readonly LeftData[] {
   if (isJob(Spec) || Spec.Labels?.[IMAGE_VOLUMES_LABEL.name] === "discard") return [];
   const isSingle = isSingleReplica(Spec);
-  // The node gives a single replica's volume a home as soon as it holds data. A node of 0.6.0 does not.
+  // The node gives a single replica's volume a home as soon as it holds data.
+  // For 0.6.0: its node does not.
   if (isSingle && !facts.node.SkepVersion?.startsWith("0.6.")) return [];
   return tasksOn(facts)
     .flatMap((task) => (task.ServiceID === ID && mounts.get(task.ID)) || [])

@@ -1,4 +1,4 @@
-/** Asks a cluster of Skep 0.6 and its machines what the candidates of new-ties.ts have mounted. */
+/** For 0.6.0: asks its cluster and the machines what the candidates of new-ties.ts have mounted. */
 
 import { imageOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import {

@@ -1,4 +1,4 @@
-/** Finds the services that fail over under Skep 0.6, and will wait for their node after the upgrade. */
+/** For 0.6.0: finds the services that fail over under it, and will wait for their node after the upgrade. */
 
 import type { ApiService, ApiTask } from "../../../../shared/domain/api/api-types.ts";
 import { LABELS } from "../../../../shared/domain/gen/labels.ts";

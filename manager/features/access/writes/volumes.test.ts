@@ -28,15 +28,11 @@ async function start(grants?) {
   };
 }
 
-test("a claim gets only what Skep makes for the team, and what a node of 0.4.0 makes", async () => {
+test("a claim gets only what Skep makes for the team", async () => {
   const { jane, admin, store, named, isTeams } = await start();
-  const old = node("old");
-  const description = { ...old.description, skepVersion: "0.4.0" };
-  await store.update((tx) => tx.create("node", { ...old, description }));
   await ok(jane.create(db("shop", volume("shop_data"))));
   const found = ["task:t.owner1", "task:t", "task:t.owner2", "created:1"];
   expect(found.filter((one) => isTeams("shop_data", one))).toEqual(["task:t.owner1"]);
-  expect(isTeams("shop_data", "task:t", "old")).toBe(true);
 
   await ok(admin.create(db("logs", volume("shop_data", { ReadOnly: true }))));
   const sent = (name) => {

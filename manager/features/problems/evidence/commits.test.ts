@@ -122,13 +122,6 @@ test("a follower that can't reach the leader's control port is never green", asy
   expect(isGreen(cluster, "c")).toBe(true);
 });
 
-test("the leader expects no confirmation from followers of 0.5.0", async () => {
-  const cluster = await settledCluster("0.5.0");
-  cluster.leaderAnswers = false;
-  await cluster.run(40);
-  expect(isGreen(cluster, "a")).toBe(true);
-});
-
 test("a leader that never starts its duties is a problem", async () => {
   const cluster = await settledCluster();
   cluster.isActing = false;
