@@ -103,6 +103,8 @@ async function execOn(newest: Promise<OtherNode>, debian: Promise<boolean>): Pro
 }
 
 async function verify(steps: Steps): Promise<void> {
+  // Tells the steps' own processes too, so that none builds the releases of the long tests.
+  process.env["SKEP_TEST_LONG"] ??= "0";
   // The downloads go on beside the first steps. A step that needs one reports its failure.
   const [debian, newest] = [prepareDebian(), installNewestNode(join(RUN_FOLDER, "node"))];
   const downloads = Promise.allSettled([debian, newest]);

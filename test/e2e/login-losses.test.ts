@@ -1,4 +1,4 @@
-/** A login and a CI job keep their cluster when its manager is retired or lost, also one of 0.4.0. */
+/** A login and a CI job keep their cluster when its manager is retired or lost. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { fileURLToPath } from "node:url";
@@ -8,16 +8,15 @@ import { ROUTER_ADDRESS } from "../lib/hosts/lan.ts";
 import { HOSTS_NEED, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
-import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
 const WAIT_MS = 90_000;
 const ISSUER = fileURLToPath(new URL("../features/access/oidc-main.ts", import.meta.url));
-const isSkipped = unavailable(...HOSTS_NEED) || releaseUnavailable("0.4.0");
+const isSkipped = unavailable(...HOSTS_NEED);
 
 describe.skipIf(isSkipped)("a login", { ...LONG, timeout: 600_000 }, () => {
-  async function startManagers(count: number, program?: string) {
-    const hosts = await startHosts({ count, engine: "none", program });
+  async function startManagers(count: number) {
+    const hosts = await startHosts({ count, engine: "none" });
     onTestFinished(() => hosts.stop());
     await hosts.init();
     await hosts.first.dockerOk("node", "promote", ...hosts.nodes.slice(1).map(({ name }) => name));
@@ -69,20 +68,5 @@ describe.skipIf(isSkipped)("a login", { ...LONG, timeout: 600_000 }, () => {
     expect.soft(await shown(job.use("skep"), "skep stack ls")).toContain("so skep goes on through");
     await logIn(`${lost.address},${forNew[1]}`);
     expect.soft(await shown(job, "skep stack ls")).not.toContain("goes on");
-  });
-
-  test("works with managers of 0.4.0, and goes on through those that its file names", async () => {
-    const { hosts, root } = await startManagers(3, await releaseProgram("0.4.0"));
-    const lost = hosts.node(2);
-    const ops = await new Person(hosts, "ops").logIn(lost, ["--role", "admin"]);
-    expect.soft(await shown(ops, "skep status")).not.toContain("Failover");
-    expect
-      .soft(await shown(root, `! skep status --without ${lost.name}`))
-      .toContain("too old for this command");
-    lost.cut();
-    await eventually("a leader is there", WAIT_MS, () => root.ok("skep node ls"));
-    const line = await shown(ops, "echo x | skep secret create key -");
-    await shown(ops, /`(skep context update .*)`/.exec(line)[1]);
-    expect.soft(await shown(ops, "skep secret ls; docker node ls")).not.toContain("goes on");
   });
 });

@@ -15,9 +15,10 @@ const CREATE = ["service", "create", "--detach", "--no-resolve-image", "--name",
 const LABELS = { "skep.backup": "none" };
 const LABELLED = [...CREATE, ...Object.entries(LABELS).map((pair) => `--label=${pair.join("=")}`)];
 const IDLE = ["--replicas=0", "busybox"];
-const NEEDS_NEW = "uses feature level 6";
+const NEEDS_NEW = `uses feature level ${FEATURE_LEVEL}`;
+const USE_NEW = ["service", "update", "--detach", "--label-add", "skep.api=full", "db"];
 
-const skipped = unavailable("docker") || releaseUnavailable("0.5.0", "0.6.0");
+const skipped = unavailable("docker") || releaseUnavailable("0.6.0");
 
 async function restart(node: TestNode, program: string): Promise<void> {
   await node.stop();
@@ -31,14 +32,11 @@ const logs = (node: TestNode, words: string): Promise<boolean> =>
 describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
   let cluster: TestCluster;
   let release: string;
-  /** Lacks the level that this cluster uses. */
-  let older: string;
   const manager = (number: number): TestNode => cluster.named(`manager-${number}`);
   const worker = (): TestNode => cluster.named("worker-1");
 
   beforeAll(async () => {
     release = await releaseProgram("0.6.0");
-    older = await releaseProgram("0.5.0");
     cluster = await TestCluster.start({ managers: 3, workers: 1, program: release });
   }, 600_000);
   afterAll(() => cluster?.stop());
@@ -56,6 +54,13 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     });
   }
 
+  async function restoreOnWorker(file: string, program: string): Promise<void> {
+    await worker().stop();
+    wipe(worker());
+    await restart(worker(), program);
+    await worker().skepOk("backup", "restore", file, ...addressFlags(worker()));
+  }
+
   const labelsAt = async (node: TestNode): Promise<unknown> =>
     JSON.parse(await node.dockerOk("service", "inspect", "--format={{json .Spec.Labels}}", "db"));
 
@@ -65,6 +70,11 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     expect(await levels()).toContain("manager-1 Ready 0.6.0 6");
     await manager(2).dockerOk(...LABELLED, ...IDLE);
     expect(await labelsAt(manager(1))).toEqual(LABELS);
+  });
+
+  test("a label of this build's level waits for the older managers", async () => {
+    const { stderr } = await manager(2).docker(...USE_NEW);
+    expect(stderr).toContain("manager-1 runs Skep 0.6.0 (level 6)");
   });
 
   test("a manager that was downgraded unseen takes what the new ones have stored", async () => {
@@ -81,37 +91,46 @@ describe.skipIf(skipped)("mixed levels", { timeout: 120_000 }, () => {
     expect(manager(3).log()).not.toContain("every manager skips it");
   });
 
-  test("0.5.0 refuses a manager's data, says why, and changes nothing", async () => {
-    const node = manager(1);
+  test("a worker of the previous release becomes a manager", async () => {
+    await manager(2).dockerOk("node", "promote", "worker-1");
+    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
+  });
+
+  test("0.6.0 opens a backup of this build, and its restored data", async () => {
+    await manager(2).dockerOk("node", "demote", "worker-1");
+    await eventually("the demoted worker is removed", WAIT_MS, () =>
+      manager(2).dockerOk("node", "rm", "--force", "worker-1"),
+    );
+    const file = join(cluster.folder, "level-6.backup");
+    await manager(2).skepOk("backup", "create", file);
+    await restoreOnWorker(file, SKEPD);
+    await restart(worker(), release);
+    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
+    await restoreOnWorker(file, release);
+    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
+    await worker().stop();
+  });
+
+  test("after a new feature, 0.6.0 refuses a manager's data, says why, and changes nothing", async () => {
+    const node = manager(3);
+    await upgrade(node);
+    await eventually("the label is taken", WAIT_MS, () => manager(2).dockerOk(...USE_NEW));
+    await expect.poll(() => labelsAt(node), { timeout: WAIT_MS }).toHaveProperty(["skep.api"]);
     await node.stop();
     const before = digests(join(node.plan.dataRoot, "swarm", "raft"));
-    await restart(node, older);
+    await restart(node, release);
     await logs(node, NEEDS_NEW);
     await node.stop();
     expect(digests(join(node.plan.dataRoot, "swarm", "raft"))).toEqual(before);
     await upgrade(node);
   });
 
-  test("a worker of the previous release becomes a manager", async () => {
-    await manager(2).dockerOk("node", "promote", "worker-1");
-    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
-  });
-
-  test("0.5.0 refuses the backup and its restored data, which 0.6.0 opens", async () => {
-    const file = join(cluster.folder, "level-6.backup");
+  test("after a new feature, 0.6.0 refuses the backup", async () => {
+    const file = join(cluster.folder, "level-7.backup");
     await manager(2).skepOk("backup", "create", file);
-    await worker().stop();
-    wipe(worker());
-    await restart(worker(), older);
-    const restore = ["backup", "restore", file, ...addressFlags(worker())];
-    const { stderr } = await worker().skep(...restore);
-    expect(stderr).toContain("this state needs feature level 6");
-    await restart(worker(), SKEPD);
-    await worker().skepOk(...restore);
-    await restart(worker(), older);
-    await logs(worker(), NEEDS_NEW);
-    await restart(worker(), release);
-    await expect.poll(() => labelsAt(worker()), { timeout: WAIT_MS }).toMatchObject(LABELS);
+    await expect(restoreOnWorker(file, release)).rejects.toThrow(
+      `this state needs feature level ${FEATURE_LEVEL}`,
+    );
   });
 });
 

@@ -18,7 +18,7 @@ import { buildTestImages } from "../lib/engine.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { longIf } from "../lib/later.ts";
 import { findCommand, unavailable } from "../lib/machine.ts";
-import { RELEASES, releaseProgram, releaseUnavailable } from "../lib/release.ts";
+import { LAST_RELEASE, RELEASES, releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
 interface ApiTask {
@@ -33,8 +33,8 @@ const skipped = unavailable(...HOSTS_NEED) || releaseUnavailable(...RELEASES);
 describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => {
   const built = release === "0.1.0" ? [] : ["early-built", "late-built"];
   const replicated = ["web", "db", "templated", ...built];
-  // CI upgrades from every release, and changes and restores only what the last one stored.
-  const ifOlder = longIf(release !== RELEASES.at(-1));
+  // CI opens the older releases only from their stored files, in test/compat.
+  const ifOlder = longIf(release !== LAST_RELEASE);
   let hosts: Hosts;
   let manager: Host;
   /** Has no engine, so its tasks are processes. */
@@ -109,7 +109,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
   }, 600_000);
   afterAll(() => hosts?.stop());
 
-  test("has the same objects, tasks and containers after an upgrade", async () => {
+  test("has the same objects, tasks and containers after an upgrade", ifOlder, async () => {
     await allRun();
     expect(await readObjects(release, manager)).toEqual(objects);
     expect(await allTaskIds()).toEqual(expect.arrayContaining([...taskIds]));
@@ -117,31 +117,35 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
     expect(await manager.skepOk("backup", "ls")).toContain(`the last state of Skep ${release}`);
   });
 
-  test("deploys an unchanged stack file without replacing a task", async () => {
+  test("deploys an unchanged stack file without replacing a task", ifOlder, async () => {
     const [before] = await tasksIn("running", "shop_app");
     await deployStack(manager, release);
     await manager.dockerOk("service", "scale", "--detach", "shop_app=2");
     expect((await tasksIn("running", "shop_app", 2)).map(({ ID }) => ID)).toContain(before?.ID);
   });
 
-  test("keeps its stack as a version, and goes back to that without replacing a task", async () => {
-    const before = await tasksIn("running", "shop_app", 2);
-    await storeStackVersions(manager);
-    const format = ["--format", "{{.Version}} {{.Change}}"];
-    // A release that keeps versions has stored the first three itself.
-    const later = [
-      "6 rollback to version 4: removed service shop_new",
-      "5 deploy: new service shop_new",
-      expect.stringMatching(/^4 changed by other commands: .*Replicas 1 → 2/),
-    ];
-    expect((await manager.skepOk("stack", "history", "shop", ...format)).split("\n")).toEqual([
-      ...(hasLevel3(release) ? later : []),
-      "3 rollback to version 1: removed service shop_new",
-      "2 deploy: new service shop_new",
-      "1 found running: new service shop_app",
-    ]);
-    expect(await tasksIn("running", "shop_app", 2)).toEqual(before);
-  });
+  test(
+    "keeps its stack as a version, and goes back to that without replacing a task",
+    ifOlder,
+    async () => {
+      const before = await tasksIn("running", "shop_app", 2);
+      await storeStackVersions(manager);
+      const format = ["--format", "{{.Version}} {{.Change}}"];
+      // A release that keeps versions has stored the first three itself.
+      const later = [
+        "6 rollback to version 4: removed service shop_new",
+        "5 deploy: new service shop_new",
+        expect.stringMatching(/^4 changed by other commands: .*Replicas 1 → 2/),
+      ];
+      expect((await manager.skepOk("stack", "history", "shop", ...format)).split("\n")).toEqual([
+        ...(hasLevel3(release) ? later : []),
+        "3 rollback to version 1: removed service shop_new",
+        "2 deploy: new service shop_new",
+        "1 found running: new service shop_app",
+      ]);
+      expect(await tasksIn("running", "shop_app", 2)).toEqual(before);
+    },
+  );
 
   test("scales, updates and rolls back its services", ifOlder, async () => {
     const isNew = ({ Spec }: ApiTask): boolean =>
@@ -192,7 +196,7 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
   });
 
   // These need a cluster, but no particular release.
-  if (release === "0.1.0") {
+  if (release === LAST_RELEASE) {
     test("names the mount that a process task's command needs", async () => {
       await worker.runOk("sh", "-c", "mkdir -p /srv/app; echo 'exec sleep 100000' > /srv/app/run");
       await createService(

@@ -138,6 +138,7 @@ describe.skipIf(skipped)(`rolling upgrade from ${PREVIOUS}`, { timeout: 400_000 
     const echoed = await echoes();
     await eventually("the connection goes on", READY_MS, async () => (await echoes()) > echoed + 3);
     expect(await containers()).toEqual(before);
+    expect(await hosts.first.skepOk("info")).toMatch(/^Level: +6$/m);
     const { length } = await lookups();
     await eventually("names resolve", READY_MS, async () =>
       (await lookups()).includes("0", length),
@@ -153,60 +154,62 @@ describe.skipIf(skipped)(`rolling upgrade from ${PREVIOUS}`, { timeout: 400_000 
 
 const lacksOlder = unavailable("docker") || releaseUnavailable("0.5.0", PREVIOUS);
 
-describe.skipIf(lacksOlder)("by hand, beside a node of 0.5.0", { timeout: 300_000 }, () => {
-  const STEP = `runs Skep 0.5.0, and Skep ${SKEP_VERSION} works only with 0.6.0 or later. Upgrade every node to 0.6.0 first`;
-  const SOON_MS = 60_000;
+describe.skipIf(lacksOlder)(
+  "by hand, beside a node of 0.5.0",
+  { ...LONG, timeout: 300_000 },
+  () => {
+    const STEP = `runs Skep 0.5.0, and Skep ${SKEP_VERSION} works only with 0.6.0 or later. Upgrade every node to 0.6.0 first`;
+    const SOON_MS = 60_000;
 
-  const install = async (node: TestNode, program: string): Promise<void> => {
-    await node.stop();
-    node.program = program;
-    await node.start();
-  };
-  const tasksAt = (manager: TestNode): Promise<string> =>
-    manager.dockerOk("service", "ps", "--format", "{{.ID}} {{.Node}} {{.DesiredState}}", "db");
-  const shows = (manager: TestNode, line: string): Promise<boolean> =>
-    eventually(line, SOON_MS, async () => {
-      const format = "{{.Hostname}} {{.Status}} {{.SkepVersion}}";
-      return (await manager.skepOk("node", "ls", "--format", format)).includes(line);
+    const install = async (node: TestNode, program: string): Promise<void> => {
+      await node.stop();
+      node.program = program;
+      await node.start();
+    };
+    const tasksAt = (manager: TestNode): Promise<string> =>
+      manager.dockerOk("service", "ps", "--format", "{{.ID}} {{.Node}} {{.DesiredState}}", "db");
+    const shows = (manager: TestNode, line: string): Promise<boolean> =>
+      eventually(line, SOON_MS, async () => {
+        const format = "{{.Hostname}} {{.Status}} {{.SkepVersion}}";
+        return (await manager.skepOk("node", "ls", "--format", format)).includes(line);
+      });
+    const refuses = (manager: TestNode, other: RegExp): Promise<boolean> =>
+      eventually(`${manager.name} names the step`, SOON_MS, async () => {
+        const error = await manager.dockerOk("info", "--format", "{{.Swarm.Error}}");
+        return error.includes(STEP) && other.test(error);
+      });
+
+    /** A cluster of 0.5.0 whose worker has a task that could run anywhere. */
+    async function oldCluster(managers: number) {
+      const old = await releaseProgram("0.5.0");
+      const cluster = await TestCluster.start({ managers, workers: 1, program: old });
+      onTestFinished(() => cluster.stop());
+      const { first } = cluster;
+      const names = cluster.nodes.slice(0, managers).map(({ name }) => name);
+      for (const name of names)
+        await first.dockerOk("node", "update", "--availability=pause", name);
+      const create = ["service", "create", "--quiet", "--no-resolve-image", "--name=db"];
+      await first.dockerOk(...create, "--update-monitor=100ms", "host", "sleep", "1000");
+      for (const name of names)
+        await first.dockerOk("node", "update", "--availability=active", name);
+      return { cluster, old, worker: cluster.named("worker-1"), tasks: await tasksAt(first) };
+    }
+
+    test("the only manager names the step, and its earlier package can be put back", async () => {
+      const { cluster, old, tasks } = await oldCluster(1);
+      const manager = cluster.first;
+      expect(await manager.skep("service", "ls")).toMatchObject({
+        code: 0,
+        stderr: expect.stringContaining(STEP),
+      });
+      await install(manager, SKEPD);
+      await refuses(manager, /worker-1 runs/);
+      await install(manager, old);
+      await shows(manager, "worker-1 Ready 0.5.0");
+      expect(await tasksAt(manager)).toBe(tasks);
     });
-  const refuses = (manager: TestNode, other: RegExp): Promise<boolean> =>
-    eventually(`${manager.name} names the step`, SOON_MS, async () => {
-      const error = await manager.dockerOk("info", "--format", "{{.Swarm.Error}}");
-      return error.includes(STEP) && other.test(error);
-    });
 
-  /** A cluster of 0.5.0 whose worker has a task that could run anywhere. */
-  async function oldCluster(managers: number) {
-    const old = await releaseProgram("0.5.0");
-    const cluster = await TestCluster.start({ managers, workers: 1, program: old });
-    onTestFinished(() => cluster.stop());
-    const { first } = cluster;
-    const names = cluster.nodes.slice(0, managers).map(({ name }) => name);
-    for (const name of names) await first.dockerOk("node", "update", "--availability=pause", name);
-    const create = ["service", "create", "--quiet", "--no-resolve-image", "--name=db"];
-    await first.dockerOk(...create, "--update-monitor=100ms", "host", "sleep", "1000");
-    for (const name of names) await first.dockerOk("node", "update", "--availability=active", name);
-    return { cluster, old, worker: cluster.named("worker-1"), tasks: await tasksAt(first) };
-  }
-
-  test("the only manager names the step, and its earlier package can be put back", async () => {
-    const { cluster, old, tasks } = await oldCluster(1);
-    const manager = cluster.first;
-    expect(await manager.skep("service", "ls")).toMatchObject({
-      code: 0,
-      stderr: expect.stringContaining(STEP),
-    });
-    await install(manager, SKEPD);
-    await refuses(manager, /worker-1 runs/);
-    await install(manager, old);
-    await shows(manager, "worker-1 Ready 0.5.0");
-    expect(await tasksAt(manager)).toBe(tasks);
-  });
-
-  test(
-    "a follower names an old node, and under a leader of 0.6.0 an old worker",
-    LONG,
-    async () => {
+    test("a follower names an old node, and under a leader of 0.6.0 an old worker", async () => {
       const { cluster, old, tasks } = await oldCluster(3);
       const managers = cluster.nodes.slice(0, 3);
       const follower = async (): Promise<TestNode> => {
@@ -227,48 +230,61 @@ describe.skipIf(lacksOlder)("by hand, beside a node of 0.5.0", { timeout: 300_00
       await install(late, SKEPD);
       await refuses(late, /worker-1 runs/);
       expect(await tasksAt(managers.find((one) => one !== late))).toBe(tasks);
-    },
-  );
+    });
 
-  test("a stopped cluster's managers come back one by one, and then its worker", LONG, async () => {
-    const { cluster, tasks } = await oldCluster(3);
-    await Promise.all(cluster.nodes.map((node) => node.stop()));
-    const [first, ...others] = cluster.nodes;
-    await install(first, SKEPD);
-    await eventually("it answers without a quorum", SOON_MS, () =>
-      first.api("/skep/v1/raft/status"),
-    );
-    for (const node of others) {
-      await install(node, SKEPD);
-      await shows(first, `${node.name} Ready ${SKEP_VERSION}`);
-    }
-    expect(await tasksAt(first)).toBe(tasks);
-  });
+    test("a stopped cluster's managers come back one by one, and then its worker", async () => {
+      const { cluster, old, tasks } = await oldCluster(3);
+      await Promise.all(cluster.nodes.map((node) => node.stop()));
+      const [first, ...others] = cluster.nodes;
+      await install(first, SKEPD);
+      await eventually("it answers without a quorum", SOON_MS, () =>
+        first.api("/skep/v1/raft/status"),
+      );
+      for (const node of others) {
+        await install(node, SKEPD);
+        await shows(first, `${node.name} Ready ${SKEP_VERSION}`);
+      }
+      expect(await tasksAt(first)).toBe(tasks);
 
-  test("a node that comes back old is refused, keeps its task, and stops no manager", async () => {
-    const { cluster, old, worker, tasks } = await oldCluster(1);
-    const manager = cluster.first;
-    await worker.stop();
-    await install(manager, SKEPD);
-    await shows(manager, `${manager.name} Ready ${SKEP_VERSION}`);
-    await install(worker, old);
-    const isRefused = (): Promise<boolean> =>
-      eventually("the worker's status says why", SOON_MS, async () => {
-        const format = "--format={{.Status.State}}: {{.Status.Message}}";
-        const status = await manager.dockerOk("node", "inspect", format, worker.name);
-        return status.startsWith("disconnected: it runs Skep 0.5.0, which is too old");
-      });
-    await isRefused();
-    await install(manager, SKEPD);
-    await isRefused();
-    await install(worker, SKEPD);
-    await shows(manager, `worker-1 Ready ${SKEP_VERSION}`);
-    expect(await tasksAt(manager)).toBe(tasks);
+      // Nobody has used a feature, but the leader has stored what 0.5.0 would misread.
+      await install(first, old);
+      await eventually("0.5.0 refuses the data", SOON_MS, () =>
+        first.log().includes("uses feature level 6"),
+      );
+    });
 
-    await worker.dockerOk("swarm", "leave");
-    await install(worker, old);
-    const token = await manager.dockerOk("swarm", "join-token", "--quiet", "worker");
-    const join = ["swarm", "join", "--token", token, ...addressFlags(worker), manager.controlAddr];
-    expect((await worker.docker(...join)).stderr).toContain(`this node ${STEP}`);
-  });
-});
+    test("a node that comes back old is refused, keeps its task, and stops no manager", async () => {
+      const { cluster, old, worker, tasks } = await oldCluster(1);
+      const manager = cluster.first;
+      await worker.stop();
+      await install(manager, SKEPD);
+      await shows(manager, `${manager.name} Ready ${SKEP_VERSION}`);
+      await install(worker, old);
+      const isRefused = (): Promise<boolean> =>
+        eventually("the worker's status says why", SOON_MS, async () => {
+          const format = "--format={{.Status.State}}: {{.Status.Message}}";
+          const status = await manager.dockerOk("node", "inspect", format, worker.name);
+          return status.startsWith("disconnected: it runs Skep 0.5.0, which is too old");
+        });
+      await isRefused();
+      await install(manager, SKEPD);
+      await isRefused();
+      await install(worker, SKEPD);
+      await shows(manager, `worker-1 Ready ${SKEP_VERSION}`);
+      expect(await tasksAt(manager)).toBe(tasks);
+
+      await worker.dockerOk("swarm", "leave");
+      await install(worker, old);
+      const token = await manager.dockerOk("swarm", "join-token", "--quiet", "worker");
+      const join = [
+        "swarm",
+        "join",
+        "--token",
+        token,
+        ...addressFlags(worker),
+        manager.controlAddr,
+      ];
+      expect((await worker.docker(...join)).stderr).toContain(`this node ${STEP}`);
+    });
+  },
+);

@@ -12,7 +12,12 @@ import {
   startServers,
   YES,
 } from "../features/setup/operator.ts";
-import { containersOn, RELEASE, releasedPackage } from "../features/setup/released-cluster.ts";
+import {
+  containersOn,
+  RELEASE,
+  releasedPackage,
+  silentPackage,
+} from "../features/setup/released-cluster.ts";
 import { LABELS, type Storage, startStorage } from "../features/volume-backups/storage.ts";
 import { layOutBusybox } from "../lib/engine.ts";
 import { lacksConda } from "../lib/hosts/conda.ts";
@@ -103,6 +108,39 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a private network", { timeout: 9
       await a.runOk("skep", "node", "update", "--availability", "active", "a");
     }, 900_000);
     afterAll(() => storage?.stop());
+
+    test(
+      "skep upgrade rolls the package back after this build has led and written",
+      LONG,
+      async () => {
+        const { laptop } = servers;
+        const silent = await silentPackage(laptop.variables["SKEP_PACKAGE"], SKEP_VERSION);
+        const versionOfA = () =>
+          a.runOk("skep", "node", "ls", "--filter=name=a", "--format={{.SkepVersion}}");
+        const [before, notes] = [await containersOn(b), await notesOn(b)];
+        const terminal = laptop.terminal(`skep upgrade --package ${silent}`, SUDO, YES);
+        await eventually(
+          "this build leads",
+          4 * WAIT_MS,
+          async () => (await versionOfA()) === SKEP_VERSION,
+        );
+        await a.runOk("sh", "-c", "echo text | skep config create written -");
+        await a.runOk("docker", "service", "update", "--detach", "--label-add=by=new", "notes");
+
+        expect(await terminal.ends(), terminal.text).toBe(1);
+        expect(terminal.text).toMatch(/rolled back/);
+        await eventually(
+          "the release leads",
+          WAIT_MS,
+          async () => (await versionOfA()) === RELEASE,
+        );
+        expect(await a.runOk("docker", "config", "ls", "--format={{.Name}}")).toBe("written");
+        const label = ["service", "inspect", "--format={{.Spec.Labels.by}}", "notes"];
+        expect(await a.runOk("docker", ...label)).toBe("new");
+        await a.runOk("docker", "config", "rm", "written");
+        expect([await containersOn(b), await notesOn(b)]).toEqual([before, notes]);
+      },
+    );
 
     test("skep upgrade takes it to this build, and restarts no container", async () => {
       const before = await containersOn(b);

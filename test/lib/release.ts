@@ -92,9 +92,9 @@ export async function releaseProgram(release: Release): Promise<string> {
   return join(await buildRelease(release), "dist/agent/main.js");
 }
 
-/** Builds every release that git has. Tests that need another one say so themselves. */
+/** Builds the releases that git has. Without the long tests, as in CI, only the last one runs. */
 export async function prepareReleases(): Promise<void> {
-  for (const release of RELEASES) {
+  for (const release of process.env["SKEP_TEST_LONG"] === "0" ? [LAST_RELEASE] : RELEASES) {
     if (whyMissing(release) === undefined) await buildRelease(release);
   }
 }

@@ -155,6 +155,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/comeback/scenario.ts",
       "brings a cluster back from expired certificates, wrong clocks, old managers and old disks",
     ],
+    upgrade: [
+      "core/upgrade-scenario.ts",
+      "upgrades a cluster of the last release under load and takes it back, and refuses older nodes",
+    ],
     "old-scripts": [
       "core/old-scripts/scenario.ts",
       "plays users' scripts against the last release and today's build, and compares their exit codes",

@@ -247,8 +247,8 @@ export const AREAS: Readonly<Record<string, Owner>> = {
   power: { paths: ["agent/engine/writes/", "agent/images/repair/"], tests: e2e("power-cuts") },
   releases: {
     paths: FORMATS,
-    scenarios: ["old-scripts"],
-    tests: [...e2e("releases", "rolling-upgrade", "mixed-levels"), ...sim("mixed-levels")],
+    scenarios: ["upgrade", "old-scripts"],
+    tests: [...e2e("releases"), ...sim("mixed-levels")],
   },
   seeds: { scenarios: ["properties", "sim", "sim-tests"], tests: sim("bugs", "restarts", "sim") },
   soaks: { scenarios: ["soak", "raft-soak"] },

@@ -69,6 +69,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     migration: { args: [], minutes: 6 },
     "migration-import": { args: [], minutes: 2 },
     "migration-mesh": { args: [], minutes: 15 },
+    upgrade: { args: [], minutes: 7 },
     "old-scripts": { args: [], minutes: 5 },
     "broken-streams": { args: seeded, minutes: 4 },
     chaos: { args: seeded, minutes: 2 },

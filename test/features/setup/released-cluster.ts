@@ -76,6 +76,12 @@ export async function alteredPackage(
   return `${tree}.deb`;
 }
 
+/** Returns a package whose skepd works, but never tells systemd that it has started. */
+export function silentPackage(base: string, version: string): Promise<string> {
+  const skepd = 'delete process.env.NOTIFY_SOCKET; require("../../dist/agent/main.js");';
+  return alteredPackage(base, version, skepd);
+}
+
 export async function installByHand(machine: Machine, file: string): Promise<void> {
   await here(...(machine.enter as [string]), "apt-get", "install", "--yes", file);
 }

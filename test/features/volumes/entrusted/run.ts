@@ -6,7 +6,7 @@ import { fileURLToPath } from "node:url";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import { SKEPD } from "../../../lib/cluster.ts";
 import { type Host, type Hosts, startHosts } from "../../../lib/hosts.ts";
-import { releaseProgram } from "../../../lib/release.ts";
+import { type Release, releaseProgram } from "../../../lib/release.ts";
 import { eventually } from "../../../lib/wait.ts";
 import {
   type Life,
@@ -22,6 +22,8 @@ import { Records, STACK } from "./records.ts";
 import { SHORT_GAP_SECONDS, type Step, type Target } from "./steps.ts";
 
 export interface EntrustedOptions {
+  /** The database begins under this release. */
+  readonly release: Release;
   /** Of the three hosts. */
   readonly managers: number;
   readonly steps: Iterable<Step>;
@@ -51,7 +53,7 @@ const DRAINED_MS = 3_000;
 const nothing = (): boolean => false;
 
 export async function runEntrusted(options: EntrustedOptions): Promise<Outcome> {
-  const program = await releaseProgram("0.2.0");
+  const program = await releaseProgram(options.release);
   const hosts = await startHosts({ count: 3, managers: options.managers, program, disks: "one" });
   try {
     const outcome = await new Scenario(hosts, options).run();

@@ -13,7 +13,12 @@ export const program = declare({
   async run({ seed, seconds, managers }, { note, fault, logFolder }) {
     note(`seed ${seed}`);
     const plan = { managers, steps: drawSteps(seed), forMs: seconds * 1000 };
-    const { steps, rows, faults } = await runEntrusted({ ...plan, note, logFolder: logFolder() });
+    const { steps, rows, faults } = await runEntrusted({
+      ...plan,
+      release: "0.2.0",
+      note,
+      logFolder: logFolder(),
+    });
     note(`${steps} steps, ${rows} rows`);
     for (const one of faults) fault(one);
   },
