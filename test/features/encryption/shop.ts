@@ -9,7 +9,7 @@ import { eventually } from "../../lib/wait.ts";
 import type { Client } from "./load.ts";
 
 export const READY_MS = 120_000;
-const SITE = "shop.example.com";
+const SITE = "shop.test";
 /** The datagram that fills a packet of a plain network. */
 const FULL_BYTES = 1422;
 
