@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { chooseSnapshot, doubtOf, listUntil, parseAt } from "./choose-snapshot.ts";
+import { chooseSnapshot, doubtOf, parseAt, requireSnapshotUntil } from "./choose-snapshot.ts";
 
 const snapshot = (digit: string, Series: string, Bytes = 1024) => ({
   ID: digit.repeat(64),
@@ -39,26 +39,13 @@ test("refuses an id that matches no snapshot, or several", () => {
   expect(() => choose([snapshot("a", "one"), snapshot("b", "one")], "abcd")).toThrow("several");
 });
 
-test("as of a time, neither later snapshots nor their series or drop count", () => {
-  const at = (ms: number, one: object) => ({ ...one, Time: new Date(ms).toISOString() });
-  const [a, b] = [at(10, snapshot("a", "old")), at(20, snapshot("b", "old"))];
-  const c = at(30, snapshot("c", "new", 0));
-  const list = { Snapshots: [a, b, c], Drops: [{ ID: c.ID, Before: b, Message: "it is empty" }] };
-  const until = (ms: number) => chooseSnapshot("data", listUntil("data", list, ms), undefined, 0);
-  expect([until(19), until(20)]).toEqual([a, b]);
-  expect(() => until(30)).toThrow("have shrunk");
-  expect(() => until(9)).toThrow("data has no snapshot from");
-});
-
-test("as of a time, a drop counts that had ended by the newest snapshot of an older node's list", () => {
-  const Snapshots = [1024, 20, 1024].map((bytes, at) => ({
-    ...snapshot("abc"[at], "one", bytes),
-    Time: new Date(at).toISOString(),
-  }));
-  const until = (ms: number) =>
-    chooseSnapshot("data", listUntil("data", { Snapshots }, ms), undefined, 0);
-  expect(() => until(1)).toThrow(/has 20 B in snapshot bbbbbbbb.*\n {2}--snapshot aaaaaaaa/);
-  expect([until(0), until(2)]).toEqual([Snapshots[0], Snapshots[2]]);
+test("says so if there is no snapshot as of a time", () => {
+  expect(() => requireSnapshotUntil("data", { Snapshots: [] }, 9)).toThrow(
+    "data has no snapshot from",
+  );
+  expect(() =>
+    requireSnapshotUntil("data", { Snapshots: [snapshot("a", "one")] }, 9),
+  ).not.toThrow();
 });
 
 const NOW = Date.parse("2026-03-10T00:00Z");

@@ -8,7 +8,6 @@ import {
   hasOnlyDump,
   shortSnapshotId,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
-import { openDrops, reportDrop } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { parseDurationWithDays } from "../../../shared/util/duration.ts";
@@ -34,23 +33,12 @@ export function parseAt(text: string, flag: string, now: Instant = Date.now()): 
   throw usageError(flag, text, ms > now ? `a time before now, ${formatMinute(now)}` : forms);
 }
 
-/** Returns the list as it was at that time. A node of 0.4.0 lists the later snapshots too. */
-export function listUntil(volume: string, list: SnapshotList, untilMs: number): SnapshotList {
-  const Snapshots = (list.Snapshots ?? []).filter(({ Time }) => Date.parse(Time) <= untilMs);
-  const newest = Snapshots.at(-1);
-  if (newest === undefined) {
-    const why = list.Warning ?? `\`${sh`skep volume snapshots ${volume}`}\` lists them`;
-    const problem = `${volume} has no snapshot from ${formatMinute(untilMs)} or earlier`;
-    throw new CliError(EXIT.notFound, escapedLine(`${problem}; ${why}`));
-  }
-  if (Snapshots.length === list.Snapshots?.length) return list;
-  // The node has judged the latest snapshot, and a drop of that time may have ended since.
-  const history = Snapshots.map(({ ID: id, Time, Bytes: bytes, Series: series }) => {
-    return { id, takenMs: Date.parse(Time), bytes, series };
-  });
-  const open = (list.Drops ?? []).filter(({ Before }) => Before.Time < newest.Time);
-  const drops = [...open, ...openDrops(history).map(reportDrop)];
-  return { ...list, Snapshots, Drops: [...new Map(drops.map((d) => [d.Before.ID, d])).values()] };
+/** Refuses an empty list of the snapshots until that time. */
+export function requireSnapshotUntil(volume: string, list: SnapshotList, untilMs: number): void {
+  if (list.Snapshots?.length) return;
+  const why = list.Warning ?? `\`${sh`skep volume snapshots ${volume}`}\` lists them`;
+  const problem = `${volume} has no snapshot from ${formatMinute(untilMs)} or earlier`;
+  throw new CliError(EXIT.notFound, escapedLine(`${problem}; ${why}`));
 }
 
 /** Says what a person must know before tasks start on the snapshot. `isRisky`: only its dump is reliable. */

@@ -29,7 +29,7 @@ import { pollPatiently } from "../../context/follow-progress.ts";
 import { fullVolumeNames } from "../../project/names/volume-names.ts";
 import { whileStopped } from "../stop/stop-driver.ts";
 import { followMove, successText } from "../volume-moves/follow-move.ts";
-import { chooseSnapshot, doubtOf, listUntil, parseAt } from "./choose-snapshot.ts";
+import { chooseSnapshot, doubtOf, parseAt, requireSnapshotUntil } from "./choose-snapshot.ts";
 import { freeTarget, saveExtraction } from "./extract-driver.ts";
 import {
   backedUpStack,
@@ -229,8 +229,10 @@ export async function listSnapshots(
   const list = until(first)
     ? first
     : await pollPatiently(context, "try again later", { ask, until });
-  if (list.Snapshots !== undefined)
-    return UntilMs === undefined ? list : listUntil(Name, list, UntilMs);
+  if (list.Snapshots !== undefined) {
+    if (UntilMs !== undefined) requireSnapshotUntil(Name, list, UntilMs);
+    return list;
+  }
   throw new CliError(EXIT.failed, escapedLine(`cannot read the backups of ${Name}: ${list.Error}`));
 }
 

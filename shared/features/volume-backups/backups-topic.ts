@@ -106,7 +106,7 @@ export interface Snapshot {
   /** The size of the files, before restic compresses them. */
   readonly bytes: number;
   readonly series: string;
-  /** The snapshots of Skep 0.4.0 don't say it. */
+  /** Absent if the snapshot's tags don't say it. */
   readonly how?: How;
 }
 
