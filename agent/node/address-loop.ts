@@ -13,7 +13,6 @@ import type { StoredAddresses } from "./phase.ts";
 
 export interface AddressWatchOptions {
   readonly interfaces: () => readonly InterfaceAddress[];
-  readonly defaultAdvertiseAddr: string;
   readonly clock: Clock;
   readonly log: Logger;
 }
@@ -41,7 +40,7 @@ export class AddressWatch {
   constructor(options: AddressWatchOptions, stored: StoredAddresses) {
     this.#options = options;
     this.#found = options.interfaces();
-    this.#current = followAddresses(stored, this.#found, options.defaultAdvertiseAddr);
+    this.#current = followAddresses(stored, this.#found);
   }
 
   get current(): Followed {
@@ -76,8 +75,7 @@ export class AddressWatch {
 
   /** The operator has chosen other addresses. */
   set(addresses: StoredAddresses): void {
-    const { interfaces, defaultAdvertiseAddr } = this.#options;
-    this.#adopt(followAddresses(addresses, interfaces(), defaultAdvertiseAddr));
+    this.#adopt(followAddresses(addresses, this.#options.interfaces()));
   }
 
   #lookAfter(ms: number): void {
@@ -87,7 +85,7 @@ export class AddressWatch {
   }
 
   #look(): void {
-    const { interfaces, defaultAdvertiseAddr, log } = this.#options;
+    const { interfaces, log } = this.#options;
     let found: readonly InterfaceAddress[];
     try {
       found = interfaces();
@@ -102,7 +100,7 @@ export class AddressWatch {
     this.#isStirred = false;
     this.#lookAfter(maySleep ? MONITORED_MS : LOOK_MS + MS_AN_ADDRESS * found.length);
     if (isSame) return;
-    const next = followAddresses(this.#current.addresses, found, defaultAdvertiseAddr);
+    const next = followAddresses(this.#current.addresses, found);
     // A DHCP client may take an address away and add it again, so a loss counts at the second look.
     const isLoss = this.#isLoss(next);
     this.#found = found;

@@ -233,7 +233,7 @@ export function withDataPathOf(old: StoredAddresses, next: StoredAddresses): Sto
 
 function ownAddresses(stored: StoredAddresses): OwnAddresses {
   const own = (name: AddressName, host: string): OwnHost => {
-    const device = stored.devices?.[name];
+    const device = stored.devices[name];
     return { host, ...(device !== undefined && { device }) };
   };
   const endpoint = (name: AddressName): OwnEndpoint => ({

@@ -15,7 +15,6 @@ import {
   followAddresses,
   managerAddresses,
 } from "./follow-addresses.ts";
-import type { StoredAddresses } from "./phase.ts";
 
 /** Such as "eth0 10.0.0.1/24, eth1 10.1.0.1/24". */
 function devices(text: string): readonly InterfaceAddress[] {
@@ -47,7 +46,7 @@ function joined(
   const addresses = storedAddresses(resolveAddresses({ ...NOTHING, ...request }, contextOf(first)));
   let followed: Followed = { addresses, gone: [] };
   for (const text of [first, ...later])
-    followed = followAddresses(followed.addresses, devices(text), "");
+    followed = followAddresses(followed.addresses, devices(text));
   return followed;
 }
 
@@ -106,19 +105,6 @@ test("each address follows its own device", () => {
   });
 });
 
-test.each([
-  ["eth0", "10.0.0.2:2377"],
-  ["", "10.0.0.1:2377 gone"],
-])("a state of 0.2.0, with the default advertise address %j, becomes %s", (device, expected) => {
-  const old: StoredAddresses = {
-    listenAddr: "0.0.0.0:2377",
-    advertiseAddr: "10.0.0.1:2377",
-    dataPathAddr: "",
-  };
-  const { addresses } = followAddresses(old, devices(START), device);
-  expect(show(followAddresses(addresses, devices("eth0 10.0.0.2/24"), device))).toBe(expected);
-});
-
 test("a worker misses only the address of its containers, a manager all", () => {
   const request = { listenAddr: "10.0.0.1", dataPathAddr: "eth1" };
   const followed = joined(request, `${START}, eth1 10.1.0.1/24`, "eth1 10.1.0.1/24");
@@ -146,7 +132,7 @@ describe("the operator's change", () => {
   const change = (request: Partial<AddressRequest>): Followed => {
     const { addresses } = joined({ listenAddr: "10.0.0.1:4000" }, START, moved);
     const changed = changeAddresses(addresses, { ...NOTHING, ...request }, contextOf(moved));
-    return followAddresses(changed, devices(moved), "");
+    return followAddresses(changed, devices(moved));
   };
 
   test.each([
@@ -176,7 +162,7 @@ describe("the operator's change", () => {
 
 function watchOf(clock: HandClock, text: () => string): AddressWatch {
   const interfaces = () => devices(text());
-  const options = { interfaces, defaultAdvertiseAddr: "", clock, log: silentLogger };
+  const options = { interfaces, clock, log: silentLogger };
   return new AddressWatch(options, joined({}, START).addresses);
 }
 

@@ -32,14 +32,11 @@ const FLAGS: Readonly<Record<AddressName, string>> = {
   dataPathAddr: "--data-path-addr",
 };
 
-/** @param defaultDevice `--swarm-default-advertise-addr`, which may also be an address or empty */
 export function followAddresses(
   stored: StoredAddresses,
   interfaces: readonly InterfaceAddress[],
-  defaultDevice: string,
 ): Followed {
-  const devices = stored.devices ?? guessDevices(stored, interfaces, defaultDevice);
-  const { listenAddr, advertiseAddr, dataPathAddr } = stored;
+  const { listenAddr, advertiseAddr, dataPathAddr, devices } = stored;
   const next = { listenAddr, advertiseAddr, dataPathAddr };
   const localAddrs = new Set<string>();
   const gone: AddressName[] = [];
@@ -57,16 +54,6 @@ export function followAddresses(
     if (wasThere && !isThere) gone.push(name);
   }
   return { addresses: { ...next, devices, localAddrs: [...localAddrs] }, gone };
-}
-
-/** Releases before 0.3.0 stored only the address, whatever the operator had named. */
-function guessDevices(
-  { advertiseAddr }: StoredAddresses,
-  interfaces: readonly InterfaceAddress[],
-  defaultDevice: string,
-): NonNullable<StoredAddresses["devices"]> {
-  const onDevice = interfaces.filter((entry) => entry.interface === defaultDevice);
-  return has(onDevice, bareHost(advertiseAddr)) ? { advertiseAddr: defaultDevice } : {};
 }
 
 /**
@@ -111,7 +98,7 @@ export function addressProblem({ addresses, gone }: Followed, isManager: boolean
   const missed = gone.filter((name) => isManager || name === dataName(addresses));
   if (missed.length === 0) return "";
   const hosts = [...new Set(missed.map((name) => hostIn(addresses, name)))];
-  const devices = [...new Set(missed.flatMap((name) => addresses.devices?.[name] ?? []))];
+  const devices = [...new Set(missed.flatMap((name) => addresses.devices[name] ?? []))];
   const effect = missed.includes(dataName(addresses))
     ? "tasks here get no requests from other nodes"
     : "other nodes do not reach this manager";

@@ -127,7 +127,7 @@ export class NodeLifecycle implements NodeLife {
 
   /** Answers before `start` too. */
   async wasInCluster(): Promise<boolean> {
-    return (await readState(this.#options.stateDir)).kind === "present";
+    return (await readState(this.#options)).kind === "present";
   }
 
   start(): Promise<void> {
@@ -135,7 +135,7 @@ export class NodeLifecycle implements NodeLife {
       const { stateDir, log } = this.#options;
       await mkdir(stateDir, { recursive: true, mode: 0o700 });
       await endOrphan(stateDir, ORPHAN_GRACE_MS, log);
-      const stored = await readState(stateDir);
+      const stored = await readState(this.#options);
       if (stored.kind === "none") {
         // Files of an interrupted init, join or restore.
         await removeState(stateDir, true);
@@ -404,8 +404,7 @@ export class NodeLifecycle implements NodeLife {
   }
 
   async #enter(joined: Joined, forceNewCluster = false): Promise<void> {
-    const { stateDir, startAgent, interfaces, defaultAdvertiseAddr, clock, rng, log } =
-      this.#options;
+    const { stateDir, startAgent, interfaces, clock, rng, log } = this.#options;
     const member = new ClusterMember({
       ...joined,
       stateDir,
@@ -413,7 +412,6 @@ export class NodeLifecycle implements NodeLife {
       manager: this.#manager,
       managerStart: (at, how, key) => this.#managerStart(at, how, key),
       interfaces,
-      defaultAdvertiseAddr,
       startAgent,
       clock,
       rng,

@@ -11,7 +11,6 @@ import type { ChildPhase } from "../supervisor/supervisor-loop.ts";
 import type { AddressName } from "./addresses.ts";
 import { ERASES_STATE } from "./refusals.ts";
 
-/** Releases before 0.3.0 ignore the optional fields, and drop them when they write. */
 export interface StoredAddresses {
   /** host:port. */
   readonly listenAddr: string;
@@ -19,7 +18,7 @@ export interface StoredAddresses {
   /** Without a port; empty: the advertised address. */
   readonly dataPathAddr: string;
   /** The device that each address follows, if any. */
-  readonly devices?: Readonly<Partial<Record<AddressName, string>>>;
+  readonly devices: Readonly<Partial<Record<AddressName, string>>>;
   /** Those of the addresses that a device of this machine has had, without ports. */
   readonly localAddrs?: readonly string[];
 }

@@ -21,8 +21,7 @@ export interface AssignedSpec {
   readonly id: string;
   readonly spec: ServiceSpec;
   readonly registryAuth?: Uint8Array;
-  /** Absent in files of older agents. */
-  readonly networks?: readonly NodeLocalNetwork[];
+  readonly networks: readonly NodeLocalNetwork[];
 }
 
 /** The owners of teams' volumes, by the indexes of their mounts. */

@@ -3,7 +3,7 @@
  * manager. It has no secrets, configs or registry credentials, so tasks without a container wait
  * for a manager.
  */
-import { migrateTaskSpec } from "../../shared/domain/migration/node-files/task-specs.ts";
+import { migrateTaskRecords } from "../../shared/domain/migration/node-files/task-records.ts";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
 import { TASK_STATES } from "../../shared/domain/task-state.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -61,7 +61,7 @@ export function parseRecords(text: string): { records: StoredTask[]; damaged: bo
     if (record === undefined) damaged = true;
     else records.push(record);
   }
-  return { records, damaged };
+  return { records: migrateTaskRecords(records), damaged };
 }
 
 function parseRecord(line: string): StoredTask | undefined {
@@ -83,11 +83,7 @@ function parseRecord(line: string): StoredTask | undefined {
     (kind === "task" && typeof assigned?.task?.id === "string" && isStatus(status)) ||
     (kind === "status" && typeof id === "string" && isStatus(status)) ||
     (kind === "gone" && typeof id === "string");
-  return whole ? migrated(value as StoredTask) : undefined;
-}
-
-function migrated(record: StoredTask): StoredTask {
-  return record.kind === "spec" ? { ...record, spec: migrateTaskSpec(record.spec) } : record;
+  return whole ? (value as StoredTask) : undefined;
 }
 
 type Named = { readonly id?: unknown } | null;

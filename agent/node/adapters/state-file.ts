@@ -1,7 +1,9 @@
 /** STATE_DIR/state.json: this node's cluster and addresses. */
+
 import { existsSync } from "node:fs";
 import { rename, rm } from "node:fs/promises";
 import { join } from "node:path";
+import { migrateNodeState } from "../../../shared/domain/migration/node-files/node-state.ts";
 import type { Successor } from "../../../shared/domain/nodes/manager-ipc.ts";
 import { readFileIfAny, syncDirectory, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { localBackupsIn } from "../../../shared/node/local-backups.ts";
@@ -9,6 +11,7 @@ import { type SealedFile, writeSealed } from "../../../shared/node/sealed-file.t
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ManagerAddr } from "../../membership/lifecycle.ts";
+import type { InterfaceAddress } from "../addresses.ts";
 import type { StoredNode } from "../phase.ts";
 import { wayOut } from "../refusals.ts";
 
@@ -27,11 +30,20 @@ export async function writeState(stateDir: string, state: StoredNode): Promise<v
   await writeFileAtomic(fileIn(stateDir), `${text}\n`, 0o600);
 }
 
-export async function readState(stateDir: string): Promise<StoredState> {
+interface ReadOptions {
+  readonly stateDir: string;
+  readonly interfaces: () => readonly InterfaceAddress[];
+  readonly defaultAdvertiseAddr: string;
+}
+
+export async function readState(options: ReadOptions): Promise<StoredState> {
+  const { stateDir, interfaces, defaultAdvertiseAddr: name } = options;
   const text = await readFileIfAny(fileIn(stateDir));
   if (text === undefined) return { kind: "none" };
+  const onDevice = interfaces().filter((entry) => entry.interface === name);
+  const device = { name, addresses: onDevice.map(({ address }) => address) };
   try {
-    return { kind: "present", state: parseState(JSON.parse(text)) };
+    return { kind: "present", state: parseState(migrateNodeState(JSON.parse(text), device)) };
   } catch (error) {
     return { kind: "broken", why: `${fileIn(stateDir)}: ${messageOf(error)}` };
   }
@@ -114,8 +126,7 @@ export async function removeRaftState(stateDir: string, keepsBackups = false): P
   await rm(raftDirectory(stateDir), { recursive: true, force: true });
 }
 
-function parseState(value: unknown): StoredNode {
-  const record = value as Readonly<Record<string, unknown>>;
+function parseState(record: Readonly<Record<string, unknown>>): StoredNode {
   if (record["version"] !== VERSION) {
     throw new Error(`version ${JSON.stringify(record["version"])}, expected ${VERSION}`);
   }
@@ -148,7 +159,6 @@ function parseOrigins({
   if (!Array.isArray(localAddrs) || !localAddrs.every(isText)) {
     throw new Error(`localAddrs: ${JSON.stringify(localAddrs)}, expected a list of addresses`);
   }
-  if (devices === undefined) return { localAddrs };
   if (typeof devices !== "object" || devices === null || !Object.values(devices).every(isText)) {
     throw new Error(`devices: ${JSON.stringify(devices)}, expected an object of device names`);
   }
