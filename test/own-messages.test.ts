@@ -6,8 +6,31 @@ import { describe, expect, test } from "vitest";
 import { messageSearches } from "./lib/message-searches.ts";
 import { projectFiles } from "./lib/project-files.ts";
 
-/** Turns what a release has stored, and what a node of the previous release sends, into values. */
-const OLD_TEXTS = "shared/domain/old-texts/";
+/** Turns what a release has stored into values. */
+const MIGRATION = "shared/domain/migration/";
+/** A file that imports one of the migration's readers of sentences searches them too. */
+const IMPORTS_READER = /from "[^"]*\/migration\/[\w-]+-texts\.ts"/;
+
+/** The files that get nothing but Skep's words, and why. Don't add one: send a tag with the words. */
+const ONLY_WORDS: Readonly<Record<string, readonly string[]>> = {
+  "a manager of 0.6.0 sends no tag": [
+    "cli/features/setup/replace/replace-driver.ts",
+    "cli/waiting/converge.ts",
+  ],
+  "a node's report or a warning of Docker's API has no place for a tag": [
+    "cli/features/volume-copies/command.ts",
+    "manager/features/problems/backups.ts",
+    "shared/domain/api/next-runs.ts",
+  ],
+  "they take names, commands, output or advice out of a quoted error": [
+    "manager/features/access/reads/own-lines.ts",
+    "manager/features/access/reads/own-reasons.ts",
+    "manager/features/access/reads/quoted-commands.ts",
+    "manager/features/problems/command-error.ts",
+    "manager/features/problems/quoted-others.ts",
+    "shared/domain/task-reasons/last-resorts.ts",
+  ],
+};
 
 /** The files that search texts of others, by whose these are. */
 const OTHERS: Readonly<Record<string, readonly string[]>> = {
@@ -22,6 +45,12 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "shared/domain/task-reasons/engine-error.ts",
     "shared/domain/volumes/mount-failure.ts",
     "shared/features/logs/engine-errors.ts",
+  ],
+  "Docker's Swarm, whose words Skep uses too": [
+    "cli/api/api-verdict.ts",
+    "cli/features/logs/incomplete-log.ts",
+    "shared/domain/api/docker-refusals.ts",
+    "shared/domain/api/rpc-prefix.ts",
   ],
   "a registry": [
     "shared/domain/images/registry-refusals.ts",
@@ -55,25 +84,31 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
   ssh: ["cli/features/setup/machines/login-failures.ts"],
   Redis: ["manager/telemetry/adapters/redis-link.ts", "manager/telemetry/redis-write.ts"],
   "a user's template": ["manager/store/volume-patterns.ts"],
-  "the name of a column, a field, a caller or a service, which is no sentence": [
-    "cli/base/colour.ts",
-    "shared/domain/api/api-caller.ts",
-    "web/views/service/service-table.tsx",
-    "web/views/timeline/changes.ts",
-  ],
+  "the name of a column, a command, a context, a field, a caller or a service, which is no sentence":
+    [
+      "cli/base/colour.ts",
+      "cli/connection/docker-context.ts",
+      "cli/program/addressed.ts",
+      "shared/domain/api/api-caller.ts",
+      "web/views/service/service-table.tsx",
+      "web/views/timeline/changes.ts",
+    ],
   "Node.js": ["manager/raft/peers/adapters/peer-stream.ts"],
   "a PEM file": ["shared/node/pki.ts"],
 };
 
-test("no source compares or searches a message of Skep's own", () => {
+test("outside the migration, no source compares or searches a message of Skep's own", () => {
   const root = fileURLToPath(new URL("..", import.meta.url));
   const sources = projectFiles(root)
     .filter((file) => /^(agent|cli|manager|shared|web)\/.*\.tsx?$/.test(file))
     .filter((file) => !/\.test\.ts$|\/testing[./]|\/gen\//.test(file))
-    .filter((file) => !file.startsWith(OLD_TEXTS))
+    .filter((file) => !file.startsWith(MIGRATION))
     .map((file) => [file, readFileSync(join(root, file), "utf8")] as const);
-  const searches = messageSearches(new Map(sources));
-  const excused = Object.values(OTHERS).flat();
+  const imports = sources
+    .filter(([, text]) => IMPORTS_READER.test(text))
+    .map(([file]) => ({ file, line: 1, ownPhrase: "with a reader of the migration" }));
+  const searches = [...messageSearches(new Map(sources)), ...imports];
+  const excused = [...Object.values(OTHERS), ...Object.values(ONLY_WORDS)].flat();
   const wrong = searches
     .filter(({ file }) => !excused.includes(file))
     .map(({ file, line, ownPhrase }) => `${file}:${line} searches ${ownPhrase ?? "a message"}`);

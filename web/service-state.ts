@@ -1,6 +1,5 @@
 /** Gives a service's verdict a word and a tone. The rules are in shared/domain/verdict. */
 
-import { awaitsMigrationIn, updateReasonIn } from "../shared/domain/old-texts/service.ts";
 import type { ServiceFacts, ServiceRole } from "../shared/domain/verdict/facts.ts";
 import type { Problem } from "../shared/domain/verdict/problem.ts";
 import { type NodeOf, type Replicas, replicasOf } from "../shared/domain/verdict/replicas.ts";
@@ -50,17 +49,12 @@ export function standingOf(
   nodeOf: NodeOf,
   isAwaited: boolean,
 ): Standing {
-  const update = service.update && {
-    ...service.update,
-    reason: updateReasonIn(service.update.message),
-  };
-  const facts = { ...service, update, role: service.role ?? impliedRole(service, isAwaited) };
+  const facts = { ...service, role: service.role ?? impliedRole(service, isAwaited) };
   return { service, facts, replicas: replicasOf(facts, tasks, nodeOf) };
 }
 
-/** What a manager of 0.3.0 has recorded has no roles. */
+/** For a service whose live state names no role. */
 function impliedRole(service: LiveService, isAwaited: boolean): ServiceRole {
-  if (awaitsMigrationIn(service.waitsFor)) return "elsewhere";
   if (isScheduled(service)) return "scheduled";
   return isJob(service) || isAwaited ? "command" : "server";
 }

@@ -1,6 +1,6 @@
 /** Builds objects of the live state for tests. A test gives only the fields that matter to it. */
 
-import { reasonOf } from "../shared/domain/task-reasons/reason-of.ts";
+import { readTaskText } from "../shared/domain/migration/task-texts.ts";
 import type { Problem } from "../shared/domain/verdict/problem.ts";
 import type { LiveNode, LiveService, LiveTask } from "../shared/features/live/protocol.ts";
 
@@ -41,7 +41,7 @@ export function liveService(fields: Partial<LiveService> = {}): LiveService {
 }
 
 export function liveTask(fields: Partial<LiveTask> = {}): LiveTask {
-  const reason = reasonOf({ err: fields.message });
+  const reason = readTaskText(fields.message ?? "", "");
   return {
     id: "t1",
     service: "s1",

@@ -22,7 +22,7 @@ test.each([
   ["unsure", "A node is not answering", {}, { state: "disconnected" }],
   ["unsure", "A node is not answering", {}, { reachability: "unreachable" }],
   ["unsure", "A node is not answering", {}, { state: "down", role: "worker" }],
-  ["ok", "All is well", {}, { state: "down", role: "worker", message: "node has left the swarm" }],
+  ["ok", "All is well", {}, { state: "down", role: "worker", reason: { kind: "left" } }],
   ["ok", "All is well", {}, { state: "down", availability: "drain" }],
 ])("without a problem the verdict is %s: %s", (kind, text, service, node) => {
   const services = [{ name: "web", state: "well", isOk: true, ...service }];

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import { readTaskText } from "../../shared/domain/migration/task-texts.ts";
 import {
   compareTaskStates,
   DESIRED_STATES,
@@ -46,7 +46,8 @@ function view(more: Partial<TaskView>): TaskView {
 
 /** An agent's reason must be the one that a manager would read from its text. */
 function become(state: TaskState, message: string, err?: string): TaskStep {
-  const verdict = err === undefined ? { state, message } : { state, message, ...errorOf({ err }) };
+  const verdict =
+    err === undefined ? { state, message } : { state, message, err, reason: readTaskText(err, "") };
   return { kind: "become", verdict };
 }
 

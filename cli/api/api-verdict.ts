@@ -4,9 +4,8 @@ import type { ApiNode, ApiService, ApiTask } from "../../shared/domain/api/api-t
 import { LABELS } from "../../shared/domain/gen/labels.ts";
 import { SERVE_LABEL } from "../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
-import type { NodeReason, Sickness } from "../../shared/domain/nodes/node-reason.ts";
-import { nodeReasonIn, sicknessIn } from "../../shared/domain/old-texts/node.ts";
-import { updateReasonIn } from "../../shared/domain/old-texts/service.ts";
+import { updateReasonIn } from "../../shared/domain/migration/service-texts.ts";
+import { readTaskText } from "../../shared/domain/migration/task-texts.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
 import { nodeFrom } from "../../shared/domain/specs/api-node.ts";
 import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
@@ -25,8 +24,11 @@ import { type Verdict, verdictOf } from "../../shared/domain/verdict/verdict.ts"
 import { cached } from "../../shared/util/cached.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
 
+/** A Swarm sends no reasons. The releases of Skep have stored the same words, so the migration reads them. */
 export function apiReason({ Status }: Pick<ApiTask, "Status">): TaskReason | undefined {
-  return reasonOf({ err: Status.Err, message: Status.Message, reason: Status.SkepReason });
+  return (
+    reasonOf({ reason: Status.SkepReason }) ?? readTaskText(Status.Err ?? "", Status.Message ?? "")
+  );
 }
 
 export function isJob({ Mode }: ServiceSpec): boolean {
@@ -127,17 +129,6 @@ export function versionedFacts(tasks: readonly ApiTask[]): readonly TaskFacts[] 
     const version = cached(versions, JSON.stringify(task.Spec ?? {}), () => versions.size);
     return taskFacts(task, version);
   });
-}
-
-export function nodeTroubleOf({ Status }: ApiNode): {
-  readonly sickness: Sickness | undefined;
-  readonly reason: NodeReason | undefined;
-} {
-  const { Message = "", SkepSickness, SkepReason } = Status;
-  return {
-    sickness: SkepSickness ?? sicknessIn(Message),
-    reason: SkepReason ?? nodeReasonIn(Message),
-  };
 }
 
 export function nodesAmong(nodes: Iterable<ApiNode>): NodeOf {

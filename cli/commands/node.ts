@@ -6,7 +6,6 @@ import { EDGE_LABEL, edgeLabelWarning } from "../../shared/domain/nodes/edge-nod
 import { rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
-import { nodeTroubleOf } from "../api/api-verdict.ts";
 import { type GuardOptions, isCareful, withGuards } from "../api/guard-driver.ts";
 import { getNode, selfId, updateNode } from "../api/node-calls.ts";
 import { addTasks } from "../api/task-rows.ts";
@@ -165,7 +164,7 @@ const SICK_NOTES = {
 
 function troubleOf(node: ApiNode, needsReboot: boolean): string {
   if (rebootOf(node.Spec) !== undefined) return " (rebooting)";
-  const { sickness, reason } = nodeTroubleOf(node);
+  const { SkepSickness: sickness, SkepReason: reason } = node.Status;
   if (sickness !== undefined) return ` (${SICK_NOTES[sickness] ?? "sick"})`;
   const lacksAddress = reason?.kind === "address-gone" || reason?.kind === "address-taken";
   if (lacksAddress) return " (no address)";

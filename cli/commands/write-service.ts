@@ -1,6 +1,6 @@
 /** Sends a service's spec, with the guards and the registry's login that the flags ask for. */
 import { RESOLVE_IMAGE } from "../../shared/domain/api/docker-api.ts";
-import { listsNextRuns } from "../../shared/domain/old-texts/service.ts";
+import { listsNextRuns } from "../../shared/domain/api/next-runs.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { escapedLine } from "../../shared/util/plain-text.ts";
 import { guarded } from "../api/guard-driver.ts";

@@ -16,8 +16,8 @@ import type {
 import type { Bytes, Empty } from "../../shared/contract/media.ts";
 import { USER_NAME } from "../../shared/domain/api/api-caller.ts";
 import { USER_HEADER } from "../../shared/domain/api/docker-api.ts";
+import { withoutRpcPrefix } from "../../shared/domain/api/rpc-prefix.ts";
 import { isTooOld } from "../../shared/domain/live-peers.ts";
-import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
 import { isRefusal, readRefusal, readText } from "../../shared/node/docker-client/answers.ts";
 import type { ApiAddress } from "../../shared/node/docker-client/connections.ts";
 import {

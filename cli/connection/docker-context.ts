@@ -5,7 +5,6 @@ import { existsSync, readdirSync } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { homedir } from "node:os";
 import { join } from "node:path";
-import { CONTEXT_DESCRIPTION, isContextOfCluster } from "../../shared/domain/old-texts/context.ts";
 import { writeFileAtomic } from "../../shared/node/atomic-file.ts";
 import { readInputFile } from "../../shared/node/input-file.ts";
 import { CliError, EXIT } from "../base/exit.ts";
@@ -84,17 +83,20 @@ export function hasContext(name: string, env: NodeJS.ProcessEnv): boolean {
   return name === DOCKERS_DEFAULT || existsSync(join(folderOf("meta", name, env), "meta.json"));
 }
 
+/** The description is the only mark of a context that skep has written, so it must not change. */
+const CLUSTER_MARK = "Skep cluster";
+
 /** True if skep has written the context. It then means a cluster, and not one machine. */
 export function isOfCluster(name: string, env: NodeJS.ProcessEnv): boolean {
   const meta = readJson(join(folderOf("meta", name, env), "meta.json")) as ContextMeta;
-  return isContextOfCluster(meta.Metadata?.Description);
+  return meta.Metadata?.Description === CLUSTER_MARK;
 }
 
 /** Returns the text of a context's meta.json. */
 export function contextMeta(name: string, host: string, metadata: object = {}): string {
   return JSON.stringify({
     Name: name,
-    Metadata: { Description: CONTEXT_DESCRIPTION, ...metadata },
+    Metadata: { Description: CLUSTER_MARK, ...metadata },
     Endpoints: { docker: { Host: host, SkipTLSVerify: false } },
   });
 }

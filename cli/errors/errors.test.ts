@@ -47,7 +47,6 @@ test.each([
     "Resources.MemorySwappiness: 200: expected 0 to 100",
     '--memory-swappiness: invalid value "200": expected 0 to 100',
   ],
-  ["service create", "Limits: invalid cpu value 0", "--limit-cpu: invalid cpu value 0"],
   [
     "service scale",
     "Mode.Replicated.Replicas: 9999999: expected at most 1000000",
@@ -82,7 +81,6 @@ test.each([
   ["status", SWARM_TEXTS.notActive, "`skep setup USER@HOST` makes one."],
   ["ps", SWARM_TEXTS.locked, "Please use `skep unlock` to unlock it."],
   ["ps", SWARM_TEXTS.noLeader, "`skep status` says which managers are missing."],
-  ["ps", "no quorum of managers answered: reads cannot be served", "managers are missing."],
   [
     "status",
     SWARM_TEXTS.notManager,
@@ -90,6 +88,12 @@ test.each([
   ],
 ])("%s gives a next step after %s", async (words, message, end) => {
   expect((await explain(words, message)).slice(-end.length)).toBe(end);
+});
+
+test("names the flag of the part of a field that is refused", async () => {
+  const reason = { kind: "bad-field", field: "Limits", part: "NanoCPUs" };
+  const body = JSON.stringify({ message: "Limits: invalid cpu value 0", reason });
+  expect(await explain("service create", body)).toBe("--limit-cpu: invalid cpu value 0");
 });
 
 test("a locked manager is unlocked by the way that has reached it", async () => {

@@ -1,7 +1,7 @@
 /** Waits until a service has converged. */
 
 import type { ApiNode, ApiService } from "../../shared/domain/api/api-types.ts";
-import { revisionOriginIn } from "../../shared/domain/old-texts/service.ts";
+import { revisionOriginIn } from "../../shared/domain/migration/service-texts.ts";
 import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
@@ -87,8 +87,8 @@ async function wasUndone(context: CliContext, service: ApiService, wait: Wait): 
   if (wait.goesBack || since === undefined || filesOf(service.Spec).length === 0) return false;
   const asked = context.api().call(`/skep/v1/services/${service.ID}/history`);
   const history = (await asked.catch(withoutRoute)) ?? [];
-  // The newest version is first.
-  const origins = history.map(({ Cause }) => revisionOriginIn(Cause));
+  // For 0.6.0: its managers send no origins. The newest version is first.
+  const origins = history.map(({ Origin, Cause }) => Origin ?? revisionOriginIn(Cause));
   const lastRollout = origins.findIndex((one) => one === "new-files" || one === "undeployed");
   if (lastRollout < 0) return false;
   // A time after the service's last change is from a clock that was ahead.

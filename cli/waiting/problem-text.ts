@@ -1,6 +1,5 @@
 /** Words one problem: its title, and below it since when, why, the evidence and the next step. */
 
-import { targetOfOldCommand } from "../../shared/domain/old-texts/advice.ts";
 import {
   adviceOf,
   type Evidence,
@@ -17,6 +16,7 @@ import { plainLine, splitAtCommands } from "../../shared/util/plain-text.ts";
 import { choiceLines } from "../base/advice-text.ts";
 import { type Colour, paint, withoutColours } from "../base/colour.ts";
 import type { CliContext } from "../context/context.ts";
+import { defaultTarget } from "./command-target.ts";
 
 export interface Style {
   readonly hasColours: boolean;
@@ -71,7 +71,7 @@ export function adviceLines(
 function nextLines(next: NextStep, style: Style, node?: Subject): readonly string[] {
   const lines = choiceLines(adviceOf(next), {
     wrap: (text, indent) => wrapped(text, { ...style, columns: style.columns - indent }),
-    highlight: (command, runsOn = targetOfOldCommand(command, node)) =>
+    highlight: (command, runsOn = defaultTarget(command, node)) =>
       painted(style, "cyan", style.address?.(command, runsOn) ?? command),
   });
   return labelled("Next", lines);

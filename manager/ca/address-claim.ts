@@ -14,6 +14,7 @@
 
 import { dataAddressOf, NO_ADDRESS } from "../../shared/domain/nodes/data-address.ts";
 import { absenceOf } from "../../shared/domain/nodes/node-absence.ts";
+import type { NodeReason } from "../../shared/domain/nodes/node-reason.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { bareHost } from "../../shared/util/host-port.ts";
@@ -33,6 +34,8 @@ export interface SettledAddresses {
   readonly addresses: NodeAddresses;
   /** What is wrong with the node's address, or "". */
   readonly reason: string;
+  /** The same as a value. */
+  readonly fault?: NodeReason;
 }
 
 export function settleAddresses(
@@ -46,12 +49,13 @@ export function settleAddresses(
   if (isGone !== true && (source === undefined || isKnown)) return { addresses, reason: "" };
   const others = [...tx.all("node")].filter(({ id }) => id !== node?.id);
   if (isGone === true) {
-    const reason = `${goneMessage(named)}: put it back, or run \`skep reconnect\` on the node`;
+    const reason = `advertise_addr: ${named} is gone from the node's devices: put it back, or run \`skep reconnect\` on the node`;
+    const fault = { kind: "address-gone", address: named } as const;
     // Nobody sends to the only node, so a laptop that is offline still starts tasks.
-    if (others.length === 0) return { addresses, reason };
+    if (others.length === 0) return { addresses, reason, fault };
     // Over loopback, `addr` too is only the node's word.
     const addr = addresses.addr === named ? (node?.status.addr ?? "") : addresses.addr;
-    return { addresses: { addr, dataAddr: NO_ADDRESS }, reason };
+    return { addresses: { addr, dataAddr: NO_ADDRESS }, reason, fault };
   }
   const owner = others.find(
     (other) => other.description?.networkHost !== networkHost && owns(other, named, now),
@@ -60,12 +64,8 @@ export function settleAddresses(
   return {
     addresses: { addr: source ?? "", dataAddr: NO_ADDRESS },
     reason: `advertise_addr: ${named} is the address of node ${owner.id}: no node sends there`,
+    fault: { kind: "address-taken" },
   };
-}
-
-/** The start of the message of a node that has lost this address. */
-export function goneMessage(address: string): string {
-  return `advertise_addr: ${address} is gone from the node's devices`;
 }
 
 /**

@@ -3,7 +3,8 @@
 import { BUILDER_LABEL } from "../../shared/domain/labels/service-labels.ts";
 import { EDGE_LABEL } from "../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
-import { DOWN_BECAUSE, isAnswering } from "../../shared/domain/nodes/node-absence.ts";
+import { downBecause, isAnswering } from "../../shared/domain/nodes/node-absence.ts";
+import { withState } from "../../shared/domain/nodes/node-reason.ts";
 import { REBOOT_LABEL, rebootOf, withReboot } from "../../shared/domain/nodes/node-reboot.ts";
 import type { Node } from "../../shared/domain/objects.ts";
 import { NODE_SPEC, type NodeSpec } from "../../shared/domain/spec.ts";
@@ -149,7 +150,7 @@ export function leaveNode(tx: WriteTx, id: NodeId, now: Instant): void {
   if (node.status.state === "down") return;
   tx.update("node", {
     ...node,
-    status: { ...node.status, state: "down", message: DOWN_BECAUSE.left },
+    status: withState(node.status, "down", downBecause("left")),
     downSinceMs: now,
   });
 }

@@ -3,19 +3,21 @@
  * spec when it takes a deploy's new data by itself, without the settings that belong to them.
  */
 import type { Service } from "../../shared/domain/objects.ts";
-import { revisionOriginIn } from "../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
-import type { ServiceWithRevision } from "../orchestrator/next-spec.ts";
+import type { Cause, ServiceWithRevision } from "../orchestrator/next-spec.ts";
 import { changedFields } from "../orchestrator/spec-changes.ts";
 import type { ReadTx } from "../store/types.ts";
 
 /** The cause of such a spec's revision. */
-export const UNDEPLOYED = "new secrets or configs of an unfinished deploy";
+export const UNDEPLOYED: Cause = {
+  cause: "new secrets or configs of an unfinished deploy",
+  origin: "undeployed",
+};
 
 export function isUndeployed(tx: ReadTx, { id, specVersion }: Service): boolean {
   const revision = tx.get("specRevision", specRevisionId(id, specVersion));
-  return revisionOriginIn(revision?.cause) === "undeployed";
+  return revision?.origin === "undeployed";
 }
 
 /** @param write the next spec of a stored service */
@@ -23,7 +25,7 @@ export function withoutUndeployed(tx: ReadTx, write: ServiceWithRevision): Servi
   const stored = tx.get("service", write.service.id);
   if (stored === undefined || !isUndeployed(tx, stored)) return write;
   const isStill = isScaledOrRestarted(stored.spec, write.service.spec);
-  const revision = isStill ? { ...write.revision, cause: UNDEPLOYED } : write.revision;
+  const revision = isStill ? { ...write.revision, ...UNDEPLOYED } : write.revision;
   const history = write.service.history?.filter((version) => version !== stored.specVersion);
   const service = { ...write.service, ...(history?.length && { history }) };
   const { previousSpec, previousSpecVersion, previousRegistryAuth } = stored;

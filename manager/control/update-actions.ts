@@ -4,7 +4,6 @@ import { describeDependencies } from "../../shared/domain/labels/after-labels.ts
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
-import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { sh } from "../../shared/util/command-line.ts";
 import { refuse } from "../../shared/util/document.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
@@ -13,7 +12,7 @@ import type { ActionContext } from "../api/action.ts";
 import { isHeldBack, promoted } from "../orchestrator/canary.ts";
 import { historyOf, isFinished } from "../orchestrator/history.ts";
 import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
-import { withStatus } from "../orchestrator/update-status.ts";
+import { resumed, withStatus } from "../orchestrator/update-status.ts";
 import { earlierIn } from "../protections/earlier.ts";
 import { passProtections, protectRollback } from "../protections/protect.ts";
 import { shown } from "../store/shown.ts";
@@ -52,9 +51,7 @@ export function resumeUpdate(tx: WriteTx, service: Service, { now }: ActionConte
     refuseState(service, "an update that was paused");
   }
   const next = state === "paused" ? "updating" : "rollback_started";
-  // A timeout counts from now.
-  const { updateStatus, ...rest } = service;
-  tx.update("service", withStatus(rest, next, service.hold?.reason ?? "resumed by a user", now));
+  tx.update("service", resumed(service, next, "resumed by a user", now));
 }
 
 /** @returns warnings for the client */
@@ -142,8 +139,7 @@ function refuseState(service: Service, expected: string): never {
 
 /** An update also waits for what its dependencies wait for, and that may be of another stack. */
 function refuseHold(tx: WriteTx, { spec, hold }: Service): never {
-  const reason = reasonOf({ err: hold?.reason });
-  const awaited = reason?.kind === "services" ? reason.dependencies : [];
+  const awaited = hold?.unmet ?? [];
   const dependencies = awaited.map((one) => ({
     ...one,
     service: shown(tx, "service", one.service),

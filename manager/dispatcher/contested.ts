@@ -5,6 +5,7 @@
 
 import { parseWireguardKey } from "../../shared/domain/network/values.ts";
 import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
+import type { NodeReason } from "../../shared/domain/nodes/node-reason.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
 import type { NodeAddresses } from "../ca/node-address.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -19,6 +20,7 @@ export interface SettledClaims {
   readonly description: NodeDescription;
   /** Why that differs from the node's own description, or "". */
   readonly contested: string;
+  readonly fault?: NodeReason;
 }
 
 export function settle(
@@ -43,11 +45,13 @@ export function settle(
     reasons.push(`wireguard_public_key: it is a key of node ${keyOwner.id}`);
   }
   const address = dataAddressOf({ status: addresses });
-  for (const network of networksAround(address, tx.all("network"))) {
+  const networks = networksAround(address, tx.all("network"));
+  for (const network of networks) {
     const name = network.spec.Name ?? network.id;
     reasons.push(`advertise_addr: ${address} is within network ${name}: no node sends there`);
   }
-  return { description, contested: reasons.join("; ") };
+  const fault = networks.length > 0 && ({ fault: { kind: "address-taken" } } as const);
+  return { description, contested: reasons.join("; "), ...fault };
 }
 
 function withoutKeys({

@@ -141,7 +141,9 @@ export class Incoming {
       const reason = messageOf(error);
       this.complain(nodeId, reason);
       const at = this.#options.clock.now();
-      const state = { state: "down", message: reason, at, refused: true } as const;
+      const isAddress = error instanceof ClusterError && error.reason?.field === "advertise_addr";
+      const fault = isAddress && ({ reason: { kind: "address-taken" } } as const);
+      const state = { state: "down", message: reason, ...fault, at, refused: true } as const;
       this.#options.reports.node(nodeId, { state });
       throw error;
     }

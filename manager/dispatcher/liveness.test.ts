@@ -83,7 +83,7 @@ describe("with default settings a node is down", () => {
     expect(liveness.sweep(1_000).unknown).toEqual([n0]);
     liveness.heard(n1, "s-n1", 5_000);
     expect(liveness.sweep(5_999).down).toEqual([]);
-    expect(liveness.sweep(6_000).down).toEqual([{ nodeId: n0, message: UNKNOWN_FAILURE }]);
+    expect(liveness.sweep(6_000).down).toEqual([{ nodeId: n0, ...UNKNOWN_FAILURE }]);
   });
 });
 
@@ -114,7 +114,7 @@ describe("a node stays up", () => {
     const liveness = live(1);
     liveness.paused(n0, "s-n0", 2_000);
     expect(liveness.sweep(4_999).down).toEqual([]);
-    expect(liveness.sweep(5_000).down).toEqual([{ nodeId: n0, message: HEARTBEAT_FAILURE }]);
+    expect(liveness.sweep(5_000).down).toEqual([{ nodeId: n0, ...HEARTBEAT_FAILURE }]);
   });
 
   test("when the manager process itself was suspended", () => {

@@ -14,6 +14,7 @@
  *
  * All instants are RunningTime's.
  */
+import type { Explanation } from "../../shared/domain/nodes/node-reason.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import type { Timing } from "./timing.ts";
@@ -61,7 +62,7 @@ type Presence =
   | { readonly kind: "unknown"; readonly since: Instant; told: boolean };
 
 export interface Sweep {
-  readonly down: readonly { readonly nodeId: NodeId; readonly message: string }[];
+  readonly down: readonly ({ readonly nodeId: NodeId } & Explanation)[];
   /** Not in contact with the new leader yet. */
   readonly unknown: readonly NodeId[];
   readonly brake: "engaged" | "released" | "gave-up" | undefined;
@@ -79,10 +80,16 @@ const MAX_RETURN_MS = 60_000;
  */
 const RETURNS_A_NODE = 3;
 const SUSPECT_PERIODS = 1.9;
-export const HEARTBEAT_FAILURE = "heartbeat failure";
-const RESTART_FAILURE = "its agent stopped and did not come back in time";
-export const UNKNOWN_FAILURE = 'heartbeat failure for node in "unknown" state';
-const FAILURES: Readonly<Record<Presence["kind"], string>> = {
+export const HEARTBEAT_FAILURE: Explanation = {
+  message: "heartbeat failure",
+  reason: { kind: "no-heartbeat" },
+};
+const RESTART_FAILURE = { message: "its agent stopped and did not come back in time" };
+export const UNKNOWN_FAILURE: Explanation = {
+  ...HEARTBEAT_FAILURE,
+  message: 'heartbeat failure for node in "unknown" state',
+};
+const FAILURES: Readonly<Record<Presence["kind"], Explanation>> = {
   connected: HEARTBEAT_FAILURE,
   broken: HEARTBEAT_FAILURE,
   restarting: RESTART_FAILURE,
@@ -278,6 +285,6 @@ export class Liveness {
   #bury(nodeId: NodeId): Sweep["down"][number] {
     const kind = this.#nodes.get(nodeId)?.kind ?? "unknown";
     this.#nodes.delete(nodeId);
-    return { nodeId, message: FAILURES[kind] };
+    return { nodeId, ...FAILURES[kind] };
   }
 }

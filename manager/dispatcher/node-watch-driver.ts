@@ -121,12 +121,13 @@ export class NodeWatch {
     for (const nodeId of unknown) {
       reports.node(nodeId, { state: { state: "unknown", message: UNKNOWN_MESSAGE, at } });
     }
-    for (const { nodeId, message } of down) {
+    for (const { nodeId, ...why } of down) {
+      const { message } = why;
       const own = ownNode(this.#options);
       const wait = store.view((tx) => furtherWait(tx, own, tx.get("node", nodeId), at));
       if (wait === undefined) {
         logger.info({ node: nodeId, message }, "node is down");
-        reports.node(nodeId, { state: { state: "down", message, at } });
+        reports.node(nodeId, { state: { state: "down", ...why, at } });
       } else this.#await(nodeId, wait);
       onSilent(nodeId, message);
     }

@@ -1,18 +1,19 @@
 /** Collects changes of nodes until they are written, so that a flapping node is written once. */
 
 import {
-  DOWN_BECAUSE,
+  downBecause,
   isAnswering,
   withWitness,
   witnessOf,
 } from "../../shared/domain/nodes/node-absence.ts";
+import { type Explanation, withState } from "../../shared/domain/nodes/node-reason.ts";
 import { atStep, rebootOf } from "../../shared/domain/nodes/node-reboot.ts";
 import { sicknessOf, withSickness } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Node, NodeDescription, NodeState, Task } from "../../shared/domain/objects.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import { settleAddresses } from "../ca/address-claim.ts";
+import { type SettledAddresses, settleAddresses } from "../ca/address-claim.ts";
 import type { AddressClaim } from "../ca/node-address.ts";
 import { forgetFormerManager } from "../ca/succession.ts";
 import { neverFailsOver } from "../orchestrator/failover.ts";
@@ -20,9 +21,8 @@ import type { ReadTx, WriteTx } from "../store/types.ts";
 import { settle } from "./contested.ts";
 
 export interface NodeUpdate {
-  readonly state?: {
+  readonly state?: Pick<Explanation, "message" | "reason"> & {
     readonly state: NodeState;
-    readonly message: string;
     readonly at: Instant;
     readonly refused?: boolean;
     /** For a disconnected node, see Node. */
@@ -34,6 +34,9 @@ export interface NodeUpdate {
   readonly hasSteppedDown?: boolean;
 }
 
+/** `contested` says what is wrong with the node's report. Its message is "" if nothing is. */
+type SettledUpdate = NodeUpdate & { readonly contested?: Explanation };
+
 /** The node keeps its running tasks if it returns in time. */
 export function restarting(at: Instant, restartMs: number): NonNullable<NodeUpdate["state"]> {
   const awaitedUntilMs = at + restartMs;
@@ -43,7 +46,7 @@ export function restarting(at: Instant, restartMs: number): NonNullable<NodeUpda
 }
 
 export function shutDown(at: Instant): NonNullable<NodeUpdate["state"]> {
-  return { state: "down", message: DOWN_BECAUSE.shutdown, at };
+  return { state: "down", ...downBecause("shutdown"), at };
 }
 
 /** A few KiB each. */
@@ -91,7 +94,7 @@ export function applyNodeUpdate(
   const settled = settleUpdate(tx, node, update, now);
   const next = withUpdate(update.state?.state === "ready" ? afterReboot(node) : node, settled);
   if (next !== node) tx.update("node", next);
-  return settled.contested ?? "";
+  return settled.contested?.message ?? "";
 }
 
 /** A node takes its tasks back even if `skep node reboot` has ended meanwhile. */
@@ -101,35 +104,32 @@ function afterReboot(node: Node): Node {
   return { ...node, spec: atStep(node.spec, { ...reboot, step: "returning" }) };
 }
 
-function settleUpdate(
-  tx: ReadTx,
-  node: Node,
-  update: NodeUpdate,
-  now: Instant,
-): NodeUpdate & { readonly contested?: string } {
+function settleUpdate(tx: ReadTx, node: Node, update: NodeUpdate, now: Instant): SettledUpdate {
   if (update.description === undefined && update.addresses === undefined) return update;
   const { description = node.description, addresses: claim } = update;
   const claimant = { node, networkHost: description?.networkHost };
-  const { addresses, reason } =
+  const { addresses, reason, fault }: SettledAddresses =
     claim === undefined
       ? { addresses: node.status, reason: "" }
       : settleAddresses(tx, claimant, claim, now);
   const described = description && settle(tx, node, { description, addresses });
-  const contested = [reason, described?.contested].filter(Boolean).join("; ");
+  const message = [reason, described?.contested].filter(Boolean).join("; ");
+  const kind = fault ?? described?.fault;
+  const contested = { message, ...(kind && { reason: kind }) };
   return { ...update, ...described, addresses, contested };
 }
 
 /** Returns the same object when nothing changes. */
-export function withUpdate(node: Node, update: NodeUpdate & { readonly contested?: string }): Node {
+export function withUpdate(node: Node, update: SettledUpdate): Node {
   const { state, addresses, description } = update;
-  const { addr, dataAddr } = addresses ?? node.status;
+  const placed = addresses ?? node.status;
   const moves =
     state !== undefined &&
     (state.state !== node.status.state || state.awaitedUntilMs !== node.awaitedUntilMs);
-  const message = messageOf(node, update, moves);
-  const moved = addr !== node.status.addr || dataAddr !== node.status.dataAddr;
+  const why = explanationOf(node, update, moves);
+  const moved = placed.addr !== node.status.addr || placed.dataAddr !== node.status.dataAddr;
   const changed = description !== undefined && !sameDescription(description, node.description);
-  if (!moves && !moved && !changed && message === node.status.message) return node;
+  if (!moves && !moved && !changed && why.message === node.status.message) return node;
   const { downSinceMs, awaitedUntilMs, ...rest } = node;
   const since = moves ? (state.state === "down" ? state.at : undefined) : downSinceMs;
   const until = moves ? state.awaitedUntilMs : awaitedUntilMs;
@@ -138,24 +138,20 @@ export function withUpdate(node: Node, update: NodeUpdate & { readonly contested
     ...(since !== undefined && { downSinceMs: since }),
     ...(until !== undefined && { awaitedUntilMs: until }),
     ...(description !== undefined && { description }),
-    status: {
-      state: moves ? state.state : node.status.state,
-      message,
-      addr,
-      ...(dataAddr !== undefined && { dataAddr }),
-    },
+    status: withState(placed, moves ? state.state : node.status.state, why),
   };
 }
 
-function messageOf(
+function explanationOf(
   { status }: Node,
-  { state, contested }: NodeUpdate & { readonly contested?: string },
+  { state, contested }: SettledUpdate,
   moves: boolean,
-): string {
+): Explanation {
   const ready = (moves ? state?.state : status.state) === "ready";
   if (ready && contested !== undefined) return withSickness(contested, sicknessOf({ status }));
-  if (moves) return state?.message ?? "";
-  return state?.refused ? withWitness(state.message, witnessOf({ status })) : status.message;
+  if (state === undefined) return status;
+  if (moves) return state;
+  return state.refused ? withWitness(state, witnessOf({ status })) : status;
 }
 
 /** By value; key order does not count. */

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { utf8Bytes } from "../../shared/domain/api/json-bytes.ts";
 import { encodeTaskStatus } from "../../shared/domain/gen/objects.ts";
-import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import { withTaskReason } from "../../shared/domain/migration/reasons.ts";
 import { taskError } from "../../shared/domain/task-reasons/words.ts";
 import { parseMessage } from "./parse-message.ts";
 
@@ -38,7 +38,7 @@ test.each([
 ])("the text counts if the reason %s", (_, json) => {
   const status = received({ ...FAILED, err: "No such container" }, { reasonJson: utf8Bytes(json) });
   expect(status).not.toHaveProperty("reason");
-  expect(reasonOf(status)).toEqual({ kind: "no-container" });
+  expect(withTaskReason({ status }).status.reason).toEqual({ kind: "no-container" });
 });
 
 test("drops unknown fields, and a reason without an error", () => {

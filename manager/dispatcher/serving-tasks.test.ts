@@ -1,9 +1,8 @@
 import { expect, test } from "vitest";
-import { SICKNESSES } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Node, Task } from "../../shared/domain/objects.ts";
 import { isStandby, ServingTasks } from "./serving-tasks.ts";
 
-const nodeIn = (state: string, message = "") => ({ status: { state, message, addr: "" } }) as Node;
+const nodeIn = (state: string, sickness?: string) => ({ status: { state, sickness } }) as Node;
 const member = (id: string, passes: boolean) =>
   ({
     id,
@@ -34,12 +33,10 @@ test("a task on a failing disk has traffic only while no healthy node has one", 
   const tasks = ["sick", "silent", "healthy"].map((id) => member(id, true));
   const [sick, silent, healthy] = tasks;
   const ready = () => tasks.filter((task) => serving.isReady(task)).map(({ id }) => id);
-  serving.put(sick, sick, nodeIn("ready", SICKNESSES["engine-disk"]));
+  serving.put(sick, sick, nodeIn("ready", "engine-disk"));
   serving.put(silent, silent, nodeIn("down"));
   expect(ready()).toEqual(["sick"]);
-  expect(serving.put(healthy, healthy, nodeIn("ready", SICKNESSES["skepd-disk"]))).toEqual([
-    "sick",
-  ]);
+  expect(serving.put(healthy, healthy, nodeIn("ready", "skepd-disk"))).toEqual(["sick"]);
   expect(ready()).toEqual(["healthy"]);
   expect(serving.put(healthy, undefined, undefined)).toEqual(["sick"]);
   expect(ready()).toEqual(["sick"]);

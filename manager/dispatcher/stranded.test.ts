@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import type { Node } from "../../shared/domain/objects.ts";
 import { node } from "../../test/lib/objects.ts";
-import { goneMessage } from "../ca/address-claim.ts";
 import { storeForTest } from "../store/testing.ts";
 import type { ReadTx } from "../store/types.ts";
 import { withUpdate } from "./node-writes.ts";
@@ -10,9 +9,12 @@ import { furtherWait, waitAfterMove } from "./stranded.ts";
 const [OLD, NEW] = ["192.0.2.1:2377", "192.0.2.9:2377"];
 const worker = node("worker");
 
-function manager(id: string, message = ""): Node {
+function manager(id: string, goneAddress?: string): Node {
   const plain = node(id);
-  const status = { ...plain.status, message };
+  const status = {
+    ...plain.status,
+    reason: goneAddress && { kind: "address-gone", address: goneAddress },
+  };
   return { ...plain, status, role: "manager", manager: { raftId: 1, addr: OLD } };
 }
 
@@ -41,12 +43,12 @@ test.each([
   ["its advertised address", "192.0.2.1", "disconnected"],
   ["only its data path address", "198.51.100.1", undefined],
 ])("the only manager that has lost %s", async (_, address, state) => {
-  const own = manager("own", goneMessage(address));
+  const own = manager("own", address);
   expect(await among([own], (tx) => furtherWait(tx, own, worker, 0)?.state)).toBe(state);
 });
 
 test("one of several managers waits for nobody", async () => {
-  const own = manager("own", goneMessage("192.0.2.1"));
+  const own = manager("own", "192.0.2.1");
   await among([own, manager("other")], (tx) => {
     expect(waitAfterMove(tx, own, NEW, 0)).toBeUndefined();
     expect(furtherWait(tx, own, worker, 0)).toBeUndefined();

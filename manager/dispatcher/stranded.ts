@@ -6,7 +6,6 @@
 
 import { BASE_LEVEL, releasesWith } from "../../shared/domain/feature-level.ts";
 import type { Node } from "../../shared/domain/objects.ts";
-import { nodeReasonIn } from "../../shared/domain/old-texts/node.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { bareHost } from "../../shared/util/host-port.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -34,7 +33,8 @@ export function waitAfterMove(
   const until = now + AFTER_MOVE_MS;
   const step = `run \`skep reconnect ${advertiseAddr}\` on this node`;
   const deadline = `down if it is not back by ${new Date(until).toISOString()}`;
-  return wait(`the only manager has moved: ${step}; ${deadline}`, now, until);
+  const message = `the only manager has moved: ${step}; ${deadline}`;
+  return { ...wait(message, now, until), reason: { kind: "manager-moved" } };
 }
 
 /** Undefined if the node, whose time is up, counts as down. */
@@ -46,11 +46,11 @@ export function furtherWait(
 ): Wait | undefined {
   if (node === undefined || node.id === own?.id) return undefined;
   const { status, awaitedUntilMs = now } = node;
-  if (nodeReasonIn(status.message)?.kind === "manager-moved" && awaitedUntilMs > now) {
-    return wait(status.message, now, awaitedUntilMs);
+  if (status.reason?.kind === "manager-moved" && awaitedUntilMs > now) {
+    return { ...wait(status.message, now, awaitedUntilMs), reason: status.reason };
   }
   const addr = onlyManagersAddr(tx, own);
-  const reason = own && nodeReasonIn(own.status.message);
+  const reason = own?.status.reason;
   if (reason?.kind !== "address-gone" || addr === undefined || reason.address !== bareHost(addr))
     return;
   return wait(`the only manager has lost its address ${reason.address}`, now, now + WHILE_GONE_MS);
@@ -77,7 +77,7 @@ export function waitForUpgrade(
     return undefined;
   }
   const state = isDown
-    ? { ...status, message, at: now, refused: true }
+    ? { state: status.state, message, at: now, refused: true }
     : wait(message, now, now + waitMs);
   return { state, ...(description && { description: { ...description, skepVersion } }) };
 }

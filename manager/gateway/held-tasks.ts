@@ -1,8 +1,8 @@
 /** Shows a held update where Docker's clients look for a reason: in the errors of tasks. */
 
-import type { Service, Task } from "../../shared/domain/objects.ts";
+import type { Hold, Service, Task } from "../../shared/domain/objects.ts";
 import { isHeld } from "../../shared/domain/specs/served-spec.ts";
-import { errorOf, reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
+import { reasonOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { type TaskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
@@ -18,9 +18,9 @@ import type { FrozenTx, ReadTx } from "../store/types.ts";
 export function holdExplainer(tx: FrozenTx): (task: Task) => Task {
   const errors = new Map<ServiceId, TaskError | null>();
   const heldError = (service: Service | undefined): TaskError | null => {
-    const hold = service && isHeld(service) && errorOf({ err: service.hold?.reason });
-    if (!hold) return null;
-    return { err: `update ${hold.err}`, reason: { kind: "update-held", obstacle: hold.reason } };
+    if (service?.hold === undefined || !isHeld(service)) return null;
+    const { err, reason } = errorOfHold(service.hold);
+    return { err: `update ${err}`, reason: { kind: "update-held", obstacle: reason } };
   };
   return (task) => {
     const { serviceId, status } = task;
@@ -55,10 +55,14 @@ export function comingTasks(tx: ReadTx, service: Service): readonly Task[] {
     nodeId: slot === 0 ? nodeId : first.nodeId,
     specVersion,
     desiredState: "running",
-    status: { state: "pending", timestampMs: hold.sinceMs, message: "held", err: hold.reason },
+    status: { state: "pending", timestampMs: hold.sinceMs, message: "held", ...errorOfHold(hold) },
     networks: [],
     endpointPorts: [],
     assignedGeneric: [],
     ...(jobIteration !== undefined && { jobIteration }),
   }));
+}
+
+function errorOfHold({ reason, unmet = [] }: Hold): TaskError {
+  return { err: reason, reason: { kind: "services", dependencies: unmet } };
 }

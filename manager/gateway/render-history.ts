@@ -13,7 +13,7 @@ export function renderHistory(tx: ReadTx, service: Service): readonly ServiceVer
   const revisions = [...versions].flatMap(
     (version) => tx.get("specRevision", specRevisionId(service.id, version)) ?? [],
   );
-  const rows = revisions.map(({ specVersion, spec, meta, cause, client }, at) => {
+  const rows = revisions.map(({ specVersion, spec, meta, cause, origin, client }, at) => {
     const before = revisions[at - 1]?.spec;
     return {
       Version: specVersion,
@@ -21,6 +21,7 @@ export function renderHistory(tx: ReadTx, service: Service): readonly ServiceVer
       Image: spec.TaskTemplate?.ContainerSpec?.Image ?? "",
       State: specVersion === service.specVersion ? (service.updateStatus?.state ?? "current") : "",
       Cause: cause ?? (specVersion === 1 ? "created" : "update"),
+      ...(origin && { Origin: origin }),
       Client: client ?? "",
       Changes: before === undefined ? [] : changedFields(before, spec),
     };

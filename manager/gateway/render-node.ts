@@ -2,15 +2,13 @@
 
 import { levelOf } from "../../shared/domain/feature-level.ts";
 import type { Node, NodeDescription } from "../../shared/domain/objects.ts";
-import { nodeReasonIn, sicknessIn } from "../../shared/domain/old-texts/node.ts";
 import { bareAddress, renderMeta, toBase64 } from "../api/json.ts";
 import type { RaftStatus } from "../raft/consensus.ts";
 import { engineOf } from "../volumes/home.ts";
 import { renderGeneric } from "./render-task.ts";
 
 export function renderNode(node: Node, raft: RaftStatus): object {
-  const { message } = node.status;
-  const [SkepSickness, SkepReason] = [sicknessIn(message), nodeReasonIn(message)];
+  const { message, sickness: SkepSickness, reason: SkepReason, witness: SkepWitness } = node.status;
   return {
     ID: node.id,
     ...renderMeta(node.meta),
@@ -32,6 +30,7 @@ export function renderNode(node: Node, raft: RaftStatus): object {
       ...(message !== "" && { Message: message }),
       ...(SkepSickness && { SkepSickness }),
       ...(SkepReason && { SkepReason }),
+      ...(SkepWitness && { SkepWitness }),
       Addr: bareAddress(node.status.addr),
     },
     ...(node.manager !== undefined && { ManagerStatus: renderManager(node, raft) }),

@@ -1,7 +1,6 @@
 /** Renders a service, with all fields that Go's encoder always writes. */
 
 import type { Port, Service, UpdateStatus } from "../../shared/domain/objects.ts";
-import { updateReasonIn } from "../../shared/domain/old-texts/service.ts";
 import {
   DEFAULTS,
   type EndpointSpec,
@@ -164,13 +163,12 @@ function renderProgress({
 }
 
 function renderUpdateStatus(status: UpdateStatus): object {
-  const SkepReason = updateReasonIn(status.message);
   return {
     State: status.state,
     StartedAt: timestamp(status.startedMs),
     ...(status.completedMs !== undefined && { CompletedAt: timestamp(status.completedMs) }),
     Message: status.message,
-    ...(SkepReason && { SkepReason }),
+    ...(status.reason && { SkepReason: status.reason }),
   };
 }
 

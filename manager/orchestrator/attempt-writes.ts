@@ -14,9 +14,9 @@ import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { nameKey } from "../store/schema.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
-import { awaitedAttempts, CUT_SHORT, describeAttempts, hasBegun, isUnderWay } from "./attempts.ts";
+import { awaitedAttempts, CUT_SHORT, hasBegun, isUnderWay, waitForAttempts } from "./attempts.ts";
 import { compareSpecs } from "./dirty.ts";
-import { servesNothing, withHold, yieldPorts } from "./hold.ts";
+import { servesNothing, waiting, withHold, yieldPorts } from "./hold.ts";
 import { runsToAnEnd } from "./one-shot.ts";
 import { isOneOffJob } from "./policy.ts";
 
@@ -131,15 +131,15 @@ function heldFor(
   isCommand: boolean,
   now: Instant,
 ): Service {
-  const reason = describeAttempts(attempts);
+  const wait = waitForAttempts(attempts);
   const own = service.hold ?? newHold(now);
   const isIdle =
     isCommand || own.isIdle || was?.hold?.isIdle === true || (!!was && servesNothing(was));
   const ports = was?.hold?.hasNewPorts && { hasNewPorts: true };
   const ids = attempts.map(({ id }) => id);
-  const hold = { ...own, ...ports, reason, isIdle, isStuck: false, attempts: ids };
+  const hold = { ...own, ...ports, ...wait, isIdle, isStuck: false, attempts: ids };
   if (was === undefined || service.waitsFor !== undefined)
-    return { ...service, waitsFor: reason, hold };
+    return waiting({ ...service, hold }, wait);
   // The old tasks keep their ports.
   const endpoint = !hold.hasNewPorts && was.endpoint && { endpoint: was.endpoint };
   return withHold({ ...service, ...endpoint }, hold);

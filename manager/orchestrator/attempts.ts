@@ -7,7 +7,6 @@
  * restart of the old spec can follow the release.
  */
 
-import { describeDependencies } from "../../shared/domain/labels/after-labels.ts";
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
@@ -15,6 +14,7 @@ import { isHeld } from "../../shared/domain/specs/served-spec.ts";
 import { isOnNode, isTerminal, isWanted } from "../../shared/domain/task-state.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { Plan } from "./context.ts";
+import { type Wait, waitFor } from "./hold.ts";
 import { changeTask, desire } from "./orchestrator-actions.ts";
 import type { Touched } from "./service-view.ts";
 import { isAtWork } from "./slot-successor.ts";
@@ -43,13 +43,16 @@ export function awaitedAttempts(tx: ReadTx, { hold }: Service): readonly Task[] 
   return tasks.filter((task) => isUnderWay(tx, task));
 }
 
-export function describeAttempts(attempts: readonly Task[]): string {
+export function waitForAttempts(attempts: readonly Task[]): Wait {
   const names = [...new Set(attempts.map(({ serviceName }) => serviceName))];
-  const unmet = describeDependencies(names.map((service) => ({ service, condition: "completed" })));
+  const unmet = names.map((service) => ({ service, condition: "completed" }) as const);
   const running = attempts.find(hasBegun)?.serviceName;
   return running === undefined
-    ? `${unmet}; an earlier attempt of ${names[0]} is stopping`
-    : `${unmet}; an earlier attempt of ${running} still runs, and may finish first. ${IF_IT_HANGS}`;
+    ? waitFor(unmet, `an earlier attempt of ${names[0]} is stopping`)
+    : waitFor(
+        unmet,
+        `an earlier attempt of ${running} still runs, and may finish first. ${IF_IT_HANGS}`,
+      );
 }
 
 /** The slot gets another task after the hold, whatever the restart policy says. */

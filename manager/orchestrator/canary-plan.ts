@@ -108,7 +108,8 @@ export function planWaitingCanary(
     ...(since !== undefined && { healthySinceMs: since }),
   } as const;
   const message = messageOf(service, tasks.length, view.occupied);
-  putService(plan, service, { ...withStatus(service, "paused", message, now), canary });
+  const paused = withStatus(service, "paused", message, now, { kind: "canary-waits" });
+  putService(plan, service, { ...paused, canary });
 }
 
 function messageOf({ spec }: Service, tasks: number, all: number): string {

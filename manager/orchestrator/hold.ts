@@ -27,12 +27,24 @@ import { isSkipped } from "./one-shot.ts";
 import { isJob, isOneOffJob, modeOf, replicasOf } from "./policy.ts";
 import type { ServiceView } from "./service-view.ts";
 
+/** What a hold or a first start waits for, in words and as a value. */
+export type Wait = Required<Pick<Hold, "reason" | "unmet">>;
+
+export function waitFor(unmet: readonly Dependency[], ...remarks: readonly string[]): Wait {
+  return { reason: [describeDependencies(unmet), ...remarks].join("; "), unmet };
+}
+
+/** Keeps the service's tasks from getting nodes. */
+export function waiting(service: Service, { reason, unmet = [] }: Pick<Hold, keyof Wait>): Service {
+  return { ...service, waitsFor: reason, unmet };
+}
+
 /** Returns undefined for a spec whose updates wait for nothing. */
 export function holdOfNew(spec: ServiceSpec, now: Instant): Hold | undefined {
   const dependencies = updateDependenciesOf(spec);
   if (dependencies.length === 0) return undefined;
-  const reason = describeDependencies(dependencies);
-  return { sinceMs: now, reason, isIdle: false, expectsUpdates: false, isStuck: false };
+  const wait = waitFor(dependencies);
+  return { sinceMs: now, ...wait, isIdle: false, expectsUpdates: false, isStuck: false };
 }
 
 /**
@@ -92,7 +104,8 @@ export function withHold(service: Service, hold: Hold): Service {
   const isBack = hold.attempts !== undefined && service.updateStatus?.state === "rollback_started";
   const state = isBack ? "rollback_started" : hold.isStuck ? "paused" : "updating";
   const startedMs = service.updateStatus?.startedMs ?? hold.sinceMs;
-  return { ...service, hold, updateStatus: { state, startedMs, message: hold.reason } };
+  const reason = { kind: "awaits-services" } as const;
+  return { ...service, hold, updateStatus: { state, startedMs, message: hold.reason, reason } };
 }
 
 /** Gives a held service its new spec's ports at once, if one of these specs takes an old port. */
@@ -111,7 +124,7 @@ export function yieldPorts(service: Service, specs: readonly ServiceSpec[]): Ser
 
 /** Lets the new spec reach the tasks, or a new service start. */
 export function released(service: Service): Service {
-  const { hold, waitsFor, updateStatus, ...rest } = service;
+  const { hold, waitsFor, unmet, updateStatus, ...rest } = service;
   if (!isHeld(service)) return { ...rest, ...(updateStatus && { updateStatus }) };
   const served = { ...service, spec: publishedSpec(service) };
   const free = { ...rest, endpoint: endpointOf(service.spec.EndpointSpec, served) };
@@ -122,7 +135,8 @@ export function released(service: Service): Service {
     updateStatus.state === "rollback_started"
       ? { message: "rollback in progress" }
       : ({ state: "updating", message: "update in progress" } as const);
-  return { ...free, updateStatus: { ...updateStatus, ...goesOn } };
+  const { reason, ...status } = updateStatus;
+  return { ...free, updateStatus: { ...status, ...goesOn } };
 }
 
 function isPausedByUser({ updateStatus, hold }: Service): boolean {

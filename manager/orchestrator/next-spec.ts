@@ -6,10 +6,10 @@
 
 import type { Draft } from "../../shared/domain/codec.ts";
 import type { Service, SpecRevision } from "../../shared/domain/objects.ts";
-import { revisionOriginIn } from "../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { withPresentProtections } from "../../shared/domain/specs/protections.ts";
 import { isHeld, publishedSpec } from "../../shared/domain/specs/served-spec.ts";
+import type { UpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import { scaleAfter } from "../../shared/features/autoscale/count.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
@@ -28,6 +28,9 @@ export interface ServiceWithRevision {
   readonly service: Service;
   readonly revision: SpecRevision;
 }
+
+/** What has changed a spec, in words and as a value. */
+export type Cause = Pick<SpecRevision, "cause" | "origin">;
 
 export function newService(
   id: ServiceId,
@@ -57,7 +60,7 @@ export function changedService(
   spec: ServiceSpec,
   registryAuth: Uint8Array | undefined,
   now: Instant,
-  cause?: string,
+  cause?: Cause,
 ): ServiceWithRevision {
   const canary = canaryAfter(service, spec);
   const fields = {
@@ -90,13 +93,9 @@ export function restartedService(
 ): ServiceWithRevision {
   const { TaskTemplate: template } = service.spec;
   const TaskTemplate = { ...template, ForceUpdate: (template?.ForceUpdate ?? 0) + 1 };
-  return changedService(
-    service,
-    { ...service.spec, TaskTemplate },
-    service.registryAuth,
-    now,
+  return changedService(service, { ...service.spec, TaskTemplate }, service.registryAuth, now, {
     cause,
-  );
+  });
 }
 
 /**
@@ -120,7 +119,9 @@ export function returnedService(
   registryAuth: Uint8Array | undefined,
   now: Instant,
   message: string,
+  reason?: UpdateFailure,
 ): ServiceWithRevision {
+  const why = { message, ...(reason && { reason }) };
   const spec = withPresentVolumes(to.spec, service.spec);
   const isKnown = historyOf(service).includes(to.specVersion);
   const fields = {
@@ -128,10 +129,13 @@ export function returnedService(
     ...(isKnown && { history: withVersion(service, service.specVersion + 1) }),
     // A job's tasks are not updated, so that would never end.
     ...(!isJob(modeOf(to.spec)) && {
-      updateStatus: { state: "rollback_started", startedMs: now, message } as const,
+      updateStatus: { state: "rollback_started", startedMs: now, ...why } as const,
     }),
   };
-  const cause = `rollback to version ${to.specVersion}`;
+  const cause: Cause = {
+    cause: `rollback to version ${to.specVersion}`,
+    origin: "manual-rollback",
+  };
   const back = moved(service, spec, registryAuth, now, fields, cause);
   const hadCompleted = service.completed?.includes(to.specVersion) === true;
   return hadCompleted ? { ...back, service: skipped(back.service, now) } : back;
@@ -142,22 +146,23 @@ export function automaticallyRolledBack(
   service: Service,
   now: Instant,
   message: string,
+  reason: UpdateFailure,
 ): ServiceWithRevision {
   const { previousSpecVersion: specVersion = 0 } = service;
   const spec = withPresentProtections(service.previousSpec ?? service.spec, service.spec);
   const registryAuth = service.previousRegistryAuth ?? service.registryAuth;
-  const back = returnedService(service, { spec, specVersion }, registryAuth, now, message);
+  const back = returnedService(service, { spec, specVersion }, registryAuth, now, message, reason);
   const { previousSpec, previousSpecVersion, previousRegistryAuth, ...rest } = back.service;
-  const revision = { ...back.revision, cause: `failed update, ${back.revision.cause}` };
+  const cause = `failed update, ${back.revision.cause}`;
+  const revision = { ...back.revision, cause, origin: "automatic-rollback" } as const;
   if (!isSkipped(rest)) return { service: rest, revision };
   // No task will run, so no other state would end a client's wait with the failure.
-  const updateStatus = { state: "rollback_paused", startedMs: now, message } as const;
+  const updateStatus = { state: "rollback_paused", startedMs: now, message, reason } as const;
   return { service: { ...rest, updateStatus }, revision };
 }
 
 /** Says who went back to the revision's spec; undefined if the revision is no rollback. */
-export function rollbackOf({ cause }: SpecRevision): "manual" | "automatic" | undefined {
-  const origin = revisionOriginIn(cause);
+export function rollbackOf({ origin }: SpecRevision): "manual" | "automatic" | undefined {
   if (origin === "automatic-rollback") return "automatic";
   return origin === "manual-rollback" ? "manual" : undefined;
 }
@@ -168,7 +173,7 @@ function moved(
   registryAuth: Uint8Array | undefined,
   now: Instant,
   fields: Partial<Service>,
-  cause: string | undefined,
+  cause: Cause | undefined,
 ): ServiceWithRevision {
   const {
     updateStatus,
@@ -191,7 +196,7 @@ function moved(
     endpoint: endpointOf(spec.EndpointSpec, { ...service, spec: publishedSpec(service) }),
   };
   const moved = withRevision(next, registryAuth, now);
-  return cause === undefined ? moved : { ...moved, revision: { ...moved.revision, cause } };
+  return cause === undefined ? moved : { ...moved, revision: { ...moved.revision, ...cause } };
 }
 
 /** Each new spec of a job starts another iteration, unless it has a schedule. */

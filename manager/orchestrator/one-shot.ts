@@ -24,13 +24,13 @@ export function isSkipped({ spentVersion, specVersion }: Service): boolean {
 /** Ends a rollback without running the service's spec again. */
 export function skipped(service: Service, now: Instant): Service {
   const { specVersion } = service;
-  const message = NOT_RUN_AGAIN;
+  const why = { message: NOT_RUN_AGAIN, reason: { kind: "ran-before" } } as const;
   return {
     ...service,
     spentVersion: specVersion,
     history: withVersion(service, specVersion),
     // Docker's CLI waits for running tasks in every other state.
-    updateStatus: { state: "completed", startedMs: now, completedMs: now, message },
+    updateStatus: { state: "completed", startedMs: now, completedMs: now, ...why },
   };
 }
 

@@ -8,7 +8,6 @@ import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { isInStack } from "../../shared/domain/labels/service-labels.ts";
 import { START_TIMEOUT_LABEL } from "../../shared/domain/labels/start-timeout.ts";
 import type { Service } from "../../shared/domain/objects.ts";
-import { updateReasonIn } from "../../shared/domain/old-texts/service.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import type { Plan } from "./context.ts";
@@ -24,7 +23,7 @@ export function planRecovery(plan: Plan, service: Service): void {
   const { slots, stale } = plan.view;
   if (labelOf(spec, START_TIMEOUT_LABEL) === undefined || !isInStack(spec)) return;
   if (canary !== undefined || stale.size > 0 || slots.size === 0) return;
-  if (!isUpdateFailure(updateReasonIn(updateStatus?.message ?? ""))) return;
+  if (!isUpdateFailure(updateStatus?.reason)) return;
   let sinceMs = 0;
   for (const { tasks } of slots.values()) {
     const task = tasks.find((one) => isWanted(one) && hasArrived(service, one));

@@ -11,9 +11,9 @@ import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import { mustStop } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service, Task } from "../../shared/domain/objects.ts";
-import { withoutEmptyStart } from "../../shared/domain/old-texts/task.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { asksToStartFirst } from "../../shared/domain/specs/update-order.ts";
+import { withoutEmptyStart } from "../../shared/domain/task-reasons/last-resorts.ts";
 import {
   awaitsMove,
   isHandover,

@@ -1,7 +1,11 @@
 /** Writes how an update goes on, pauses, goes back or ends. */
 
 import type { Service, Task, UpdateState } from "../../shared/domain/objects.ts";
-import { failureText, type UpdateFailure } from "../../shared/domain/specs/update-reason.ts";
+import {
+  failureText,
+  type UpdateFailure,
+  type UpdateReason,
+} from "../../shared/domain/specs/update-reason.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
 import { wayOpenedBy } from "../../shared/features/sites/rule-labels.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -21,10 +25,23 @@ export function withStatus(
   state: UpdateState,
   message: string,
   now: Instant,
+  reason?: UpdateReason,
 ): Service {
   const startedMs = service.updateStatus?.startedMs ?? now;
-  if (!ENDED.has(state)) return { ...service, updateStatus: { state, startedMs, message } };
-  return { ...finished(service), updateStatus: { state, startedMs, completedMs: now, message } };
+  const updateStatus = { state, startedMs, message, ...(reason && { reason }) };
+  if (!ENDED.has(state)) return { ...service, updateStatus };
+  return { ...finished(service), updateStatus: { ...updateStatus, completedMs: now } };
+}
+
+/** Continues a paused update. Its timeout counts from now. */
+export function resumed(
+  { updateStatus, ...service }: Service,
+  state: UpdateState,
+  message: string,
+  now: Instant,
+): Service {
+  if (service.hold === undefined) return withStatus(service, state, message, now);
+  return withStatus(service, state, service.hold.reason, now, { kind: "awaits-services" });
 }
 
 /** All tasks have the spec. */
@@ -52,17 +69,17 @@ export function failUpdate(
     putService(
       plan,
       service,
-      withStatus(service, "rollback_paused", `rollback paused ${because}`, now),
+      withStatus(service, "rollback_paused", `rollback paused ${because}`, now, failure),
     );
   } else if (goesBack && obstacle === undefined) {
-    const back = automaticallyRolledBack(service, now, `update rolled back ${because}`);
+    const back = automaticallyRolledBack(service, now, `update rolled back ${because}`, failure);
     plan.act(
       { table: "service", kind: "update", before: service, after: back.service },
       { table: "specRevision", kind: "create", after: back.revision },
     );
   } else {
     const message = `update paused ${because}${obstacle === undefined ? "" : `. ${obstacle}`}`;
-    const paused = withStatus(service, "paused", message, now);
+    const paused = withStatus(service, "paused", message, now, failure);
     // After a failure, a canary does not go on by itself.
     const isWaiting = service.canary?.phase === "waiting";
     putService(plan, service, isWaiting ? { ...paused, canary: { phase: "replacing" } } : paused);

@@ -40,7 +40,10 @@ export async function clientsForTest(address = "10.0.0.1") {
       "a failed update": (name: string) =>
         store.update((tx) => {
           const [stored] = tx.by("service", "name", name);
-          tx.update("service", automaticallyRolledBack(stored, 0, "failed").service);
+          tx.update(
+            "service",
+            automaticallyRolledBack(stored, 0, "failed", { kind: "no-place", detail: "" }).service,
+          );
         }),
     },
     /** Lists the places that the edges get as sites which nobody may enter. */

@@ -8,7 +8,6 @@
 
 import { copyTask } from "../../shared/domain/gen/objects.ts";
 import type { GenericResource, Node, Task } from "../../shared/domain/objects.ts";
-import { errorOf } from "../../shared/domain/task-reasons/reason-of.ts";
 import { type TaskError, taskError, withError } from "../../shared/domain/task-reasons/words.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
@@ -315,7 +314,7 @@ export class Placer {
     const ours = this.#view.tasksOn(task.serviceId, node.slot);
     const rejection = rejectionOf(requirements.class, node, ours, requirements.maxReplicas);
     const whyNot =
-      errorOf({ err: this.#view.waitsFor(task.serviceId) }) ??
+      this.#view.waitsFor(task.serviceId) ??
       holdReason(this.#view.volumes, task, task.nodeId) ??
       writerReason({ view: this.#view, task, requirements, needs: [] }) ??
       (rejection &&
@@ -332,7 +331,7 @@ export class Placer {
   }
 
   whyNot(group: PendingGroup): TaskError | undefined {
-    if (group.service.waitsFor !== undefined) return errorOf({ err: group.service.waitsFor });
+    if (group.service.waitsFor !== undefined) return group.service.waitsFor;
     const requirements = this.#view.requirementsOfGroup(group);
     if (requirements === undefined) return undefined;
     const limited = requirements.maxReplicas > 0;

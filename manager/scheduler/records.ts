@@ -32,7 +32,7 @@ export class ServiceRecord {
   /** Undefined while only the service's tasks are known. */
   current: number | undefined = undefined;
   /** Why none of its tasks may be placed yet. */
-  waitsFor: string | undefined = undefined;
+  waitsFor: TaskError | undefined = undefined;
   /** True while an update or rollback may start new tasks before old ones stop. */
   startsFirst = false;
 

@@ -9,6 +9,7 @@ import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { Network, Node, Service, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { mayStartFirst } from "../../shared/domain/specs/update-order.ts";
+import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
 import { isTerminal, isWanted, TASK_STATES } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
@@ -132,15 +133,16 @@ export class SchedulerView {
     this.#services.putNetwork(network);
   }
 
-  putService({ id, specVersion, spec, waitsFor, updateStatus, hold }: Service): void {
+  putService({ id, specVersion, spec, waitsFor, unmet = [], updateStatus, hold }: Service): void {
     const record = this.#services.ensure(id);
     const isUpdating = updateStatus?.state.endsWith("completed") === false;
     // A global service's update completes without paused nodes, and reaches them later.
     const replaces = isUpdating || (updateStatus !== undefined && spec.Mode?.Global !== undefined);
     const startsFirst = replaces && hold === undefined && mayStartFirst(spec);
-    if (record.waitsFor !== waitsFor || record.startsFirst !== startsFirst) {
+    if (record.waitsFor?.err !== waitsFor || record.startsFirst !== startsFirst) {
       record.startsFirst = startsFirst;
-      record.waitsFor = waitsFor;
+      const reason = { kind: "services", dependencies: unmet } as const;
+      record.waitsFor = waitsFor === undefined ? undefined : { err: waitsFor, reason };
       this.#retry(record);
     }
     const previous = record.current;
@@ -309,7 +311,7 @@ export class SchedulerView {
     for (const id of this.preassigned.keys()) this.freshPreassigned.add(id);
   }
 
-  waitsFor(id: ServiceId): string | undefined {
+  waitsFor(id: ServiceId): TaskError | undefined {
     return this.#services.get(id)?.waitsFor;
   }
 

@@ -1,4 +1,5 @@
 /** Minimal valid cluster objects for tests. */
+import { readTaskText } from "../../shared/domain/migration/task-texts.ts";
 import type {
   GenericResource,
   Meta,
@@ -110,7 +111,9 @@ export function task(id: string, serviceId: string, options: TaskOptions = {}): 
       state: options.state ?? "pending",
       timestampMs: options.timestampMs ?? 0,
       message: "pending task scheduling",
-      ...(options.err === undefined ? {} : { err: options.err }),
+      ...(options.err === undefined
+        ? {}
+        : { err: options.err, reason: readTaskText(options.err, "") }),
     },
     networks: [],
     endpointPorts: options.ports ?? [],

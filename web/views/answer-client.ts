@@ -2,7 +2,7 @@
 
 import { useEffect, useState } from "preact/hooks";
 import type { KnownPath } from "../../shared/contract/lookup.ts";
-import { withoutRpcPrefix } from "../../shared/domain/old-texts/rpc-prefix.ts";
+import { withoutRpcPrefix } from "../../shared/domain/api/rpc-prefix.ts";
 import { type AnswerAt, ApiError, api } from "../api-client.ts";
 
 export interface Answer<T> {

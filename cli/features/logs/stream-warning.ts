@@ -1,12 +1,12 @@
 /** Finds the warnings among the lines of `docker service logs`. */
 
-import { incompleteLogIn } from "../../../shared/domain/old-texts/logs.ts";
 import {
   isBeingRemoved,
   isEngineError,
   keepsNoLog,
 } from "../../../shared/features/logs/engine-errors.ts";
 import { SHORT_ID_LENGTH } from "../../../shared/features/logs/search.ts";
+import { incompleteLogIn } from "./incomplete-log.ts";
 import type { LogLine } from "./log-line.ts";
 
 export interface StreamWarning {

@@ -2,7 +2,6 @@
 
 import type { PlanReport } from "../../../shared/domain/api/plan-report.ts";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
-import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { ApiClient, targetFrom } from "../../connection/api-client.ts";
 import type { CliContext, ValuesOption } from "../../context/context.ts";
@@ -77,8 +76,7 @@ async function mayBeDockers(
   if (running.every(({ Labels }) => Labels?.[LABELS.startTimeout.name] !== undefined)) return false;
   const path = `/skep/v1/stacks/${encodeURIComponent(stack)}/history` as const;
   const [newest] = (await context.api().find(path)) ?? [];
-  const origin = newest && (newest.Origin ?? stackOriginIn(newest.Cause));
-  return origin !== "deploy" && origin !== "rollback";
+  return newest?.Origin !== "deploy" && newest?.Origin !== "rollback";
 }
 
 async function attempt(

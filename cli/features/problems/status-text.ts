@@ -185,8 +185,8 @@ function calmLine(name: string, list: ProblemList, hasSilentNode: boolean, style
 
 function isSilentNode({ Spec, Status, ManagerStatus }: ApiNode): boolean {
   const reachability = ManagerStatus?.Reachability;
-  const [{ State: state, Message: message }, { Role: role, Availability }] = [Status, Spec];
-  return isSilent({ state, message, role, availability: Availability, reachability });
+  const [{ State: state, SkepReason: reason }, { Role: role, Availability }] = [Status, Spec];
+  return isSilent({ state, reason, role, availability: Availability, reachability });
 }
 
 /** A drained node may be down without being a problem. */

@@ -169,7 +169,7 @@ async function exitCodeOf(
     throw failureOf(run, status);
   }
   await copied;
-  const reason = reasonOf({ err: status.Reason, reason: status.SkepReason });
+  const reason = reasonOf({ reason: status.SkepReason });
   const cause = reason?.kind === "exit" ? exitCauseText(reason) : "";
   if (cause !== "") context.note(`${run.Name}: ${escapedLine(cause)}\n`);
   return status.ExitCode;

@@ -2,8 +2,8 @@
 
 import type { GuardQuery } from "../../../shared/contract/common.ts";
 import { RESOLVE_IMAGE } from "../../../shared/domain/api/docker-api.ts";
+import { reasonInText } from "../../../shared/domain/api/docker-refusals.ts";
 import type { StackDeploy, StackRemark, StackResult } from "../../../shared/domain/api/stack.ts";
-import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
 import { type ConfigSpec, MAX_FILE_BYTES, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { parseReason } from "../../../shared/util/error-reason.ts";
 import { type GuardOptions, guarded } from "../../api/guard-driver.ts";

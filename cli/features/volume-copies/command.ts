@@ -3,7 +3,6 @@
 import type { Command } from "commander";
 import type { BodyOf } from "../../../shared/contract/lookup.ts";
 import type { Guard } from "../../../shared/domain/api/guard.ts";
-import { reasonInText } from "../../../shared/domain/old-texts/refusal.ts";
 import type {
   CopyReport,
   DeletionReport,
@@ -243,7 +242,10 @@ async function awaitDeletion(
         throw new CliError(
           EXIT.failed,
           escapedLine(`cannot delete ${Name} on ${Node}: ${error}`),
-          reasonInText(error),
+          // The node reports a failed deletion only in words.
+          error.includes("a container mounts volume")
+            ? { kind: "in-use", object: "volume", name: Name }
+            : undefined,
         );
       if (IsDeferred) warn(context, `${Node} is down, and deletes ${Name} when it returns`);
       return IsDone;

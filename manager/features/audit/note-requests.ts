@@ -2,7 +2,7 @@
 
 import { type ApiCaller, accessIdOf } from "../../../shared/domain/api/api-caller.ts";
 import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
-import { withoutRpcPrefix } from "../../../shared/domain/old-texts/rpc-prefix.ts";
+import { withoutRpcPrefix } from "../../../shared/domain/api/rpc-prefix.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { newId, type ServiceId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";

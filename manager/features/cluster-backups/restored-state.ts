@@ -4,7 +4,8 @@
  */
 
 import { BASE_LEVEL } from "../../../shared/domain/feature-level.ts";
-import { DOWN_BECAUSE } from "../../../shared/domain/nodes/node-absence.ts";
+import { downBecause } from "../../../shared/domain/nodes/node-absence.ts";
+import { withState } from "../../../shared/domain/nodes/node-reason.ts";
 import type { Cluster, Node } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
@@ -35,11 +36,7 @@ function formerManager(node: Node, now: Instant): Node {
     ...rest,
     spec: { ...node.spec, Role: "worker" },
     role: "worker",
-    status: {
-      ...node.status,
-      state: "down",
-      message: DOWN_BECAUSE.restored,
-    },
+    status: withState(node.status, "down", downBecause("restored")),
     downSinceMs: now,
   };
 }

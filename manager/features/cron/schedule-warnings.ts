@@ -1,5 +1,6 @@
 /** Tells whoever sets a schedule how Skep reads it. Both CLIs print these lines as warnings. */
 
+import { NEXT_RUNS } from "../../../shared/domain/api/next-runs.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -29,7 +30,7 @@ export function scheduleWarnings(
   return [
     ...about(CRON_LABEL.name, expressionWarnings(expression.trim().split(/\s+/))),
     ...ofZone,
-    `next runs: ${nextRuns(times, timezone, now).join(", ")} (${timezone})${paused}`,
+    `${NEXT_RUNS}${nextRuns(times, timezone, now).join(", ")} (${timezone})${paused}`,
   ];
 }
 

@@ -1,6 +1,6 @@
 /** Which segments of the history a time, a size and an age mean. */
 
-import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { migrateLiveState } from "../../../shared/domain/migration/live-history.ts";
 import {
   applyChanges,
   emptyMaps,
@@ -63,12 +63,12 @@ export function stateAt(lines: readonly string[], time: Instant): StateLine | un
     last = line;
   }
   if (last === undefined) return undefined;
-  // The history that 0.4.0 wrote has only a task's error.
-  for (const task of maps.tasks.values()) {
-    const reason = task.reason === undefined && reasonOf({ err: task.message });
-    if (reason) maps.tasks.set(task.id, { ...task, reason });
-  }
-  return { kind: "state", index: last.index, atMs: last.atMs, state: liveState(maps) };
+  return {
+    kind: "state",
+    index: last.index,
+    atMs: last.atMs,
+    state: migrateLiveState(liveState(maps)),
+  };
 }
 
 /** Most lines need not be parsed. */

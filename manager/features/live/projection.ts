@@ -47,6 +47,7 @@ export function liveNode({ id, spec, role, status, description }: Node): LiveNod
     availability: spec.Availability ?? "active",
     addr: bareAddress(status.addr),
     ...(status.message !== "" && { message: status.message }),
+    ...(status.reason && { reason: status.reason }),
     labels: spec.Labels ?? NO_LABELS,
     cpus: nanoCpus / SECOND_NS,
     engine: engineOf(description),
@@ -109,9 +110,12 @@ function liveUpdate({
   previousSpecVersion: replaces,
 }: Service): LiveUpdate | undefined {
   if (updateStatus === undefined) return undefined;
-  const { state, startedMs, completedMs, message } = updateStatus;
+  const { state, startedMs, completedMs, message, reason } = updateStatus;
   return {
-    ...{ state, startedMs, message },
+    state,
+    startedMs,
+    message,
+    ...(reason && { reason }),
     ...(completedMs !== undefined && { completedMs }),
     ...(canary !== undefined && { canary: canary.phase }),
     ...(replaces !== undefined && { replaces }),

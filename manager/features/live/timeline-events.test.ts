@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { readTaskText } from "../../../shared/domain/migration/task-texts.ts";
 import { liveMaps } from "../../../shared/features/live/live-tables.ts";
 import type {
   LiveChanges,
@@ -27,7 +27,7 @@ const TASK: LiveTask = {
 const STATE = liveMaps({ nodes: [NODE], services: [SHOP], tasks: [TASK] });
 
 const task = (patch: Partial<LiveTask>): LiveChanges => ({
-  set: { tasks: [{ id: "t", reason: reasonOf({ err: patch.message }), ...patch }] },
+  set: { tasks: [{ id: "t", reason: readTaskText(patch.message ?? "", ""), ...patch }] },
 });
 const node = (patch: Partial<LiveNode>): LiveChanges => ({
   set: { nodes: [{ id: "n2", ...patch }] },

@@ -3,6 +3,7 @@
 import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { failsCheck, serveOf } from "../../../shared/domain/labels/check-labels.ts";
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
+import { withState } from "../../../shared/domain/nodes/node-reason.ts";
 import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
@@ -31,7 +32,7 @@ export function sightOf(tx: ReadTx, caller: ApiCaller, now: number): Sight {
 
 /** Returns the node as the managers store it once it has been silent for too long. */
 export function silenced(node: Node, downSinceMs: number): Node {
-  return { ...node, downSinceMs, status: { ...node.status, state: "down", message: "" } };
+  return { ...node, downSinceMs, status: withState(node.status, "down", { message: "" }) };
 }
 
 export function liveEdges(tx: ReadTx): readonly Node[] {

@@ -1,7 +1,7 @@
 /** Finds the backups of volumes and of the cluster that fail, hang, don't run or have shrunk. */
 
+import { readTaskText } from "../../../shared/domain/migration/task-texts.ts";
 import type { Node, VolumeBackup } from "../../../shared/domain/objects.ts";
-import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import {
   acceptCommand,
@@ -185,7 +185,7 @@ function stallFindings(
       const node = run && scene.tx.get("node", run.nodeId);
       if (!run || !node || message === undefined || state === "done" || state === "failed")
         return [];
-      const isSilent = reasonOf({ err: message })?.kind === "silent-path";
+      const isSilent = readTaskText(message, "")?.kind === "silent-path";
       const graceMs = isSilent ? SILENT_PATH_MS : STALL_MS;
       if (!scene.hasLasted("failed-backup", `backup ${id}`, graceMs)) return [];
       const subject = nodeSubject(node);

@@ -1,5 +1,4 @@
 import { expect, onTestFinished, test } from "vitest";
-import { sicknessOf, withSickness } from "../../../shared/domain/nodes/node-sickness.ts";
 import { ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { ENGINE_FAULTS } from "./engine-faults.ts";
 import { diagnose } from "./sickness.ts";
@@ -47,11 +46,8 @@ test.each([
 );
 
 test("a node is sick once its engine has started no process for 15 s", () => {
-  const nodeWith = (message: string) => ({ status: { state: "ready", message } });
+  const node = { status: { state: "ready", message: "" } };
   const after = (ms: number) =>
-    diagnose(nodeWith(""), { startsNothing: true, disks: [], failingDisks: [] }, () => ms);
+    diagnose(node, { startsNothing: true, disks: [], failingDisks: [] }, () => ms);
   expect([after(14_000), after(15_000)]).toEqual([undefined, "processes"]);
-  const message = withSickness("other", "processes");
-  expect(sicknessOf(nodeWith(message))).toBe("processes");
-  expect(withSickness(message, undefined)).toBe("other");
 });

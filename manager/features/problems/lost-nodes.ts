@@ -2,9 +2,8 @@
 
 import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import { absenceOf, isAnswering } from "../../../shared/domain/nodes/node-absence.ts";
+import { absenceOf, isAnswering, withWitness } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeHome } from "../../../shared/domain/objects.ts";
-import { nodeReasonIn, withoutWitness } from "../../../shared/domain/old-texts/node.ts";
 import type { Consequence, NextStep } from "../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
 import { lifeOf } from "../../../shared/node/pki.ts";
@@ -222,8 +221,8 @@ function expiryOf(
 }
 
 function causeOf(node: Node, them: string): string {
-  const message = withoutWitness(node.status.message);
-  if (message !== "" && nodeReasonIn(message)?.kind !== "no-heartbeat") return sentence(message);
+  const { message, reason } = withWitness(node.status, undefined);
+  if (message !== "" && reason?.kind !== "no-heartbeat") return sentence(message);
   const why = isAnswering(node)
     ? `But ${answeringText(node)}, and Skep starts no second writer. Its skepd or its way to the managers has failed`
     : "The machine, its network or its skepd has failed";

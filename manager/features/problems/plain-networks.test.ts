@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { DOWN_BECAUSE } from "../../../shared/domain/nodes/node-absence.ts";
+import { downBecause } from "../../../shared/domain/nodes/node-absence.ts";
 import { plainNetworkNotices } from "./plain-networks.ts";
 
 const node = (addr, status = {}, description = {}) => ({
@@ -35,10 +35,7 @@ test.each([
 
 test.each([
   ["one node", { node: [node(A)] }],
-  [
-    "a node that has left",
-    { node: [node(A), node(B, { state: "down", message: DOWN_BECAUSE.left })] },
-  ],
+  ["a node that has left", { node: [node(A), node(B, { state: "down", ...downBecause("left") })] }],
   ["a node without an engine", { node: [node(A), node(B, {}, { runtime: "process" })] }],
   [
     "a private data path",

@@ -1,8 +1,9 @@
 /** Finds the troubles of a team whose cause may name another stack's task or service. */
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
+import { readTaskText } from "../../../shared/domain/migration/task-texts.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { quotedErrorIn } from "../../../shared/domain/old-texts/service.ts";
+import { isUpdateFailure } from "../../../shared/domain/specs/update-reason.ts";
 import { isKind, type TaskReason } from "../../../shared/domain/task-reasons/reason.ts";
 import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
@@ -19,9 +20,11 @@ export function quotesOthers(tx: ReadTx, service: Service, { kind, evidence }: T
     .map(({ status }) => status);
   const isInSpec = (name: string): boolean =>
     dependenciesOf(spec).some((one) => one.service === name);
-  const quoted = kind === "update" ? quotedErrorIn(updateStatus?.message) : undefined;
-  return [...statuses, { err: hold?.reason }, { err: quoted }]
-    .flatMap((status) => servicesIn(tx, reasonOf(status)))
+  const why = updateStatus?.reason;
+  const quoted = (kind === "update" && isUpdateFailure(why) && why.detail) || "";
+  return [...statuses.map(reasonOf), readTaskText(quoted, "")]
+    .flatMap((reason) => servicesIn(tx, reason))
+    .concat((hold?.unmet ?? []).map((one) => one.service))
     .filter((name) => !isInSpec(name))
     .some((name) => tx.by("service", "name", name).some((other) => other.owner !== owner));
 }

@@ -1,6 +1,7 @@
 /** Stores on the leader which nodes are sick, for the scheduler and the orchestrator. */
 
 import type { Sickness } from "../../../shared/domain/nodes/node-reason.ts";
+import { withState } from "../../../shared/domain/nodes/node-reason.ts";
 import { sicknessOf, withSickness } from "../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -66,7 +67,7 @@ export function followSickness(
 /** Returns false if the node has changed since. */
 function record(tx: WriteTx, { node, sickness }: Diagnosis): boolean {
   if (tx.get("node", node.id) !== node) return false;
-  const message = withSickness(node.status.message, sickness);
-  tx.update("node", { ...node, status: { ...node.status, message } });
+  const status = withState(node.status, node.status.state, withSickness(node.status, sickness));
+  tx.update("node", { ...node, status });
   return true;
 }

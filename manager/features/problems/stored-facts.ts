@@ -3,7 +3,6 @@
 import { serveOf } from "../../../shared/domain/labels/check-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
-import { updateReasonIn } from "../../../shared/domain/old-texts/service.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { isHeld, servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
@@ -24,11 +23,7 @@ export function serviceFacts(service: Service, isAwaited: boolean): ServiceFacts
     role: storedRoleOf(service, isAwaited),
     replicas: isPerNode(mode) ? undefined : replicasOf(service, 0),
     constraints: servedSpec(service).TaskTemplate?.Placement?.Constraints,
-    update: updateStatus && {
-      ...updateStatus,
-      reason: updateReasonIn(updateStatus.message),
-      canary: canary?.phase,
-    },
+    update: updateStatus && { ...updateStatus, canary: canary?.phase },
     waitsFor,
     heldBy: isHeld(service) ? service.hold?.reason : undefined,
     serve: serveOf(servedSpec(service)),

@@ -2,7 +2,6 @@
 
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, StackVersion, Task } from "../../../shared/domain/objects.ts";
-import { awaitedServicesIn, updateReasonIn } from "../../../shared/domain/old-texts/service.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import {
   failureText,
@@ -55,7 +54,7 @@ export function updateTrouble(
   const { updateStatus: status, specVersion } = service;
   if (status === undefined) return undefined;
   const isPaused = status.state === "paused" || status.state === "rollback_paused";
-  const why = updateReasonIn(status.message);
+  const why = status.reason;
   if (isPaused && isUpdateFailure(why)) {
     if (hasRecovered(tx, service, now) && (other === undefined || hasFailedOnlyOnce(scene)))
       return undefined;
@@ -213,7 +212,7 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
     };
   }
   const others = awaited.flatMap((one) => tx.by("service", "name", nameKey(one.service)));
-  const unmet = awaitedServicesIn(waitsFor ?? "");
+  const unmet = (service.unmet ?? []).map((one) => one.service);
   const stopped = others.find((one) => isStopped(one) && unmet.includes(one.spec.Name ?? ""));
   if (stopped !== undefined && scene.hasLasted("waiting-tasks", id, STUCK_MS)) {
     const { Name = "" } = stopped.spec;

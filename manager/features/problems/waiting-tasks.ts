@@ -3,10 +3,9 @@
 import { onSystem } from "../../../shared/domain/advice.ts";
 import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Task, VolumeHome, VolumeMove } from "../../../shared/domain/objects.ts";
-import { withoutLastResorts } from "../../../shared/domain/old-texts/task.ts";
-import { blamesContainer } from "../../../shared/domain/old-texts/volume.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { causeOf } from "../../../shared/domain/task-reasons/cause.ts";
+import { withoutLastResorts } from "../../../shared/domain/task-reasons/last-resorts.ts";
 import { refusalsText } from "../../../shared/domain/task-reasons/placement.ts";
 import {
   awaitsEnd,
@@ -224,7 +223,8 @@ function heldByMove(
 }
 
 function isForContainer(wait: MoveWait): boolean {
-  if (wait.kind === "order") return blamesContainer(wait.detail);
+  // The engine, or the node in its place, says so only in words.
+  if (wait.kind === "order") return wait.detail.includes("container");
   return wait.kind === "container-end" || wait.kind === "outdated-copy";
 }
 

@@ -1,9 +1,9 @@
 /** Builds the parts of sentences and commands that all kinds of problems share. */
 
-import { commandErrorIn } from "../../../shared/domain/old-texts/command.ts";
 import type { Evidence } from "../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { abridgedLine, plainLine } from "../../../shared/util/plain-text.ts";
+import { commandErrorIn } from "./command-error.ts";
 
 const MAX_NAMED = 3;
 const MAX_NAME = 100;

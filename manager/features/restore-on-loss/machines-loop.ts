@@ -4,6 +4,7 @@
  */
 
 import { absenceOf, isAnswering, withWitness } from "../../../shared/domain/nodes/node-absence.ts";
+import { withState } from "../../../shared/domain/nodes/node-reason.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
@@ -81,6 +82,6 @@ function hasWriter(tx: ReadTx, { id }: Node): boolean {
 function write(tx: WriteTx, { node: seen, witness }: Verdict, now: Instant): void {
   const node = tx.get("node", seen.id);
   if (node === undefined || absenceOf(node) !== "silent") return;
-  const status = { ...node.status, message: withWitness(node.status.message, witness) };
+  const status = withState(node.status, "down", withWitness(node.status, witness));
   tx.update("node", { ...node, status, ...(witness === undefined && { downSinceMs: now }) });
 }

@@ -22,7 +22,7 @@ import { awaitedDeploy, type Follower, followersOf, type Rollout, rolloutsOf } f
 const MAX_BYTES = 2 << 20;
 /** A write holds the service's spec, its previous spec and the revision. */
 const COPIES_OF_A_SPEC = 3;
-const CAUSE = "new secrets or configs";
+const CAUSE = { cause: "new secrets or configs", origin: "new-files" } as const;
 
 interface Step extends Follower {
   readonly rollout: Rollout;

@@ -137,7 +137,8 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
     .filter(isUnchanged)
     .flatMap((one) => keepService(write, one, renewed, deploy));
   const { Commit: commit, IsDirty: isDirty } = deploy.checkout ?? {};
-  const version = finishWrite(write, history, files, "deploy", { commit, isDirty });
+  const cause = { cause: "deploy", origin: "deploy" } as const;
+  const version = finishWrite(write, history, files, cause, { commit, isDirty });
   acceptRollbacks(tx, wanted.filter(isUnchanged));
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   const Started = startStopped(write, wanted);

@@ -11,7 +11,7 @@ import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { placeOf } from "../../orchestrator/hold.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
-import { withStatus } from "../../orchestrator/update-status.ts";
+import { resumed } from "../../orchestrator/update-status.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isUnchanged, type WantedService } from "./service-writes.ts";
 
@@ -29,11 +29,11 @@ export function retried(
       ? { ...service, jobIteration, jobLastExecutionMs: now }
       : undefined;
   }
-  const { updateStatus, ...rest } = service;
+  const { updateStatus } = service;
   if (updateStatus?.state !== "paused" || service.canary?.phase === "waiting") return undefined;
   // A hold that is stuck ends its pause by itself.
   if (service.hold?.isStuck) return undefined;
-  return withStatus(rest, "updating", service.hold?.reason ?? "resumed by a deploy", now);
+  return resumed(service, "updating", "resumed by a deploy", now);
 }
 
 /**

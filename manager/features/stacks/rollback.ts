@@ -138,7 +138,7 @@ function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): 
     write,
     history,
     files,
-    `rollback to version ${version.version}`,
+    { cause: `rollback to version ${version.version}`, origin: "rollback" },
     version,
   );
   acceptRollbacks(write.tx, wanted.filter(isUnchanged));

@@ -14,7 +14,6 @@ import {
   type StackVersionReport,
 } from "../../../shared/domain/api/stack.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
-import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import { parseJson, refuse, show } from "../../../shared/util/document.ts";
 import { asking } from "../../api/ask-leader.ts";
 import { timestamp } from "../../api/json.ts";
@@ -99,11 +98,20 @@ const listVersions: HandlerOf<"GET /skep/v1/stacks/:id/history"> = (request, por
     const { versions } = historyOfStack(tx, stack);
     if (versions.length === 0) refuseMissing("stack", stack);
     const rows = versions.map(
-      ({ version, sinceMs, cause, client, changes, commit, isDirty }): StackVersionReport => ({
+      ({
+        version,
+        sinceMs,
+        cause,
+        origin,
+        client,
+        changes,
+        commit,
+        isDirty,
+      }): StackVersionReport => ({
         Version: version,
         CreatedAt: timestamp(sinceMs),
         Cause: cause,
-        Origin: stackOriginIn(cause),
+        ...(origin && { Origin: origin }),
         Client: client,
         Changes: changes,
         ...(commit !== undefined && { Commit: commit }),

@@ -136,7 +136,8 @@ function plan(write: StackWrite, wanted: WantedService, reason: Reason): Service
   const { now } = write;
   if (stored === undefined) return newService(write.newId() as ServiceId, wanted.spec, login, now);
   const spec = keepUnchanged(stored.spec, wanted.spec);
-  const changed = changedService(stored, spec, login, now, reason.cause);
+  const origin = reason.kind === "rollback" && ({ origin: "manual-rollback" } as const);
+  const changed = changedService(stored, spec, login, now, { cause: reason.cause, ...origin });
   const next = withRoomInHistory(write.tx, withoutUndeployed(write.tx, changed));
   if (reason.kind === "deploy") return next;
   // A version that has run needs no canary. Without rules for a rollback those of an update hold,

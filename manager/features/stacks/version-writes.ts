@@ -20,13 +20,13 @@ export function finishWrite(
   write: StackWrite,
   history: StackHistory,
   declared: readonly StackFile[],
-  cause: string,
+  cause: Required<Pick<StackVersion, "cause" | "origin">>,
   { commit, isDirty }: { readonly [Key in "commit" | "isDirty"]?: StackVersion[Key] | undefined },
 ): number | undefined {
   const { tx, stack, outcome, now, client } = write;
   const last = history.versions.at(-1);
   const git = commit !== undefined && { commit, ...(isDirty !== undefined && { isDirty }) };
-  const origin = { cause, client: clientName(client), sinceMs: now, ...git };
+  const origin = { ...cause, client: clientName(client), sinceMs: now, ...git };
   if (!outcome.isChanged || outcome.refusals.length > 0) {
     // The history shows that Skep has taken the stack over, so `skep diff` reads its file as Skep does.
     const takesOver =

@@ -9,7 +9,6 @@ import type {
   StackService,
   StackVersion,
 } from "../../../shared/domain/objects.ts";
-import { stackOriginIn } from "../../../shared/domain/old-texts/service.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isSameSpec, keepUnchanged } from "../../../shared/domain/specs/same-spec.ts";
 import {
@@ -27,8 +26,8 @@ import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasMembers, membersOf, nameOf, stackOf } from "./members.ts";
 
-const FOUND = "found running";
-const CHANGED = "changed by other commands";
+const FOUND = { cause: "found running", origin: "found" } as const;
+const CHANGED = { cause: "changed by other commands", origin: "other-commands" } as const;
 
 export interface StackHistory {
   /** These are all versions, oldest first. The last one is what runs. */
@@ -41,7 +40,7 @@ export interface StackHistory {
   readonly endsUnfinished: boolean;
 }
 
-type Origin = Pick<StackVersion, "cause" | "client" | "sinceMs" | "commit" | "isDirty">;
+type Origin = Pick<StackVersion, "cause" | "origin" | "client" | "sinceMs" | "commit" | "isDirty">;
 
 /** @param running the last version */
 export type IsFailing = (service: Service, running: StackVersion | undefined) => boolean;
@@ -59,7 +58,7 @@ export function historyOfStack(
   const add = (contents: readonly StackService[], sinceMs: number): void => {
     const last = versions.at(-1);
     if (isSameStack(last, contents)) return;
-    const origin = { cause: last === undefined ? FOUND : CHANGED, client: "", sinceMs };
+    const origin = { ...(last === undefined ? FOUND : CHANGED), client: "", sinceMs };
     versions.push(versionAfter(tx, stack, last, { services: contents, declared: [], origin }));
   };
   const sinceMs = (version: (service: Service) => number | undefined): number =>
@@ -175,8 +174,8 @@ function ownFiles(
   return [...new Map(all.map((file) => [`${file.kind} ${file.name}`, file])).values()];
 }
 
-export function isDeployed({ cause }: StackVersion): boolean {
-  return stackOriginIn(cause) !== "other-commands";
+export function isDeployed({ origin }: StackVersion): boolean {
+  return origin !== "other-commands";
 }
 
 export function isOwnFile({ files }: Pick<StackVersion, "files">, file: StackFile): boolean {

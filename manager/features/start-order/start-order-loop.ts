@@ -7,8 +7,8 @@ import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
-import { awaitedAttempts, describeAttempts } from "../../orchestrator/attempts.ts";
-import { chainOf, released, withHold } from "../../orchestrator/hold.ts";
+import { awaitedAttempts, waitForAttempts } from "../../orchestrator/attempts.ts";
+import { chainOf, released, waiting, withHold } from "../../orchestrator/hold.ts";
 import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -20,18 +20,18 @@ import { type Judgement, judgeHold } from "./update-order.ts";
 
 export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal): void {
   const { store, clock } = options;
-  const waiting = new Map<ServiceId, Service>();
+  const waiters = new Map<ServiceId, Service>();
   /** The names of the services that the waiting ones wait for. */
   let awaited: ReadonlySet<string> = new Set();
   /** The services whose hold has ended, and whose steps may be left over. */
   const freed = new Set<ServiceId>();
   const put = (service: Service): void => {
-    if (service.waitsFor === undefined && service.hold === undefined) waiting.delete(service.id);
-    else waiting.set(service.id, service);
+    if (service.waitsFor === undefined && service.hold === undefined) waiters.delete(service.id);
+    else waiters.set(service.id, service);
   };
   runDuty(options, signal, {
     load: (tx) => {
-      waiting.clear();
+      waiters.clear();
       for (const service of tx.all("service")) put(service);
     },
     apply: ({ table, before, after }) => {
@@ -42,16 +42,16 @@ export function releaseWaitingServices(options: DutyOptions, signal: AbortSignal
         return awaited.size > 0 && matters;
       }
       if (table !== "service") return false;
-      if (after === undefined) waiting.delete(before.id);
+      if (after === undefined) waiters.delete(before.id);
       else put(after);
       if (after && before?.hold && !after.hold) freed.add(after.id);
       return true;
     },
     plan: (tx) => {
-      awaited = new Set([...waiting.values()].flatMap((service) => namesOf(tx, service)));
+      awaited = new Set([...waiters.values()].flatMap((service) => namesOf(tx, service)));
       const outdated: ServiceId[] = [];
       let next: Instant | null = null;
-      for (const before of waiting.values()) {
+      for (const before of waiters.values()) {
         const { service, wakeAt } = judge(tx, before, clock.now());
         if (differs(before, service)) outdated.push(before.id);
         if (wakeAt !== null) next = Math.min(next ?? wakeAt, wakeAt);
@@ -93,9 +93,9 @@ function hasLeft(tx: ReadTx, service: Service): boolean {
 function judgeAttempts(tx: ReadTx, service: Service, hold: Hold, now: Instant): Judgement {
   const left = awaitedAttempts(tx, service);
   if (left.length > 0) {
-    const reason = describeAttempts(left);
-    const waiting = service.waitsFor === undefined ? service : { ...service, waitsFor: reason };
-    return { service: withHold(waiting, { ...hold, reason }), wakeAt: null };
+    const wait = waitForAttempts(left);
+    const next = service.waitsFor === undefined ? service : waiting(service, wait);
+    return { service: withHold(next, { ...hold, ...wait }), wakeAt: null };
   }
   const { attempts, endsWithAttempts, ...rest } = hold;
   if (!endsWithAttempts) return judgeHold(tx, service, rest, now);
@@ -107,11 +107,13 @@ function judgeAttempts(tx: ReadTx, service: Service, hold: Hold, now: Instant): 
 function judge(tx: ReadTx, service: Service, now: Instant): Judgement {
   if (service.hold?.attempts !== undefined) return judgeAttempts(tx, service, service.hold, now);
   if (service.hold !== undefined) return judgeHold(tx, service, service.hold, now);
-  const { waitsFor, ...released } = service;
-  const reason = waitsFor && reasonToWait(tx, service.spec);
-  return { service: reason ? { ...service, waitsFor: reason } : released, wakeAt: null };
+  const { waitsFor, unmet, ...released } = service;
+  const wait = waitsFor && reasonToWait(tx, service.spec);
+  return { service: wait ? waiting(service, wait) : released, wakeAt: null };
 }
 
+/** The words name the unmet conditions, so comparing them is enough. */
 function differs(before: Service, after: Service): boolean {
-  return before.waitsFor !== after.waitsFor || !isSame(before.hold, after.hold);
+  const holdOf = ({ hold }: Service): Hold | undefined => hold && { ...hold, unmet: [] };
+  return before.waitsFor !== after.waitsFor || !isSame(holdOf(before), holdOf(after));
 }

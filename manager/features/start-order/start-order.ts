@@ -3,10 +3,7 @@
  * while it waits, but the scheduler gives them no node.
  */
 
-import {
-  dependenciesOf,
-  describeDependencies,
-} from "../../../shared/domain/labels/after-labels.ts";
+import { dependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import { failsCheck, serveOf } from "../../../shared/domain/labels/check-labels.ts";
 import type { Dependency, StartCondition } from "../../../shared/domain/labels/start-condition.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
@@ -15,7 +12,7 @@ import { rangeOf, wantedReplicas } from "../../../shared/domain/specs/replica-ra
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isWanted, type TaskState } from "../../../shared/domain/task-state.ts";
 import { participation } from "../../orchestrator/global.ts";
-import { placeOf } from "../../orchestrator/hold.ts";
+import { placeOf, type Wait, waitFor } from "../../orchestrator/hold.ts";
 import { isSkipped } from "../../orchestrator/one-shot.ts";
 import { isJob, modeOf, replicasOf } from "../../orchestrator/policy.ts";
 import { isUpToDate } from "../../orchestrator/up-to-date.ts";
@@ -31,10 +28,9 @@ const MET_BY: Readonly<Record<StartCondition, ReadonlySet<TaskState>>> = {
 };
 
 /** Returns undefined if nothing keeps the service from starting. */
-export function reasonToWait(tx: ReadTx, spec: ServiceSpec): string | undefined {
+export function reasonToWait(tx: ReadTx, spec: ServiceSpec): Wait | undefined {
   const unmet = dependenciesOf(spec).filter((one) => !isMet(tx, one));
-  if (unmet.length === 0) return undefined;
-  return describeDependencies(unmet);
+  return unmet.length === 0 ? undefined : waitFor(unmet);
 }
 
 export function isMet(tx: ReadTx, { service: name, condition }: Dependency): boolean {

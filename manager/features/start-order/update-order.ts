@@ -1,6 +1,5 @@
 /** Decides what a service with the label `skep.after.updates` still waits for. */
 
-import { describeDependencies } from "../../../shared/domain/labels/after-labels.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Dependency } from "../../../shared/domain/labels/start-condition.ts";
 import type { Hold, Service, Task } from "../../../shared/domain/objects.ts";
@@ -10,7 +9,7 @@ import { isStopped, stoppedText } from "../../../shared/domain/specs/stopped.ts"
 import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { IF_IT_HANGS, LONG_ATTEMPT_MS } from "../../orchestrator/attempts.ts";
-import { chainOf, released, withHold } from "../../orchestrator/hold.ts";
+import { chainOf, released, waitFor, waiting, withHold } from "../../orchestrator/hold.ts";
 import { runsToAnEnd } from "../../orchestrator/one-shot.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
 import { isAtWork } from "../../orchestrator/slot-successor.ts";
@@ -56,7 +55,7 @@ export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant
   }
   if (obstacles.length === 0) return { service: released(service), wakeAt: null };
   const isStuck = obstacles.some((one) => one.isStuck) && expected.length === 0;
-  const unmet = describeDependencies(obstacles.map(({ dependency }) => dependency));
+  const unmet = obstacles.map(({ dependency }) => dependency);
   const remarks = new Set(obstacles.flatMap(({ remark }) => remark ?? []));
   const isIdle = isIdleForSteps(tx, service, hold, isStuck);
   if (isIdle && isStuck && isHeld(service) && rivalStepsOf(tx, service).length > 0) {
@@ -65,14 +64,14 @@ export function judgeHold(tx: ReadTx, service: Service, hold: Hold, now: Instant
       `${Name} is down meanwhile: \`skep service rollback ${Name}\` starts its last version`,
     );
   }
-  const reason = [unmet, ...remarks].join("; ");
+  const wait = waitFor(unmet, ...remarks);
   const expectsUpdates = expected.length > 0;
-  const waiting = service.waitsFor === undefined ? service : { ...service, waitsFor: reason };
+  const next = service.waitsFor === undefined ? service : waiting(service, wait);
   const settled = !expectsUpdates && { settledIndex: hold.settledIndex ?? tx.index };
   const times = [expectsUpdates ? until : ownUntil, ...obstacles.map(({ wakeAt = now }) => wakeAt)];
   const coming = times.filter((time) => time > now);
   return {
-    service: withHold(waiting, { ...hold, reason, isIdle, isStuck, expectsUpdates, ...settled }),
+    service: withHold(next, { ...hold, ...wait, isIdle, isStuck, expectsUpdates, ...settled }),
     wakeAt: coming.length > 0 ? Math.min(...coming) : null,
   };
 }

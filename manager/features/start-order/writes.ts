@@ -14,7 +14,7 @@ import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { ServiceWrite } from "../../api/feature.ts";
 import { keepRevision } from "../../orchestrator/history.ts";
-import { chainOf, released } from "../../orchestrator/hold.ts";
+import { chainOf, released, waiting } from "../../orchestrator/hold.ts";
 import { restartedService } from "../../orchestrator/next-spec.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { meetsNow } from "./present-spec.ts";
@@ -35,8 +35,8 @@ export function admit(tx: ReadTx, write: ServiceWrite): Service {
 function admitNew(tx: ReadTx, { service, stack }: ServiceWrite): Service {
   const { hold, spec } = service;
   if (hold === undefined) {
-    const waitsFor = reasonToWait(tx, spec);
-    return waitsFor === undefined ? service : { ...service, waitsFor };
+    const wait = reasonToWait(tx, spec);
+    return wait === undefined ? service : waiting(service, wait);
   }
   // A job that has completed already is from an earlier deploy, and this deploy may update it.
   const hasOldRun = chainOf(tx, spec).some(
@@ -45,7 +45,7 @@ function admitNew(tx: ReadTx, { service, stack }: ServiceWrite): Service {
       tx.by("service", "name", name).some((job) => meetsNow(tx, job, condition)),
   );
   const expectsUpdates = stack === undefined && hasOldRun;
-  return { ...service, waitsFor: hold.reason, hold: { ...hold, expectsUpdates } };
+  return waiting({ ...service, hold: { ...hold, expectsUpdates } }, hold);
 }
 
 /** A rollback waits for nothing, but it does not start a service that has never been released. */

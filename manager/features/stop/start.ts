@@ -11,6 +11,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { participation } from "../../orchestrator/global.ts";
+import { type Wait, waiting } from "../../orchestrator/hold.ts";
 import { isSkipped } from "../../orchestrator/one-shot.ts";
 import {
   endedByItself,
@@ -47,8 +48,8 @@ export function startInOrder(
   });
   for (const id of started) {
     const service = tx.get("service", id);
-    const waitsFor = service && waitOf(tx, service, started);
-    if (service && waitsFor) tx.update("service", { ...service, waitsFor });
+    const wait = service && waitOf(tx, service, started);
+    if (service && wait) tx.update("service", waiting(service, wait));
   }
   return started;
 }
@@ -146,7 +147,7 @@ export function hasCompleted(tx: ReadTx, service: Service): boolean {
  * The service waits as before its first start, but only if all that it lacks is on its way. It has
  * run before, so a dependency that was removed or scaled to zero must not keep it down for ever.
  */
-function waitOf(tx: ReadTx, service: Service, started: readonly ServiceId[]): string | undefined {
+function waitOf(tx: ReadTx, service: Service, started: readonly ServiceId[]): Wait | undefined {
   const { spec, hold, waitsFor, schedule } = service;
   // A hold has an order of its own.
   if (hold || waitsFor || schedule || findCircle(tx, spec) !== undefined) return undefined;

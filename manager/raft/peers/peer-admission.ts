@@ -108,7 +108,7 @@ export class PeerAdmission {
   }
 }
 
-function removedError(): ClusterError {
+export function removedError(): ClusterError {
   return new ClusterError("FAILED_PRECONDITION", REMOVED_MESSAGE, {
     reason: { kind: "member-removed" },
   });

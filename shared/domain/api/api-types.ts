@@ -41,6 +41,8 @@ export interface ApiNode extends Versioned {
     readonly Message?: string;
     readonly SkepSickness?: Sickness;
     readonly SkepReason?: NodeReason;
+    /** The hostname of a node that still reaches the machine of this one, which is down. */
+    readonly SkepWitness?: string;
   };
   readonly ManagerStatus?: {
     readonly Leader?: boolean;

@@ -2,8 +2,8 @@
 
 import { parseReason } from "../../util/error-reason.ts";
 import { ClusterError, type Refusal } from "../../util/errors.ts";
-import { reasonInText } from "../old-texts/refusal.ts";
-import { withoutRpcPrefix } from "../old-texts/rpc-prefix.ts";
+import { reasonInText } from "./docker-refusals.ts";
+import { withoutRpcPrefix } from "./rpc-prefix.ts";
 
 export interface ApiVersion {
   readonly major: number;

@@ -1,4 +1,5 @@
 /** Answers about a service's versions and a job's schedule, in the spelling of the Docker API. */
+import type { RevisionOrigin } from "../specs/update-reason.ts";
 
 /** `GET /skep/v1/services/ID/history` */
 export interface ServiceVersion {
@@ -7,6 +8,8 @@ export interface ServiceVersion {
   readonly Image: string;
   readonly State: string;
   readonly Cause: string;
+  /** The same as a value. Absent if a client has simply sent the spec. */
+  readonly Origin?: RevisionOrigin;
   /** Who asked for it: a certificate's name, an address or a node. */
   readonly Client: string;
   readonly Changes: readonly string[];

@@ -1,12 +1,18 @@
 /**
- * Gives each stored sentence its typed reason. Nodes, services and their histories store one only
+ * Gives each stored sentence its typed reason. Tasks store one from level 5 on, and all other kinds
  * from level 7 on. A reason and its sentence are always written together, so neither is outdated.
  */
 import type { Dependencies } from "../labels/start-condition.ts";
-import type { Node, Service, SpecRevision, StackVersion } from "../objects.ts";
-import { nodeReasonIn, sicknessIn, witnessIn } from "../old-texts/node.ts";
-import { revisionOriginIn, stackOriginIn, updateReasonIn } from "../old-texts/service.ts";
-import { readTaskText } from "../old-texts/task.ts";
+import type { Node, Service, SpecRevision, StackVersion, Task } from "../objects.ts";
+import { nodeReasonIn, sicknessIn, witnessIn } from "./node-texts.ts";
+import { revisionOriginIn, stackOriginIn, updateReasonIn } from "./service-texts.ts";
+import { readTaskText } from "./task-texts.ts";
+
+export function withTaskReason(task: Task): Task {
+  const { status } = task;
+  const reason = status.reason ? undefined : readTaskText(status.err ?? "", status.message);
+  return reason ? { ...task, status: { ...status, reason } } : task;
+}
 
 export function withNodeReasons(node: Node): Node {
   const { status } = node;

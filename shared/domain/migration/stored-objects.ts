@@ -5,6 +5,7 @@ import {
   withNodeReasons,
   withRevisionOrigin,
   withStackOrigin,
+  withTaskReason,
   withUnmetConditions,
   withUpdateReason,
 } from "./reasons.ts";
@@ -36,7 +37,7 @@ const STEPS: { readonly [K in keyof Migrated]: readonly Step<Migrated[K]>[] } = 
 
   stackVersion: [withStackOrigin],
 
-  task: [],
+  task: [withTaskReason],
 
   volumeMove: [withoutDiscarding],
 };

@@ -1,7 +1,8 @@
 /** Tells from a node's status what the managers know about the tasks of a node that is down. */
+
 import type { Node, Task } from "../objects.ts";
-import { nodeReasonIn, STILL_ANSWERS, withoutWitness, witnessIn } from "../old-texts/node.ts";
 import { isOnNode } from "../task-state.ts";
+import type { Explanation, NodeReason } from "./node-reason.ts";
 
 /** The status messages of nodes that said, or of which the managers know, why they are down. */
 export const DOWN_BECAUSE = {
@@ -10,6 +11,13 @@ export const DOWN_BECAUSE = {
   restored: "was a manager until the swarm was restored from a backup: it must join again",
   lost: "was declared off for good with `skep recover`",
 } as const;
+
+/** Ends the message of a node that is down, before the hostname of a node that reaches its machine. */
+const STILL_ANSWERS = "; its machine still answers ";
+
+export function downBecause(kind: keyof typeof DOWN_BECAUSE): Explanation {
+  return { message: DOWN_BECAUSE[kind], reason: { kind } };
+}
 
 export type Absence =
   /** The managers hear nothing of the node. Its containers may run on. */
@@ -22,20 +30,20 @@ export type Absence =
 /** Undefined for a node that is not down. */
 export function absenceOf(node: Pick<Node, "status"> | undefined): Absence | undefined {
   if (node === undefined) return "gone";
-  const { state, message } = node.status;
-  return state === "down" ? absenceIn(message) : undefined;
+  const { state, reason } = node.status;
+  return state === "down" ? absenceFor(reason) : undefined;
 }
 
-/** @param message of a node that is down */
-export function absenceIn(message: string): Absence {
-  const kind = nodeReasonIn(message)?.kind;
+/** @param reason of a node that is down */
+export function absenceFor(reason: NodeReason | undefined): Absence {
+  const kind = reason?.kind;
   if (kind === "left" || kind === "restored" || kind === "lost") return "gone";
   return kind === "shutdown" ? "stopping" : "silent";
 }
 
 /** Returns the hostname of a node that reaches the machine of this one, which is down. */
 export function witnessOf({ status }: Pick<Node, "status">): string | undefined {
-  return status.state === "down" ? witnessIn(status.message) : undefined;
+  return status.state === "down" ? status.witness : undefined;
 }
 
 /** True if the node is down, but its machine still answers. Its containers probably run on. */
@@ -43,9 +51,15 @@ export function isAnswering(node: Pick<Node, "status"> | undefined): boolean {
   return node !== undefined && witnessOf(node) !== undefined;
 }
 
-/** The status message holds the witness, because every release can read and store that field. */
-export function withWitness(message: string, witness: string | undefined): string {
-  return withoutWitness(message) + (witness === undefined ? "" : STILL_ANSWERS + witness);
+/** Replaces the witness, also at the end of the message. */
+export function withWitness(
+  { witness: before, ...rest }: Explanation,
+  witness: string | undefined,
+): Explanation {
+  const message = before ? rest.message.slice(0, -(STILL_ANSWERS + before).length) : rest.message;
+  return witness
+    ? { ...rest, message: message + STILL_ANSWERS + witness, witness }
+    : { ...rest, message };
 }
 
 /** True if no agent will stop a task on this node. */

@@ -1,13 +1,6 @@
-/**
- * A sick node gets new tasks only if no other node can take them.
- *
- * The sickness begins the node's status message. Managers of every release store that field, so it
- * needs no feature level, and `docker node inspect` shows it. A leader that does not know it removes
- * it when the node connects.
- */
+/** A sick node gets new tasks only if no other node can take them. */
 import type { Node } from "../objects.ts";
-import { sicknessIn, withoutSickness } from "../old-texts/node.ts";
-import type { Sickness } from "./node-reason.ts";
+import type { Explanation, Sickness } from "./node-reason.ts";
 
 export const SICKNESSES: Readonly<Record<Sickness, string>> = {
   shutdown: "its machine shuts down",
@@ -20,7 +13,7 @@ export const SICKNESSES: Readonly<Record<Sickness, string>> = {
 
 /** Undefined for a node that is well, and for one that is not ready. */
 export function sicknessOf(node: Pick<Node, "status"> | undefined): Sickness | undefined {
-  return node?.status.state === "ready" ? sicknessIn(node.status.message) : undefined;
+  return node?.status.state === "ready" ? node.status.sickness : undefined;
 }
 
 /** The containers of such a node may run and look healthy, but they can't use their files. */
@@ -28,7 +21,12 @@ export function hasFailingEngineDisk(node: Node | undefined): boolean {
   return sicknessOf(node) === "engine-disk";
 }
 
-/** Replaces the sickness in a node's status message, and keeps the rest. */
-export function withSickness(message: string, sickness: Sickness | undefined): string {
-  return [sickness && SICKNESSES[sickness], withoutSickness(message)].filter(Boolean).join("; ");
+/** Replaces the sickness, also at the start of the message, where `docker node inspect` shows it. */
+export function withSickness(
+  { sickness: before, ...rest }: Explanation,
+  sickness: Sickness | undefined,
+): Explanation {
+  const other = before ? rest.message.slice(`${SICKNESSES[before]}; `.length) : rest.message;
+  const message = [sickness && SICKNESSES[sickness], other].filter(Boolean).join("; ");
+  return { ...rest, message, ...(sickness && { sickness }) };
 }

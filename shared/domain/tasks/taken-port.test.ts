@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { reasonOf } from "../task-reasons/reason-of.ts";
+import { readTaskText } from "../migration/task-texts.ts";
 import { takenPortOf } from "./taken-port.ts";
 
 const TAKEN = "Bind for 0.0.0.0:8080 failed: port is already allocated";
@@ -9,5 +9,5 @@ test.each([
   [`task: non-zero exit (128): ${TAKEN}`, 8080],
   ["task: non-zero exit (128)", undefined],
 ])("the error %j names the taken port %s", (err, port) => {
-  expect(takenPortOf(reasonOf({ err }))?.port).toBe(port);
+  expect(takenPortOf(readTaskText(err ?? "", ""))?.port).toBe(port);
 });

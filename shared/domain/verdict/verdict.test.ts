@@ -1,5 +1,5 @@
 import { describe, expect, test } from "vitest";
-import { reasonOf } from "../task-reasons/reason-of.ts";
+import { readTaskText } from "../migration/task-texts.ts";
 import { countOwedNodes, replicasOf } from "./replicas.ts";
 import { roleOf } from "./role.ts";
 import { describeVerdict, headlineOf, verdictOf } from "./verdict.ts";
@@ -30,7 +30,7 @@ function judge(service, rows, problems = []) {
       state,
       desired,
       ...times,
-      reason: reasonOf({ err: more?.message }),
+      reason: readTaskText(more?.message ?? "", ""),
       ...more,
     };
   });

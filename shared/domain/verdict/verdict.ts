@@ -6,7 +6,8 @@
  */
 
 import { abridgedLine, plainLine } from "../../util/plain-text.ts";
-import { absenceIn } from "../nodes/node-absence.ts";
+import { absenceFor } from "../nodes/node-absence.ts";
+import type { NodeReason } from "../nodes/node-reason.ts";
 import { HELD_REASON } from "../specs/migration-stage.ts";
 import { isTerminal } from "../task-state.ts";
 import type { ServiceFacts } from "./facts.ts";
@@ -203,11 +204,11 @@ export function isSilent(node: {
   readonly availability?: string | undefined;
   readonly reachability?: string | undefined;
   readonly role?: string | undefined;
-  readonly message?: string | undefined;
+  readonly reason?: NodeReason | undefined;
 }): boolean {
-  const { state, availability, reachability, role, message = "" } = node;
+  const { state, availability, reachability, role, reason } = node;
   const isOutsideRaft = role === "manager" && reachability === undefined;
-  const isGone = state === "down" && (absenceIn(message) === "gone" || isOutsideRaft);
+  const isGone = state === "down" && (absenceFor(reason) === "gone" || isOutsideRaft);
   return (
     availability !== "drain" && !isGone && (state !== "ready" || reachability === "unreachable")
   );

@@ -3,7 +3,9 @@
  * JSON document a line. Times are milliseconds since 1970, CPU is in cores, memory in bytes.
  */
 
+import type { NodeReason } from "../../domain/nodes/node-reason.ts";
 import type { NodeRole, NodeState, UpdateState } from "../../domain/objects.ts";
+import type { UpdateReason } from "../../domain/specs/update-reason.ts";
 import type { TaskReason } from "../../domain/task-reasons/reason.ts";
 import type { DesiredState, TaskState } from "../../domain/task-state.ts";
 import type { ServiceRole } from "../../domain/verdict/facts.ts";
@@ -20,13 +22,15 @@ export interface LiveNode {
   readonly reachability?: "leader" | "reachable" | "unreachable";
   readonly addr: string;
   readonly message?: string;
+  /** The same as a value. */
+  readonly reason?: NodeReason;
   readonly labels: Readonly<Record<string, string>>;
   readonly cpus: number;
   readonly memoryBytes: number;
   /** "Docker 28.5.2", or "processes". */
   readonly engine: string;
   readonly skep: string;
-  /** What constraints read beside the fields above. A manager of 0.3.0 has not recorded it. */
+  /** What constraints read beside the fields above. The recorded past may lack it. */
   readonly description?: LiveDescription;
 }
 
@@ -42,6 +46,8 @@ export interface LiveUpdate {
   readonly startedMs: Instant;
   readonly completedMs?: Instant;
   readonly message: string;
+  /** The same as a value. */
+  readonly reason?: UpdateReason;
   /** Waits for a user to promote or abort it, or for health. */
   readonly canary?: "replacing" | "waiting" | "promoted";
   /** Tasks up to this version are yet to be replaced; in a rollback, those of this version. */

@@ -3,7 +3,7 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from "node:http2";
 import type { ServiceError, StatusObject } from "@grpc/grpc-js";
 import { Metadata } from "@grpc/grpc-js";
-import { reasonInText } from "../../domain/old-texts/refusal.ts";
+import { reasonInText } from "../../domain/api/docker-refusals.ts";
 import { PROTOCOL_VERSION, SKEP_VERSION } from "../../domain/version.ts";
 import { type ErrorReason, parseReason } from "../../util/error-reason.ts";
 import { ClusterError, codeFromGrpcStatus } from "../../util/errors.ts";

@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import { childrenOf } from "../../../agent/runtime/process/task-folder-driver.ts";
-import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { readTaskText } from "../../../shared/domain/migration/task-texts.ts";
 import type { Problem, ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { BUSYBOX_IMAGE } from "../../lib/engine.ts";
 import { type Host, type Hosts, startHosts } from "../../lib/hosts.ts";
@@ -57,7 +57,7 @@ function backupProblem(volume: string, waitMs: number): Promise<Problem> {
 function namesTheMount(): Promise<void> {
   return eventually("six tasks name the mount", WAIT_MS, async () => {
     const errors = await tasksOf("stuck", "{{.Error}}");
-    const paths = errors.map((text) => reasonOf({ err: text.slice(1, -1) })?.path).sort();
+    const paths = errors.map((text) => readTaskText(text.slice(1, -1), "")?.path).sort();
     expect(paths).toEqual([1, 2, 3, 4, 5, 6].map((slot) => `${DEAD}/${slot}`));
     return true;
   });

@@ -109,7 +109,7 @@ describe("a node is sick", () => {
     const { cluster, fill, node } = await start();
     fill("a", 100);
     await cluster.run(6);
-    const contested = withUpdate(node("a"), { contested: "advertise_addr: taken" });
+    const contested = withUpdate(node("a"), { contested: { message: "advertise_addr: taken" } });
     expect(contested.status.message).toBe("its disk is full; advertise_addr: taken");
     await cluster.changeNode("a", contested);
     fill("a", 50);

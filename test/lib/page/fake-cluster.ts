@@ -1,6 +1,6 @@
 /** A cluster in memory that changes by a seed: for the page's tests, benchmark and development. */
 
-import { reasonOf } from "../../../shared/domain/task-reasons/reason-of.ts";
+import { readTaskText } from "../../../shared/domain/migration/task-texts.ts";
 import type {
   LiveChanges,
   LiveNode,
@@ -262,5 +262,5 @@ export function fakeHistory(cluster: FakeCluster, now: Instant): readonly Timeli
 
 /** A manager sends each task's error with its reason. */
 export function withReason(message: string): Pick<LiveTask, "message" | "reason"> {
-  return { message, reason: reasonOf({ err: message }) };
+  return { message, reason: readTaskText(message ?? "", "") };
 }

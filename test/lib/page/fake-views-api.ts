@@ -107,6 +107,7 @@ function volumes(): readonly VolumeReport[] {
     volume("metrics_dashboards", "manager-2", "metrics_grafana"),
     volume("metrics_series", "manager-3", "metrics_prometheus", {
       State: "moving to worker-2 (copying)",
+      Moving: { To: "worker-2", IsRestore: false },
     }),
     volume("shop_data", "worker-1", "shop_db", {
       Backup: backup(7, 12.4),

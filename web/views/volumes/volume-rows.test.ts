@@ -6,7 +6,7 @@ const volume = (Name: string, more = {}) => ({ Name, State: "ready", Services: [
 test("puts volumes in trouble first, and takes an unknown state for trouble", () => {
   const rows = volumeRows([
     volume("a"),
-    volume("b", { State: "moving to w2 (copying)" }),
+    volume("b", { State: "moving to w2 (copying)", Moving: { To: "w2", IsRestore: false } }),
     volume("c", { Backup: { Error: "no space" } }),
     volume("d", { State: "missing" }),
   ]);

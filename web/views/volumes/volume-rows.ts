@@ -3,7 +3,6 @@
 import type { Advice } from "../../../shared/domain/advice.ts";
 import type { VolumeReport } from "../../../shared/domain/api/volume-report.ts";
 import type { MoveCause } from "../../../shared/domain/objects.ts";
-import { movingIn } from "../../../shared/domain/old-texts/volume.ts";
 import { dropWarning, stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Tone } from "../../service-state.ts";
@@ -50,10 +49,9 @@ export function volumeRows(
 }
 
 function stateOf({ State, Moving, Backup }: VolumeReport, hasNotes: boolean): VolumeRow["state"] {
-  const moving = Moving ?? movingIn(State);
-  if (moving !== undefined)
+  if (Moving !== undefined)
     return {
-      word: `${moving.IsRestore ? "Restoring on" : "Moving to"} ${moving.To}`,
+      word: `${Moving.IsRestore ? "Restoring on" : "Moving to"} ${Moving.To}`,
       tone: "busy",
     };
   const tone = TONES.get(State) ?? "critical";

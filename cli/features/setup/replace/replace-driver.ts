@@ -1,7 +1,7 @@
 /** Replaces a node: one plan, one question, and then the steps of `skep node add` and `retire`. */
 
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
-import { witnessIn } from "../../../../shared/domain/old-texts/node.ts";
+import { witnessIn } from "../../../../shared/domain/migration/node-texts.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { isJob } from "../../../api/api-verdict.ts";
@@ -120,7 +120,8 @@ function unchanged(old: ApiNode, why: string): CliError {
 }
 
 function stillAnswers({ Status }: ApiNode): boolean {
-  return witnessIn(Status.Message ?? "") !== undefined;
+  // For 0.6.0: its managers name the witness only in the message.
+  return (Status.SkepWitness ?? witnessIn(Status.Message ?? "")) !== undefined;
 }
 
 /** Returns undefined if an earlier run has replaced the node. */

@@ -5,7 +5,7 @@ import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
 import { isEncrypted } from "../../../../shared/domain/network/encrypted.ts";
 import { plainNetworksAmong } from "../../../../shared/domain/network/public-links.ts";
-import { absenceIn } from "../../../../shared/domain/nodes/node-absence.ts";
+import { absenceFor } from "../../../../shared/domain/nodes/node-absence.ts";
 import { BRIEF, runProgram } from "../../../../shared/node/programs/run.ts";
 import { bareHost } from "../../../../shared/util/host-port.ts";
 import { isLoopback, parseCidr, parseIpAddress } from "../../../../shared/util/ip.ts";
@@ -76,7 +76,7 @@ export async function readCluster(api: ApiClient, signal: AbortSignal): Promise<
 }
 
 function isGone({ Status }: ApiNode): boolean {
-  return Status.State === "down" && absenceIn(Status.Message ?? "") === "gone";
+  return Status.State === "down" && absenceFor(Status.SkepReason) === "gone";
 }
 
 function ipsOf(nodes: readonly ApiNode[]): readonly string[] {

@@ -4,7 +4,7 @@ import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { SICKNESSES } from "../../../../shared/domain/nodes/node-sickness.ts";
 import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
-import { isJob, nodeTroubleOf } from "../../../api/api-verdict.ts";
+import { isJob } from "../../../api/api-verdict.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { type Cluster, needsUpgrade, versionOf } from "./plan.ts";
 
@@ -57,7 +57,7 @@ export function unwellnessOf(
   { problems, isSettling, http }: Cluster,
   node: ApiNode,
 ): string | undefined {
-  const { sickness } = nodeTroubleOf(node);
+  const sickness = node.Status.SkepSickness;
   const edge = http.Edges.find(({ NodeID, State }) => NodeID === node.ID && State !== "running");
   const problem = problems.find(
     (one) => one.severity === "critical" && one.nodes.some(({ id }) => id === node.ID),
@@ -78,7 +78,7 @@ function nodeTrouble(before: Cluster, node: ApiNode, version: string): string | 
     return "the other managers don't reach it";
   }
   const [earlier, sickness] = [before.nodes.find(({ ID }) => ID === node.ID), node].map(
-    (one) => one && nodeTroubleOf(one).sickness,
+    (one) => one?.Status.SkepSickness,
   );
   return sickness === undefined || sickness === earlier ? undefined : SICKNESSES[sickness];
 }

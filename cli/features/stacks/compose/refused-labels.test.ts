@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { reasonInText } from "../../../../shared/domain/old-texts/refusal.ts";
+import { reasonInText } from "../../../../shared/domain/api/docker-refusals.ts";
 import { convertProject } from "../../../project/testing.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
 

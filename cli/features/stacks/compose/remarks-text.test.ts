@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { reasonInText } from "../../../../shared/domain/old-texts/refusal.ts";
+import { reasonInText } from "../../../../shared/domain/api/docker-refusals.ts";
 import { fromManager, reportOn } from "./remarks-text.ts";
 
 const placeOf = ([, name]) => (name === "web" ? "compose.yaml:4" : undefined);

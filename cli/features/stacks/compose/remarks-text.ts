@@ -1,7 +1,7 @@
 /** Decides whether remarks stop a deploy, and words them. */
 
+import { listsNextRuns } from "../../../../shared/domain/api/next-runs.ts";
 import type { StackRemark } from "../../../../shared/domain/api/stack.ts";
-import { listsNextRuns } from "../../../../shared/domain/old-texts/service.ts";
 import { afterField, labelIn } from "../../../../shared/util/error-reason.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { fullName } from "../../../project/convert/scope.ts";

@@ -1,5 +1,6 @@
 /** Narrows the live state and its lines to the stacks and the role of one limited reader. */
 
+import { readTaskText } from "../../../../shared/domain/migration/task-texts.ts";
 import { labelsWithoutValues } from "../../../../shared/domain/specs/private-fields.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import type {
@@ -16,7 +17,7 @@ import type {
 import { nameKey } from "../../../store/schema.ts";
 import { allGrants, type Rights, sees, seesValues } from "../rights.ts";
 import { problemListFor } from "./own-problems.ts";
-import { filteredError, filteredText, type Known } from "./own-reasons.ts";
+import { filteredError, filteredText, filteredUpdate, type Known } from "./own-reasons.ts";
 import { withoutQuotes } from "./quoted-commands.ts";
 
 type Patches = NonNullable<LiveChanges["set"]>;
@@ -121,13 +122,16 @@ export class OwnLines {
       ...(labels && !seesValues(this.rights) && { labels: labelsWithoutValues(labels) }),
       ...(waitsFor && { waitsFor: own(waitsFor) }),
       ...(heldBy && { heldBy: own(heldBy) }),
-      ...(update && { update: { ...update, message: own(update.message) } }),
+      ...(update && {
+        update: this.#forRole(this.rights.seesAll ? update : filteredUpdate(update, this.#known)),
+      }),
     };
   }
 
   #task<Row extends Patch<LiveTask>>(task: Row): Row {
     if (!task.message) return task;
-    const status = { err: task.message, reason: task.reason ?? undefined };
+    // A patch leaves out a reason that has not changed.
+    const status = { err: task.message, reason: task.reason ?? readTaskText(task.message, "") };
     const error = this.rights.seesAll ? undefined : filteredError(status, this.#known);
     return this.#forRole(error ? { ...task, message: error.err, reason: error.reason } : task);
   }

@@ -3,8 +3,12 @@
  * again. Stacks share nodes, devices, networks and volumes, so a task may wait for another's.
  */
 
-import { quotedErrorIn } from "../../../../shared/domain/old-texts/service.ts";
+import type { Dependencies } from "../../../../shared/domain/labels/start-condition.ts";
+import { quotedErrorIn } from "../../../../shared/domain/migration/service-texts.ts";
+import { readTaskText } from "../../../../shared/domain/migration/task-texts.ts";
+import type { UpdateStatus } from "../../../../shared/domain/objects.ts";
 import { HIDDEN } from "../../../../shared/domain/specs/private-fields.ts";
+import { isUpdateFailure } from "../../../../shared/domain/specs/update-reason.ts";
 import { isKind, type TaskReason } from "../../../../shared/domain/task-reasons/reason.ts";
 import { errorOf } from "../../../../shared/domain/task-reasons/reason-of.ts";
 import { faultSentence } from "../../../../shared/domain/task-reasons/volumes.ts";
@@ -36,10 +40,37 @@ export function filteredError(
   return { err: inner.kind === "volume-fault" ? faultSentence(inner) : wordsOf(reason), reason };
 }
 
-/** For a service's own text of what it waits for, or of why its update has failed. */
+/**
+ * For a service's own text of what it waits for, or of why its update has failed. The live state and
+ * its recorded past have only these words.
+ */
 export function filteredText(text: string, known: Known): string {
   const err = quotedErrorIn(text) ?? text;
-  return text.replace(err, () => filteredError({ err }, known)?.err ?? err);
+  return text.replace(
+    err,
+    () => filteredError({ err, reason: readTaskText(err, "") }, known)?.err ?? err,
+  );
+}
+
+export function filteredUpdate<Update extends Pick<UpdateStatus, "message" | "reason">>(
+  update: Update,
+  known: Known,
+): Update {
+  const { message, reason } = update;
+  const detail = isUpdateFailure(reason) && reason.detail && filteredText(reason.detail, known);
+  return {
+    ...update,
+    message: filteredText(message, known),
+    ...(detail && { reason: { ...reason, detail } }),
+  };
+}
+
+/** Returns the same list if it names no foreign service. */
+export function filteredConditions(conditions: Dependencies, known: Known): Dependencies {
+  if (!conditions.some(({ service }) => known.isForeign(service))) return conditions;
+  return conditions.map((one) =>
+    known.isForeign(one.service) ? { ...one, service: HIDDEN } : one,
+  );
 }
 
 /** For a text that is stored once for all its readers. */
@@ -55,11 +86,8 @@ function filtered(reason: TaskReason, known: Known): TaskReason {
     return obstacle === reason.obstacle ? reason : { ...reason, obstacle };
   }
   if (reason.kind === "services") {
-    if (!reason.dependencies.some(({ service }) => known.isForeign(service))) return reason;
-    const dependencies = reason.dependencies.map((one) =>
-      known.isForeign(one.service) ? { ...one, service: HIDDEN } : one,
-    );
-    return { ...reason, dependencies };
+    const dependencies = filteredConditions(reason.dependencies, known);
+    return dependencies === reason.dependencies ? reason : { ...reason, dependencies };
   }
   if (!isKind(reason, "earlier-writer", "device-in-use", "address-in-use")) return reason;
   const { task, run, taskName: _, ...rest }: Holder = reason;

@@ -16,7 +16,13 @@ import { ownerOfVolume } from "../../../store/owners.ts";
 import { nameKey } from "../../../store/schema.ts";
 import type { FrozenTx, ReadTx, TableName, Tables } from "../../../store/types.ts";
 import { allGrants, type Rights, sees, seesValues } from "../rights.ts";
-import { filteredError, filteredText, type Known } from "./own-reasons.ts";
+import {
+  filteredConditions,
+  filteredError,
+  filteredText,
+  filteredUpdate,
+  type Known,
+} from "./own-reasons.ts";
 import { removedServicesOf } from "./removed-services.ts";
 import { hidingValues } from "./without-values.ts";
 
@@ -82,15 +88,22 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
 };
 
 function ownService(service: Service, { rights, known }: Sight): Service | undefined {
-  const { owner, waitsFor, hold, updateStatus } = service;
+  const { owner, waitsFor, unmet, hold, updateStatus } = service;
   if (!sees(rights, owner)) return undefined;
   if (rights.seesAll || (waitsFor ?? hold ?? updateStatus) === undefined) return service;
   const own = (text: string): string => filteredText(text, known);
   return {
     ...service,
     ...(waitsFor !== undefined && { waitsFor: own(waitsFor) }),
-    ...(hold && { hold: { ...hold, reason: own(hold.reason) } }),
-    ...(updateStatus && { updateStatus: { ...updateStatus, message: own(updateStatus.message) } }),
+    ...(unmet && { unmet: filteredConditions(unmet, known) }),
+    ...(hold && {
+      hold: {
+        ...hold,
+        reason: own(hold.reason),
+        unmet: filteredConditions(hold.unmet ?? [], known),
+      },
+    }),
+    ...(updateStatus && { updateStatus: filteredUpdate(updateStatus, known) }),
   };
 }
 

@@ -1,10 +1,10 @@
 /** What a recovered cluster knows of the nodes of its backup, and what happens to the lost ones. */
 
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
-import { DOWN_BECAUSE } from "../../../../shared/domain/nodes/node-absence.ts";
+import { downBecause } from "../../../../shared/domain/nodes/node-absence.ts";
+import { withState } from "../../../../shared/domain/nodes/node-reason.ts";
 import { standInLabels } from "../../../../shared/domain/nodes/stand-in.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
-import { nodeReasonIn } from "../../../../shared/domain/old-texts/node.ts";
 import type { Labels } from "../../../../shared/domain/spec.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
 import type { InventoryNode } from "../../../../shared/features/cluster-backups/inventory.ts";
@@ -26,7 +26,7 @@ export function standingOf(records: VolumeRecords, node: Node): InventoryNode["s
 
 /** A restore makes workers of the managers. */
 export function wasManager({ role, status }: Node): boolean {
-  return role === "manager" || nodeReasonIn(status.message)?.kind === "restored";
+  return role === "manager" || status.reason?.kind === "restored";
 }
 
 /** The node keeps its record, so that it can still come back with its data. */
@@ -41,10 +41,10 @@ export function declareLost(tx: WriteTx, node: Node, now: Instant): void {
   const lostNodes = [...new Set([...(cluster.restored.lostNodes ?? []), node.id])];
   tx.update("cluster", { ...cluster, restored: { ...cluster.restored, lostNodes } });
   const { awaitedUntilMs: _, ...rest } = node;
-  const message = wasManager(node) ? node.status.message : DOWN_BECAUSE.lost;
+  const why = wasManager(node) ? node.status : downBecause("lost");
   tx.update("node", {
     ...rest,
-    status: { ...node.status, state: "down", message },
+    status: withState(node.status, "down", why),
     downSinceMs: now,
   });
   orphanSomeTasks(tx, node.id, now);

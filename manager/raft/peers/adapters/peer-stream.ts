@@ -8,8 +8,8 @@
 import type { Socket } from "node:net";
 import { skep } from "../../../../proto/messages.ts";
 import { everyField } from "../../../../proto/wire-fields.ts";
-import { reasonInText } from "../../../../shared/domain/old-texts/refusal.ts";
 import { ClusterError, isErrorCode, messageOf } from "../../../../shared/util/errors.ts";
+import { removedError } from "../peer-admission.ts";
 
 export type Frame = skep.v1.RaftFrame.$Properties;
 
@@ -284,6 +284,7 @@ function parseError(text: string): ClusterError {
   const printable = message.join(" ").replace(/[^\x20-\x7e]/g, "?");
   const known = isErrorCode(code) ? code : "UNKNOWN";
   const words = printable.slice(0, MAX_ERROR_LENGTH);
-  // The frame is that of 0.4.0, and has no place for a reason.
-  return new ClusterError(known, words, { reason: reasonInText(words) });
+  // The frame has no place for a reason, and only this error has one that a peer acts on.
+  const removed = removedError();
+  return words === removed.message ? removed : new ClusterError(known, words);
 }

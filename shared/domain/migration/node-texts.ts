@@ -1,4 +1,4 @@
-/** Reads a node's status message, as the store keeps it and as older managers send it. */
+/** Reads a node's status message. The patterns are frozen copies of what the releases have stored. */
 
 import type { NodeReason, Sickness } from "../nodes/node-reason.ts";
 
@@ -20,26 +20,15 @@ const DOWN: ReadonlyMap<string, NodeReason> = new Map([
   ["was declared off for good with `skep recover`", { kind: "lost" }],
 ]);
 /** Ends the message of a node that is down, before the hostname of a node that reaches its machine. */
-export const STILL_ANSWERS = "; its machine still answers ";
+const STILL_ANSWERS = "; its machine still answers ";
 const ADDRESS_GONE = /advertise_addr: (\S+) is gone from the node's devices/;
 
 export function sicknessIn(message: string): Sickness | undefined {
   return message === "" ? undefined : SICK.get(message.split("; ", 1)[0] ?? "");
 }
 
-export function withoutSickness(message: string): string {
-  return message
-    .split("; ")
-    .filter((part) => !SICK.has(part))
-    .join("; ");
-}
-
 export function witnessIn(message: string): string | undefined {
   return message.split(STILL_ANSWERS)[1];
-}
-
-export function withoutWitness(message: string): string {
-  return message.split(STILL_ANSWERS, 1)[0] ?? "";
 }
 
 /** Undefined for a message that only people read. */

@@ -1,7 +1,5 @@
 import { expect, test } from "vitest";
-import { DOWN_BECAUSE } from "../nodes/node-absence.ts";
-import { SICKNESSES, withSickness } from "../nodes/node-sickness.ts";
-import { nodeReasonIn, sicknessIn } from "./node.ts";
+import { nodeReasonIn, sicknessIn } from "./node-texts.ts";
 
 const GONE =
   "advertise_addr: 10.0.0.7 is gone from the node's devices: put it back, or run `skep reconnect` on the node";
@@ -25,14 +23,4 @@ test.each([
   ["", undefined, undefined],
 ])("reads the released message %j", (message, reason, sickness) => {
   expect([nodeReasonIn(message), sicknessIn(message)]).toEqual([reason, sickness]);
-});
-
-test.each(Object.entries(DOWN_BECAUSE))("reads %s as this build stores it", (kind, message) => {
-  expect(nodeReasonIn(message)).toEqual({ kind });
-});
-
-test.each(Object.keys(SICKNESSES))("stores the sickness %s beside another message", (sickness) => {
-  const message = withSickness(`its disk is full; ${GONE}`, sickness);
-  expect(sicknessIn(message)).toBe(sickness);
-  expect(withSickness(message, undefined)).toBe(GONE);
 });

@@ -1,7 +1,6 @@
 /**
  * Reads the error of a task that has no reason beside it. The patterns are frozen copies of what
- * 0.4.0 wrote. Clusters below feature level 5 store only these texts, so today's words must match
- * them too: task.test.ts checks both.
+ * 0.4.0 wrote. Later releases stored only these texts while a cluster was below feature level 5.
  */
 
 import { cached } from "../../util/cached.ts";
@@ -230,15 +229,4 @@ export function readTaskText(err: string, message: string): TaskReason | undefin
   if (message === "cannot take over from the running task")
     return { kind: "cannot-take-over", ...(obstacle && { obstacle }) };
   return obstacle;
-}
-
-/** Cuts the advice of a task's error before the sentences that would give up data. */
-export function withoutLastResorts(err: string): string {
-  return err.split(/(?<=\.) (?=To start without|The last backup)/)[0] ?? err;
-}
-
-/** Leaves out each sentence of a task's error that offers a start without the data. */
-export function withoutEmptyStart(err: string): string {
-  const sentences = err.split(/\. (?=[A-Z`])/);
-  return sentences.filter((one) => !one.includes("skep volume forget")).join(". ");
 }

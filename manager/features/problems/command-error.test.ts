@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { commandErrorIn } from "./command.ts";
+import { commandErrorIn } from "./command-error.ts";
 
 // biome-ignore format: a table
 test.each([

@@ -1,4 +1,4 @@
-/** Reads the texts that the store keeps of services and stacks, and that older managers send. */
+/** Reads the texts of services and stacks. The patterns are frozen copies of what the releases have stored. */
 
 import type { StackVersionOrigin } from "../api/stack.ts";
 import {
@@ -9,7 +9,7 @@ import {
 } from "../specs/update-reason.ts";
 
 const FAILED = /^(?:update|rollback) (?:paused|rolled back) (?:due to|because) (.*)$/s;
-const TASK_FAILED = /^failure or early termination of task (\S+?)(?:: (.*)|\. .*)?$/s;
+const TASK_FAILED = /^failure or early termination of task (\S+?)(?:: (.*))?$/s;
 const TIMED_OUT = /^no new task began to run for (.*?): (.*)$/s;
 const AWAITS_SERVICES = /^waits for \S+: /;
 const RAN_BEFORE = "rolled back to a spec that has completed before; it does not run again";
@@ -19,14 +19,14 @@ export function updateReasonIn(message: string): UpdateReason | undefined {
   if (message === RAN_BEFORE) return { kind: "ran-before" };
   if (message.startsWith("the canary waits")) return { kind: "canary-waits" };
   if (AWAITS_SERVICES.test(message)) return { kind: "awaits-services" };
-  const cause = FAILED.exec(message)?.[1];
+  const cause = FAILED.exec(message)?.[1]?.split(". A rollback would ")[0];
   return cause === undefined ? undefined : failureIn(cause);
 }
 
 /** Returns the error of a task that a failed update's message quotes. */
 export function quotedErrorIn(message = ""): string | undefined {
   const reason = updateReasonIn(message);
-  return isUpdateFailure(reason) ? reason.detail?.split(". A rollback would ")[0] : undefined;
+  return isUpdateFailure(reason) ? reason.detail : undefined;
 }
 
 function failureIn(cause: string): UpdateFailure {
@@ -36,16 +36,6 @@ function failureIn(cause: string): UpdateFailure {
   return timeout === undefined
     ? { kind: "no-place", detail }
     : { kind: "timed-out", timeout, detail };
-}
-
-/** Reads the names of the services that `Service.waitsFor` has unmet conditions of. */
-export function awaitedServicesIn(waitsFor: string): readonly string[] {
-  return [...waitsFor.matchAll(/(?<= )\S+(?=: )/g)].map(([name]) => name);
-}
-
-/** Reads `waitsFor` of the live state, which a manager of 0.3.0 has recorded without roles. */
-export function awaitsMigrationIn(waitsFor: string | undefined): boolean {
-  return waitsFor === "waits for `skep migrate move`: the Docker Swarm still runs it";
 }
 
 /** Reads the cause of a spec's revision. */
@@ -61,9 +51,4 @@ export function stackOriginIn(cause: string): StackVersionOrigin {
   if (cause.startsWith("deploy")) return "deploy";
   if (cause.startsWith("rollback")) return "rollback";
   return cause === "changed by other commands" ? "other-commands" : "found";
-}
-
-/** True for the line among a write's warnings that lists when a job runs. It reports no fault. */
-export function listsNextRuns(warning: string): boolean {
-  return warning.startsWith("next runs: ");
 }

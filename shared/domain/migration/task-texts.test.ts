@@ -1,8 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { withoutEmptyStart, withoutLastResorts } from "../task-reasons/last-resorts.ts";
 import type { ReasonKind, TaskReason } from "../task-reasons/reason.ts";
 import { reasonOf } from "../task-reasons/reason-of.ts";
 import { REASON_KINDS, REJECTIONS, wordsOf } from "../task-reasons/words.ts";
-import { readTaskText, withoutEmptyStart, withoutLastResorts } from "./task.ts";
+import { withTaskReason } from "./reasons.ts";
+import { readTaskText } from "./task-texts.ts";
 
 const volumes = ["db"];
 const hostname = "a.example.com";
@@ -264,11 +266,17 @@ test("the table has each kind", () => {
   expect(new Set(Object.keys(RELEASED))).toEqual(REASON_KINDS);
 });
 
-test("a status's own reason counts, unless a later release has brought its kind", () => {
-  const err = "No such container";
-  expect(reasonOf({ err, reason: { kind: "other" } })).toEqual({ kind: "other" });
-  expect(reasonOf({ err, reason: { kind: "later" } })).toEqual({ kind: "no-container" });
-  expect(reasonOf({ message: "started" })).toBeUndefined();
+test("a stored task gets the reason of its error, unless it has one", () => {
+  const status = { message: "started", err: "No such container" };
+  expect(withTaskReason({ status }).status.reason).toEqual({ kind: "no-container" });
+  for (const same of [{ ...status, reason: { kind: "other" } }, { message: "started" }]) {
+    const task = { status: same };
+    expect(withTaskReason(task)).toBe(task);
+  }
+});
+
+test("a kind of a later release counts as `other`", () => {
+  expect(reasonOf({ reason: { kind: "later" } })).toEqual({ kind: "other" });
 });
 
 test("cuts the ways that lose data out of an error's advice", () => {
