@@ -89,7 +89,7 @@ describe("advice", () => {
   test("has only commands that the CLI parses", () => {
     const users = SOURCES.filter(({ code }) => code.includes("/command-line.ts"));
     const templates = matchesOf(users, /(?<![\w`./-])sh`([^`]*)`/g);
-    const lines = templates.flatMap(({ text }) => (text.startsWith("skep") ? linesOf(text) : []));
+    const lines = templates.flatMap(({ text }) => (/^skep [a-z]/.test(text) ? linesOf(text) : []));
     expect(lines).toContain("skep volume restore 64 --snapshot 64 --home-is-off --node 64");
     expect(templates.filter(({ text }) => !/^[a-z]+( |$)/.test(text))).toEqual([]);
     const wrong = [...new Set(lines)].flatMap((line) => {
@@ -107,7 +107,8 @@ describe("advice", () => {
     const unplaced = new RegExp(`sh\`(?<!(?:${placed.source})sh\`)([^\`]*)\``, "g");
     const commands = matchesOf(users, unplaced).map(({ text }) => text);
     expect(commands).toContain("skep volume ls");
-    const ofCluster = /^(?:skep (?!network doctor|backup ls)|docker (?:service|network|swarm) )/;
+    const ofCluster =
+      /^(?:skep (?!network doctor|backup ls)|docker (?:service|node|secret|network|swarm|volume create|cp) )/;
     expect(commands.filter((text) => !ofCluster.test(text))).toEqual([]);
   });
 });

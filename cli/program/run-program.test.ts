@@ -12,14 +12,10 @@ import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
 import { updateKnownClusters } from "../connection/known-clusters.ts";
 
-async function serve(
-  answer: (path: string) => readonly [number, unknown, object?],
-): Promise<string> {
+async function serve(answer: (path: string) => readonly [number, unknown]): Promise<string> {
   const server = createServer(({ url }, response) => {
     const [status, body] = answer(url);
-    response
-      .writeHead(status, { "content-type": "application/json", ...headers })
-      .end(JSON.stringify(body));
+    response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());

@@ -15,20 +15,16 @@ const SERVICES = [
   ]),
 ];
 
-function outcome(evidence: Partial<Evidence>, action = "update", services = SERVICES): string {
+function report(evidence: Partial<Evidence>, action = "update", services = SERVICES): string {
   const ending = { ...play(() => services, action), stack: "shop", timeoutMs: 120_000 };
   return describeOutcome(ending, new Map([[services[0].ID, { remarks: [], ...evidence }]]));
-}
-
-function report(...given: Parameters<typeof outcome>): string {
-  return outcome(...given);
 }
 
 test.each([
   ["update", "stack rollback shop"],
   ["create", "stack rm shop"],
 ])("gives the next steps after a failed %s as commands", (action, last) => {
-  const text = inProd(outcome({}, action));
+  const text = inProd(report({}, action));
   expect(text).toContain("skep --context prod why shop_migrate");
   expect(text).toContain(`skep --context prod ${last}`);
 });

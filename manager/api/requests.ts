@@ -69,10 +69,6 @@ export type UpdateResult = DecodedRequest<skep.v1.UpdateResponse.$Properties>;
 
 export type UsageResult = DecodedRequest<skep.v1.UsageAnswer.$Properties>;
 
-export function warningsIn({ warnings }: UpdateResult): readonly string[] {
-  return warnings;
-}
-
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export function updateRequest(

@@ -4,7 +4,7 @@ import { unavailable } from "../../shared/domain/api/swarm-errors.ts";
 import { BASE_LEVEL } from "../../shared/domain/feature-level.ts";
 import { booleanOf, filtersOf, versionOf } from "../../shared/node/docker-query.ts";
 import { lookUpNode } from "../api/lookup.ts";
-import { updateRequest, warningsIn } from "../api/requests.ts";
+import { updateRequest } from "../api/requests.ts";
 import {
   empty,
   type Handler,
@@ -77,13 +77,12 @@ const inspectNode: Handler = (request, ports) =>
 const updateNode: Handler = async (request, ports) => {
   const versionIndex = versionOf(request.query, "node");
   const node = await read(ports, request.signal, (tx) => lookUpNode(tx, idOf(request)));
-  const result = await write(
+  const { warnings } = await write(
     ports.control.update(
       updateRequest({ kind: "node", id: node.id, versionIndex, specJson: request.body }),
       request.signal,
     ),
   );
-  const warnings = warningsIn(result);
   return request.query.get("warnings") === "1" ? json({ Warnings: warnings }) : empty(200);
 };
 

@@ -262,8 +262,7 @@ test("a dispute offers the copy that a container uses, and then the home's", () 
   const alternatives = [OLD, "skep volume use data host-b", "skep volume forget data"].map(
     (command) => expect.objectContaining({ command }),
   );
-  const plain = { ...withoutC, text: String(withoutC.text) };
-  expect(plain).toEqual({ text: away, intro: away, alternatives });
+  expect(withoutC).toEqual({ text: away, intro: away, alternatives });
 });
 
 function restoredWith(state, snapshot = "5e6f7a8b") {

@@ -4,10 +4,9 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 
-const NEXT_STEP = [
-  "Check them with `skep access ls`, then repeat each later ",
-  "`skep access rm` and `skep access update`, also with --new-key",
-].join("");
+const NEXT_STEP =
+  "Check them with `skep access ls`, then repeat each later " +
+  "`skep access rm` and `skep access update`, also with --new-key";
 const CONFIRM = sh`skep access confirm`;
 
 /** Never rejects, because the restore has succeeded. */

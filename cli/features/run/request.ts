@@ -42,7 +42,7 @@ export interface Surroundings {
   readonly isOutputTerminal: boolean;
 }
 
-const NO_PORT = "a run publishes no port. Start it with --detach, and reach it with skep forward";
+const NO_PORT = "a run publishes no port. Start it with --detach, and reach it with `skep forward`";
 
 /** Compose's flags that a run can't have, each with its key among the options and the reason. */
 export const REFUSED_FLAGS: Readonly<Record<string, readonly [key: string, why: string]>> = {

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { inProd } from "../../../test/lib/addressed.ts";
 import { withCausesJoined } from "./causes.ts";
 import { EMPTY_LEDGER, record } from "./ledger.ts";
 
@@ -44,6 +45,14 @@ test("an effect that only shares a service with its cause keeps its advice", () 
   const elsewhere = { ...site, nodes: subjects("b"), next: { text: "Check b.", command: "ls" } };
   const [joined] = withCausesJoined([elsewhere, { ...engine, services: subjects("web") }]);
   expect(joined.consequences).toContainEqual({ text: "Why. Check b. Run `ls`." });
+});
+
+test("a command for one node's skepd is no command for the cluster", () => {
+  const next = { text: "Check b.", command: "skep backup ls", runsOn: { kind: "skepd" } };
+  const elsewhere = { ...site, nodes: subjects("b"), next };
+  const [joined] = withCausesJoined([elsewhere, { ...engine, services: subjects("web") }]);
+  const { text } = joined.consequences[1];
+  expect(inProd(text)).toBe('Why. Check b. Run "skep backup ls".');
 });
 
 test.each([

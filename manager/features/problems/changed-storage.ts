@@ -63,11 +63,11 @@ export function changedStorageNotices(scene: Scene): readonly Notice[] {
 function adviceOf({ change, service }: Changed): string {
   const restart = sh`skep service restart ${service.spec.Name ?? ""}`;
   if (change !== "options" && change !== "plain") return `To use those: \`${restart}\`.`;
-  return [
-    "To keep these data, give the volume in your file the options that the node's volume has. ",
-    `To switch to the storage that the file names, which copies nothing: \`${restart}\`. `,
-    "If the service still keeps the volume, as a job does, give the volume a new name.",
-  ].join("");
+  return (
+    "To keep these data, give the volume in your file the options that the node's volume has. " +
+    `To switch to the storage that the file names, which copies nothing: \`${restart}\`. ` +
+    "If the service still keeps the volume, as a job does, give the volume a new name."
+  );
 }
 
 function isHarmful(scene: Scene, changed: Changed): boolean {

@@ -12,5 +12,5 @@ test("nobody is told to wipe the machine on which the cluster was restored", () 
   state.put("node", { ...named("new", "a", "manager"), manager: { raftId: 1, addr: "a:2377" } });
   const text = adviceFor(state, [named("old", "a"), named("other", "b")]);
   expect(text).toMatch(/^Keep b off, or wipe it /);
-  expect(text).toMatch(/called a too: don't wipe that one.* skep node rm old\.$/);
+  expect(text).toMatch(/called a too: don't wipe that one.* `skep node rm old`\.$/);
 });

@@ -122,7 +122,7 @@ export function adviceFor(tx: ReadTx, nodes: readonly Node[]): string {
   const others = nodes.filter((node) => !namesakes.includes(node));
   const sentences = namesakes.map(
     (node) =>
-      `A manager of this cluster is called ${hostnameOf(node)} too: don't wipe that one. If it is the same machine, or the old one is gone, run ${sh`skep node rm ${node.id}`}.`,
+      `A manager of this cluster is called ${hostnameOf(node)} too: don't wipe that one. If it is the same machine, or the old one is gone, run \`${sh`skep node rm ${node.id}`}\`.`,
   );
   return paragraphOf([others.length > 0 && adviceForOthers(tx, others), ...sentences]);
 }
@@ -135,10 +135,10 @@ function adviceForOthers(tx: ReadTx, nodes: readonly Node[]): string {
   const named = (some: readonly Node[]): string => namesOf(some.map(hostnameOf));
   const [used, spare] = [nodes.filter(isInUse), nodes.filter((node) => !isInUse(node))];
   const [them, theNodes] = spare.length === 1 ? ["it", "the node"] : ["them", "the nodes"];
-  const demote = spare.some(({ role }) => role === "manager") ? "skep node demote and " : "";
+  const demote = spare.some(({ role }) => role === "manager") ? "`skep node demote` and " : "";
   const sentences = [
     spare.length > 0 &&
-      `Keep ${named(spare)} off, or wipe ${them} once this cluster has all that you need, and then remove ${theNodes} with ${demote}skep node rm.`,
+      `Keep ${named(spare)} off, or wipe ${them} once this cluster has all that you need, and then remove ${theNodes} with ${demote}\`skep node rm\`.`,
     used.length > 0 && `Don't wipe ${named(used)}: this cluster has volumes or tasks there.`,
     nodes.every((node) => willStop(tx, node))
       ? "An old manager that reaches this cluster stops managing, and skep info there says how it joins again."

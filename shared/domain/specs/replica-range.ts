@@ -85,7 +85,7 @@ function respellRange(text: string): string | Unclear {
   const [min, max] = [Number(ends[1]), Number(ends[2])];
   if (min > max) return { problem: `the smaller number comes first: write ${max}..${min}` };
   if (max > 0) return rangeText({ min, max });
-  return { problem: "to stop the service, use skep autoscale pin SERVICE 0" };
+  return { problem: "to stop the service, use `skep autoscale pin SERVICE 0`" };
 }
 
 function whyNotScalable({ Mode = {}, Labels = {} }: ServiceSpec): string | undefined {

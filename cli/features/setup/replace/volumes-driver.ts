@@ -90,7 +90,7 @@ export async function bringVolumesBack(
       const lines = errors.map((error) => escapedLine(error));
       throw new CliError(
         EXIT.failed,
-        `${(lines).join("\n")}\n${stays}. When that is fixed, ${AGAIN}.`,
+        `${lines.join("\n")}\n${stays}. When that is fixed, ${AGAIN}.`,
       );
     }
     if (taken >= maxSteps)

@@ -113,7 +113,7 @@ export async function findVolumes(
   const torn: Remark[] = [];
   for (const name of [...mounted].filter((one) => onNode.has(one) && !known.has(one))) {
     if ((await api.find(`/containers/${importHelper(name)}/json`)) === undefined) continue;
-    const next = "Wait for it, or run skep volume import again";
+    const next = "Wait for it, or run `skep volume import` again";
     const message = `the import into the volume ${name} has not ended. ${next}`;
     torn.push({ verdict: "refused", path: [], message });
   }

@@ -85,16 +85,16 @@ async function chooseStack(
   if (unreadable !== undefined)
     throw new CliError(
       EXIT.failed,
-      `${unreadable}\nTo remove the stack anyway, type ${sh`skep down -p ${projectName}`}`,
+      `${unreadable}\nTo remove the stack anyway, type \`${sh`skep down -p ${projectName}`}\``,
     );
   // `docker compose down web` removes one service.
   const [service] = project && name !== undefined ? servicesCalled(project, name) : [];
   if (service !== undefined && name !== undefined) {
     const remove = sh`skep service rm ${service.name}`;
-    const one = `the project's service ${service.key} (type ${remove})`;
+    const one = `the project's service ${service.key} (type \`${remove}\`)`;
     if ((await listMembers(context, "service", name)).length > 0)
-      throw twoMeanings(name, [one, `the stack (type ${sh`skep down -p ${name}`})`]);
-    throw new CliError(EXIT.usage, `skep down removes whole stacks, and ${name} is ${one}`);
+      throw twoMeanings(name, [one, `the stack (type \`${sh`skep down -p ${name}`}\`)`]);
+    throw new CliError(EXIT.usage, `\`skep down\` removes whole stacks, and ${name} is ${one}`);
   }
   if (name !== undefined && name !== projectName)
     throw usageError("--project-name", projectName, `${name}, as the argument says`);
