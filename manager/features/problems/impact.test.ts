@@ -117,7 +117,7 @@ test("a lost primary is followed by the standby that serves, also after an elect
       "A standby of db should take over within a minute. You need to act only if that fails.",
   ]);
   expect(own(cluster)[0].next.text).toMatch(
-    /runs there\. Restore no backup of db\d: the other replicas have the data\. To put a new machine in its place, run skep node replace \S+ USER@HOST\.$/,
+    /runs there\. Restore no backup of db\d: the other replicas have the data\. To put a new machine in its place, run `skep node replace \S+ USER@HOST`\.$/,
   );
   cluster.leader = "b";
   await cluster.run(12);

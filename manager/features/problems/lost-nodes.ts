@@ -205,7 +205,7 @@ function expiryOf(
   const [first] = expired;
   if (first === undefined) return undefined;
   const names = namesOf(expired.map(({ name }) => name));
-  const orElse = advice?.text ?? "If it is gone for good, see skep volume ls.";
+  const orElse = advice?.text ?? "If it is gone for good, see `skep volume ls`.";
   const join = {
     text: `On ${names}, run the join command that this prints. A node returns as the same node, with its volumes.`,
     command: sh`skep join-token worker`,
@@ -258,7 +258,7 @@ function startAdvice(tx: ReadTx, node: Node): string {
 /** That command shows its plan and asks, and nobody can paste it without naming a machine. */
 function replaceAdvice(tx: ReadTx, node: Node): string | undefined {
   if (isOldManager(tx, node)) return undefined;
-  return `To put a new machine in its place, run ${sh`skep node replace ${argumentFor(node)} USER@HOST`}.`;
+  return `To put a new machine in its place, run \`${sh`skep node replace ${argumentFor(node)} USER@HOST`}\`.`;
 }
 
 function argumentFor(node: Node): string {
@@ -306,6 +306,6 @@ function nextStepOf(
     const text = `${start} If it is gone for good, demote and remove it, and add another manager.`;
     return { text, command: sh`skep raft status` };
   }
-  const text = `${start} If it is gone for good, remove it with skep node rm.`;
+  const text = `${start} If it is gone for good, remove it with \`skep node rm\`.`;
   return { text, command: sh`skep node ps ${argumentFor(node)}` };
 }

@@ -122,7 +122,7 @@ test("skep status stops advising the removal of a node as soon as it is removed"
   const { cluster, status } = await terminal();
   await cluster.setState("d", "down");
   await cluster.run(10);
-  expect(await status()).toContain("remove it with skep node rm");
+  expect(await status()).toContain("remove it with `skep node rm`");
   expect(await status()).toMatch(/skep\s+node\s+replace\s+host-d\s+USER@HOST/);
   await cluster.removeNode("d");
   expect(await status()).toContain("All is well");

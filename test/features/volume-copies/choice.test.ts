@@ -44,7 +44,7 @@ test.each(["status", "volume ls", "why shop_db", "ps"])(
 );
 
 test("skep status offers the node's replacement before the choice of data", async () => {
-  expect(await printed("status")).toContain("run skep node replace host-c USER@HOST. Go on only");
+  expect(await printed("status")).toContain("run `skep node replace host-c USER@HOST`. Go on only");
 });
 
 test("skep ps succeeds with its table, also if the choice can't be read", async () => {
