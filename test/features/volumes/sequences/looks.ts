@@ -228,7 +228,6 @@ export const LOOKS: Sequences = {
       );
       await stage.upgradeAll();
       await isGreen(stage);
-      await stage.upgradeAll("0.5.0");
     },
   },
 };
