@@ -31,7 +31,7 @@ import { requirePeers } from "../../api/node-versions.ts";
 import { parseCount, parseInteger, usageError } from "../../base/units.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { printUnlockKey } from "../cluster.ts";
-import { changeSpec, type Get, logLimitText, withLabel, withLogLimit } from "./cluster-spec.ts";
+import { changeSpec, type Get, withLabel } from "./cluster-spec.ts";
 import { setMetricsPort, unscrapedNotes } from "./metrics-port.ts";
 import { setEncryption } from "./network-encryption.ts";
 import { TASK_LIMIT_PATH, taskLimitCall, taskLimitFacts } from "./task-limit.ts";
@@ -54,7 +54,6 @@ export interface Setting {
 
 const ON_OFF = ["on", "off"];
 const POLICY_PATH = "/skep/v1/volumes/policy";
-export const LOG_LIMIT_NOTE = "Containers that exist keep their settings.\n";
 
 const onOff = (isOn: boolean | undefined): string => (isOn === true ? "on" : "off");
 
@@ -110,12 +109,16 @@ export const SETTINGS: Readonly<Record<string, Setting>> = {
       const { Spec } = await get("/swarm");
       const limit = logLimitOf(Spec.TaskDefaults?.LogLimit);
       if (limit === undefined) return { value: "off" };
-      const notes = Spec.TaskDefaults?.LogDriver?.Name ? [logLimitText(Spec)] : [];
+      const hasDriver = Boolean(Spec.TaskDefaults?.LogDriver?.Name);
+      const notes = hasDriver ? ["The cluster's default log driver comes first."] : [];
       return { value: `${limit.maxFiles}x${limit.maxSize}`, notes };
     },
     async write(context, value, name) {
-      await changeSpec(context, withLogLimit(parseLogLimit(value, name)));
-      context.note(LOG_LIMIT_NOTE);
+      const LogLimit = parseLogLimit(value, name);
+      await changeSpec(context, ({ TaskDefaults }) => ({
+        TaskDefaults: { ...TaskDefaults, LogLimit },
+      }));
+      context.note("Containers that exist keep their settings.\n");
     },
   },
   "volume-policy": {
@@ -242,8 +245,8 @@ function durationFrom(least: string, example: string): (text: string, name: stri
   };
 }
 
-function parseLogLimit(text: string, name: string): LogLimitSetting | "default" {
-  if (text === "default") return text;
+function parseLogLimit(text: string, name: string): LogLimitSetting {
+  if (text === "default") return {};
   if (text === "off") return { Off: true };
   const [, files, MaxSize = ""] = /^(\d+)x(.+)$/.exec(text.toLowerCase()) ?? [];
   const MaxFiles = Number(files);
