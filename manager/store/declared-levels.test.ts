@@ -91,7 +91,8 @@ test("nothing is above this build's level, which follows from its version", () =
   expect(levelOfVersion(SKEP_VERSION)).toBe(FEATURE_LEVEL);
 });
 
-test("the table has the kinds of StoreObject, which are numbered without gaps", () => {
+test("the table has the kinds of StoreObject, which are numbered without a gap but 9", () => {
   expect(STORED.map(({ name }) => name).sort()).toEqual([...TABLE_NAMES].sort());
-  expect(STORED.map(({ id }) => id)).toEqual(TABLE_NAMES.map((_name, at) => at + 1));
+  const numbers = Array.from({ length: TABLE_NAMES.length + 1 }, (_, at) => at + 1);
+  expect(STORED.map(({ id }) => id)).toEqual(numbers.filter((number) => number !== 9));
 });

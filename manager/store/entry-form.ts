@@ -10,8 +10,8 @@ const ACTIONS = 1;
 /** The last StoreAction that holds a StoreObject, and the last that this version knows. */
 const LAST_WITH_OBJECT = 2;
 const LAST_ACTION = 4;
-/** StoreObject numbers its kinds from 1, without gaps. */
-const LAST_KIND = TABLE_NAMES.length;
+/** StoreObject numbers its kinds from 1, and leaves out one reserved number. */
+const LAST_KIND = TABLE_NAMES.length + 1;
 
 /**
  * Accepts later versions' fields. Deeper errors show when the entry is applied, on all managers

@@ -28,7 +28,6 @@ import {
   decodeStackVersion,
   decodeTask,
   decodeUploadedImage,
-  decodeVolume,
   decodeVolumeBackup,
   decodeVolumeCopy,
   decodeVolumeHome,
@@ -56,7 +55,6 @@ import {
   encodeStackVersion,
   encodeTask,
   encodeUploadedImage,
-  encodeVolume,
   encodeVolumeBackup,
   encodeVolumeCopy,
   encodeVolumeHome,
@@ -131,11 +129,6 @@ const newestNamed: IndexRule<Tables["secret"] | Tables["config"]> = {
   keys: ({ spec, replacedBy }) => (replacedBy === undefined ? [nameKey(spec.Name)] : []),
   same: (before, after) => before.spec === after.spec && before.replacedBy === after.replacedBy,
 };
-
-const volumeNamed = single<Tables["volume"]>((volume) => {
-  const name: unknown = "Name" in volume.spec ? volume.spec.Name : "";
-  return nameKey(typeof name === "string" ? name : "");
-});
 
 function distinct(keys: readonly (string | undefined)[]): readonly string[] {
   return [...new Set(keys.filter((key) => key !== undefined))];
@@ -274,13 +267,6 @@ export const KINDS: { readonly [T in TableName]: Kind<T> } = {
         same: (before, after) => before.spec === after.spec,
       },
     },
-    events: false,
-  },
-  volume: {
-    noun: "a cluster volume",
-    encode: encodeVolume,
-    decode: decodeVolume,
-    indexes: { name: volumeNamed },
     events: false,
   },
   volumeHome: {

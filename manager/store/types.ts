@@ -27,7 +27,6 @@ import type {
   StackVersion,
   Task,
   UploadedImage,
-  Volume,
   VolumeBackup,
   VolumeCopy,
   VolumeHome,
@@ -44,7 +43,6 @@ export interface Tables {
   readonly secret: Secret;
   readonly config: Config;
   readonly specRevision: SpecRevision;
-  readonly volume: Volume;
   readonly volumeHome: VolumeHome;
   readonly volumeMove: VolumeMove;
   readonly volumeBackup: VolumeBackup;
@@ -97,7 +95,6 @@ export interface Indexes {
   readonly secret: "name";
   readonly config: "name";
   readonly specRevision: "service" | "source";
-  readonly volume: "name";
   readonly volumeHome: "node";
   readonly volumeMove: "volume";
   readonly volumeBackup: never;

@@ -6166,124 +6166,6 @@ export const skep = $root.skep = (() => {
             return Config;
         })();
 
-        v1.Volume = (function() {
-
-            const Volume = function (properties) {
-                if (properties)
-                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
-                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
-                            this[keys[i]] = properties[keys[i]];
-            };
-
-            Volume.prototype.id = "";
-
-            Volume.prototype.meta = null;
-
-            Volume.prototype.specJson = $util.newBuffer([]);
-
-            Volume.prototype.stateJson = $util.newBuffer([]);
-
-            Volume.encode = function (message, writer, _depth) {
-                if (!writer)
-                    writer = $Writer.create();
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $util.recursionLimit)
-                    throw $Error("max depth exceeded");
-                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
-                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
-                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
-                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
-                if (message.specJson != null && $Object.hasOwnProperty.call(message, "specJson") && message.specJson.length)
-                    writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.specJson);
-                if (message.stateJson != null && $Object.hasOwnProperty.call(message, "stateJson") && message.stateJson.length)
-                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.stateJson);
-                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
-                    for (let i = 0; i < message.$unknowns.length; ++i)
-                        writer.raw(message.$unknowns[i]);
-                return writer;
-            };
-
-            Volume.decode = function (reader, length, _end, _depth, _target) {
-                if (!(reader instanceof $Reader))
-                    reader = $Reader.create(reader);
-                if (_depth === $undefined)
-                    _depth = 0;
-                if (_depth > $Reader.recursionLimit)
-                    throw $Error("max depth exceeded");
-                let end, message, value;
-                if (length === $undefined)
-                    end = reader.len;
-                else {
-                    end = reader.pos + length;
-                    if (end > reader.len)
-                        throw $RangeError("index out of range");
-                    length = reader.len;
-                    reader.len = end;
-                }
-                message = _target || new $root.skep.v1.Volume();
-                while (reader.pos < end) {
-                    let start = reader.pos;
-                    let tag = reader.tag();
-                    if (tag === _end) {
-                        _end = $undefined;
-                        break;
-                    }
-                    let wireType = tag & 7;
-                    switch (tag >>>= 3) {
-                    case 1: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.stringVerify()).length)
-                                message.id = value;
-                            else
-                                delete message.id;
-                            continue;
-                        }
-                    case 2: {
-                            if (wireType !== 2)
-                                break;
-                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
-                            continue;
-                        }
-                    case 3: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.bytes()).length)
-                                message.specJson = value;
-                            else
-                                delete message.specJson;
-                            continue;
-                        }
-                    case 4: {
-                            if (wireType !== 2)
-                                break;
-                            if ((value = reader.bytes()).length)
-                                message.stateJson = value;
-                            else
-                                delete message.stateJson;
-                            continue;
-                        }
-                    }
-                    reader.skipType(wireType, _depth, tag);
-                    if (!reader.discardUnknown) {
-                        $util.makeProp(message, "$unknowns", false);
-                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
-                    }
-                }
-                if (length !== $undefined) {
-                    if (reader.pos !== end)
-                        throw $RangeError("index out of range");
-                    reader.len = length;
-                }
-                if (_end !== $undefined)
-                    throw $Error("missing end group");
-                return message;
-            };
-
-            return Volume;
-        })();
-
         v1.VolumeHome = (function() {
 
             const VolumeHome = function (properties) {
@@ -16984,8 +16866,6 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.specRevision = null;
 
-            StoreObject.prototype.volume = null;
-
             StoreObject.prototype.volumeHome = null;
 
             StoreObject.prototype.stackVersion = null;
@@ -17030,7 +16910,7 @@ export const skep = $root.skep = (() => {
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volume", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage", "mountRecord", "stackOrigin", "stackCommand"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage", "mountRecord", "stackOrigin", "stackCommand"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -17057,8 +16937,6 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.Config.encode(message.config, writer.uint32(/* id 7, wireType 2 =*/58).fork(), _depth + 1).ldelim();
                 if (message.specRevision != null && $Object.hasOwnProperty.call(message, "specRevision"))
                     $root.skep.v1.SpecRevision.encode(message.specRevision, writer.uint32(/* id 8, wireType 2 =*/66).fork(), _depth + 1).ldelim();
-                if (message.volume != null && $Object.hasOwnProperty.call(message, "volume"))
-                    $root.skep.v1.Volume.encode(message.volume, writer.uint32(/* id 9, wireType 2 =*/74).fork(), _depth + 1).ldelim();
                 if (message.volumeHome != null && $Object.hasOwnProperty.call(message, "volumeHome"))
                     $root.skep.v1.VolumeHome.encode(message.volumeHome, writer.uint32(/* id 10, wireType 2 =*/82).fork(), _depth + 1).ldelim();
                 if (message.stackVersion != null && $Object.hasOwnProperty.call(message, "stackVersion"))
@@ -17186,13 +17064,6 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.specRevision = $root.skep.v1.SpecRevision.decode(reader, reader.size(), $undefined, _depth + 1, message.specRevision);
                             message.object = "specRevision";
-                            continue;
-                        }
-                    case 9: {
-                            if (wireType !== 2)
-                                break;
-                            message.volume = $root.skep.v1.Volume.decode(reader, reader.size(), $undefined, _depth + 1, message.volume);
-                            message.object = "volume";
                             continue;
                         }
                     case 10: {

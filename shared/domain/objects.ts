@@ -90,7 +90,6 @@ export type {
   UiToken,
   UpdateStatus,
   UploadedImage,
-  Volume,
   VolumeBackup,
   VolumeCheck,
   VolumeCopy,

@@ -10,7 +10,6 @@ export type TaskId = Branded<string, "TaskId">;
 export type NetworkId = Branded<string, "NetworkId">;
 export type SecretId = Branded<string, "SecretId">;
 export type ConfigId = Branded<string, "ConfigId">;
-export type VolumeId = Branded<string, "VolumeId">;
 export type ClusterId = Branded<string, "ClusterId">;
 export type SpecRevisionId = Branded<string, "SpecRevisionId">;
 /** Of an image's content: `sha256:` and 64 hexadecimal digits. */

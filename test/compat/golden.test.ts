@@ -260,7 +260,8 @@ describe.each(RELEASES)("the files of version %s", (version) => {
     const { encoded, read } = releasedObjects(join(folder, "types.proto"));
     expect([...encoded.keys()]).toEqual(expect.arrayContaining(["service", "auditRecord"]));
     const { StoreObject } = skep.v1;
-    for (const bytes of encoded.values()) {
+    for (const [kind, bytes] of encoded) {
+      if (kind === "volume") continue; // the releases declare this kind, but none stores it
       const { table, object } = decodeStoreObject(StoreObject.decode(bytes));
       const again = StoreObject.encode(encodeStoreObject(table, object)).finish();
       expect(read(again)).toEqual(read(bytes));

@@ -24,7 +24,6 @@ const SHOWN: { readonly [T in TableName]: Row<T> | null } = {
   secret: ["secret", named],
   config: ["config", named],
   cluster: ["cluster", nothing],
-  volume: ["volume", itsId],
   volumeHome: ["home of volume", itsId],
   volumeBackup: ["backups of volume", itsId],
   volumeCopy: ["copy of volume", ({ volume }) => volume],

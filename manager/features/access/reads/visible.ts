@@ -59,7 +59,6 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   secret: (secret, { rights }) => ownOrGranted(rights, "secret", secret),
   config: (config, { rights }) => ownOrGranted(rights, "config", config),
   cluster: withoutKeys,
-  volume: when(() => false),
   volumeHome: when(({ id }, { tx, rights }) => seesVolume(tx, rights, id)),
   volumeMove: when(({ volumes }, { tx, rights }) =>
     volumes.every(({ name }) => seesVolume(tx, rights, name)),

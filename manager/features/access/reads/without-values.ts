@@ -44,7 +44,6 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
     spec: copy(config.spec, SECRET_SPEC),
     data: utf8Bytes(HIDDEN),
   }),
-  volume: ({ id, meta }) => ({ id, meta, spec: {} }),
   volumeBackup: (backup) => withoutQuotes(backup),
   volumeMove: (move) => withoutQuotes(move),
   // The subject of an exec is a task's name and a program.

@@ -78,7 +78,6 @@ const MAY_WRITE: {
   // The request to drop a claim was checked.
   cluster: (cluster, { tx }) => differsInClaimsOnly(cluster, onlyCluster(tx)),
   node: never,
-  volume: never,
   hostCertificate: never,
   receiver: never,
   backupDrill: never,
