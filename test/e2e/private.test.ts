@@ -12,7 +12,7 @@ import {
   openPorts,
   relayFromLaptop,
   startChat,
-} from "../features/private/onlookers.ts";
+} from "../features/encryption/private/onlookers.ts";
 import { SUDO, startServers, YES } from "../features/setup/operator.ts";
 import { imageRepositories, loadTutorialImages } from "../features/setup/tutorial-images.ts";
 import { acmeArguments, startInternet } from "../lib/hosts/internet.ts";

@@ -20,7 +20,7 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "upgrades and reboots three machines under a site and two databases, and prints each gap",
     ],
     private: [
-      "features/private/scenario.ts",
+      "features/encryption/private/scenario.ts",
       "follows the tutorial on public addresses, and looks for its passwords wherever others can see",
     ],
     "encrypt-in-place": [

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import type { Machines } from "../../lib/hosts/machines.ts";
+import type { Machines } from "../../../lib/hosts/machines.ts";
 
 export interface Capture {
   /** Ends the capture, and returns those of the texts that it has. */
