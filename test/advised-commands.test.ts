@@ -22,7 +22,7 @@ const SAMPLES: Readonly<Record<string, string>> = {
 
 const SOURCES = projectFiles(ROOT)
   .filter((file) => /^(agent|cli|manager|shared|web)\/.*\.tsx?$/.test(file))
-  .filter((file) => !/\.test\.ts$|\/gen\/|\/old-texts\//.test(file))
+  .filter((file) => !/\.test\.ts$|\/gen\//.test(file))
   .map((file) => ({ file, code: readFileSync(join(ROOT, file), "utf8") }));
 
 /** Returns each match in the code, with holes in place of its values. A value's own code counts too. */

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { decodeMountRecord } from "../../../../shared/domain/gen/objects.ts";
+import { readTaskText } from "../../../../shared/domain/migration/task-texts.ts";
 import { taskError } from "../../../../shared/domain/task-reasons/words.ts";
 import { META } from "../../../../test/lib/objects.ts";
 import { liveTask } from "../../live/projection.ts";
@@ -100,7 +101,7 @@ describe.each([
       tx.update("task", { ...tx.get("task", id), status: { ...status, ...(isStored && error) } });
     });
     const stored = store.view((tx) => tx.get("task", id));
-    expect(stored.status.reason).toEqual(isStored ? error.reason : undefined);
+    expect(stored.status.reason).toEqual(isStored ? error.reason : readTaskText(error.err, ""));
     const { message, reason } = liveTask(stored);
     const changes = { set: { tasks: [{ id, message, reason }] } };
     const live = [
