@@ -54,7 +54,7 @@ test.each([
   ["Ended warning 0 of 1", {}, [{ ...done, desired: "shutdown" }], []],
   ["Ended (completed) good", { role: "command" }, [{ ...done, desired: "shutdown" }], []],
   ["Asleep idle 0 of 0", { replicas: 0 }, [failed], []],
-  ["Asleep idle", { waitsFor: HELD_REASON }, [], []],
+  ["Asleep idle", { role: "elsewhere", waitsFor: HELD_REASON }, [], []],
   ["Healthy good 1 of 1", { mode: "global", replicas: undefined }, [runs], []],
   ["Updating busy 1 of 1", update("updating"), [runs], []],
   ["Updating (rollback) busy 1 of 1", update("rollback_started"), [runs], []],
