@@ -1,7 +1,7 @@
 /**
- * For 0.6.0: it knows the reasons of nodes and services only as sentences. Nobody asks for a reason,
- * so storing one must not raise the level in use and end the way back. Below level 7 the store
- * therefore writes only the sentence, from which the migration reads the reason again.
+ * For 0.6.0: it knows the reasons of nodes and services only as sentences. Nobody asks for a
+ * reason, so storing one must not raise the level in use and end the way back. Below level 7 the
+ * store therefore writes only the sentence, from which the migration reads the reason again.
  */
 import type { TableName, Tables } from "./types.ts";
 

@@ -19,9 +19,20 @@ const withoutMeta = (store: RaftStore): readonly object[] =>
 
 describe.skipIf(releaseUnavailable(LAST_RELEASE))(`a manager of ${LAST_RELEASE}`, () => {
   let ReleasedStore: typeof RaftStore;
+  let reasonOf: (status: object) => object | undefined;
   beforeAll(async () => {
-    ReleasedStore = (await loadReleased("manager", "store/store.ts")).RaftStore;
+    const files = ["store/store.ts", "../shared/domain/task-reasons/reason-of.ts"];
+    ({ RaftStore: ReleasedStore, reasonOf } = await loadReleased("manager", ...files));
   });
+
+  /** That release reads a task's reason from its words, unless one is stored. */
+  function meaningIn(released: RaftStore): readonly object[] {
+    return withoutMeta(released).map((object) =>
+      "desiredState" in object
+        ? { ...object, status: { ...object.status, reason: reasonOf(object.status) } }
+        : object,
+    );
+  }
 
   function releasedStore(): RaftStore {
     const onUnreadable = (_entry: unknown, error: unknown): never => {
@@ -51,14 +62,14 @@ describe.skipIf(releaseUnavailable(LAST_RELEASE))(`a manager of ${LAST_RELEASE}`
 
     test("reads the same objects after today's leader has written each again", async () => {
       const { today, released, written } = await start();
-      const before = [withoutMeta(today), withoutMeta(released)];
+      const before = [withoutMeta(today), meaningIn(released)];
       await today.update((tx) => {
         for (const table of TABLE_NAMES) {
           for (const object of [...tx.all(table)]) tx.update(table, structuredClone(object));
         }
       });
       released.apply(written);
-      expect([withoutMeta(today), withoutMeta(released)]).toEqual(before);
+      expect([withoutMeta(today), meaningIn(released)]).toEqual(before);
       expect(today.view((tx) => tx.level)).toBeLessThanOrEqual(levelOfRelease(LAST_RELEASE));
       await expectSameBySnapshot(today, released);
     });

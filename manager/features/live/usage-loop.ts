@@ -4,7 +4,7 @@
  * requests and replicas.
  */
 
-import { withReplicas } from "../../../shared/domain/migration/activity.ts";
+import { withReplicas } from "../../../shared/domain/migration/live-history.ts";
 import type { Activity, ActivityChart } from "../../../shared/features/live/activity.ts";
 import type { LiveMaps } from "../../../shared/features/live/live-tables.ts";
 import type {

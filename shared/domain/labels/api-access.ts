@@ -30,7 +30,7 @@ export const SKEPD_SOCKET = "/run/skep/skep.sock";
 export const USUAL_SOCKETS: readonly string[] = [DOCKER_SOCKET, PODMAN_SOCKET, SKEPD_SOCKET];
 
 export function apiAccessOf(spec: ServiceSpec): ApiAccess {
-  // Managers refuse the label in this place, but those of 0.2.0 store it.
+  // Managers refuse the label in this place, but a stored spec may have it there.
   if (spec.TaskTemplate?.ContainerSpec?.Labels?.[API_LABEL.name] === "read") return "read";
   const byDefault = spec.Labels?.[API_DEFAULT_LABEL] === "monitor" ? "monitor" : "full";
   return labelOf(spec, API_LABEL) ?? byDefault;

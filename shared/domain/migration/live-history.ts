@@ -34,3 +34,8 @@ function migrateTask(task: LiveTask): LiveTask {
   const reason = task.reason ? undefined : readTaskText(task.message ?? "", "");
   return reason ? { ...task, reason } : task;
 }
+
+/** 0.2.0 recorded only the usage in a line of activity, and counted no replicas. */
+export function withReplicas<Line extends object>(stored: Line): Line {
+  return "replicas" in stored ? stored : { ...stored, replicas: {} };
+}

@@ -6,9 +6,10 @@ export function migrateRemovedMember(stored: unknown): unknown {
 }
 
 /**
- * Returns the cluster's id as the identity file stores it. Releases before 0.3.0 know no levels, and
- * would skip the entries that they can't read. But they compare the id before they open the log, and
- * print both ids if they differ. So a note in the id stops them, and tells the operator why.
+ * Returns the cluster's id as the identity file stores it. Releases before 0.3.0 know no levels,
+ * and would skip the entries that they can't read. But they compare the id before they open the
+ * log, and print both ids if they differ. So a note in the id stops them, and tells the operator
+ * why.
  * @param releases those that can read the log, like "Skep 0.7.0 or later"
  */
 export function withLevelNote(clusterId: string, level: number, releases: string): string {

@@ -4,8 +4,8 @@ import type { OwnedVolume, VolumeCopy, VolumeMove } from "../objects.ts";
 import { ANY_MARKED } from "../volumes/volume-identity.ts";
 
 /**
- * Up to 0.4.0 a move ended with a step that deleted its old copies. Such a move now keeps those that
- * are left, and they get records like all other copies.
+ * Up to 0.4.0 a move ended with a step that deleted its old copies. Such a move now keeps those
+ * that are left, and they get records like all other copies.
  */
 export function withoutDiscarding(move: VolumeMove): VolumeMove {
   const step: string = move.step;
@@ -14,7 +14,8 @@ export function withoutDiscarding(move: VolumeMove): VolumeMove {
 
 /**
  * Returns the records of one node that repeat another, which 0.4.0 wrote for a machine that joined
- * again. Their orders would replace each other for ever. A record with a decision or a dispute stays.
+ * again. Their orders would replace each other for ever. A record with a decision or a dispute
+ * stays.
  */
 export function repeatedCopies(copies: readonly VolumeCopy[]): ReadonlySet<VolumeCopy> {
   const rank = ({ fate, isDisputed }: VolumeCopy): number => (isDisputed ? 0 : fate ? 1 : 2);
