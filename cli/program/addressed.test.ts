@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { writeContext } from "../connection/docker-context.ts";
-import { addressed } from "./addressed.ts";
+import { addressDuring, addressed } from "./addressed.ts";
 import { addressFrom } from "./advice-target.ts";
 
 const newEnv = () => ({ DOCKER_CONFIG: tempFolder(), XDG_CONFIG_HOME: tempFolder() });
@@ -82,4 +82,14 @@ test("a command that only root may run goes over ssh, and not through a login", 
     ["Then: skep up", "Then: skep --context skep up"],
   ])
     expect([own(text), own(expected)]).toEqual([expected, expected]);
+});
+
+test.each([
+  ["join", "skep settings set network-encryption on", "skep settings set network-encryption on"],
+  ["join-token", "skep node ls", "skep -H ssh://b node ls"],
+  ["migrate move", "docker service ps web", "docker service ps web"],
+  ["migrate move", "skep migrate back", "skep -H ssh://b migrate back"],
+])("during skep %s, the advice %s is shown as %s", (running, command, expected) => {
+  const address = addressDuring(running, addressFrom({ host: "ssh://b" }, newEnv(), false));
+  expect(addressed(`Run \`${command}\`.`, address)).toBe(`Run \`${expected}\`.`);
 });

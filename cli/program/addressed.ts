@@ -33,3 +33,16 @@ export function addressed(text: string, address: Address): string {
     return address(command, { kind });
   });
 }
+
+/**
+ * Leaves the commands alone that are not for the machine that has answered. A machine that may not
+ * join advises commands for a manager, and during a migration docker's commands are for the Swarm.
+ *
+ * @param running like "migrate move"
+ */
+export function addressDuring(running: string, address: Address): Address {
+  return (command, runsOn) => {
+    const isForSwarm = running.startsWith("migrate") && command.startsWith("docker");
+    return running === "join" || isForSwarm ? command : address(command, runsOn);
+  };
+}

@@ -24,7 +24,7 @@ import type { CliContext } from "../context/context.ts";
 import { warn } from "../context/context.ts";
 import { withStrayVariable } from "../context/default-context.ts";
 import { explainRefusal } from "../errors/explain-driver.ts";
-import { addressed } from "./addressed.ts";
+import { addressDuring, addressed } from "./addressed.ts";
 import { addressFrom } from "./advice-target.ts";
 import { wordsOf } from "./root-command.ts";
 
@@ -66,13 +66,7 @@ function contextFor(
     fromHere = addressFrom(flags, env, process.stderr.isTTY);
   };
   const address: Address = (command, runsOn) => fromHere?.(command, runsOn) ?? command;
-  // During a migration, docker's commands are for the Swarm.
-  const advise = (text: string): string =>
-    addressed(text, (command, runsOn) =>
-      name().startsWith("migrate") && command.startsWith("docker")
-        ? command
-        : address(command, runsOn),
-    );
+  const advise = (text: string): string => addressed(text, addressDuring(name(), address));
   const nameCluster = (): void => {
     if (unnamed === undefined) return;
     const reached = choiceText({ ...unnamed, endpoint: { host: api().target.name } });

@@ -165,7 +165,6 @@ function checkLinks(
   const newcomer = { address: dataAddressOf({ status }), overlays, isBesideSwarm };
   const refusal = whyJoinIsRefused(newcomer, clusterLinksIn(tx));
   if (refusal === undefined) return;
-  // The commands are for a manager, so the reader must not address them to the refused machine.
   throw new ClusterError("FAILED_PRECONDITION", `this node may not join: ${refusal}`);
 }
 
