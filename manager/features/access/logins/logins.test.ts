@@ -157,7 +157,7 @@ test("a caller that has proved nothing reaches only the public routes", async ()
   const { ask } = await start();
   const nobody = callerHeaders({ kind: "nobody", name: "a CI job", from: "" });
   expect((await ask("GET", "/services", undefined, nobody)).status).toBe(401);
-  expect((await ask("POST", OIDC_PATH, { CSR: "text" }, nobody)).status).toBe(400);
+  expect((await ask("POST", OIDC_PATH, { CSR: 5 }, nobody)).status).toBe(400);
 });
 
 describe("a CI job's token", { timeout: 60_000 }, () => {
@@ -170,9 +170,19 @@ describe("a CI job's token", { timeout: 60_000 }, () => {
     const good = { ...claims, iss: issuer.url, aud, iat: at, nbf: at, exp: at + 300 };
     const send = (Token, Name) => ask("POST", OIDC_PATH, { Token, CSR, Name });
     const logIn = async (changes, Name) => send(await issuer.sign({ ...good, ...changes }), Name);
-    return { issuer, good, at, send, logIn, create, Trust, store };
+    return { issuer, good, at, ask, send, logIn, create, Trust, store };
   }
   const ofGitHub = () => trusting(["repository_id=1234", "ref=refs/heads/main"], GITHUB_CLAIMS);
+
+  test("is checked before its signing request is read", async () => {
+    const { issuer, good, ask } = await ofGitHub();
+    const send = (Token) => ask("POST", OIDC_PATH, { Token, CSR: "text" });
+    expect((await send("forged")).status).toBe(401);
+    expect(await send(await issuer.sign(good))).toMatchObject({
+      status: 400,
+      json: { message: expect.stringMatching(/CERTIFICATE REQUEST/) },
+    });
+  });
 
   test("gets a certificate of 15 minutes, also after the issuer has changed its key", async () => {
     const { issuer, logIn, at, good, send } = await ofGitHub();

@@ -3,7 +3,6 @@ import type { Access, AccessTrust } from "../../../../shared/domain/objects.ts";
 import { type JobLogin, OIDC_PATH, waitsText } from "../../../../shared/features/access/api.ts";
 import { certifyLogin } from "../../../../shared/node/access-ca.ts";
 import { fingerprintOfCa } from "../../../../shared/node/fingerprint.ts";
-import { requestedKey } from "../../../../shared/node/pki.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import {
@@ -41,7 +40,6 @@ const logIn: HandlerOf<"POST /skep/v1/access/oidc"> = async (
   ports,
 ) => {
   const { Token = "", CSR = "", Name } = conform(parseJson(body), REQUEST, "");
-  requestedKey(CSR);
   const { from } = caller;
   // Anybody can write any subject into a token, so the audit gets only a verified one.
   let subject = "an unverified token";
@@ -56,6 +54,7 @@ const logIn: HandlerOf<"POST /skep/v1/access/oidc"> = async (
     const ca = caOf(cluster);
     const login = chooseLogin(verified, fingerprintOfCa(ca.certPem), Name, now);
     const endMs = Math.min(ports.now() + login.trust.certificateMs, login.expiresMs);
+    // The request is read only now: a crafted one costs a tenth of a second, and anybody can call.
     const Certificate = await certifyLogin(ca, CSR, login.id, endMs);
     const named = { kind: "login", name: login.name, from, accessId: login.id } as const;
     ports.audit?.({ action: "login", subject, caller: named });
