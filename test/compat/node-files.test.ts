@@ -58,7 +58,9 @@ describe.each(WRITERS)("a node of %s", (release) => {
   test("keeps its task and the task's spec", async () => {
     const { specs, tasks } = await new FileTaskDb(filesOf(release), logger).load();
     expect([...specs.values()]).toMatchObject([{ spec: { Name: "db" }, networks: [] }]);
-    expect([...tasks.values()]).toMatchObject([{ status: { state: "failed" } }]);
+    expect([...tasks.values()]).toMatchObject([
+      { status: { state: "failed", reason: { kind: "exit" } } },
+    ]);
   });
 
   test("knows the network host of each member", async () => {

@@ -8,7 +8,7 @@ import { nodeReasonIn, sicknessIn, witnessIn } from "./node-texts.ts";
 import { revisionOriginIn, stackOriginIn, updateReasonIn } from "./service-texts.ts";
 import { readTaskText } from "./task-texts.ts";
 
-export function withTaskReason(task: Task): Task {
+export function withTaskReason<T extends Pick<Task, "status">>(task: T): T {
   const { status } = task;
   const reason = status.reason ? undefined : readTaskText(status.err ?? "", status.message);
   return reason ? { ...task, status: { ...status, reason } } : task;
