@@ -6,8 +6,8 @@ import type { Sandbox } from "../../lib/hosts/sandbox.ts";
 import { LONG } from "../../lib/later.ts";
 import { ips } from "../../lib/network-values.ts";
 import { ASKER, type Ports, ROUTED, type Tasks, WEB, WEB_ON_INGRESS } from "./cluster.ts";
-import { Container, type Machine } from "./machine.ts";
-import { type Asker, ask, hold, nobodyOn, serve, whileRule } from "./traffic.ts";
+import { Container, EDGE_UID, type Machine } from "./machine.ts";
+import { type Asker, ask, hold, nobodyOn, serve, userOn, whileRule } from "./traffic.ts";
 
 export interface IngressWorld {
   readonly nft: string;
@@ -171,12 +171,17 @@ export function closedIngress(world: () => IngressWorld): void {
     expect(await reached(other.station, 12)).toEqual(ONLY_PUBLISHED);
   });
 
-  test("a node's ordinary user reaches only the ports that a task serves", async () => {
+  test("a node's ordinary user reaches only published ports", async () => {
     const user = nobodyOn(world().host.station);
-    expect(await reached(user, 12)).toEqual(twice("80/tcp", "80/udp", "8000/tcp"));
+    expect(await reached(user, 12)).toEqual(ONLY_PUBLISHED);
     expect(await ask(user, "tcp", "127.0.0.1", WEB.port, 3)).toHaveLength(3);
-    const proxy = nobodyOn(world().edge.station);
-    expect(await ask(proxy, "tcp", v4(12), ROUTED, 1)).toHaveLength(1);
+  });
+
+  test("of a node's ordinary users, only the proxy reaches a site's port", async () => {
+    for (const { station } of [world().edge, world().host]) {
+      expect(await ask(userOn(station, EDGE_UID), "tcp", v4(12), ROUTED, 1)).toHaveLength(1);
+      expect(await ask(nobodyOn(station), "tcp", v4(12), ROUTED, 1)).toEqual([]);
+    }
   });
 
   test("root on a task's own node reaches every port", LONG, async () => {

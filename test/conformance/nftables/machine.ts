@@ -24,6 +24,7 @@ import { Station } from "../../lib/hosts/lan.ts";
 import type { Sandbox } from "../../lib/hosts/sandbox.ts";
 import { ip, networkUpdate } from "../../lib/network-values.ts";
 
+export const EDGE_UID = 110;
 const BOUND_MS = 60_000;
 /** No version of nft may cause a warning. */
 const STRICT: Logger = {
@@ -76,6 +77,7 @@ export class Machine {
       tunnels: { commands: this.#commands, host: filePath(`/run/netns/${station.namespace}`) },
       portsOf: async () => [],
       logger: STRICT,
+      edgeUser: async () => ({ uid: EDGE_UID, gid: EDGE_UID }),
     });
   }
 

@@ -68,11 +68,13 @@ function start({ enter }: Station, script: string, ...args: readonly (string | n
 
 export type Asker = Pick<Station, "run">;
 
-/** The user `nobody` of a station. The client gives up root after its start, since Node may be root's own. */
-export function nobodyOn(station: Station): Asker {
+export const nobodyOn = (station: Station): Asker => userOn(station, 65_534);
+
+/** The client gives up root after its start, since Node may be root's own. */
+export function userOn(station: Station, uid: number): Asker {
   return {
     run: (node, flag, script, ...args) =>
-      station.run(node, flag, `process.setuid(65534); ${script}`, ...args),
+      station.run(node, flag, `process.setuid(${uid}); ${script}`, ...args),
   };
 }
 

@@ -7,7 +7,6 @@ import { existsSync } from "node:fs";
 import { chmod, mkdir, readFile, rm, stat, writeFile } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { join } from "node:path";
-import { readFileIfAny } from "../../../../shared/node/atomic-file.ts";
 import { findCommand } from "../../../../shared/node/programs/find.ts";
 import { outputOf, ProgramError } from "../../../../shared/node/programs/run.ts";
 import {
@@ -19,6 +18,7 @@ import {
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../../shared/util/errors.ts";
 import { DAY_MS } from "../../../../shared/util/time-units.ts";
+import { findEdgeUser } from "../../../network/edge-user-driver.ts";
 import { ensureMemory, isMemory } from "../../../runtime/files-driver.ts";
 import { isAnyPortTaken } from "../../../sockets/listening-driver.ts";
 import { type EndStep, endProcesses } from "../../../supervisor/leftovers-driver.ts";
@@ -110,7 +110,7 @@ export class Program {
       program,
       programId,
       version,
-      user: await findUser(),
+      user: (await findEdgeUser()) ?? NOBODY,
       adminSocket: this.adminSocket,
       jail,
       addresses: hasIpv6 ? ["0.0.0.0", "[::]"] : ["0.0.0.0"],
@@ -182,13 +182,6 @@ export class Program {
     await this.removeStaging();
     await rm(this.#options.folder, { recursive: true, force: true });
   }
-}
-
-/** HAProxy's packages add a user of that name. */
-async function findUser(): Promise<Frame["user"]> {
-  const users = (await readFileIfAny("/etc/passwd")) ?? "";
-  const [, uid, gid] = /^haproxy:[^:]*:([1-9]\d*):([1-9]\d*):/m.exec(users) ?? [];
-  return uid === undefined ? NOBODY : { uid: Number(uid), gid: Number(gid) };
 }
 
 /** Without this certificate, HAProxy would show a site's to any client that names no known host. */

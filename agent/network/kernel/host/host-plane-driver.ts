@@ -4,6 +4,7 @@
  */
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
+import { findEdgeUser } from "../../edge-user-driver.ts";
 import type { LeftOut } from "../../parse-rows.ts";
 import type { TunnelSpace } from "../../tunnel/space-driver.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
@@ -49,6 +50,8 @@ export interface HostPlaneOptions {
     signal: AbortSignal,
   ) => Promise<readonly string[]>;
   readonly logger: Logger;
+  /** Absent: the machine's own accounts are read. */
+  readonly edgeUser?: typeof findEdgeUser;
 }
 
 export interface HostFailures {
@@ -62,6 +65,7 @@ export class HostPlane {
   readonly #tunnels: HostPlaneOptions["tunnels"];
   readonly #portsOf: HostPlaneOptions["portsOf"];
   readonly #logger: Logger;
+  readonly #edgeUser: typeof findEdgeUser;
   readonly #filter: HostFilter;
   readonly #mesh: Mesh;
   readonly #guard: Guard;
@@ -74,11 +78,12 @@ export class HostPlane {
   readonly #hairpin = new Set<CommandText>();
   #settings = "";
 
-  constructor({ commands, networkHost, tunnels, portsOf, logger }: HostPlaneOptions) {
+  constructor({ commands, networkHost, tunnels, portsOf, logger, edgeUser }: HostPlaneOptions) {
     this.#commands = commands;
     this.#tunnels = tunnels;
     this.#portsOf = portsOf;
     this.#logger = logger;
+    this.#edgeUser = edgeUser ?? findEdgeUser;
     this.names = new NamePath(commands);
     this.#filter = new HostFilter(commands, logger);
     this.#mesh = new Mesh(commands, networkHost, logger);
@@ -110,7 +115,8 @@ export class HostPlane {
     // The path to the name server comes first, because the mesh's table drops every query that
     // reaches the host itself.
     const unnamed = await this.#applyNames(overlays, signal);
-    const services = await this.#mesh.apply(overlays, topology, signal);
+    const edgeUid = (await this.#edgeUser())?.uid;
+    const services = await this.#mesh.apply(overlays, topology, edgeUid, signal);
     await this.#filter.apply(overlays, signal);
     for (const id of this.#entries.keys()) {
       if (!overlays.some((overlay) => overlay.id === id)) this.#entries.delete(id);

@@ -49,6 +49,7 @@ export class Mesh {
   async apply(
     overlays: readonly OverlayPlan[],
     topology: Topology,
+    edgeUid: number | undefined,
     signal: AbortSignal,
   ): Promise<readonly LeftOut[]> {
     if (overlays.length > 0) await this.connections.apply(signal);
@@ -58,7 +59,7 @@ export class Mesh {
       await this.lookForPorts(topology, signal);
     const planFor = (services: readonly TopologyService[]): MeshPlan => {
       const taken = new Set(this.#taken.keys());
-      const here = { networkHost: this.#networkHost, salt: this.#networkHost, taken };
+      const here = { networkHost: this.#networkHost, salt: this.#networkHost, taken, edgeUid };
       const wanted = { ...topology, services, ...(!this.#canRefuseLost && { lost: [] }) };
       return planMesh({ ...here, topology: wanted, overlays }, this.#plan);
     };
@@ -70,7 +71,7 @@ export class Mesh {
       if (this.#canRefuseLost && topology.lost && !(await this.#accepts(planFor([]), signal))) {
         this.#logger.warn({ err: messageOf(error) }, "cannot refuse packets to lost tasks");
         this.#canRefuseLost = false;
-        return this.apply(overlays, topology, signal);
+        return this.apply(overlays, topology, edgeUid, signal);
       }
       const refused = await findRefused(usable(), (some) => this.#accepts(planFor(some), signal));
       if (refused === undefined || refused.length === 0) throw error;

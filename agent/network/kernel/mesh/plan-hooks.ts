@@ -26,7 +26,7 @@ import {
   ZONE_ENTERING,
 } from "./plan-entry-zones.ts";
 import { keepClient, lookUpVirtual } from "./plan-ingress-virtual.ts";
-import { planLocalUsers } from "./plan-local-users.ts";
+import type { LocalUserRules } from "./plan-local-users.ts";
 
 /** Says which of the table's maps have elements. The rules skip the others. */
 export interface UsedMaps {
@@ -40,10 +40,11 @@ export interface UsedMaps {
 export function planHooks(
   overlays: readonly OverlayPlan[],
   used: UsedMaps,
+  users: LocalUserRules,
 ): ReadonlyMap<CommandText, NftChain> {
   const ingress = overlays.find((overlay) => overlay.ingress);
   return new Map([
-    ...filterHooks(overlays, ingress, used),
+    ...filterHooks(overlays, ingress, used, users),
     ...natHooks(overlays, ingress, used),
     ...(ingress ? [...ingressChains(ingress), ...ENTRY_ZONE_CHAINS] : []),
     ...renewalChains(() => cmd`ct mark and ${MARK_MASK} == ${MARK_FORWARDED}`),
@@ -55,6 +56,7 @@ function filterHooks(
   overlays: readonly OverlayPlan[],
   ingress: OverlayPlan | undefined,
   { hasZones, hasLost }: UsedMaps,
+  users: LocalUserRules,
 ): ReadonlyMap<CommandText, NftChain> {
   const checks = [CHECK_STALE, ...(hasLost ? [REFUSE_LOST] : [])];
   const zoning = hasZones ? [cmd`meta l4proto udp ct state != untracked jump zoning`] : [];
@@ -64,7 +66,6 @@ function filterHooks(
   const strangers = eachFamily(
     ({ nft, suffix }) => cmd`${nft} daddr @own_${suffix} iifname != "skb*" iifname != "lo" drop`,
   );
-  const users = planLocalUsers(overlays);
   const hooks = named({
     zoning: {
       rules: [

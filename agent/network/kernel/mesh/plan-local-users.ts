@@ -2,14 +2,16 @@
  * Plans the rules that keep this host's users, other than root, from the private ports of tasks. The
  * host has an address on each overlay, and its own packets pass no forward hook.
  *
- * These users reach nothing on an internal network. On the closed ingress network they reach what
- * an edge does, because the edge's proxy is one of them. skepd runs as root, and the kernel's own
- * packets have no user.
+ * These users reach nothing on an internal network. On the closed ingress network they reach the
+ * ports that tasks serve, but a site's port is for the edge's proxy alone, which asks for the
+ * password. skepd runs as root, and the kernel's own packets have no user.
  */
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { eachFamily, familyOf, WORDS } from "../nft/families.ts";
 import { type NftChain, named } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
+import type { Topology } from "../topology.ts";
+import { setOf } from "./mesh-ports.ts";
 
 export interface LocalUserRules {
   /** Rules for an output hook before NAT, where a connection to a published port still leads to `lo`. */
@@ -17,11 +19,17 @@ export interface LocalUserRules {
   readonly chains: ReadonlyMap<CommandText, NftChain>;
 }
 
-export function planLocalUsers(overlays: readonly OverlayPlan[]): LocalUserRules {
+/** @param edgeUid undefined if HAProxy has no account yet: any user may then turn out to be the proxy */
+export function planLocalUsers(
+  overlays: readonly OverlayPlan[],
+  topology: Topology,
+  edgeUid: number | undefined,
+): LocalUserRules {
   const internal = overlays.filter((overlay) => overlay.internal && !overlay.ingress);
   const closed = overlays.filter((overlay) => overlay.closed);
   if (internal.length + closed.length === 0) return { checks: [], chains: new Map() };
   const toServed = [
+    ...(edgeUid === undefined ? [] : keepFromSites(topology, edgeUid)),
     // The node that has the address decides.
     ...eachFamily(({ nft, suffix }) => cmd`${nft} daddr @remote_${suffix} accept`),
     ...eachFamily(({ nft, suffix }) => cmd`${nft} daddr vmap @tasks_${suffix}`),
@@ -41,6 +49,13 @@ export function planLocalUsers(overlays: readonly OverlayPlan[]): LocalUserRules
       user_refused: { rules: [cmd`meta l4proto tcp reject with tcp reset`, cmd`reject`] },
     }),
   };
+}
+
+/** Another node can't tell an edge's users apart, so the sender checks. */
+function keepFromSites({ services, members }: Topology, edgeUid: number): readonly CommandText[] {
+  const routed = [...services, ...members].flatMap(({ routedPorts = [] }) => routedPorts);
+  if (routed.length === 0) return [];
+  return [cmd`meta skuid != ${edgeUid} tcp dport ${setOf(routed)} goto user_refused`];
 }
 
 /**

@@ -368,3 +368,17 @@ test("the agent serves a port bound to ::1, and the kernel does not", () => {
     { protocol: "tcp", port: 8080, address: "::1", service: "web", backends },
   ]);
 });
+
+test("keeps a node's users from the sites' ports once HAProxy has an account", () => {
+  const toIngress = (edgeUid: number | undefined): string => {
+    const desired = {
+      topology: topology([], [member(5, { networkHost: "there", routedPorts: [8000] })]),
+      overlays: [{ ...INGRESS, closed: true, entries: { ...INGRESS.entries, virtual: new Set() } }],
+      ...{ taken: new Set<string>(), networkHost: "here", salt: "", edgeUid },
+    };
+    return rules(planMesh(desired, NO_MESH), "user_to_ingress");
+  };
+  const open = toIngress(undefined);
+  expect(open).not.toContain("8000");
+  expect(toIngress(110)).toBe(`meta skuid != 110 tcp dport { 8000 } goto user_refused\n${open}`);
+});

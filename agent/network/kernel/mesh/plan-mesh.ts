@@ -44,6 +44,7 @@ import { planNeighbours, sentTo, suffixOf } from "./plan-bound.ts";
 import { entryZoneSets } from "./plan-entry-zones.ts";
 import { planHooks } from "./plan-hooks.ts";
 import { planIngressVirtual, type ServedPorts } from "./plan-ingress-virtual.ts";
+import { planLocalUsers } from "./plan-local-users.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
 
 /** Lists all published ports, also those that other programs listen on. */
@@ -60,6 +61,8 @@ export interface DesiredMesh {
   readonly taken: ReadonlySet<string>;
   readonly networkHost: string;
   readonly salt: string;
+  /** The user of an edge's proxy on this host. */
+  readonly edgeUid?: number | undefined;
 }
 
 export const NO_MESH: MeshPlan = {
@@ -84,6 +87,11 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
   const virtual = planIngressVirtual(ingress, open);
   const lost = planLost(topology);
   const narrow = planNarrowLink(overlays);
+  const used = {
+    hasZones: open.some(({ zones }) => zones.length > 0),
+    hasAddresses: open.some(({ at }) => at !== ""),
+    hasLost: (topology.lost ?? []).length > 0,
+  };
   const chains = open.flatMap(({ name, rules, zones }) => [
     [cmd`p_${name}`, { rules }] as const,
     ...(zones.length === 0 ? [] : [[cmd`z_${name}`, { rules: zones }] as const]),
@@ -104,11 +112,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
       chains: new Map([
         ...chains,
         ...rangeChains(open),
-        ...planHooks(overlays, {
-          hasZones: open.some(({ zones }) => zones.length > 0),
-          hasAddresses: open.some(({ at }) => at !== ""),
-          hasLost: (topology.lost ?? []).length > 0,
-        }),
+        ...planHooks(overlays, used, planLocalUsers(overlays, topology, desired.edgeUid)),
         ...neighbours.chains,
         ...admission.chains,
         ...virtual.chains,
