@@ -26,7 +26,7 @@ const MAX_ERROR_LENGTH = 200;
 export type TrialReports = ReadonlyMap<NodeId, TrialReport | undefined>;
 
 /** Leaves out the nodes that will not come back under their id. */
-function membersOf(tx: ReadTx): readonly Node[] {
+export function membersOf(tx: ReadTx): readonly Node[] {
   return [...tx.all("node")].filter((node) => absenceOf(node) !== "gone");
 }
 
@@ -40,7 +40,7 @@ export function hasBridges(tx: ReadTx, network: Network): boolean {
 }
 
 /** True if the node has traffic on one of the networks, or will have with the next published port. */
-function carries(tx: ReadTx, node: Node, networks: readonly Network[]): boolean {
+export function carries(tx: ReadTx, node: Node, networks: readonly Network[]): boolean {
   const { runtime, networkHost } = node.description ?? {};
   if (runtime === "fake" || !networkHost) return false;
   if (runtime === "docker") return networks.some((one) => one.spec.Ingress || isOn(node, one));

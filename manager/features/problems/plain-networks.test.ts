@@ -6,7 +6,7 @@ const node = (addr, status = {}, description = {}) => ({
   description: { os: "linux", runtime: "docker", networkHost: addr, ...description },
   status: { state: "ready", message: "", addr, ...status },
 });
-const overlay = (Name, Options = {}) => ({ spec: { Name, Driver: "overlay", Options } });
+const overlay = (Name, Options = {}) => ({ id: Name, spec: { Name, Driver: "overlay", Options } });
 const [A, B] = ["203.0.113.1", "203.0.113.2"];
 
 function noticesOf(changes) {
@@ -14,9 +14,10 @@ function noticesOf(changes) {
     cluster: [{ spec: {} }],
     node: [node(A), node(B)],
     network: [overlay("ingress"), overlay("shop"), overlay("fast", { encrypted: "false" })],
+    task: [],
     ...changes,
   };
-  return plainNetworkNotices({ tx: { all: (kind) => rows[kind] } });
+  return plainNetworkNotices({ tx: { all: (kind) => rows[kind], by: (kind) => rows[kind] } });
 }
 
 test("names the plain networks between public addresses, and the command that encrypts them", () => {
@@ -48,4 +49,11 @@ test.each([
   ],
 ])("says nothing with %s", (_name, changes) => {
   expect(noticesOf(changes)).toEqual([]);
+});
+
+test("counts nodes without an engine once a process is on a plain network", () => {
+  const nodes = [A, B].map((addr) => node(addr, {}, { runtime: "process" }));
+  const on = (networkId) => [{ status: { state: "running" }, networks: [{ networkId }] }];
+  expect(noticesOf({ node: nodes, task: on("ingress") })).toHaveLength(1);
+  expect(noticesOf({ node: nodes, task: on("fast") })).toEqual([]);
 });
