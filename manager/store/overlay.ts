@@ -245,7 +245,8 @@ export class OverlayTx implements WriteTx {
       return;
     }
     const meta = { ...object.meta, versionIndex: this.#nextPendingVersion() };
-    this.#entry.add({ update: encodeStoreObject(table, withMeta(table, asStored(object), meta)) });
+    const stored = storable(table, asStored(object), this.#level);
+    this.#entry.add({ update: encodeStoreObject(table, withMeta(table, stored, meta)) });
     this.#write(table, id, withMeta(table, object, meta), 0);
   }
 

@@ -64,6 +64,17 @@ describe("a node's status", () => {
     expect((await roundTrip("node", { ...old, status })).read.status).toEqual(status);
   });
 
+  test("has only its message in the log when a repair rewrites it in the same entry", async () => {
+    const { store, entries } = storeForTest();
+    await Promise.all([
+      store.update((tx) => tx.create("node", nodeWith(downBecause("left")))),
+      store.update((tx) => tx.rewrite("node", "a")),
+    ]);
+    const [, { update }] = skep.v1.StoreBatch.decode(batchOf(entries.at(-1).data)).actions;
+    const { status } = decodeNode(update.node);
+    expect(status).toEqual({ state: "down", message: DOWN_BECAUSE.left, addr: "" });
+  });
+
   test("keeps its reason in any words once level 7 is in use", async () => {
     const why = { message: "other words", reason: { kind: "left" } };
     expect((await roundTrip("node", nodeWith(why), true)).read.status).toMatchObject(why);
