@@ -29,6 +29,15 @@ test("tells the nodes whose port is open", async () => {
   expect((await cluster(false)).view(ordersOf).size).toBe(0);
 });
 
+test("keeps the port closed to a node that has missed the upgrade", async () => {
+  const store = await cluster(true);
+  await store.update((tx) => {
+    const old = tx.get("node", "n2");
+    tx.update("node", { ...old, description: { ...old.description, skepVersion: "0.5.0" } });
+  });
+  expect([...store.view(ordersOf).get("n1").keys()]).toEqual(["n1"]);
+});
+
 test("counts the nodes that have turned their metrics off", async () => {
   expect((await cluster(true)).view(withoutMetricsFamily).samples).toMatchObject([{ value: 1 }]);
 });

@@ -1,3 +1,5 @@
+/** Tells the nodes to open their metrics port, and which addresses may read it. */
+import { BASE_LEVEL, levelOf } from "../../../shared/domain/feature-level.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
 import {
@@ -13,8 +15,9 @@ import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { followsMetricsPort } from "../../telemetry/prometheus-targets.ts";
 
+/** A node that is too old gets no answers, because it passes on the requests of its containers. */
 function rowOf(node: Node | undefined): NodeAddress | undefined {
-  if (!node?.status.addr) return undefined;
+  if (!node?.status.addr || levelOf(node) < BASE_LEVEL) return undefined;
   return { address: node.status.addr, isOpen: followsMetricsPort(node) };
 }
 
