@@ -82,7 +82,7 @@ test.for([
   const home = store.view((tx) => tx.get("volumeHome", "misc_data"));
   await store.update((tx) => tx.update("volumeHome", { ...home, ...fields }));
   await ok(admin.post("/skep/v1/stacks/misc/hand-over", { Volumes: ["misc_data"] }));
-  await store.update((tx) => bindOwner(tx, home, 5));
+  await store.update((tx) => bindOwner(tx, home));
   const given = [NODE_ID, "b"].map((id) => isTeams("misc_data", "created:2", id));
   expect(given).toEqual([false, isOthersGiven]);
 });
