@@ -111,7 +111,9 @@ test.each([
 
 test("a manager that is stored as 0.5.0 counts as 0.6.0, with which it may come back", async () => {
   const { store } = await clusterOf(running("a", SKEP_VERSION), running("b", "0.5.0"));
-  await store.update((tx) => tx.create("service", service("web", { Labels: { "skep.backup": "none" } })));
+  await store.update((tx) =>
+    tx.create("service", service("web", { Labels: { "skep.backup": "none" } })),
+  );
   await expect(store.update(addNewest)).rejects.toThrow("host-b runs Skep 0.5.0");
 });
 
