@@ -13,21 +13,18 @@ const IMPORTS_READER = /from "[^"]*\/migration\/[\w-]+-texts\.ts"/;
 
 /** The files that get nothing but Skep's words, and why. Don't add one: send a tag with the words. */
 const ONLY_WORDS: Readonly<Record<string, readonly string[]>> = {
-  "a manager of 0.6.0 sends no tag": [
-    "cli/features/setup/replace/replace-driver.ts",
-    "cli/waiting/converge.ts",
-  ],
-  "a node's report or a warning of Docker's API has no place for a tag": [
-    "cli/features/volume-copies/command.ts",
-    "manager/features/problems/backups.ts",
+  "a warning of Docker's API has no place for a tag, and its start only chooses how it is shown": [
     "shared/domain/api/next-runs.ts",
   ],
-  "they take names, commands, output or advice out of a quoted error": [
-    "manager/features/access/reads/own-lines.ts",
+  "they hide other stacks' names in the error that an update or the live state quotes as text": [
     "manager/features/access/reads/own-reasons.ts",
+    "manager/features/problems/quoted-others.ts",
+  ],
+  "they take commands and output out of an error, which is stored as one text": [
     "manager/features/access/reads/quoted-commands.ts",
     "manager/features/problems/command-error.ts",
-    "manager/features/problems/quoted-others.ts",
+  ],
+  "it shortens the advice in a task's error, which the reason does not hold": [
     "shared/domain/task-reasons/last-resorts.ts",
   ],
 };
@@ -108,9 +105,10 @@ test("outside the migration, no source compares or searches a message of Skep's 
     .filter(([, text]) => IMPORTS_READER.test(text))
     .map(([file]) => ({ file, line: 1, ownPhrase: "with a reader of the migration" }));
   const searches = [...messageSearches(new Map(sources)), ...imports];
-  const excused = [...Object.values(OTHERS), ...Object.values(ONLY_WORDS)].flat();
+  const own = Object.values(ONLY_WORDS).flat();
+  const excused = [...Object.values(OTHERS).flat(), ...own];
   const wrong = searches
-    .filter(({ file }) => !excused.includes(file))
+    .filter(({ file, isBuilt }) => !(isBuilt ? own : excused).includes(file))
     .map(({ file, line, ownPhrase }) => `${file}:${line} searches ${ownPhrase ?? "a message"}`);
   expect(wrong).toEqual([]);
   expect(excused.filter((file) => !searches.some((one) => one.file === file))).toEqual([]);
@@ -138,6 +136,9 @@ describe("the check", () => {
     'text.replace("waits for", "")',
     '(task.status.err ?? "").includes("constraints")',
     "patterns.some((one) => one.test(messageOf(error)))",
+    'wait.detail.includes("container")',
+    "const removed = removedError(); words === removed.message",
+    "words !== removedError().message",
   ])("finds %s", (code) => {
     expect(searchesIn(code)).toHaveLength(1);
   });
@@ -146,6 +147,7 @@ describe("the check", () => {
     'stderr.includes("wrong password")',
     'state === "not local"',
     'message === ""',
+    "error.message !== lastMessage",
     'message.split("\\n")',
   ])("allows %s", (code) => {
     expect(searchesIn(code)).toEqual([]);

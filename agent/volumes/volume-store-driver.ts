@@ -72,6 +72,12 @@ export function refusal(message: string): ClusterError {
   return new ClusterError("FAILED_PRECONDITION", message);
 }
 
+/** Refuses because a container uses the volume. */
+export function inUse(name: string, message: string): ClusterError {
+  const reason = { kind: "in-use", object: "volume", name } as const;
+  return new ClusterError("FAILED_PRECONDITION", message, { reason });
+}
+
 /** Says how to stop a container that is in the way. A Swarm would restart one that a person stops. */
 export function stopAdvice({ swarmService }: VolumeUser): string {
   return swarmService === undefined
@@ -173,7 +179,7 @@ export class VolumeStore {
     for (const name of copy === undefined ? [volume] : [volume, copy.name]) {
       const user = (await this.users(name, signal)).find(({ isTask }) => !isTask);
       if (user !== undefined)
-        throw refusal(`${user.title} runs with volume ${name}. ${stopAdvice(user)}`);
+        throw inUse(name, `${user.title} runs with volume ${name}. ${stopAdvice(user)}`);
     }
   }
 
@@ -299,7 +305,7 @@ export class VolumeStore {
   /** Deletes the volume or one of its copies, with what this node has noted about that. */
   async delete(volume: string, name: string, signal: AbortSignal): Promise<void> {
     if (!(await this.#remove(name, signal)))
-      throw refusal(`a container mounts volume ${name}. Remove that container`);
+      throw inUse(name, `a container mounts volume ${name}. Remove that container`);
     await this.#removeVacated(volume, signal);
     await this.records.remove("seeded", name);
     await this.#dropRecords(name);
@@ -424,7 +430,7 @@ export class VolumeStore {
   async #requireUnused(name: string, signal: AbortSignal): Promise<void> {
     const [user] = await this.#volumes.users(name, signal);
     if (user !== undefined)
-      throw refusal(`${user.title} still runs with volume ${name}. ${stopAdvice(user)}`);
+      throw inUse(name, `${user.title} still runs with volume ${name}. ${stopAdvice(user)}`);
   }
 
   /** Docker's creation time of a volume, and so its identity, changes when its folder goes or comes. */

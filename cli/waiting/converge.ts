@@ -1,7 +1,7 @@
 /** Waits until a service has converged. */
 
 import type { ApiNode, ApiService } from "../../shared/domain/api/api-types.ts";
-import { revisionOriginIn } from "../../shared/domain/migration/service-texts.ts";
+import { withOrigin } from "../../shared/domain/migration/previous-release.ts";
 import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { isUpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
@@ -86,9 +86,9 @@ async function wasUndone(context: CliContext, service: ApiService, wait: Wait): 
   const since = wait.before?.UpdatedAt;
   if (wait.goesBack || since === undefined || filesOf(service.Spec).length === 0) return false;
   const asked = context.api().call(`/skep/v1/services/${service.ID}/history`);
-  const history = (await asked.catch(withoutRoute)) ?? [];
-  // For 0.6.0: its managers send no origins. The newest version is first.
-  const origins = history.map(({ Origin, Cause }) => Origin ?? revisionOriginIn(Cause));
+  const history = (await asked.catch(withoutRoute))?.map(withOrigin) ?? [];
+  // The newest version is first.
+  const origins = history.map(({ Origin }) => Origin);
   const lastRollout = origins.findIndex((one) => one === "new-files" || one === "undeployed");
   if (lastRollout < 0) return false;
   // A time after the service's last change is from a clock that was ahead.

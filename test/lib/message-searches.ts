@@ -6,7 +6,7 @@ const SEARCHES =
 /** These also tidy a text for display, which decides nothing. */
 const EDITS = /^(split|replace|replaceAll)$/;
 /** The names under which Skep passes its sentences around. */
-const MESSAGE = /^(err|message|reason|why|cause|problem|advice|warning)$/i;
+const MESSAGE = /^(err|message|reason|why|cause|problem|advice|warning|detail)$/i;
 const PHRASE = /[a-z][a-z'-]*(?: [a-z][a-z'-]*)+/gi;
 
 export interface Search {
@@ -16,6 +16,8 @@ export interface Search {
   readonly ownPhrase?: string;
   /** The searched value has a message's name. */
   readonly isInMessage: boolean;
+  /** The code builds an error and compares a text with its message, so the words are Skep's. */
+  readonly isBuilt: boolean;
 }
 
 /** `sources` has each file's text by its path. */
@@ -24,7 +26,7 @@ export function messageSearches(sources: ReadonlyMap<string, string>): Search[] 
   const written = files.flatMap((one) => one.written).join("\n");
   const tags = new Set(files.flatMap((one) => one.tags));
   const exported = new Map(files.flatMap((one) => [...one.exported]));
-  return files.flatMap(({ file, text, searches, constants, imported }) => {
+  return files.flatMap(({ file, text, searches, constants, imported, errorNames }) => {
     const constantOf = (name) =>
       constants.get(name) ?? (imported.has(name) ? exported.get(name) : undefined);
     const found = new Map<number, Search>();
@@ -34,7 +36,8 @@ export function messageSearches(sources: ReadonlyMap<string, string>): Search[] 
         .flatMap((one) => one.match(PHRASE) ?? [])
         .find((phrase) => written.includes(phrase));
       const isInMessage = MESSAGE.test(nameOf(haystack));
-      if (ownPhrase === undefined && !isInMessage) continue;
+      const isBuilt = isEquality && isBuiltMessage(needle, errorNames);
+      if (ownPhrase === undefined && !isInMessage && !isBuilt) continue;
       const line = text.slice(0, at).split("\n").length;
       const before = found.get(line);
       found.set(line, {
@@ -42,6 +45,7 @@ export function messageSearches(sources: ReadonlyMap<string, string>): Search[] 
         line,
         ownPhrase: before?.ownPhrase ?? ownPhrase,
         isInMessage: isInMessage || before?.isInMessage === true,
+        isBuilt: isBuilt || before?.isBuilt === true,
       });
     }
     return [...found.values()];
@@ -51,7 +55,7 @@ export function messageSearches(sources: ReadonlyMap<string, string>): Search[] 
 function scan(file: string, text: string) {
   const [written, tags, searches] = [[], [], []];
   const [constants, exported] = [new Map(), new Map()];
-  const [imported, needles] = [new Set(), new Set()];
+  const [imported, needles, errorNames] = [new Set(), new Set(), new Set()];
   const search = (at, needle, haystack, isEquality = false) => {
     needles.add(needle);
     searches.push({ at: at.start, needle, haystack, isEquality });
@@ -62,6 +66,7 @@ function scan(file: string, text: string) {
     ImportSpecifier: ({ local }) => imported.add(local.name),
     VariableDeclarator({ id, init }) {
       if (init && /^[A-Z_0-9]+$/.test(id.name ?? "")) constants.set(id.name, init);
+      if (buildsError(init)) errorNames.add(id.name);
     },
     ExportNamedDeclaration({ declaration }) {
       for (const { id, init } of declaration?.declarations ?? []) exported.set(id.name, init);
@@ -95,7 +100,17 @@ function scan(file: string, text: string) {
       if (!needles.has(node)) written.push(...node.quasis.map(({ value }) => value.cooked));
     },
   }).visit(program);
-  return { file, text, written, tags, searches, constants, exported, imported };
+  return { file, text, written, tags, searches, constants, exported, imported, errorNames };
+}
+
+/** True for `new ClusterError(…)` and `removedError()`. */
+function buildsError(node): boolean {
+  return /Error$/.test(node?.callee?.name ?? "");
+}
+
+/** @param errors the variables that hold an error which the file has built */
+function isBuiltMessage({ object, property }, errors): boolean {
+  return property?.name === "message" && (buildsError(object) || errors.has(object.name));
 }
 
 /** Returns the texts that an expression can stand for, as far as constants tell. */

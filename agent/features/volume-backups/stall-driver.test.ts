@@ -31,6 +31,7 @@ test("takes a repeated status for a stall, until it changes", async () => {
     await clock.advance(1_000);
   }
   expect([seen.isStalled, last().message]).toEqual([true, expect.stringContaining("copying")]);
+  expect(last().isPathSilent).toBeUndefined();
   watch.onProgress({ state: "copying", doneBytes: 2 });
   expect(last()).toEqual({ state: "copying", doneBytes: 2 });
 });
@@ -40,6 +41,7 @@ test("keeps the name of a path for as long as the work waits for it", async () =
   watch.onWait("waits for /mnt");
   await clock.advance(100_000);
   expect([seen.isStalled, last().message]).toEqual([true, "waits for /mnt"]);
+  expect(last().isPathSilent).toBe(true);
   watch.onWait(undefined);
   expect(last()).toEqual({ state: "opening" });
 });

@@ -13,6 +13,8 @@ export type WatchedOrder =
   | BackupOrder
   | { readonly action: "list" | "back-up-cluster"; readonly access: RepositoryAccess };
 
+type Stall = Pick<BackupReport, "message" | "isPathSilent">;
+
 const STALL_MS = 30_000;
 
 function stallText({ state }: BackupReport): string {
@@ -37,7 +39,7 @@ export class StallWatch {
   readonly #send: (report: BackupReport) => void;
   #onStall: () => void = () => {};
   #report: BackupReport = { state: "opening" };
-  #reason: string | undefined;
+  #stall: Stall | undefined;
   #timer: Timer | undefined;
   /** Aborts at the end of a stall. */
   #search: AbortController | undefined;
@@ -57,19 +59,20 @@ export class StallWatch {
     const isNew = JSON.stringify(report) !== JSON.stringify(this.#report);
     this.#report = report;
     if (isNew) this.onActive();
-    this.#tell(this.#reason);
+    this.#tell(this.#stall);
   };
 
   readonly onActive = (): void => {
     this.close();
     this.#timer = this.#clock.after(STALL_MS, () => void this.#explain());
-    if (this.#reason !== undefined) this.#tell(undefined);
+    if (this.#stall !== undefined) this.#tell(undefined);
   };
 
-  readonly onWait = (reason: string | undefined): void => {
+  /** @param message names a path that does not answer */
+  readonly onWait = (message: string | undefined): void => {
     this.close();
-    if (reason === undefined) this.onActive();
-    else this.#tell(reason);
+    if (message === undefined) this.onActive();
+    else this.#tell({ message, isPathSilent: true });
   };
 
   close(): void {
@@ -81,8 +84,9 @@ export class StallWatch {
   async #explain(): Promise<void> {
     this.#search = new AbortController();
     const { signal } = this.#search;
-    const tell = (reason: string = stallText(this.#report)): void => {
-      if (!signal.aborted) this.#tell(reason);
+    const tell = (message?: string): void => {
+      if (signal.aborted) return;
+      this.#tell(message ? { message, isPathSilent: true } : { message: stallText(this.#report) });
     };
     tell();
     for (const path of this.#paths) {
@@ -90,9 +94,9 @@ export class StallWatch {
     }
   }
 
-  #tell(reason: string | undefined): void {
-    this.#reason = reason;
-    if (reason !== undefined) this.#onStall();
-    this.#send({ ...this.#report, ...(reason !== undefined && { message: reason }) });
+  #tell(stall: Stall | undefined): void {
+    this.#stall = stall;
+    if (stall !== undefined) this.#onStall();
+    this.#send({ ...this.#report, ...stall });
   }
 }

@@ -16,6 +16,7 @@ import {
 } from "../../../shared/features/volume-copies/copies-topic.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import { isBecause } from "../../../shared/util/error-reason.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
@@ -121,6 +122,7 @@ export class CopiesLoop {
   async #answer(key: string, order: CopyOrder, signal: AbortSignal): Promise<void> {
     const result = await this.#carryOut(order, signal).catch((error: unknown) => ({
       error: plainLine(messageOf(error), MAX_ERROR_LENGTH),
+      ...(isBecause(error, "in-use") && { isInUse: true as const }),
     }));
     if (!signal.aborted) this.#topic.report(key, { kind: "answer", id: order.id, ...result });
   }

@@ -10,6 +10,7 @@ import { noteFailure } from "../../../shared/node/loop-health.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { backoffMs } from "../../../shared/util/backoff.ts";
 import type { Clock, Timer } from "../../../shared/util/clock.ts";
+import { isBecause } from "../../../shared/util/error-reason.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
@@ -124,7 +125,8 @@ export class Transfers {
         // The engine may be restarting.
         const isPassing = error instanceof ClusterError && error.code === "UNAVAILABLE";
         const triesAgain = mustSucceed(order) || (isPassing && failures < ENGINE_ATTEMPTS);
-        report(isPassing && triesAgain ? "working" : "failed", { message });
+        const use = isBecause(error, "in-use") && ({ isInUse: true } as const);
+        report(isPassing && triesAgain ? "working" : "failed", { message, ...use });
         if (signal.aborted) return;
         if (failures === 1 || !triesAgain) log.warn({ err: message }, "a volume's transfer failed");
         if (!triesAgain) return;

@@ -3,6 +3,7 @@
 import type { Command } from "commander";
 import type { BodyOf } from "../../../shared/contract/lookup.ts";
 import type { Guard } from "../../../shared/domain/api/guard.ts";
+import { withInUse } from "../../../shared/domain/migration/previous-release.ts";
 import type {
   CopyReport,
   DeletionReport,
@@ -236,16 +237,13 @@ async function awaitDeletion(
 ): Promise<void> {
   const { signal } = context;
   await pollPatiently(context, "see `skep volume ls`", {
-    ask: () => context.api().call(`${COPIES}/${ID}/deletion`, { signal }),
-    until: ({ IsDone, IsDeferred, Error: error }) => {
+    ask: () => context.api().call(`${COPIES}/${ID}/deletion`, { signal }).then(withInUse),
+    until: ({ IsDone, IsDeferred, IsInUse, Error: error }) => {
       if (error !== undefined)
         throw new CliError(
           EXIT.failed,
           escapedLine(`cannot delete ${Name} on ${Node}: ${error}`),
-          // The node reports a failed deletion only in words.
-          error.includes("a container mounts volume")
-            ? { kind: "in-use", object: "volume", name: Name }
-            : undefined,
+          IsInUse && { kind: "in-use", object: "volume", name: Name },
         );
       if (IsDeferred) warn(context, `${Node} is down, and deletes ${Name} when it returns`);
       return IsDone;

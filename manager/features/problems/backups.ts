@@ -1,6 +1,5 @@
 /** Finds the backups of volumes and of the cluster that fail, hang, don't run or have shrunk. */
 
-import { readTaskText } from "../../../shared/domain/migration/task-texts.ts";
 import type { Node, VolumeBackup } from "../../../shared/domain/objects.ts";
 import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import {
@@ -181,12 +180,11 @@ function stallFindings(
   return [...groupBy(records, ({ run }) => run?.id).values()].flatMap(
     (ofRun): Finding | never[] => {
       const { id, run } = ofRun[0] as VolumeBackup;
-      const { state, message } = (run && backups?.reportOf(run.nodeId, run.id)) ?? {};
+      const { state, message, isPathSilent } = (run && backups?.reportOf(run.nodeId, run.id)) ?? {};
       const node = run && scene.tx.get("node", run.nodeId);
       if (!run || !node || message === undefined || state === "done" || state === "failed")
         return [];
-      const isSilent = readTaskText(message, "")?.kind === "silent-path";
-      const graceMs = isSilent ? SILENT_PATH_MS : STALL_MS;
+      const graceMs = isPathSilent ? SILENT_PATH_MS : STALL_MS;
       if (!scene.hasLasted("failed-backup", `backup ${id}`, graceMs)) return [];
       const subject = nodeSubject(node);
       const owners = ofRun.map((record) => ownerOfVolume(scene.tx, record.id));

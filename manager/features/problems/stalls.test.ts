@@ -40,7 +40,8 @@ test("a backup that stalls is one problem after minutes, until it advances", asy
 });
 
 test("a backup that waits for a dead mount is a problem within a minute", async () => {
-  const cluster = await backingUp({ state: "opening", message: silentPathText("/mnt/nas") });
+  const message = silentPathText("/mnt/nas");
+  const cluster = await backingUp({ state: "opening", message, isPathSilent: true });
   await cluster.run(40);
   expect(cluster.problems()).toMatchObject([{ cause: expect.stringContaining("/mnt/nas") }]);
 });

@@ -223,8 +223,7 @@ function heldByMove(
 }
 
 function isForContainer(wait: MoveWait): boolean {
-  // The engine, or the node in its place, says so only in words.
-  if (wait.kind === "order") return wait.detail.includes("container");
+  if (wait.kind === "order") return wait.isInUse === true;
   return wait.kind === "container-end" || wait.kind === "outdated-copy";
 }
 

@@ -54,7 +54,7 @@ export interface CopiesView {
   hasListed(nodeId: NodeId): boolean;
   measurementOf(key: string): CopyAnswer | undefined;
   /** Why the node has not deleted the copy with this id. */
-  failureOf(id: string): string | undefined;
+  failureOf(id: string): CopyAnswer | undefined;
 }
 
 export const COPIES_VIEW: DutyView<CopiesView> = { name: "volume copies" };
@@ -85,7 +85,7 @@ export class CopiesLoop implements CopiesView {
   readonly #listAnswers = new Map<NodeId, CopyAnswer>();
   readonly #restsUntil = new Map<NodeId, Instant>();
   readonly #withUnknownTasks = new Set<NodeId>();
-  readonly #failures = new Map<string, string>();
+  readonly #failures = new Map<string, CopyAnswer>();
   #wake: () => void = () => {};
 
   constructor(ports: ActingPorts) {
@@ -176,7 +176,7 @@ export class CopiesLoop implements CopiesView {
     return this.#measurements.resultOf(key);
   }
 
-  failureOf(id: string): string | undefined {
+  failureOf(id: string): CopyAnswer | undefined {
     return this.#failures.get(id);
   }
 
@@ -365,7 +365,7 @@ export class CopiesLoop implements CopiesView {
     const answer = this.#questions.ask(copy.nodeId, request, now, { everyMs: SLOW_RETRY_MS });
     if (answer === undefined) return undefined;
     if (answer.error === undefined) return (next) => next.remove("volumeCopy", copy.id);
-    if (this.#noteFailure(copy, answer.error)) {
+    if (this.#noteFailure(copy, answer)) {
       this.#measurements.forget(copy.id);
       this.#measurements.begin(targetOfCopy(copy), now);
       this.#questions.wakeAt(now);
@@ -388,16 +388,17 @@ export class CopiesLoop implements CopiesView {
       this.#failures.delete(id);
       return (next) => writeGone(next, copy);
     }
-    this.#noteFailure(copy, answer.error);
+    this.#noteFailure(copy, answer);
     const { fate: _, ...spared } = copy;
     return role === "other" ? (next) => next.update("volumeCopy", spared) : undefined;
   }
 
   /** Returns false if the node has said the same before. */
-  #noteFailure({ id, volume, name, hostname }: VolumeCopy, error: string): boolean {
-    if (this.#failures.get(id) === error) return false;
+  #noteFailure({ id, volume, name, hostname }: VolumeCopy, answer: CopyAnswer): boolean {
+    const { error } = answer;
+    if (this.#failures.get(id)?.error === error) return false;
     if (this.#failures.size >= MAX_FAILURES) this.#failures.clear();
-    this.#failures.set(id, error);
+    this.#failures.set(id, answer);
     this.#ports.logger.warn({ volume, copy: name, node: hostname, error }, "a copy stays for now");
     return true;
   }

@@ -137,11 +137,12 @@ export const surveyCopies: AnsweringAction<CopySurvey> = (document) => {
 export const showDeletion: AnsweringAction<DeletionProgress> =
   () =>
   (tx, _now, { subject, views }) => {
-    const error = views.read(COPIES_VIEW)?.failureOf(subject);
+    const { error, isInUse } = views.read(COPIES_VIEW)?.failureOf(subject) ?? {};
     const copy = tx.get("volumeCopy", subject);
     if (copy?.fate !== undefined && !isReachable(tx.get("node", copy.nodeId)))
       return { answer: { IsDone: true, IsDeferred: true } };
     const isPending = copy?.fate !== undefined && (error === undefined || copy.role === "other");
     const failure = copy === undefined ? error : (error ?? "the managers' log says why");
-    return { answer: isPending ? { IsDone: false } : { IsDone: true, Error: failure } };
+    if (isPending) return { answer: { IsDone: false } };
+    return { answer: { IsDone: true, Error: failure, ...(isInUse && { IsInUse: isInUse }) } };
   };

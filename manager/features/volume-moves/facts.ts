@@ -59,11 +59,12 @@ export function factsOf(input: MoveInput, reports: MoveReports): MoveFacts {
   for (const { nodeId, hostname, key, order } of transfers) {
     const report = reports.transfers.reportsOf(nodeId)?.get(key);
     if (report !== undefined && isAnswer(report, order)) answers.set(key, report);
-    const { state, message } = answers.get(key) ?? {};
+    const { state, message, isInUse } = answers.get(key) ?? {};
     // The source serves a pass until the target has it.
     if (state !== "done" && order.action !== "send") isDone = false;
     if (state === "failed") failures.push(`${hostname}: ${message ?? `${order.action} failed`}`);
-    if (state !== "done" && message) waits.push({ kind: "order", node: hostname, detail: message });
+    if (state !== "done" && message)
+      waits.push({ kind: "order", node: hostname, detail: message, ...(isInUse && { isInUse }) });
     if (view.nodeOf(nodeId)?.status.state === "down")
       waits.push({ kind: "node-down", node: hostname });
   }

@@ -19,8 +19,7 @@ import {
   type MemberList,
 } from "../membership.ts";
 
-/** A removed member that gets this stops its Raft. */
-/** Part of the protocol: the frame of an error carries only its code and its words. */
+/** For 0.6.0: a removed member of that release stops its Raft only on these words. */
 const REMOVED_MESSAGE = "this raft member was removed from the cluster";
 /** Stands for the leader that admitted this manager. */
 const HOST = "";
@@ -108,7 +107,8 @@ export class PeerAdmission {
   }
 }
 
-export function removedError(): ClusterError {
+/** A removed member that gets this stops its Raft. */
+function removedError(): ClusterError {
   return new ClusterError("FAILED_PRECONDITION", REMOVED_MESSAGE, {
     reason: { kind: "member-removed" },
   });

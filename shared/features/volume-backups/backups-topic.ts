@@ -4,9 +4,11 @@
  * soon as it has the outcome. A node ends its work on a withdrawn order, and drops the report.
  */
 
+import { saysPathIsSilent } from "../../domain/migration/previous-release.ts";
 import type { SizeDrop } from "../../domain/objects.ts";
 import type { Topic } from "../../domain/topic.ts";
 import {
+  boolean,
   choice,
   conform,
   integer,
@@ -122,6 +124,8 @@ export interface BackupReport {
   readonly state: BackupStep | "done" | "failed";
   /** The error of a failure, a warning about a success, or why a step makes no progress. */
   readonly message?: string;
+  /** The step waits for a path that does not answer. */
+  readonly isPathSilent?: true;
   readonly doneBytes?: number;
   readonly totalBytes?: number;
   /** How long the tasks were paused. */
@@ -152,6 +156,7 @@ const DROP = object({
 const REPORT = object({
   state: choice(...STEPS, "done", "failed"),
   message: string,
+  isPathSilent: boolean,
   doneBytes: COUNT,
   totalBytes: COUNT,
   pausedMs: COUNT,
@@ -196,6 +201,7 @@ function parseReport(document: unknown): BackupReport {
   return {
     state,
     ...(message && { message: plainLine(message, MAX_MESSAGE_LENGTH) }),
+    ...((report.isPathSilent ?? saysPathIsSilent(message)) && { isPathSilent: true }),
     doneBytes,
     totalBytes,
     pausedMs,

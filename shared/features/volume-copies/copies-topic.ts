@@ -6,6 +6,7 @@
  * an id. The node carries it out once, and answers with that id under the order's key.
  */
 
+import { saysInUse } from "../../domain/migration/previous-release.ts";
 import type { CopyRole, CopySize } from "../../domain/objects.ts";
 import type { Topic } from "../../domain/topic.ts";
 import { isVolumeName, parseCopyName } from "../../domain/volumes/copy-names.ts";
@@ -76,6 +77,8 @@ export interface CopyAnswer {
   readonly kind: "answer";
   readonly id: string;
   readonly error?: string;
+  /** The order has failed because a container uses the copy. */
+  readonly isInUse?: true;
   /** See volume-identity.ts. */
   readonly identity?: string;
   readonly size?: CopySize;
@@ -115,6 +118,7 @@ const HELD = object({
 const ANSWER = object({
   id: string,
   error: string,
+  isInUse: boolean,
   identity: string,
   size: object({ bytes: COUNT, files: COUNT, lastWriteMs: TIME }),
   copiedMs: TIME,
@@ -143,6 +147,7 @@ function parseAnswer(document: unknown): CopyAnswer {
   const {
     id = "",
     error,
+    isInUse = saysInUse(error),
     identity,
     size,
     copiedMs,
@@ -153,6 +158,7 @@ function parseAnswer(document: unknown): CopyAnswer {
     kind: "answer",
     id: plainLine(id, MAX_IDENTITY_LENGTH),
     ...(error !== undefined && { error: plainLine(error, MAX_TEXT_LENGTH) || "it failed" }),
+    ...(isInUse && { isInUse }),
     ...(identity !== undefined && { identity: plainLine(identity, MAX_IDENTITY_LENGTH) }),
     ...(size !== undefined && { size: { bytes, files, lastWriteMs } }),
     ...(copiedMs !== undefined && copiedMs > 0 && { copiedMs }),

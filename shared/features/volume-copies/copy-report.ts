@@ -45,6 +45,8 @@ export interface DeletionProgress {
   /** The node is down, and deletes the copy when it returns. */
   readonly IsDeferred?: boolean;
   readonly Error?: string | undefined;
+  /** The deletion has failed because a container uses the copy. */
+  readonly IsInUse?: true;
 }
 
 export interface UseReport {

@@ -14,7 +14,13 @@ export type MoveWait =
   | { readonly kind: "container-end"; readonly node: string }
   | { readonly kind: "outdated-copy"; readonly node: string; readonly volume: string }
   /** The node says in `detail` why it has not done its order. */
-  | { readonly kind: "order"; readonly node: string; readonly detail: string };
+  | {
+      readonly kind: "order";
+      readonly node: string;
+      readonly detail: string;
+      /** A container uses the volume. */
+      readonly isInUse?: true;
+    };
 
 export interface MoveReport {
   readonly ID: string;

@@ -16,10 +16,11 @@
  * report. A node deletes nothing without an order.
  */
 
+import { saysInUse } from "../../domain/migration/previous-release.ts";
 import type { ChosenCopy } from "../../domain/objects.ts";
 import type { Topic } from "../../domain/topic.ts";
 import type { VolumeOwner } from "../../domain/volumes/volume-identity.ts";
-import { choice, conform, integer, object, refuse, string } from "../../util/document.ts";
+import { boolean, choice, conform, integer, object, refuse, string } from "../../util/document.ts";
 import { plainLine } from "../../util/plain-text.ts";
 import type { RepositoryAccess } from "../volume-backups/repository.ts";
 
@@ -128,6 +129,8 @@ export interface TransferReport {
   readonly state: "working" | "done" | "failed";
   /** Why the order failed, or what it waits for. The leader adds the node's name. */
   readonly message?: string;
+  /** The order has failed because a container uses the volume. */
+  readonly isInUse?: true;
   /** The size of the data on disk; in `fill` and `send`, how much of it is up to date. */
   readonly bytes?: number;
   readonly files?: number;
@@ -142,6 +145,7 @@ const REPORT = object({
   pass: COUNT,
   state: choice("working", "done", "failed"),
   message: string,
+  isInUse: boolean,
   bytes: COUNT,
   files: COUNT,
   freeBytes: COUNT,
@@ -161,7 +165,8 @@ function parseReport(document: unknown): TransferReport {
   const texts = (["message", "identity", "oldCopy"] as const).flatMap((name) =>
     report[name] === undefined ? [] : [[name, plainLine(report[name], MAX_TEXT_LENGTH)]],
   );
-  return { ...Object.fromEntries([...numbers, ...texts]), action, state };
+  const use = (report.isInUse ?? saysInUse(report.message)) && { isInUse: true };
+  return { ...Object.fromEntries([...numbers, ...texts]), ...use, action, state };
 }
 
 export const TRANSFERS: Topic<TransferOrder, TransferReport> = {

@@ -147,6 +147,19 @@ test("`rm` deletes an unused volume and its home, and leaves its old copy listed
   expect(await refused("skep volume rm data")).toContain("no node that is ready has");
 });
 
+test("the answer on a deletion says as a value that a container keeps the volume", async () => {
+  await played("plain: scale home 0, docker-run b 1");
+  await ok(`skep stack rm ${STACK}`);
+  const { api } = operator.terminal;
+  const request = { method: "POST", query: { guard: "accept" }, body: {} };
+  const { Copies } = await api.call("/skep/v1/volumes/data/remove", request);
+  await operator.sleep(5);
+  expect(await api.call(`/skep/v1/volume-copies/${Copies[0].ID}/deletion`)).toMatchObject({
+    IsDone: true,
+    IsInUse: true,
+  });
+});
+
 test("`rm` spares a volume whose mount has got options, which the engine ignores", async () => {
   await start();
   await ok(`skep stack rm ${STACK}`);

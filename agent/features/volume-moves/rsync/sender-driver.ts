@@ -7,7 +7,12 @@ import { sleep } from "../../../../shared/node/sleep.ts";
 import { backoffMs } from "../../../../shared/util/backoff.ts";
 import type { Progress } from "../../../volumes/filler.ts";
 import { fileSystemOf, flush } from "../../../volumes/folder-driver.ts";
-import { refusal, stopAdvice, type VolumeFolder } from "../../../volumes/volume-store-driver.ts";
+import {
+  inUse,
+  refusal,
+  stopAdvice,
+  type VolumeFolder,
+} from "../../../volumes/volume-store-driver.ts";
 import { type Baseline, ChangeFinder, keepsChangeTimes } from "./changes.ts";
 import { ClockSteps, MARGIN_MS } from "./clock-steps.ts";
 import { listVolume, requireNoMount, requireNoTrusted } from "./listing-driver.ts";
@@ -195,8 +200,8 @@ export class Sender {
     const users = await store.users(order.volume, signal);
     const writer = users.find(({ mayWrite, isTask }) => mayWrite && (isLast || !isTask));
     if (writer !== undefined) {
-      const advice = stopAdvice(writer);
-      throw refusal(`${writer.title} runs with volume ${order.volume}, and may write. ${advice}`);
+      const fact = `${writer.title} runs with volume ${order.volume}, and may write`;
+      throw inUse(order.volume, `${fact}. ${stopAdvice(writer)}`);
     }
     return opened;
   }

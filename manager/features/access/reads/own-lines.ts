@@ -1,6 +1,5 @@
 /** Narrows the live state and its lines to the stacks and the role of one limited reader. */
 
-import { readTaskText } from "../../../../shared/domain/migration/task-texts.ts";
 import { labelsWithoutValues } from "../../../../shared/domain/specs/private-fields.ts";
 import { isGranted } from "../../../../shared/features/access/grants.ts";
 import type {
@@ -130,8 +129,8 @@ export class OwnLines {
 
   #task<Row extends Patch<LiveTask>>(task: Row): Row {
     if (!task.message) return task;
-    // A patch leaves out a reason that has not changed.
-    const status = { err: task.message, reason: task.reason ?? readTaskText(task.message, "") };
+    // A patch with a message has its reason too.
+    const status = { err: task.message, reason: task.reason ?? undefined };
     const error = this.rights.seesAll ? undefined : filteredError(status, this.#known);
     return this.#forRole(error ? { ...task, message: error.err, reason: error.reason } : task);
   }

@@ -66,6 +66,16 @@ describe("a peer stream", () => {
     expect(await over).toMatchObject({ code: "FAILED_PRECONDITION", message: "no ?[31mlonger" });
   });
 
+  test.for([
+    ["its tag", "in other words", { kind: "member-removed" }],
+    ["the words of 0.6.0", "this raft member was removed from the cluster", undefined],
+  ])("tells a removed member by %s", async ([, message, reason]) => {
+    const over = closed(await dial());
+    (await peer()).fail(new ClusterError("FAILED_PRECONDITION", message, { reason }));
+    const removed = { code: "FAILED_PRECONDITION", message, reason: { kind: "member-removed" } };
+    expect(await over).toMatchObject(removed);
+  });
+
   test("fails with the error that the message handler throws", async () => {
     const stream = await dial();
     const over = closed(stream);

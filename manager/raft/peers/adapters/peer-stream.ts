@@ -2,14 +2,17 @@
  * Frames on a TLS connection between two managers. A small write takes a few tiny messages, for
  * which gRPC costs too much.
  *
- *     kind u8, length u32, payload: a RaftFrame, an error (code, newline, text), a ping or a pong
+ *     kind u8, length u32, payload: a RaftFrame, an error, a ping or a pong
+ *
+ * An error is a line with its code and perhaps the word `member-removed`, and then its text.
  */
 
 import type { Socket } from "node:net";
 import { skep } from "../../../../proto/messages.ts";
 import { everyField } from "../../../../proto/wire-fields.ts";
+import { peerReasonIn } from "../../../../shared/domain/migration/previous-release.ts";
+import { isBecause } from "../../../../shared/util/error-reason.ts";
 import { ClusterError, isErrorCode, messageOf } from "../../../../shared/util/errors.ts";
-import { removedError } from "../peer-admission.ts";
 
 export type Frame = skep.v1.RaftFrame.$Properties;
 
@@ -22,6 +25,8 @@ const NO_BYTES = Buffer.alloc(0);
 /** A refusal gets this long to reach a peer that may not be reading. */
 const FAREWELL_MS = 1_000;
 const MAX_ERROR_LENGTH = 300;
+/** The only reason that a peer acts on. */
+const REMOVED = "member-removed";
 /** An empty entry takes 2 bytes on the wire, and a hundred in memory. */
 const MAX_PARTS = 200_000;
 
@@ -109,7 +114,8 @@ export class PeerStream {
   fail(error: ClusterError): void {
     if (this.#closed) return;
     this.#error ??= error;
-    this.#write(ERROR, Buffer.from(`${error.code}\n${error.message}`));
+    const head = isBecause(error, REMOVED) ? `${error.code} ${REMOVED}` : error.code;
+    this.#write(ERROR, Buffer.from(`${head}\n${error.message}`));
     // Unread bytes would make the kernel drop this answer.
     this.#socket.resume();
     this.#socket.destroySoon();
@@ -280,11 +286,11 @@ function describe(error: Error): string {
 }
 
 function parseError(text: string): ClusterError {
-  const [code = "", ...message] = text.split("\n");
+  const [head = "", ...message] = text.split("\n");
+  const [code = "", kind] = head.split(" ");
   const printable = message.join(" ").replace(/[^\x20-\x7e]/g, "?");
   const known = isErrorCode(code) ? code : "UNKNOWN";
   const words = printable.slice(0, MAX_ERROR_LENGTH);
-  // The frame has no place for a reason, and only this error has one that a peer acts on.
-  const removed = removedError();
-  return words === removed.message ? removed : new ClusterError(known, words);
+  const reason = kind === REMOVED ? ({ kind } as const) : peerReasonIn(words);
+  return new ClusterError(known, words, { reason });
 }
