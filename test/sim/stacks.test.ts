@@ -59,7 +59,7 @@ function versionsIn(changes: readonly Change[]): readonly (string | undefined)[]
   return [...last.values()];
 }
 
-testSeeds("a stack changes as a whole, seed %i", { early: [1], later: [] }, async (seed) => {
+testSeeds("a stack changes as a whole, seed %i", { early: [2], later: [] }, async (seed) => {
   const entries: (readonly unknown[])[] = [];
   const { violation, trace } = await simulate({
     seed,
