@@ -28,8 +28,8 @@ async function join(raftPort: number, ...flags: string[]): Promise<string> {
       checkBesideSwarm("join", node, { port: 4790, pools: [], ingress: [] });
       joined = ListenAddr;
       response.end();
-    } catch ({ message }) {
-      response.writeHead(400).end(JSON.stringify({ message }));
+    } catch ({ message, reason }) {
+      response.writeHead(400).end(JSON.stringify({ message, reason }));
     }
   });
   await once(server.listen(0, "127.0.0.1"), "listening");
