@@ -18,6 +18,7 @@ import type {
   Node,
   OwnedStack,
   OwnedVolume,
+  PreviewSettings,
   Receiver,
   Secret,
   Service,
@@ -58,6 +59,7 @@ export interface Tables {
   readonly clusterBackup: ClusterBackup;
   readonly access: Access;
   readonly ownedStack: OwnedStack;
+  readonly previewSettings: PreviewSettings;
   readonly ownedVolume: OwnedVolume;
   readonly uploadedImage: UploadedImage;
   readonly mountRecord: MountRecord;
@@ -110,6 +112,7 @@ export interface Indexes {
   readonly clusterBackup: never;
   readonly access: "name";
   readonly ownedStack: "owner";
+  readonly previewSettings: never;
   /** `form`: `pattern` or `name`. */
   readonly ownedVolume: "form";
   readonly uploadedImage: "owner";

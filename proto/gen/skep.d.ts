@@ -4926,6 +4926,8 @@ export namespace skep {
 
             grants: string[];
 
+            preview?: (skep.v1.Preview.$Properties|null);
+
             static encode(message: skep.v1.OwnedStack.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.OwnedStack & skep.v1.OwnedStack.$Shape;
@@ -4947,10 +4949,152 @@ export namespace skep {
 
                 grants?: (string[]|null);
 
+                preview?: (skep.v1.Preview.$Properties|null);
+
                 $unknowns?: Uint8Array[];
             }
 
             type $Shape = skep.v1.OwnedStack.$Properties;
+        }
+
+        interface IPreview extends skep.v1.Preview.$Properties {
+        }
+
+        class Preview {
+
+            constructor(properties?: skep.v1.Preview.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            parent: string;
+
+            name: string;
+
+            expiresMs: number;
+
+            removedMs: number;
+
+            volumes: skep.v1.PreviewVolume.$Properties[];
+
+            inherited: string[];
+
+            static encode(message: skep.v1.Preview.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Preview & skep.v1.Preview.$Shape;
+        }
+
+        namespace Preview {
+
+            interface $Properties {
+
+                parent?: (string|null);
+
+                name?: (string|null);
+
+                expiresMs?: (number|null);
+
+                removedMs?: (number|null);
+
+                volumes?: (skep.v1.PreviewVolume.$Properties[]|null);
+
+                inherited?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.Preview.$Properties;
+        }
+
+        interface IPreviewVolume extends skep.v1.PreviewVolume.$Properties {
+        }
+
+        class PreviewVolume {
+
+            constructor(properties?: skep.v1.PreviewVolume.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            name: string;
+
+            source: string;
+
+            static encode(message: skep.v1.PreviewVolume.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PreviewVolume & skep.v1.PreviewVolume.$Shape;
+        }
+
+        namespace PreviewVolume {
+
+            interface $Properties {
+
+                name?: (string|null);
+
+                source?: (string|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.PreviewVolume.$Properties;
+        }
+
+        interface IPreviewSettings extends skep.v1.PreviewSettings.$Properties {
+        }
+
+        class PreviewSettings {
+
+            constructor(properties?: skep.v1.PreviewSettings.$Properties);
+
+            $unknowns?: Uint8Array[];
+
+            id: string;
+
+            meta?: (skep.v1.Meta.$Properties|null);
+
+            domain: string;
+
+            tlsSecret: string;
+
+            authSecret: string;
+
+            max: number;
+
+            lifeMs: number;
+
+            grants: string[];
+
+            sharedVariables: string[];
+
+            static encode(message: skep.v1.PreviewSettings.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.PreviewSettings & skep.v1.PreviewSettings.$Shape;
+        }
+
+        namespace PreviewSettings {
+
+            interface $Properties {
+
+                id?: (string|null);
+
+                meta?: (skep.v1.Meta.$Properties|null);
+
+                domain?: (string|null);
+
+                tlsSecret?: (string|null);
+
+                authSecret?: (string|null);
+
+                max?: (number|null);
+
+                lifeMs?: (number|null);
+
+                grants?: (string[]|null);
+
+                sharedVariables?: (string[]|null);
+
+                $unknowns?: Uint8Array[];
+            }
+
+            type $Shape = skep.v1.PreviewSettings.$Properties;
         }
 
         interface IOwnedVolume extends skep.v1.OwnedVolume.$Properties {
@@ -5584,9 +5728,11 @@ export namespace skep {
 
             stackCommand?: (skep.v1.StackCommand.$Properties|null);
 
+            previewSettings?: (skep.v1.PreviewSettings.$Properties|null);
+
             level: number;
 
-            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord"|"uploadedImage"|"mountRecord"|"stackOrigin"|"stackCommand");
+            object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord"|"uploadedImage"|"mountRecord"|"stackOrigin"|"stackCommand"|"previewSettings");
 
             static encode(message: skep.v1.StoreObject.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
@@ -5651,9 +5797,11 @@ export namespace skep {
 
                 stackCommand?: (skep.v1.StackCommand.$Properties|null);
 
+                previewSettings?: (skep.v1.PreviewSettings.$Properties|null);
+
                 level?: (number|null);
 
-                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord"|"uploadedImage"|"mountRecord"|"stackOrigin"|"stackCommand");
+                object?: ("node"|"service"|"task"|"network"|"cluster"|"secret"|"config"|"specRevision"|"volumeHome"|"stackVersion"|"volumeMove"|"volumeBackup"|"hostCertificate"|"receiver"|"volumeCopy"|"lastingVolume"|"backupRepository"|"clusterBackup"|"backupDrill"|"access"|"ownedStack"|"ownedVolume"|"auditRecord"|"uploadedImage"|"mountRecord"|"stackOrigin"|"stackCommand"|"previewSettings");
 
                 $unknowns?: Uint8Array[];
             }
@@ -5686,10 +5834,11 @@ export namespace skep {
               mountRecord?: skep.v1.MountRecord.$Shape|null;
               stackOrigin?: skep.v1.StackOrigin.$Shape|null;
               stackCommand?: skep.v1.StackCommand.$Shape|null;
+              previewSettings?: skep.v1.PreviewSettings.$Shape|null;
               level?: number|null;
               $unknowns?: Uint8Array[];
             } & (
-              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "lastingVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume: skep.v1.LastingVolume.$Shape; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "backupRepository"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository: skep.v1.BackupRepository.$Shape; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "clusterBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup: skep.v1.ClusterBackup.$Shape; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill: skep.v1.BackupDrill.$Shape; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "access"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access: skep.v1.Access.$Shape; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "ownedStack"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack: skep.v1.OwnedStack.$Shape; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "ownedVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume: skep.v1.OwnedVolume.$Shape; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "auditRecord"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord: skep.v1.AuditRecord.$Shape; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "uploadedImage"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage: skep.v1.UploadedImage.$Shape; mountRecord?: null; stackOrigin?: null; stackCommand?: null }|{ object?: "mountRecord"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord: skep.v1.MountRecord.$Shape; stackOrigin?: null; stackCommand?: null }|{ object?: "stackOrigin"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin: skep.v1.StackOrigin.$Shape; stackCommand?: null }|{ object?: "stackCommand"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand: skep.v1.StackCommand.$Shape })
+              ({ object?: undefined; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "node"; node: skep.v1.Node.$Shape; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "service"; node?: null; service: skep.v1.Service.$Shape; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "task"; node?: null; service?: null; task: skep.v1.Task.$Shape; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "network"; node?: null; service?: null; task?: null; network: skep.v1.Network.$Shape; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "cluster"; node?: null; service?: null; task?: null; network?: null; cluster: skep.v1.Cluster.$Shape; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "secret"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret: skep.v1.Secret.$Shape; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "config"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config: skep.v1.Config.$Shape; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "specRevision"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision: skep.v1.SpecRevision.$Shape; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "volumeHome"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome: skep.v1.VolumeHome.$Shape; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "stackVersion"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion: skep.v1.StackVersion.$Shape; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "volumeMove"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove: skep.v1.VolumeMove.$Shape; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "volumeBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup: skep.v1.VolumeBackup.$Shape; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "hostCertificate"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate: skep.v1.HostCertificate.$Shape; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "receiver"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver: skep.v1.Receiver.$Shape; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "volumeCopy"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy: skep.v1.VolumeCopy.$Shape; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "lastingVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume: skep.v1.LastingVolume.$Shape; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "backupRepository"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository: skep.v1.BackupRepository.$Shape; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "clusterBackup"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup: skep.v1.ClusterBackup.$Shape; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "backupDrill"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill: skep.v1.BackupDrill.$Shape; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "access"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access: skep.v1.Access.$Shape; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "ownedStack"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack: skep.v1.OwnedStack.$Shape; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "ownedVolume"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume: skep.v1.OwnedVolume.$Shape; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "auditRecord"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord: skep.v1.AuditRecord.$Shape; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "uploadedImage"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage: skep.v1.UploadedImage.$Shape; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "mountRecord"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord: skep.v1.MountRecord.$Shape; stackOrigin?: null; stackCommand?: null; previewSettings?: null }|{ object?: "stackOrigin"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin: skep.v1.StackOrigin.$Shape; stackCommand?: null; previewSettings?: null }|{ object?: "stackCommand"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand: skep.v1.StackCommand.$Shape; previewSettings?: null }|{ object?: "previewSettings"; node?: null; service?: null; task?: null; network?: null; cluster?: null; secret?: null; config?: null; specRevision?: null; volumeHome?: null; stackVersion?: null; volumeMove?: null; volumeBackup?: null; hostCertificate?: null; receiver?: null; volumeCopy?: null; lastingVolume?: null; backupRepository?: null; clusterBackup?: null; backupDrill?: null; access?: null; ownedStack?: null; ownedVolume?: null; auditRecord?: null; uploadedImage?: null; mountRecord?: null; stackOrigin?: null; stackCommand?: null; previewSettings: skep.v1.PreviewSettings.$Shape })
             );
         }
 

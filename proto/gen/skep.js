@@ -14973,6 +14973,8 @@ export const skep = $root.skep = (() => {
 
             OwnedStack.prototype.grants = $util.emptyArray;
 
+            OwnedStack.prototype.preview = null;
+
             OwnedStack.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -14995,6 +14997,8 @@ export const skep = $root.skep = (() => {
                 if (message.grants != null && message.grants.length)
                     for (let i = 0; i < message.grants.length; ++i)
                         writer.uint32(/* id 12, wireType 2 =*/98).string(message.grants[i]);
+                if (message.preview != null && $Object.hasOwnProperty.call(message, "preview"))
+                    $root.skep.v1.Preview.encode(message.preview, writer.uint32(/* id 20, wireType 2 =*/162).fork(), _depth + 1).ldelim();
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15076,6 +15080,12 @@ export const skep = $root.skep = (() => {
                             message.grants.push(reader.stringVerify());
                             continue;
                         }
+                    case 20: {
+                            if (wireType !== 2)
+                                break;
+                            message.preview = $root.skep.v1.Preview.decode(reader, reader.size(), $undefined, _depth + 1, message.preview);
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -15094,6 +15104,435 @@ export const skep = $root.skep = (() => {
             };
 
             return OwnedStack;
+        })();
+
+        v1.Preview = (function() {
+
+            const Preview = function (properties) {
+                this.volumes = [];
+                this.inherited = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            Preview.prototype.parent = "";
+
+            Preview.prototype.name = "";
+
+            Preview.prototype.expiresMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Preview.prototype.removedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            Preview.prototype.volumes = $util.emptyArray;
+
+            Preview.prototype.inherited = $util.emptyArray;
+
+            Preview.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.parent != null && $Object.hasOwnProperty.call(message, "parent") && message.parent !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.parent);
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.name);
+                if (message.expiresMs != null && $Object.hasOwnProperty.call(message, "expiresMs") && (typeof message.expiresMs === "object" ? message.expiresMs.low || message.expiresMs.high : message.expiresMs !== 0))
+                    writer.uint32(/* id 3, wireType 0 =*/24).int64(message.expiresMs);
+                if (message.removedMs != null && $Object.hasOwnProperty.call(message, "removedMs") && (typeof message.removedMs === "object" ? message.removedMs.low || message.removedMs.high : message.removedMs !== 0))
+                    writer.uint32(/* id 4, wireType 0 =*/32).int64(message.removedMs);
+                if (message.volumes != null && message.volumes.length)
+                    for (let i = 0; i < message.volumes.length; ++i)
+                        $root.skep.v1.PreviewVolume.encode(message.volumes[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.inherited != null && message.inherited.length)
+                    for (let i = 0; i < message.inherited.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.inherited[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            Preview.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.Preview();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.parent = value;
+                            else
+                                delete message.parent;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.expiresMs = value;
+                            else
+                                delete message.expiresMs;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.removedMs = value;
+                            else
+                                delete message.removedMs;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.volumes && message.volumes.length))
+                                message.volumes = [];
+                            message.volumes.push($root.skep.v1.PreviewVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.inherited && message.inherited.length))
+                                message.inherited = [];
+                            message.inherited.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return Preview;
+        })();
+
+        v1.PreviewVolume = (function() {
+
+            const PreviewVolume = function (properties) {
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PreviewVolume.prototype.name = "";
+
+            PreviewVolume.prototype.source = "";
+
+            PreviewVolume.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.name != null && $Object.hasOwnProperty.call(message, "name") && message.name !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.source != null && $Object.hasOwnProperty.call(message, "source") && message.source !== "")
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.source);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PreviewVolume.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PreviewVolume();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.name = value;
+                            else
+                                delete message.name;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.source = value;
+                            else
+                                delete message.source;
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PreviewVolume;
+        })();
+
+        v1.PreviewSettings = (function() {
+
+            const PreviewSettings = function (properties) {
+                this.grants = [];
+                this.sharedVariables = [];
+                if (properties)
+                    for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            };
+
+            PreviewSettings.prototype.id = "";
+
+            PreviewSettings.prototype.meta = null;
+
+            PreviewSettings.prototype.domain = "";
+
+            PreviewSettings.prototype.tlsSecret = "";
+
+            PreviewSettings.prototype.authSecret = "";
+
+            PreviewSettings.prototype.max = 0;
+
+            PreviewSettings.prototype.lifeMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            PreviewSettings.prototype.grants = $util.emptyArray;
+
+            PreviewSettings.prototype.sharedVariables = $util.emptyArray;
+
+            PreviewSettings.encode = function (message, writer, _depth) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $util.recursionLimit)
+                    throw $Error("max depth exceeded");
+                if (message.id != null && $Object.hasOwnProperty.call(message, "id") && message.id !== "")
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.meta != null && $Object.hasOwnProperty.call(message, "meta"))
+                    $root.skep.v1.Meta.encode(message.meta, writer.uint32(/* id 2, wireType 2 =*/18).fork(), _depth + 1).ldelim();
+                if (message.domain != null && $Object.hasOwnProperty.call(message, "domain") && message.domain !== "")
+                    writer.uint32(/* id 3, wireType 2 =*/26).string(message.domain);
+                if (message.tlsSecret != null && $Object.hasOwnProperty.call(message, "tlsSecret") && message.tlsSecret !== "")
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.tlsSecret);
+                if (message.authSecret != null && $Object.hasOwnProperty.call(message, "authSecret") && message.authSecret !== "")
+                    writer.uint32(/* id 5, wireType 2 =*/42).string(message.authSecret);
+                if (message.max != null && $Object.hasOwnProperty.call(message, "max") && message.max !== 0)
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.max);
+                if (message.lifeMs != null && $Object.hasOwnProperty.call(message, "lifeMs") && (typeof message.lifeMs === "object" ? message.lifeMs.low || message.lifeMs.high : message.lifeMs !== 0))
+                    writer.uint32(/* id 7, wireType 0 =*/56).int64(message.lifeMs);
+                if (message.grants != null && message.grants.length)
+                    for (let i = 0; i < message.grants.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.grants[i]);
+                if (message.sharedVariables != null && message.sharedVariables.length)
+                    for (let i = 0; i < message.sharedVariables.length; ++i)
+                        writer.uint32(/* id 9, wireType 2 =*/74).string(message.sharedVariables[i]);
+                if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
+                    for (let i = 0; i < message.$unknowns.length; ++i)
+                        writer.raw(message.$unknowns[i]);
+                return writer;
+            };
+
+            PreviewSettings.decode = function (reader, length, _end, _depth, _target) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (_depth === $undefined)
+                    _depth = 0;
+                if (_depth > $Reader.recursionLimit)
+                    throw $Error("max depth exceeded");
+                let end, message, value;
+                if (length === $undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw $RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = _target || new $root.skep.v1.PreviewSettings();
+                while (reader.pos < end) {
+                    let start = reader.pos;
+                    let tag = reader.tag();
+                    if (tag === _end) {
+                        _end = $undefined;
+                        break;
+                    }
+                    let wireType = tag & 7;
+                    switch (tag >>>= 3) {
+                    case 1: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.id = value;
+                            else
+                                delete message.id;
+                            continue;
+                        }
+                    case 2: {
+                            if (wireType !== 2)
+                                break;
+                            message.meta = $root.skep.v1.Meta.decode(reader, reader.size(), $undefined, _depth + 1, message.meta);
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.domain = value;
+                            else
+                                delete message.domain;
+                            continue;
+                        }
+                    case 4: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.tlsSecret = value;
+                            else
+                                delete message.tlsSecret;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.authSecret = value;
+                            else
+                                delete message.authSecret;
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.uint32())
+                                message.max = value;
+                            else
+                                delete message.max;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 0)
+                                break;
+                            if (typeof (value = reader.int64()) === "object" ? value.low || value.high : value !== 0)
+                                message.lifeMs = value;
+                            else
+                                delete message.lifeMs;
+                            continue;
+                        }
+                    case 8: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.grants && message.grants.length))
+                                message.grants = [];
+                            message.grants.push(reader.stringVerify());
+                            continue;
+                        }
+                    case 9: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.sharedVariables && message.sharedVariables.length))
+                                message.sharedVariables = [];
+                            message.sharedVariables.push(reader.stringVerify());
+                            continue;
+                        }
+                    }
+                    reader.skipType(wireType, _depth, tag);
+                    if (!reader.discardUnknown) {
+                        $util.makeProp(message, "$unknowns", false);
+                        (message.$unknowns || (message.$unknowns = [])).push(reader.raw(start, reader.pos));
+                    }
+                }
+                if (length !== $undefined) {
+                    if (reader.pos !== end)
+                        throw $RangeError("index out of range");
+                    reader.len = length;
+                }
+                if (_end !== $undefined)
+                    throw $Error("missing end group");
+                return message;
+            };
+
+            return PreviewSettings;
         })();
 
         v1.OwnedVolume = (function() {
@@ -16904,13 +17343,15 @@ export const skep = $root.skep = (() => {
 
             StoreObject.prototype.stackCommand = null;
 
+            StoreObject.prototype.previewSettings = null;
+
             StoreObject.prototype.level = 0;
 
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             $Object.defineProperty(StoreObject.prototype, "object", {
-                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage", "mountRecord", "stackOrigin", "stackCommand"]),
+                get: $util.oneOfGetter($oneOfFields = ["node", "service", "task", "network", "cluster", "secret", "config", "specRevision", "volumeHome", "stackVersion", "volumeMove", "volumeBackup", "hostCertificate", "receiver", "volumeCopy", "lastingVolume", "backupRepository", "clusterBackup", "backupDrill", "access", "ownedStack", "ownedVolume", "auditRecord", "uploadedImage", "mountRecord", "stackOrigin", "stackCommand", "previewSettings"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -16975,6 +17416,8 @@ export const skep = $root.skep = (() => {
                     $root.skep.v1.StackOrigin.encode(message.stackOrigin, writer.uint32(/* id 27, wireType 2 =*/218).fork(), _depth + 1).ldelim();
                 if (message.stackCommand != null && $Object.hasOwnProperty.call(message, "stackCommand"))
                     $root.skep.v1.StackCommand.encode(message.stackCommand, writer.uint32(/* id 28, wireType 2 =*/226).fork(), _depth + 1).ldelim();
+                if (message.previewSettings != null && $Object.hasOwnProperty.call(message, "previewSettings"))
+                    $root.skep.v1.PreviewSettings.encode(message.previewSettings, writer.uint32(/* id 29, wireType 2 =*/234).fork(), _depth + 1).ldelim();
                 if (message.level != null && $Object.hasOwnProperty.call(message, "level") && message.level !== 0)
                     writer.uint32(/* id 40, wireType 0 =*/320).uint32(message.level);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
@@ -17197,6 +17640,13 @@ export const skep = $root.skep = (() => {
                                 break;
                             message.stackCommand = $root.skep.v1.StackCommand.decode(reader, reader.size(), $undefined, _depth + 1, message.stackCommand);
                             message.object = "stackCommand";
+                            continue;
+                        }
+                    case 29: {
+                            if (wireType !== 2)
+                                break;
+                            message.previewSettings = $root.skep.v1.PreviewSettings.decode(reader, reader.size(), $undefined, _depth + 1, message.previewSettings);
+                            message.object = "previewSettings";
                             continue;
                         }
                     case 40: {

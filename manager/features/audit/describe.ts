@@ -34,6 +34,7 @@ const SHOWN: { readonly [T in TableName]: Row<T> | null } = {
   clusterBackup: ["backups of the cluster", nothing],
   access: ["login", ({ name }) => name],
   ownedStack: ["team's stack", itsId],
+  previewSettings: ["previews of stack", itsId],
   ownedVolume: ["team's volume", itsId],
   uploadedImage: ["image", ({ name, digest }) => `${name}@${digest}`],
   task: null,

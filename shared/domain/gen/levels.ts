@@ -22,4 +22,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   stackVersion: [
     {"name":"the field StackVersion.origin","level":7,"path":["origin"]},
   ],
+  ownedStack: [
+    {"name":"the field OwnedStack.preview","level":7,"path":["preview"]},
+  ],
 };

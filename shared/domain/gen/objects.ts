@@ -1338,6 +1338,7 @@ export interface OwnedStack {
   readonly removedRuns?: readonly string[];
   /** all its logins with the role deploy have these in it */
   readonly grants?: readonly string[];
+  readonly preview?: Preview;
 }
 
 export function encodeOwnedStack(value: OwnedStack): skep.v1.OwnedStack.$Properties {
@@ -1349,6 +1350,7 @@ export function encodeOwnedStack(value: OwnedStack): skep.v1.OwnedStack.$Propert
   if (value.removedServices !== undefined) wire.removedServices = value.removedServices.slice();
   if (value.removedRuns !== undefined) wire.removedRuns = value.removedRuns.slice();
   if (value.grants !== undefined) wire.grants = value.grants.slice();
+  if (value.preview !== undefined) wire.preview = encodePreview(value.preview);
   return wire;
 }
 
@@ -1361,6 +1363,7 @@ export function decodeOwnedStack(wire: skep.v1.OwnedStack.$Properties): OwnedSta
   if (wire.removedServices?.length) value.removedServices = decodeList(wire.removedServices);
   if (wire.removedRuns?.length) value.removedRuns = decodeList(wire.removedRuns);
   if (wire.grants?.length) value.grants = decodeList(wire.grants);
+  if (wire.preview) value.preview = decodePreview(wire.preview);
   return value;
 }
 
@@ -1682,6 +1685,54 @@ export function decodeStackCommand(wire: skep.v1.StackCommand.$Properties): Stac
     prunes: wire.prunes ?? false,
     kept: decodeList(wire.kept),
   };
+  return value;
+}
+
+/** What an admin has decided for the previews of a stack. */
+export interface PreviewSettings {
+  /** the stack's name */
+  readonly id: string;
+  readonly meta: Meta;
+  readonly domain: string;
+  /** absent: each host gets a certificate of its own */
+  readonly tlsSecret?: string;
+  readonly authSecret: string;
+  readonly max: number;
+  /** after the last deploy */
+  readonly lifeMs: Instant;
+  /** see shared/features/access/grants.ts */
+  readonly grants: readonly string[];
+  /** these may name hosts outside the preview */
+  readonly sharedVariables: readonly string[];
+}
+
+export function encodePreviewSettings(value: PreviewSettings): skep.v1.PreviewSettings.$Properties {
+  const wire: skep.v1.PreviewSettings.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    domain: value.domain,
+    authSecret: value.authSecret,
+    max: value.max,
+    lifeMs: value.lifeMs,
+  };
+  if (value.tlsSecret !== undefined) wire.tlsSecret = value.tlsSecret;
+  if (value.grants.length > 0) wire.grants = value.grants.slice();
+  if (value.sharedVariables.length > 0) wire.sharedVariables = value.sharedVariables.slice();
+  return wire;
+}
+
+export function decodePreviewSettings(wire: skep.v1.PreviewSettings.$Properties): PreviewSettings {
+  const value: Draft<PreviewSettings> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    domain: wire.domain ?? "",
+    authSecret: wire.authSecret ?? "",
+    max: wire.max ?? 0,
+    lifeMs: wire.lifeMs ?? 0,
+    grants: decodeList(wire.grants),
+    sharedVariables: decodeList(wire.sharedVariables),
+  };
+  if (wire.tlsSecret) value.tlsSecret = wire.tlsSecret;
   return value;
 }
 
@@ -3530,6 +3581,45 @@ export function decodeAccessTrust(wire: skep.v1.AccessTrust.$Properties): Access
   return value;
 }
 
+/** A team's stack that is a short-lived copy of another stack. See manager/features/previews. */
+export interface Preview {
+  /** the other stack's name */
+  readonly parent: string;
+  /** the stack is named PARENT-NAME */
+  readonly name: string;
+  readonly expiresMs: Instant;
+  /** when its removal began */
+  readonly removedMs?: Instant;
+  /** those that start on a snapshot */
+  readonly volumes: readonly PreviewVolume[];
+  /** a digest of each variable that it has from the parent */
+  readonly inherited: readonly string[];
+}
+
+export function encodePreview(value: Preview): skep.v1.Preview.$Properties {
+  const wire: skep.v1.Preview.$Properties = {
+    parent: value.parent,
+    name: value.name,
+    expiresMs: value.expiresMs,
+  };
+  if (value.removedMs !== undefined) wire.removedMs = value.removedMs;
+  if (value.volumes.length > 0) wire.volumes = value.volumes.map(encodePreviewVolume);
+  if (value.inherited.length > 0) wire.inherited = value.inherited.slice();
+  return wire;
+}
+
+export function decodePreview(wire: skep.v1.Preview.$Properties): Preview {
+  const value: Draft<Preview> = {
+    parent: wire.parent ?? "",
+    name: wire.name ?? "",
+    expiresMs: wire.expiresMs ?? 0,
+    volumes: decodeList(wire.volumes, decodePreviewVolume),
+    inherited: decodeList(wire.inherited),
+  };
+  if (wire.removedMs) value.removedMs = wire.removedMs;
+  return value;
+}
+
 export interface AuditChange {
   readonly verb: string;
   readonly kind: string;
@@ -4159,6 +4249,28 @@ export function decodeFailedAttempt(wire: skep.v1.FailedAttempt.$Properties): Fa
   const value: Draft<FailedAttempt> = {
     atMs: wire.atMs ?? 0,
     reason: wire.reason ?? "",
+  };
+  return value;
+}
+
+export interface PreviewVolume {
+  readonly name: string;
+  /** the parent's volume */
+  readonly source: string;
+}
+
+export function encodePreviewVolume(value: PreviewVolume): skep.v1.PreviewVolume.$Properties {
+  const wire: skep.v1.PreviewVolume.$Properties = {
+    name: value.name,
+    source: value.source,
+  };
+  return wire;
+}
+
+export function decodePreviewVolume(wire: skep.v1.PreviewVolume.$Properties): PreviewVolume {
+  const value: Draft<PreviewVolume> = {
+    name: wire.name ?? "",
+    source: wire.source ?? "",
   };
   return value;
 }

@@ -79,6 +79,7 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   clusterBackup: never,
   access: (access, { rights }) => (access.name === rights.name ? access : undefined),
   ownedStack: when(({ owner }, { rights }) => sees(rights, owner)),
+  previewSettings: never,
   ownedVolume: when(({ owner }, { rights }) => sees(rights, owner)),
   uploadedImage: when(({ owner }, { rights }) => sees(rights, owner)),
   auditRecord: when(

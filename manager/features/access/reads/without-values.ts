@@ -66,6 +66,7 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   clusterBackup: null,
   access: null,
   ownedStack: null,
+  previewSettings: null,
   ownedVolume: null,
   uploadedImage: null,
 };

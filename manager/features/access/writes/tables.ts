@@ -84,6 +84,7 @@ const MAY_WRITE: {
   backupRepository: never,
   clusterBackup: never,
   access: never,
+  previewSettings: never,
   ownedVolume: never,
   auditRecord: never,
 };
