@@ -18,11 +18,11 @@ const ONLY_WORDS: Readonly<Record<string, readonly string[]>> = {
   ],
   "they hide other stacks' names in the error that an update or the live state quotes as text": [
     "manager/features/access/reads/own-reasons.ts",
-    "manager/features/problems/quoted-others.ts",
+    "manager/features/problems/services/quoted-others.ts",
   ],
   "they take commands and output out of an error, which is stored as one text": [
     "manager/features/access/reads/quoted-commands.ts",
-    "manager/features/problems/command-error.ts",
+    "manager/checks/command-error.ts",
   ],
   "it shortens the advice in a task's error, which the reason does not hold": [
     "shared/domain/task-reasons/last-resorts.ts",
@@ -51,7 +51,7 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
   ],
   "a registry": [
     "shared/domain/images/registry-refusals.ts",
-    "manager/features/problems/start-errors.ts",
+    "manager/features/problems/services/start-errors.ts",
   ],
   "Compose and the docker CLI": ["cli/project/quoted-input.ts"],
   "Go's runtime, in Compose": ["cli/project/compose-bounds-driver.ts"],

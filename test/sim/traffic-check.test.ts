@@ -1,7 +1,7 @@
 /** A database and a server that warms up are updated, drained and scaled, while leaders die. */
 import { expect } from "vitest";
 import { updateRequest } from "../../manager/api/requests.ts";
-import { Verdicts } from "../../manager/features/problems/verdicts.ts";
+import { Verdicts } from "../../manager/features/problems/verdicts/verdicts.ts";
 import type { Change, ChangeBatch } from "../../manager/store/types.ts";
 import { jsonBytes } from "../../shared/domain/api/json-bytes.ts";
 import type { Task } from "../../shared/domain/objects.ts";

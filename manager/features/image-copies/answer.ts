@@ -9,7 +9,7 @@ import {
 } from "../../../shared/features/image-copies/topics.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isReachable } from "../../volumes/home.ts";
-import { specOfTask } from "../problems/service-tasks.ts";
+import { specOfTask } from "../problems/services/service-tasks.ts";
 import type { CopiesView, Copy } from "./copies.ts";
 import {
   couldRun,

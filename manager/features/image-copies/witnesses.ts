@@ -8,7 +8,7 @@ import { imageKey } from "../../../shared/features/image-copies/topics.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { specOfTask } from "../problems/service-tasks.ts";
+import { specOfTask } from "../problems/services/service-tasks.ts";
 
 function assignedImage(tx: ReadTx, task: Task): string | undefined {
   if (compareTaskStates(task.status.state, "assigned") < 0) return undefined;

@@ -29,7 +29,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import { SECOND_NS } from "../../../shared/util/time-units.ts";
 import { bareAddress } from "../../api/json.ts";
 import type { Change, FrozenTx } from "../../store/types.ts";
-import { serviceFacts } from "../problems/stored-facts.ts";
+import { serviceFacts } from "../problems/verdicts/stored-facts.ts";
 
 const NO_LABELS: Labels = {};
 

@@ -8,14 +8,14 @@ import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { Indispensable, SoleImage } from "../../../shared/features/plan/loss.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
+import { namesOf } from "../../checks/wording.ts";
 import { failoverMsOf } from "../../orchestrator/failover.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { Placer } from "../../scheduler/placer.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
-import { countOf } from "../problems/quorum.ts";
-import { namesOf } from "../problems/wording.ts";
+import { countOf } from "../problems/nodes/quorum.ts";
 import { forecastRestores } from "./restores.ts";
 import * as stakes from "./stakes.ts";
 

@@ -11,6 +11,7 @@ import { edgesWith } from "../../../shared/features/sites/floating/address-repor
 import { formatAge, formatExactDuration } from "../../../shared/util/duration.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { LossQuestion } from "../../api/ports.ts";
+import { counted, namesOf } from "../../checks/wording.ts";
 import { failoverMsOf } from "../../orchestrator/failover.ts";
 import { isJob, isLost, isPerNode, modeOf } from "../../orchestrator/policy.ts";
 import { isAtWork } from "../../orchestrator/slot-successor.ts";
@@ -21,8 +22,7 @@ import { lastBackupOf } from "../../volumes/last-backup.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { isScheduled } from "../cron/labels.ts";
-import { countOf } from "../problems/quorum.ts";
-import { counted, namesOf } from "../problems/wording.ts";
+import { countOf } from "../problems/nodes/quorum.ts";
 import { forecastRestores } from "./restores.ts";
 import * as stakes from "./stakes.ts";
 import { isWaiting } from "./waiting.ts";

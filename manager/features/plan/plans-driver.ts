@@ -28,7 +28,7 @@ import type { MemoryOption } from "../../task-limit/limit.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import type { CopiedLists } from "../../volumes/mounts/lists.ts";
 import type { Look } from "../../volumes/mounts/looks.ts";
-import { membersDespite } from "../problems/quorum.ts";
+import { membersDespite } from "../problems/nodes/quorum.ts";
 import { type AskNode, throughLeader } from "../volumes/plan-looks-driver.ts";
 import { indispensableIn, tiesIn } from "./indispensable.ts";
 import { PlannedCluster, type PlanOrigin } from "./planned-cluster-driver.ts";

@@ -9,10 +9,10 @@ import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isReachable } from "../../volumes/home.ts";
 import type { VolumeView } from "../../volumes/volume-view.ts";
-import { REASONS } from "../problems/restore-words.ts";
 import { isFault } from "../restore-on-loss/decide.ts";
 import { assess, targetOf } from "../restore-on-loss/facts.ts";
 import { guardedGroups, namesIn } from "../restore-on-loss/groups.ts";
+import { REASONS } from "../restore-on-loss/restore-words.ts";
 
 export interface Forecast {
   /** Like "on host-2, after 5 min". Undefined if the volume would not be restored. */

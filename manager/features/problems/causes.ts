@@ -2,7 +2,7 @@
 
 import type { ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import type { Finding } from "./finding.ts";
+import type { Finding } from "../../checks/finding.ts";
 
 /** Follows each finding's `explainedBy` to the first cause. Of a circle, one finding stays. */
 export function withCausesJoined(findings: readonly Finding[]): readonly Finding[] {

@@ -8,8 +8,8 @@ import { NO_VIEWS } from "../../topics/duty-views.ts";
 import { DELIVERY, Delivery } from "../sites/certificates/delivery.ts";
 import { renewAdvice } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
-import { clusterCertificateFindings, siteCertificateFindings } from "./certificates.ts";
 import { PROBLEMS } from "./feature.ts";
+import { clusterCertificateFindings, siteCertificateFindings } from "./nodes/certificates.ts";
 import { PROBLEMS_VIEW } from "./source.ts";
 
 const GIB = 2 ** 30;

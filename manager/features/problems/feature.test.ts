@@ -6,9 +6,9 @@ import { CLOSED_PORTS_TOPIC } from "../../../shared/features/problems/ports-topi
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { HandTopics } from "../../../test/lib/hand-topics.ts";
-import { CLOSED_PORTS } from "./closed-ports.ts";
 import { PROBLEMS } from "./feature.ts";
 import { PROBLEMS_VIEW } from "./source.ts";
+import { CLOSED_PORTS } from "./tasks/closed-ports.ts";
 
 test("the leader keeps a node's last reports without a session, and forgets them with the node", async () => {
   const cluster = await ProblemCluster.withManagers();

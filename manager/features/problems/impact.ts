@@ -19,12 +19,12 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
-import { type Finding, type Scene, serviceSubject } from "./finding.ts";
+import { type Finding, type Scene, serviceSubject } from "../../checks/finding.ts";
+import { namesOf } from "../../checks/wording.ts";
+import { willRestore } from "../restore-on-loss/problems.ts";
 import type { Entry } from "./ledger.ts";
-import { willRestore } from "./restores.ts";
-import type { CheckedService } from "./service-check.ts";
-import type { Standing } from "./verdicts.ts";
-import { namesOf } from "./wording.ts";
+import type { CheckedService } from "./services/service-check.ts";
+import type { Standing } from "./verdicts/verdicts.ts";
 
 export interface ImpactScene extends Scene {
   /** The services that have no replica that serves. */

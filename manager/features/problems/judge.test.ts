@@ -6,7 +6,7 @@ import { NO_VIEWS } from "../../topics/duty-views.ts";
 import { CommitWatch } from "./evidence/commit-watch.ts";
 import { Judge } from "./judge.ts";
 import { EMPTY_LEDGER } from "./ledger.ts";
-import { Verdicts } from "./verdicts.ts";
+import { Verdicts } from "./verdicts/verdicts.ts";
 
 const REPLICAS = 1_000;
 

@@ -7,74 +7,77 @@ import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/d
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import { type Finding, serviceSubject } from "../../checks/finding.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
 import { ownerOfHost } from "../../store/owners.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
+import { fullAuditFindings, waitingLoginFindings } from "../access/logins/problems.ts";
+import { accessPortFindings } from "../access/port/problems.ts";
 import { CLUSTER_BACKUPS_VIEW } from "../cluster-backups/backups-loop.ts";
+import { drillFindings } from "../cluster-backups/drill/problems.ts";
+import { localBackupFindings } from "../cluster-backups/local-problems.ts";
+import { plainNetworkNotices } from "../encryption/plain-networks.ts";
+import { receiverFindings } from "../notify/problems.ts";
+import { restoreNotices, withRestores } from "../restore-on-loss/problems.ts";
 import { certificatesOf } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
 import { statusOfEdge } from "../sites/edges.ts";
+import { floatingAddressFindings } from "../sites/floating/problems.ts";
+import { siteRuleFindings } from "../sites/rules/problems.ts";
 import { historyOfStack, type StackHistory } from "../stacks/versions.ts";
+import { secondClusterFindings } from "../succession/problems.ts";
 import { BACKUPS_VIEW } from "../volume-backups/listings.ts";
+import { backupFindings } from "../volume-backups/problems.ts";
 import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
+import { disputeFindings } from "../volume-copies/disputed-volumes.ts";
+import { vanishedVolumeFindings } from "../volume-copies/vanished-volumes.ts";
 import { MOVES } from "../volume-moves/moves-loop.ts";
-import { accessPortFindings } from "./access-port.ts";
-import { backupFindings } from "./backups.ts";
+import { stalledMoveFindings } from "../volume-moves/problems.ts";
+import {
+  changedStorageFindings,
+  changedStorageNotices,
+} from "../volumes/checks/changed-storage.ts";
+import { leftDataFindings } from "../volumes/checks/left-data.ts";
+import { lostAccessFindings, lostAccessNotices } from "../volumes/checks/lost-access.ts";
+import { splitVolumeNotices } from "../volumes/checks/split-volumes.ts";
 import { withCausesJoined } from "./causes.ts";
+import { judgeEvidence } from "./evidence/checks.ts";
+import type { CommitWatch } from "./evidence/commit-watch.ts";
+import { stalledWriteFindings } from "./evidence/commits.ts";
+import { withImpacts } from "./impact.ts";
+import { fewNotices, type Ledger, record } from "./ledger.ts";
 import {
   clusterCertificateFindings,
   siteCertificateFindings,
   type ValidityOf,
-} from "./certificates.ts";
-import { changedStorageFindings, changedStorageNotices } from "./changed-storage.ts";
-import { closedPortFindings } from "./closed-ports.ts";
-import { differingStateFindings } from "./differing-states.ts";
-import { disputeFindings } from "./disputed-volumes.ts";
-import { drillFindings } from "./drills.ts";
-import { engineFaultFindings } from "./engine-faults.ts";
-import { judgeEvidence } from "./evidence/checks.ts";
-import type { CommitWatch } from "./evidence/commit-watch.ts";
-import { stalledWriteFindings } from "./evidence/commits.ts";
-import { type Finding, serviceSubject } from "./finding.ts";
-import { floatingAddressFindings } from "./floating-addresses.ts";
-import { frozenTaskFindings } from "./frozen-tasks.ts";
-import { diskFindings } from "./full-disks.ts";
-import { withImpacts } from "./impact.ts";
-import { ipv4OnlyNotices } from "./ipv4-only.ts";
-import { fewNotices, type Ledger, record } from "./ledger.ts";
-import { leftDataFindings } from "./left-data.ts";
-import { localBackupFindings } from "./local-backups.ts";
-import { fullAuditFindings, waitingLoginFindings } from "./logins.ts";
-import { lostAccessFindings, lostAccessNotices } from "./lost-access.ts";
-import { lostNodeFindings, untilNodeIsListed } from "./lost-nodes.ts";
-import { edgeFindings, engineFindings, versionFindings } from "./node-checks.ts";
-import { oomKillNotices } from "./oom-kills.ts";
+} from "./nodes/certificates.ts";
+import { differingStateFindings } from "./nodes/differing-states.ts";
+import { engineFaultFindings } from "./nodes/engine-faults.ts";
+import { diskFindings } from "./nodes/full-disks.ts";
+import { lostNodeFindings, untilNodeIsListed } from "./nodes/lost-nodes.ts";
+import { edgeFindings, engineFindings, versionFindings } from "./nodes/node-checks.ts";
+import { unreachableFindings, withMargins } from "./nodes/quorum.ts";
+import { nodesNeedingReboot, withReboots } from "./nodes/reboots.ts";
 import { Patience } from "./patience.ts";
-import { plainNetworkNotices } from "./plain-networks.ts";
-import { unreachableFindings, withMargins } from "./quorum.ts";
-import { nodesNeedingReboot, withReboots } from "./reboots.ts";
-import { receiverFindings } from "./receivers.ts";
-import { restoreNotices, withRestores } from "./restores.ts";
-import { secondClusterFindings } from "./second-cluster.ts";
-import { type CheckedService, checkService } from "./service-check.ts";
+import { type CheckedService, checkService } from "./services/service-check.ts";
 import {
   type EvidenceScene,
   isTroubled,
   serviceFindings,
   type TaskOutput,
   type Troubled,
-} from "./service-findings.ts";
-import { TaskTally } from "./service-tasks.ts";
-import { withSilentMounts } from "./silent-mounts.ts";
-import { siteRuleFindings } from "./site-rules.ts";
-import { splitVolumeNotices } from "./split-volumes.ts";
-import { stalledMoveFindings } from "./stalled-moves.ts";
-import type { Trouble } from "./trouble.ts";
-import { vanishedVolumeFindings } from "./vanished-volumes.ts";
-import type { Standing, Verdicts } from "./verdicts.ts";
-import { Witnesses } from "./witnesses.ts";
+} from "./services/service-findings.ts";
+import { TaskTally } from "./services/service-tasks.ts";
+import type { Trouble } from "./services/trouble.ts";
+import { Witnesses } from "./services/witnesses.ts";
+import { closedPortFindings } from "./tasks/closed-ports.ts";
+import { frozenTaskFindings } from "./tasks/frozen-tasks.ts";
+import { ipv4OnlyNotices } from "./tasks/ipv4-only.ts";
+import { oomKillNotices } from "./tasks/oom-kills.ts";
+import { withSilentMounts } from "./tasks/silent-mounts.ts";
+import type { Standing, Verdicts } from "./verdicts/verdicts.ts";
 
 /** What the store does not know. */
 export interface Observations {

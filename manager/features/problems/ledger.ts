@@ -17,9 +17,9 @@ import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts"
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
-import { type Finding, keyFor } from "./finding.ts";
-import type { Streak } from "./streak.ts";
-import { hashOf } from "./wording.ts";
+import { type Finding, keyFor } from "../../checks/finding.ts";
+import { hashOf } from "../../checks/wording.ts";
+import type { Streak } from "./services/streak.ts";
 
 export interface Entry {
   readonly key: string;

@@ -13,7 +13,7 @@ import { type DutyOptions, runDuty } from "../../store/duty.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
-import { countsDifferently } from "../problems/verdicts.ts";
+import { countsDifferently } from "../problems/verdicts/verdicts.ts";
 import { reasonToWait } from "./start-order.ts";
 import { cancelSteps, stopForSteps } from "./steps.ts";
 import { type Judgement, judgeHold } from "./update-order.ts";

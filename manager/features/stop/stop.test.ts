@@ -5,7 +5,7 @@ import { isWanted } from "../../../shared/domain/task-state.ts";
 import { member, OrderCluster } from "../../../test/lib/order-cluster.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
 import { SCHEDULE_ACTIONS } from "../cron/actions.ts";
-import { Verdicts } from "../problems/verdicts.ts";
+import { Verdicts } from "../problems/verdicts/verdicts.ts";
 import { planSite } from "../sites/site-order.ts";
 import { app as shopApp, shopForTest } from "../stacks/testing.ts";
 import { restartServices, startServices, stopServices } from "./actions.ts";

@@ -3,7 +3,7 @@
 import { CommitWatch } from "../../../manager/features/problems/evidence/commit-watch.ts";
 import { Judge } from "../../../manager/features/problems/judge.ts";
 import { EMPTY_LEDGER } from "../../../manager/features/problems/ledger.ts";
-import { Verdicts } from "../../../manager/features/problems/verdicts.ts";
+import { Verdicts } from "../../../manager/features/problems/verdicts/verdicts.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
 import { updateInParts } from "../../../manager/store/update-in-parts.ts";

@@ -1,8 +1,8 @@
 /** When the leader starts a drill, and what it stores of it. */
 import { expect, test } from "vitest";
 import { planDrill } from "../../../manager/features/cluster-backups/drill/plan-drill.ts";
+import { drillFindings } from "../../../manager/features/cluster-backups/drill/problems.ts";
 import { RECORD_ID } from "../../../manager/features/cluster-backups/record.ts";
-import { drillFindings } from "../../../manager/features/problems/drills.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
 import { State } from "../../../manager/store/state.ts";
 import { utf8Bytes } from "../../../shared/domain/api/json-bytes.ts";

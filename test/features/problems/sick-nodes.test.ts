@@ -2,7 +2,7 @@
 import { describe, expect, test } from "vitest";
 import { withUpdate } from "../../../manager/dispatcher/node-writes.ts";
 import { explainName } from "../../../manager/features/plan/why.ts";
-import { exhaustedPathOf } from "../../../manager/features/problems/sickness.ts";
+import { exhaustedPathOf } from "../../../manager/features/problems/nodes/sickness.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";

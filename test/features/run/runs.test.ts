@@ -1,7 +1,7 @@
 /** One-off runs, with the managers' own duties, the agents' task loops and a model of the disks. */
 
 import { describe, expect, test } from "vitest";
-import { Verdicts } from "../../../manager/features/problems/verdicts.ts";
+import { Verdicts } from "../../../manager/features/problems/verdicts/verdicts.ts";
 import { RUN } from "../../../manager/features/run/feature.ts";
 import { findRun, statusOf, storedRuns } from "../../../manager/features/run/stored-runs.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";

@@ -1,6 +1,6 @@
 /** A site's rules through deploys, with the leader's real duties on virtual time. */
 import { describe, expect, test } from "vitest";
-import { siteRuleFindings } from "../../../manager/features/problems/site-rules.ts";
+import { siteRuleFindings } from "../../../manager/features/sites/rules/problems.ts";
 import { checkSite } from "../../../manager/features/sites/site-check.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { EDGE_KEY } from "../../../shared/features/sites/sites-topic.ts";

@@ -1,9 +1,9 @@
 /** The leader's side of backups, on virtual time. A test answers the orders in the nodes' place. */
 import { parseAction } from "../../../manager/api/action.ts";
 import { addVersion } from "../../../manager/control/file-versions.ts";
-import { backupFindings } from "../../../manager/features/problems/backups.ts";
 import { VOLUME_BACKUPS } from "../../../manager/features/volume-backups/feature.ts";
 import { backupMetrics } from "../../../manager/features/volume-backups/metrics.ts";
+import { backupFindings } from "../../../manager/features/volume-backups/problems.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
 import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { utf8Bytes } from "../../../shared/domain/api/json-bytes.ts";

@@ -2,9 +2,9 @@
 
 import { beforeEach, describe, expect, test } from "vitest";
 import { coverageOf } from "../../../manager/features/cluster-backups/coverage.ts";
-import { backupFindings } from "../../../manager/features/problems/backups.ts";
 import { jobsOf } from "../../../manager/features/volume-backups/jobs.ts";
 import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
+import { backupFindings } from "../../../manager/features/volume-backups/problems.ts";
 import { newCopy } from "../../../manager/volumes/copies.ts";
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { mounting } from "../../lib/volume-cluster.ts";

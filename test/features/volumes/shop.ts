@@ -2,9 +2,9 @@
 import { parseAction } from "../../../manager/api/action.ts";
 import { withNodeAnswers } from "../../../manager/control/mount-writes.ts";
 import { removeService, writeSpec } from "../../../manager/control/service-writes.ts";
-import { leftDataFindings } from "../../../manager/features/problems/left-data.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { rollBackStack } from "../../../manager/features/stacks/rollback.ts";
+import { leftDataFindings } from "../../../manager/features/volumes/checks/left-data.ts";
 import { VOLUMES } from "../../../manager/features/volumes/feature.ts";
 import { rolledBackService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";

@@ -2,7 +2,7 @@
 import { updateService, writeSpec } from "../../../manager/control/service-writes.ts";
 import { returnToVersion } from "../../../manager/control/update-actions.ts";
 import { SCALE_ACTIONS } from "../../../manager/features/autoscale/writes.ts";
-import { splitVolumeNotices } from "../../../manager/features/problems/split-volumes.ts";
+import { splitVolumeNotices } from "../../../manager/features/volumes/checks/split-volumes.ts";
 import { changedService } from "../../../manager/orchestrator/next-spec.ts";
 import { FEATURES } from "../../../manager/process/features.ts";
 import { NO_VIEWS } from "../../../manager/topics/duty-views.ts";

@@ -23,8 +23,8 @@ import { recordForcedCluster } from "../../../ca/succession.ts";
 import { gatewayForTest, NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { listen } from "../../../gateway/testing/http-client.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
-import { waitingLoginFindings } from "../../problems/logins.ts";
 import { removeExpiredLogins } from "./expiry-loop.ts";
+import { waitingLoginFindings } from "./problems.ts";
 
 const DAY_MS = 86_400_000;
 const { csrPem: CSR } = await createSigningRequest();

@@ -8,9 +8,9 @@ import {
 } from "../../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 import type { ServiceId } from "../../../../shared/util/ids.ts";
+import { namesOf } from "../../../checks/wording.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { Verdicts } from "../../problems/verdicts.ts";
-import { namesOf } from "../../problems/wording.ts";
+import { Verdicts } from "../../problems/verdicts/verdicts.ts";
 import { type Rights, sees, seesValues } from "../rights.ts";
 import { problemWithoutQuotes, withoutQuotes } from "./quoted-commands.ts";
 

@@ -5,7 +5,7 @@ import { taskError } from "../../../../shared/domain/task-reasons/words.ts";
 import { META } from "../../../../test/lib/objects.ts";
 import { liveTask } from "../../live/projection.ts";
 import { projectState } from "../../live/testing.ts";
-import { quotesOthers } from "../../problems/quoted-others.ts";
+import { quotesOthers } from "../../problems/services/quoted-others.ts";
 import { rightsOf } from "../rights.ts";
 import { OwnLines } from "./own-lines.ts";
 import { verdictsFor } from "./own-problems.ts";

@@ -16,6 +16,7 @@ import { seededRng } from "../../../../shared/util/rng.ts";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { META, task } from "../../../../test/lib/objects.ts";
 import { tempFolder } from "../../../../test/lib/temp-folder.ts";
+import { serviceSubject } from "../../../checks/finding.ts";
 import { createGateway } from "../../../gateway/gateway-server.ts";
 import { gatewayForTest, NODE_ID } from "../../../gateway/testing/gateway.ts";
 import { listen } from "../../../gateway/testing/http-client.ts";
@@ -25,7 +26,6 @@ import { DutyViews } from "../../../topics/duty-views.ts";
 import { createLiveServer } from "../../live/live-server.ts";
 import { batchOf, loopForTest, projectState, sendState } from "../../live/testing.ts";
 import { PlanThreads } from "../../plan/plans-driver.ts";
-import { serviceSubject } from "../../problems/finding.ts";
 import { PROBLEMS_VIEW } from "../../problems/source.ts";
 import { COPIES_VIEW } from "../../volume-copies/copies-loop.ts";
 

@@ -1,7 +1,7 @@
 /** The form of a check that judges evidence. */
 
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
-import type { Finding, Scene } from "../finding.ts";
+import type { Finding, Scene } from "../../../checks/finding.ts";
 import type { EvidenceBoard } from "./board.ts";
 
 export interface Judgement {

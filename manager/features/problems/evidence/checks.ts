@@ -1,6 +1,6 @@
 /** Lists and runs the checks that judge evidence. */
 
-import type { Scene } from "../finding.ts";
+import type { Scene } from "../../../checks/finding.ts";
 import { EVIDENCE } from "./board.ts";
 import type { EvidenceCheck, Judgement } from "./check.ts";
 import { checkConnections } from "./connections.ts";

@@ -7,8 +7,8 @@ import type { Instant } from "../../../../shared/util/clock.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import type { RaftMember, RaftStatus } from "../../../raft/consensus.ts";
 import type { RaftDetails } from "../../../raft/options.ts";
+import { UNREACHABLE_MS } from "../nodes/quorum.ts";
 import { Patience } from "../patience.ts";
-import { UNREACHABLE_MS } from "../quorum.ts";
 
 /** A shorter wait is ordinary on a busy machine. */
 export const SUSPECT_MS = 7_000;

@@ -2,9 +2,9 @@
 
 import type { EvidenceItem } from "../../../../shared/domain/verdict/evidence.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
+import type { Finding, Scene } from "../../../checks/finding.ts";
 import type { RaftMember } from "../../../raft/consensus.ts";
-import type { Finding, Scene } from "../finding.ts";
-import { countOf, managerSubject } from "../quorum.ts";
+import { countOf, managerSubject } from "../nodes/quorum.ts";
 import { type EvidenceBoard, OVERDUE_MS } from "./board.ts";
 import { type CommitWatch, SUSPECT_MS, type Suspect, type WriteFault } from "./commit-watch.ts";
 

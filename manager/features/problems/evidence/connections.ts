@@ -6,9 +6,9 @@ import { UNANSWERED } from "../../../../shared/features/problems/network-causes.
 import { sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
-import { isPausedBySkep } from "../frozen-tasks.ts";
-import { reasonText } from "../wording.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import { reasonText } from "../../../checks/wording.ts";
+import { isPausedBySkep } from "../tasks/frozen-tasks.ts";
 import type { EvidenceBoard, NodeResult } from "./board.ts";
 import type { Judgement } from "./check.ts";
 import { isPresent, ownProblemsOf, serves } from "./expected.ts";

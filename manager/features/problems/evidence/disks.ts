@@ -14,10 +14,10 @@ import {
 import { DISK_USES, type DiskUse } from "../../../../shared/features/problems/disks-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import { namesOf } from "../../../checks/wording.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
-import { avoidanceOf, type DiskSickness } from "../sickness.ts";
-import { namesOf } from "../wording.ts";
+import { avoidanceOf, type DiskSickness } from "../nodes/sickness.ts";
 import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
 import type { Judgement } from "./check.ts";
 

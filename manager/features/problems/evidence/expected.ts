@@ -5,8 +5,8 @@ import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
 import { isWanted } from "../../../../shared/domain/task-state.ts";
 import type { ProblemKind } from "../../../../shared/domain/verdict/problem.ts";
 import { PROBLEMS_OF_TASKS } from "../../../../shared/domain/verdict/verdict.ts";
-import type { Scene } from "../finding.ts";
-import { areRebooting } from "../reboots.ts";
+import type { Scene } from "../../../checks/finding.ts";
+import { areRebooting } from "../nodes/reboots.ts";
 
 const OF_THE_SERVICE: readonly ProblemKind[] = [
   "frozen-tasks",

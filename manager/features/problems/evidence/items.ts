@@ -8,9 +8,9 @@ import {
 } from "../../../../shared/domain/verdict/evidence.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import type { NodeId, ServiceId } from "../../../../shared/util/ids.ts";
+import { nodeSubject, serviceSubject } from "../../../checks/finding.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import type { ViewReader } from "../../../topics/duty-views.ts";
-import { nodeSubject, serviceSubject } from "../finding.ts";
 import { PROBLEMS_VIEW } from "../source.ts";
 import { EVIDENCE, type EvidenceBoard } from "./board.ts";
 import { commitEvidence } from "./commits.ts";

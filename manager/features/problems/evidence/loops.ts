@@ -8,10 +8,10 @@ import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { MINUTE_MS } from "../../../../shared/util/time-units.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import { namesOf, sentence } from "../../../checks/wording.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
-import { namesOf, sentence } from "../wording.ts";
 import type { EvidenceBoard, NodeResult } from "./board.ts";
 import type { Judgement } from "./check.ts";
 

@@ -9,8 +9,8 @@ import { cached } from "../../../../shared/util/cached.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import type { NetworkId, NodeId } from "../../../../shared/util/ids.ts";
 import { joinsIngress, publishesIngress } from "../../../allocator/needs.ts";
+import { namesOf } from "../../../checks/wording.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import { namesOf } from "../wording.ts";
 
 /** Lasts for one pass, and reads each node's tasks at most once. */
 export class NetworkUse {

@@ -5,8 +5,8 @@ import type { Network } from "../../../../shared/domain/objects.ts";
 import type { NextStep, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import type { NetworkCause } from "../../../../shared/features/problems/network-causes.ts";
 import { inOrder, sh } from "../../../../shared/util/command-line.ts";
-import type { Finding } from "../finding.ts";
-import { namesOf } from "../wording.ts";
+import type { Finding } from "../../../checks/finding.ts";
+import { namesOf } from "../../../checks/wording.ts";
 import { listed } from "./network-use.ts";
 
 export type HarmfulCause = Exclude<NetworkCause, "remark">;

@@ -6,7 +6,7 @@ import type { Node } from "../../../../shared/domain/objects.ts";
 import { PROBE_KINDS, type ProbeKind } from "../../../../shared/domain/verdict/evidence.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { type Finding, nodeSubject, type Scene } from "../finding.ts";
+import { type Finding, nodeSubject, type Scene } from "../../../checks/finding.ts";
 import { type EvidenceBoard, OVERDUE_MS } from "./board.ts";
 import type { Judgement } from "./check.ts";
 

@@ -15,9 +15,9 @@ import {
 import { cached } from "../../../../shared/util/cached.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
+import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import { namesOf, reasonText } from "../../../checks/wording.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../finding.ts";
-import { namesOf, reasonText } from "../wording.ts";
 import type { EvidenceBoard, NodeResult } from "./board.ts";
 import type { Judgement } from "./check.ts";
 import { distinct, listed, NetworkUse } from "./network-use.ts";

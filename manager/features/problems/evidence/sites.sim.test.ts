@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from "vitest";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { networkFor } from "../../../allocator/testing.ts";
-import { FROZEN_TASKS } from "../frozen-tasks.ts";
+import { FROZEN_TASKS } from "../tasks/frozen-tasks.ts";
 import { EVIDENCE, EvidenceBoard } from "./board.ts";
 
 /** The node a is the edge, and the sites' tasks run on d. */

@@ -24,9 +24,9 @@ import {
   ownedBy,
   type Scene,
   serviceSubject,
-} from "../finding.ts";
-import { isPausedBySkep } from "../frozen-tasks.ts";
-import { counted, hashOf, namesOf, sentence } from "../wording.ts";
+} from "../../../checks/finding.ts";
+import { counted, hashOf, namesOf, sentence } from "../../../checks/wording.ts";
+import { isPausedBySkep } from "../tasks/frozen-tasks.ts";
 import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
 import type { Judgement } from "./check.ts";
 import { isPresent, ownProblemsOf, serves } from "./expected.ts";

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 import { META, node, service } from "../../../../test/lib/objects.ts";
 import { bareCluster } from "../../../ca/testing.ts";
 import { storeForTest } from "../../../store/testing.ts";
-import { floatingAddressFindings } from "../../problems/floating-addresses.ts";
 import { addAddress, listAddresses, removeAddress } from "./actions.ts";
 import { planOrders } from "./plan-orders.ts";
+import { floatingAddressFindings } from "./problems.ts";
 
 const edge = (id, addr, more = {}) => node(id, { addr, labels: { "skep.edge": "on" }, ...more });
 const ROOT = { certPem: "", keyPem: "", certDigest: "", joinTokenWorker: "", joinTokenManager: "" };

@@ -4,7 +4,7 @@ import { watchQuiet } from "../../../../agent/features/setup/quiet-loop.ts";
 import { updateNode } from "../../../../manager/control/node-writes.ts";
 import { applyNodeUpdate } from "../../../../manager/dispatcher/node-writes.ts";
 import { problemsFor } from "../../../../manager/features/notify/situation.ts";
-import { NEEDS_REBOOT, withReboots } from "../../../../manager/features/problems/reboots.ts";
+import { NEEDS_REBOOT, withReboots } from "../../../../manager/features/problems/nodes/reboots.ts";
 import { LATE_REBOOTS } from "../../../../manager/features/setup/feature.ts";
 import {
   queuedRebootOf,

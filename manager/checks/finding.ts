@@ -1,0 +1,82 @@
+/** What the checks look at, and what they find. */
+
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
+import type { Node, Service } from "../../shared/domain/objects.ts";
+import type { Problem, ProblemKind, Subject } from "../../shared/domain/verdict/problem.ts";
+import type { Instant } from "../../shared/util/clock.ts";
+import type { NodeId } from "../../shared/util/ids.ts";
+import type { StackHistory } from "../features/stacks/versions.ts";
+import { commonOwner } from "../store/owners.ts";
+import type { ReadTx } from "../store/types.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
+import type { VolumeRecords } from "../volumes/records.ts";
+
+/** Something that is wrong now. The ledger gives it an id, or finds the problem that it continues. */
+export interface Finding extends Omit<Problem, "id" | "endedMs"> {
+  /** Equal causes have equal keys. */
+  readonly key: string;
+  /**
+   * Names what the finding is about, if that is not its services. A finding with a new key
+   * continues the problem that had one of these.
+   */
+  readonly aliases?: readonly string[];
+  /**
+   * The kinds that may cause this finding, likeliest first. It becomes a consequence of such a
+   * finding that shares a node or a service with it.
+   */
+  readonly explainedBy?: readonly ProblemKind[];
+  /** The keys of the findings that this one explains. It continues a problem that had such a key. */
+  readonly joinedKeys?: readonly string[];
+  /** The failed task's output is on its way. Until then an earlier task's output stays. */
+  readonly awaitsEvidence?: boolean;
+  /** The output could not be read. That of an earlier task stays if its `failure` was the same. */
+  readonly isUnread?: boolean;
+  /** Is equal for the tasks of one service and version that end alike. */
+  readonly failure?: string;
+  /** Replaces the outlook that findings of this kind have in their impact. */
+  readonly outlook?: string;
+}
+
+export interface Scene {
+  readonly tx: ReadTx;
+  /** One for the pass, because it may have to index all services. */
+  readonly volumes: VolumeRecords;
+  /** Reads the history once in a pass. */
+  historyOf(stack: string): StackHistory;
+  readonly views: ViewReader;
+  readonly now: Instant;
+  /**
+   * True once a check has asked in every pass for `graceMs`, and at once while a problem of this
+   * kind is open about the subject. So a new leader does not end what the last one found.
+   */
+  hasLasted(kind: ProblemKind, subject: string, graceMs: number, detail?: string): boolean;
+  /**
+   * True once a check has asked with one mark in every pass for `limitMs`. A new leader goes on with
+   * a service's open problem of missing replicas only until the mark changes.
+   */
+  hasStalled(serviceId: string, limitMs: number, mark: string): boolean;
+}
+
+export function nodeSubject(node: Node): Subject {
+  return { id: node.id, name: hostnameOf(node) };
+}
+
+export function subjectOfNode(tx: ReadTx, id: NodeId): Subject | undefined {
+  const node = tx.get("node", id);
+  return node && nodeSubject(node);
+}
+
+export function serviceSubject({ id, spec, owner }: Service): Subject {
+  return { id, name: spec.Name ?? id, ...ownedBy([owner]) };
+}
+
+/** Gives a finding to a team if all that it is about are that team's. */
+export function ownedBy(owners: readonly (string | undefined)[]): Pick<Finding, "owner"> {
+  const owner = commonOwner(owners);
+  return owner === undefined ? {} : { owner };
+}
+
+/** Keeps the findings of teams apart, so that each team may read the whole of its own. */
+export function keyFor(owner: string | undefined, key: string): string {
+  return owner === undefined ? key : `${key} ${owner}`;
+}

@@ -1,0 +1,71 @@
+/**
+ * Tells of running tasks in which the kernel has killed processes for lack of memory. That is only
+ * a notice, because a server may replace a killed worker without any harm.
+ */
+
+import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
+import type { OomKills } from "../../../../shared/domain/tasks/oom-topic.ts";
+import { slotName } from "../../../../shared/domain/tasks/task-name.ts";
+import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
+import type { NodeId, TaskId } from "../../../../shared/util/ids.ts";
+import { formatBytes } from "../../../../shared/util/size.ts";
+import { nodeSubject, ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import { namesOf } from "../../../checks/wording.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import type { DutyView } from "../../../topics/duty-views.ts";
+import { specOfTask } from "../services/service-tasks.ts";
+
+/** The nodes' last reports, by task. */
+export const OOM_KILLS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, OomKills>>> = {
+  name: "oom-kills",
+};
+
+interface TaskKills extends OomKills {
+  readonly task: Task;
+  readonly node: Node;
+}
+
+export function oomKillNotices({ tx, views }: Scene): readonly Notice[] {
+  const all: TaskKills[] = [];
+  for (const [nodeId, reports] of views.read(OOM_KILLS) ?? []) {
+    const node = tx.get("node", nodeId);
+    if (node === undefined || node.status.state === "down") continue;
+    for (const [id, { count }] of reports) {
+      const task = tx.get("task", id as TaskId);
+      if (task?.nodeId === nodeId && task.status.state === "running")
+        all.push({ task, node, count });
+    }
+  }
+  return [...groupBy(all, ({ task }) => task.serviceId)].flatMap(([id, kills]) => {
+    const service = tx.get("service", id);
+    return service === undefined ? [] : noticeOf(tx, service, kills);
+  });
+}
+
+function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskKills[]): Notice {
+  const total = kills.reduce((sum, { count }) => sum + count, 0);
+  const processes = total === 1 ? "1 process" : `${total} processes`;
+  const tasks = kills.map(({ task }) => task);
+  const nodes = [...new Set(kills.map(({ node }) => node))].map(nodeSubject);
+  const where = `${namesOf(tasks.map(slotName))} on ${namesOf(nodes.map(({ name }) => name))}`;
+  const state = tasks.length === 1 ? "The task is still running" : "The tasks are still running";
+  return {
+    kind: "oom-kills",
+    text: `Out of memory: the kernel has killed ${processes} in ${where}. ${state}. ${adviceFor(tx, tasks)}`,
+    services: [serviceSubject(service)],
+    nodes,
+    ...ownedBy([service.owner]),
+  };
+}
+
+/** The kernel's count does not tell a task's own limit from a node that has run out of memory. */
+function adviceFor(tx: ReadTx, tasks: readonly Task[]): string {
+  const limit = tasks
+    .map((task) => specOfTask(tx, task).TaskTemplate?.Resources?.Limits?.MemoryBytes)
+    .find(Boolean);
+  const top = "`skep top`";
+  return limit === undefined
+    ? `The service has no memory limit, so see what fills the node with ${top}.`
+    : `Raise the memory limit of ${formatBytes(limit)}, or see what uses the memory with ${top}.`;
+}
