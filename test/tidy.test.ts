@@ -89,7 +89,7 @@ const LAYERS: Readonly<Record<string, readonly (readonly string[])[]>> = {
     ["scheduler"],
     ["orchestrator"],
     ["task-limit"],
-    ["consistency"],
+    ["consistency", "checks"],
     ["api"],
     ["image-volumes", "protections"],
     ["telemetry", "control"],

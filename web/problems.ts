@@ -1,12 +1,8 @@
 /** The problems and the verdicts at the shown moment, as signals. The managers decide what a problem is. */
+
 import { computed, type ReadonlySignal } from "@preact/signals";
-import {
-  type Notice,
-  type Problem,
-  plainNetworksNotice,
-  SEVERITIES,
-  type TwinWriters,
-} from "../shared/domain/verdict/problem.ts";
+import { noticesOf, type ShownNotice } from "../shared/domain/verdict/notices.ts";
+import { type Problem, SEVERITIES } from "../shared/domain/verdict/problem.ts";
 import { moment } from "./address-client.ts";
 import { connection, hasLeader, nodes, past, problemList, services, shownAt } from "./cluster.ts";
 import type { ServiceRow } from "./service-state.ts";
@@ -37,13 +33,10 @@ export const isStale: ReadonlySignal<boolean> = computed(
 export const problems: ReadonlySignal<readonly Problem[]> = computed(() => known.value ?? []);
 
 /** The history does not record them. */
-export const twinWriters: ReadonlySignal<readonly TwinWriters[]> = computed(
-  () => (moment.value === undefined && problemList.value?.twinWriters) || [],
-);
-
-/** The history does not record it. */
-export const plainNetworks: ReadonlySignal<Notice | undefined> = computed(() =>
-  moment.value === undefined ? plainNetworksNotice(problemList.value ?? {}) : undefined,
+export const notices: ReadonlySignal<readonly ShownNotice[]> = computed(() =>
+  moment.value === undefined && problemList.value
+    ? noticesOf({ ...problemList.value, atMs: shownAt.value })
+    : [],
 );
 
 /** It follows the tasks only once a second, because rows and numbers that flicker can't be read. */
@@ -60,9 +53,7 @@ function verdictWith(hasLeader: boolean): ClusterVerdict {
     ? [...new Set(services.peekAll().flatMap(({ stack }) => stack ?? []))]
     : undefined;
   const facts = { problems: known.value, hasLeader, nodes: nodes.all.value, stacks };
-  const hasTwinWriters = twinWriters.value.length > 0;
-  const hasPlainNetworks = plainNetworks.value !== undefined;
-  return clusterVerdict({ ...facts, services: verdicts, hasTwinWriters, hasPlainNetworks });
+  return clusterVerdict({ ...facts, services: verdicts, notices: notices.value });
 }
 
 export const verdict: ReadonlySignal<ClusterVerdict> = computed(() => {

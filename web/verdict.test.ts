@@ -30,14 +30,14 @@ test.each([
   expect(clusterVerdict(facts)).toEqual({ kind, text });
 });
 
-test("plain networks between public addresses are not green", () => {
-  const facts = { problems: [], hasLeader: true, services: [], nodes: [], hasPlainNetworks: true };
-  expect(clusterVerdict(facts)).toEqual({ kind: "unsure", text: "Networks are not encrypted" });
-});
-
-test("two writers of one volume are not green", () => {
-  const facts = { problems: [], hasLeader: true, services: [], nodes: [], hasTwinWriters: true };
-  expect(clusterVerdict(facts).kind).toBe("unsure");
+test("a notice with a title is not green", () => {
+  const title = "Several services write the same data";
+  const notices = [
+    { label: "Backups", text: "none" },
+    { label: "Writers", text: "More.", title },
+  ];
+  const facts = { problems: [], hasLeader: true, services: [], nodes: [], notices };
+  expect(clusterVerdict(facts)).toEqual({ kind: "unsure", text: title });
 });
 
 test.each([

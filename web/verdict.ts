@@ -1,5 +1,6 @@
 /** Sums the cluster up in a few words, and says where the page tells more about each problem. */
 
+import type { ShownNotice } from "../shared/domain/verdict/notices.ts";
 import type { Problem, ProblemKind, Severity } from "../shared/domain/verdict/problem.ts";
 import {
   type Headline,
@@ -41,9 +42,7 @@ export interface ClusterFacts {
   readonly nodes: readonly LiveNode[];
   /** The stacks of the shown services, if the visitor sees no others. */
   readonly stacks?: readonly string[] | undefined;
-  readonly hasTwinWriters?: boolean;
-  /** Between public addresses. */
-  readonly hasPlainNetworks?: boolean;
+  readonly notices?: readonly ShownNotice[];
 }
 
 export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
@@ -57,8 +56,8 @@ export function clusterVerdict(facts: ClusterFacts): ClusterVerdict {
   const headline = headlineOf(services);
   if (headline.kind !== "ok") return headline;
   if (nodes.some(isSilent)) return { kind: "unsure", text: "A node is not answering" };
-  if (facts.hasTwinWriters) return { kind: "unsure", text: "Several services write the same data" };
-  if (facts.hasPlainNetworks) return { kind: "unsure", text: "Networks are not encrypted" };
+  const title = facts.notices?.find((notice) => notice.title)?.title;
+  if (title !== undefined) return { kind: "unsure", text: title };
   if (stacks === undefined) return headline;
   // Its stack may run, and not be handed over yet.
   if (services.length === 0) return { kind: "unknown", text: "No services to show" };

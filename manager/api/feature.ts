@@ -12,6 +12,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { MetricFamily } from "../../shared/util/metrics.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import type { Check } from "../checks/finding.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { DutyOptions } from "../store/duty.ts";
 import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
@@ -72,6 +73,8 @@ export interface ManagerFeature {
   readonly checkCluster?: (tx: ReadTx, spec: SwarmSpec, stored: SwarmSpec) => void;
   /** Called once for each update of the cluster's spec. The result runs in its transaction. */
   readonly followCluster?: () => ClusterFollower;
+  /** These find the feature's problems and notices for `skep status` (../checks/README.md). */
+  readonly problemChecks?: readonly Check[];
   /** Starts when this manager begins to lead, and in each plan. It runs until the signal aborts. */
   readonly duty?: (ports: DutyPorts, signal: AbortSignal) => void;
   /** Like `duty`, but never in a plan. It may talk to nodes and to servers outside the cluster. */

@@ -1,15 +1,22 @@
-/** What the checks look at, and what they find. */
+/** What a check looks at, and what it finds. README.md shows how to add one. */
 
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import type { Node, Service } from "../../shared/domain/objects.ts";
-import type { Problem, ProblemKind, Subject } from "../../shared/domain/verdict/problem.ts";
+import type { Notice, Problem, ProblemKind, Subject } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
-import type { StackHistory } from "../features/stacks/versions.ts";
 import { commonOwner } from "../store/owners.ts";
 import type { ReadTx } from "../store/types.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
 import type { VolumeRecords } from "../volumes/records.ts";
+
+/** Runs each second on the leader, so it must do little while nothing is wrong. */
+export type Check = (scene: Scene) => readonly (Finding | Notice)[];
+
+/** For a check that reads a whole table. It runs every 5 s, and its last result stands meanwhile. */
+export function seldom(check: Check): Check {
+  return (scene) => scene.survey(check);
+}
 
 /** Something that is wrong now. The ledger gives it an id, or finds the problem that it continues. */
 export interface Finding extends Omit<Problem, "id" | "endedMs"> {
@@ -37,12 +44,18 @@ export interface Finding extends Omit<Problem, "id" | "endedMs"> {
   readonly outlook?: string;
 }
 
+type Optional = "evidence" | "consequences" | "services" | "nodes";
+
+/** A finding without services is its own subject for `hasLasted`, under its key. */
+export function newFinding(fields: Omit<Finding, Optional> & Partial<Finding>): Finding {
+  const own = fields.services === undefined && { aliases: [fields.key] };
+  return { evidence: {}, consequences: [], services: [], nodes: [], ...own, ...fields };
+}
+
 export interface Scene {
   readonly tx: ReadTx;
   /** One for the pass, because it may have to index all services. */
   readonly volumes: VolumeRecords;
-  /** Reads the history once in a pass. */
-  historyOf(stack: string): StackHistory;
   readonly views: ViewReader;
   readonly now: Instant;
   /**
@@ -55,6 +68,10 @@ export interface Scene {
    * a service's open problem of missing replicas only until the mark changes.
    */
   hasStalled(serviceId: string, limitMs: number, mark: string): boolean;
+  /** True if a problem says that the node is down. */
+  isLost(nodeId: string): boolean;
+  /** See `seldom`. */
+  survey(check: Check): ReturnType<Check>;
 }
 
 export function nodeSubject(node: Node): Subject {

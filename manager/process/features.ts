@@ -37,6 +37,7 @@ import { FLOATING_ADDRESSES } from "../features/sites/floating/feature.ts";
 import { STACKS } from "../features/stacks/feature.ts";
 import { START_ORDER } from "../features/start-order/feature.ts";
 import { STOP } from "../features/stop/feature.ts";
+import { SUCCESSION } from "../features/succession/feature.ts";
 import { VOLUME_BACKUPS } from "../features/volume-backups/feature.ts";
 import { VOLUME_COPIES } from "../features/volume-copies/feature.ts";
 import { VOLUME_MOVES } from "../features/volume-moves/feature.ts";
@@ -83,6 +84,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   STACKS,
   AUTOSCALE,
   PROBLEMS,
+  SUCCESSION,
   LATE_REBOOTS,
   MIGRATION,
   IMAGE_VOLUMES,

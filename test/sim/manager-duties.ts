@@ -83,7 +83,8 @@ function startProblems(options: DutyOptions, views: DutyViews): ProblemsLoop {
     ...options.consensus.details(),
     isActing: views.read(EVIDENCE) !== undefined,
   });
-  const loop = new ProblemsLoop({ ...options, ...outputs, progress, views, logger }, signal);
+  const ports = { ...options, ...outputs, progress, views, logger, features: FEATURES };
+  const loop = new ProblemsLoop(ports, signal);
   views.publish(PROBLEMS_VIEW, loop, signal);
   return loop;
 }

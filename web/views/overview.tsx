@@ -1,24 +1,18 @@
 /** The overview says whether all is well. If not, it says what is wrong, why, and what to do. */
+
 import { computed } from "@preact/signals";
 import type { JSX } from "preact";
-import { coverageText } from "../../shared/features/cluster-backups/coverage.ts";
+import type { ShownNotice } from "../../shared/domain/verdict/notices.ts";
 import { INDISPENSABLE_PATH } from "../../shared/features/plan/loss.ts";
 import { formatShortBytes } from "../../shared/util/size.ts";
 import { moment } from "../address-client.ts";
-import { nodes, problemList, shownAt, tasks, usageOf } from "../cluster.ts";
+import { nodes, tasks, usageOf } from "../cluster.ts";
 import { formatCount, formatShare } from "../format.ts";
 import { Stat, Stats } from "../parts/facts.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Meter } from "../parts/meter.tsx";
 import { ProblemCards } from "../parts/problem-card.tsx";
-import {
-  isStale,
-  plainNetworks,
-  problems,
-  serviceRows,
-  twinWriters,
-  verdict,
-} from "../problems.ts";
+import { isStale, notices, problems, serviceRows, verdict } from "../problems.ts";
 import { type ServiceRow, type Tone, worstTone } from "../service-state.ts";
 import { VERDICT_TONES } from "../verdict.ts";
 import { useAnswer } from "./answer-client.ts";
@@ -50,19 +44,12 @@ export function OverviewView(): JSX.Element {
   return (
     <div class="view">
       <Headline summary={shown} />
-      {twinWriters.value.map(({ storage, services }) => (
-        <p key={`${storage} ${services}`}>
-          {services.join(", ")} write the {storage} with the same image and command. After a rename,
-          remove the old service.
-        </p>
-      ))}
-      {plainNetworks.value && <p>{plainNetworks.value.text.replaceAll("`", "")}</p>}
+      <Notices shown={notices.value.filter(({ title }) => title)} />
       <ProblemCards problems={problems.value} />
       <UnwellCard rows={shown.services} />
       <Totals summary={shown} />
       <FailoverNotice />
-      <BackupNotice />
-      <OtherNotices />
+      {!isStale.value && <Notices shown={notices.value.filter(({ title }) => !title)} />}
       <div class="columns with-side">
         <div class="stack">
           <StacksCard stacks={shown.stacks} />
@@ -97,26 +84,14 @@ function FailoverNotice(): JSX.Element | null {
   return value === undefined ? null : <p class="muted">Failover: {value.text}.</p>;
 }
 
-/** The history does not record it. */
-function BackupNotice(): JSX.Element | null {
-  const { backups } = problemList.value ?? {};
-  if (backups === undefined || moment.value !== undefined) return null;
-  const text = coverageText(backups, shownAt.value).replaceAll("`", "");
-  return <p class="muted">Backups: {text}.</p>;
-}
-
-function OtherNotices(): JSX.Element | null {
-  const { notices = [] } = problemList.value ?? {};
-  if (moment.value !== undefined || isStale.value) return null;
+function Notices({ shown }: { readonly shown: readonly ShownNotice[] }): JSX.Element {
   return (
     <>
-      {notices
-        .filter((one) => one !== plainNetworks.value)
-        .map(({ text }) => (
-          <p key={text} class="muted">
-            Notice: {text.replaceAll("`", "")}
-          </p>
-        ))}
+      {shown.map(({ label, title, text }) => (
+        <p key={`${label} ${text}`} class={title ? undefined : "muted"}>
+          {label}: {text.replaceAll("`", "")}
+        </p>
+      ))}
     </>
   );
 }

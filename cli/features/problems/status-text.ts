@@ -2,12 +2,8 @@
 
 import type { ApiNode, ApiService } from "../../../shared/domain/api/api-types.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
-import { ENCRYPT_COMMAND } from "../../../shared/domain/network/public-links.ts";
-import {
-  type ProblemList,
-  plainNetworksNotice,
-  SEVERITIES,
-} from "../../../shared/domain/verdict/problem.ts";
+import { fewOf, noticesOf } from "../../../shared/domain/verdict/notices.ts";
+import { type ProblemList, SEVERITIES } from "../../../shared/domain/verdict/problem.ts";
 import {
   describeVerdict,
   headlineOf,
@@ -16,8 +12,8 @@ import {
   SERVICE_STATES,
   type Verdict,
 } from "../../../shared/domain/verdict/verdict.ts";
-import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { COST_KINDS, type LossReport } from "../../../shared/features/plan/loss.ts";
+import { groupBy } from "../../../shared/util/group-by.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { isJob } from "../../api/api-verdict.ts";
 import { capital } from "../../base/output.ts";
@@ -30,8 +26,6 @@ import {
   wrapped,
 } from "../../waiting/problem-text.ts";
 import { type ClusterStatus, isUndecided } from "./read-driver.ts";
-
-const MAX_SERVICES = 10;
 
 export function statusLines(status: ClusterStatus, style: Style): readonly string[] {
   const { list, summary, leader } = status;
@@ -50,8 +44,7 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
     : [];
   const open = serviceLines(unexplained(list), style);
   const resting = style.isBrief === true ? [] : restingLines(list, style);
-  const notice = style.isBrief === true || isUndecided(list) ? [] : noticeLines(list, style);
-  const below = [...writerLines(list, style), ...facts, ...resting, ...notice];
+  const below = [...facts, ...resting, ...noticeLines(list, style)];
   return [
     verdictLine(status, style),
     ...doubt,
@@ -59,7 +52,6 @@ export function statusLines(status: ClusterStatus, style: Style): readonly strin
     ...problems,
     ...(problems.length > 0 && below.length > 0 ? [""] : []),
     ...below,
-    ...(style.isBrief === true ? [] : otherNoticeLines(list, style)),
   ];
 }
 
@@ -89,41 +81,12 @@ function restingLines({ services = [] }: ProblemList, style: Style): readonly st
   ];
 }
 
-function writerLines({ twinWriters = [] }: ProblemList, style: Style): readonly string[] {
-  if (twinWriters.length === 0) return [];
-  const facts = twinWriters.map(
-    ({ storage, services }) =>
-      `${fewOf(services).join(", ")} write the ${storage} with the same image and command.`,
+function noticeLines(list: ProblemList, style: Style): readonly string[] {
+  const isShort = style.isBrief === true || isUndecided(list);
+  const shown = noticesOf(list).filter(({ title }) => !isShort || title !== undefined);
+  return [...groupBy(shown, ({ label }) => label)].flatMap(([label, alike]) =>
+    fewOf(alike.map(({ text }) => text)).flatMap((text) => labelled(label, wrapped(text, style))),
   );
-  const advice =
-    "Two writers destroy the data of most databases. After a rename, remove the old service " +
-    "with `skep service rm`. If both may write, add the label skep.volume=shared.";
-  const lines = [...fewOf(facts), advice].flatMap((text) => wrapped(text, style));
-  return labelled("Writers", lines);
-}
-
-function noticeLines(
-  { backups, indispensable, needReboot = [], atMs }: ProblemList,
-  style: Style,
-): readonly string[] {
-  const more =
-    indispensable?.nodes.length || indispensable?.soleImages
-      ? "; see `skep status --without NODE`"
-      : "";
-  const failover = indispensable && `${indispensable.text}${more}`;
-  const names = fewOf(needReboot.map(({ name }) => name)).join(", ");
-  const reboot = `needed by ${names}; see \`skep node reboot --all --if-needed\``;
-  return [
-    ...labelled("Reboot", names === "" ? [] : wrapped(reboot, style)),
-    ...labelled("Failover", failover ? wrapped(failover, style) : []),
-    ...labelled("Backups", backups ? wrapped(coverageText(backups, atMs), style) : []),
-  ];
-}
-
-function otherNoticeLines({ notices = [] }: ProblemList, style: Style): readonly string[] {
-  const texts = fewOf(notices.map(({ text }) => text));
-  const lines = texts.flatMap((text) => labelled("Notice", wrapped(text, style)));
-  return lines.length > 0 ? ["", ...lines] : [];
 }
 
 export function lossLines({ headline, costs }: LossReport, style: Style): readonly string[] {
@@ -134,13 +97,6 @@ export function lossLines({ headline, costs }: LossReport, style: Style): readon
     return labelled(capital(kind), lines);
   });
   return [painted(style, "bold", `${capital(plainLine(headline))}.`), ...parts];
-}
-
-function fewOf(texts: readonly string[]): readonly string[] {
-  const more = texts.length - MAX_SERVICES;
-  return more > 0
-    ? [...texts.slice(0, MAX_SERVICES), `and ${more} more, which --json lists`]
-    : texts;
 }
 
 export function verdictLine({ list, summary }: ClusterStatus, style: Style): string {
@@ -167,20 +123,18 @@ export function verdictLine({ list, summary }: ClusterStatus, style: Style): str
 
 /** For a cluster without problems. */
 function calmLine(name: string, list: ProblemList, hasSilentNode: boolean, style: Style): string {
-  const { services = [], twinWriters = [] } = list;
-  const { kind, text } = headlineOf(services);
+  const { kind, text } = headlineOf(list.services ?? []);
   if (hasSilentNode) {
     const more = kind === "ok" ? "" : `, and ${text}`;
     return `? No problem so far in ${name}, but a node is not answering${more}.`;
   }
   if (kind === "unsure") return `? No problem so far in ${name}, but ${text}.`;
-  if (kind === "ok" && twinWriters.length > 0)
-    return `? No problem so far in ${name}, but several services write the same data.`;
   if (kind === "busy") return painted(style, "cyan", `… ${text} in ${name}.`);
-  const plain = plainNetworksNotice(list)?.title;
-  if (plain === undefined) return painted(style, "green", `✔ ${text} in ${name}.`);
-  const command = (style.advise ?? String)(ENCRYPT_COMMAND);
-  return painted(style, "yellow", `! ${plainLine(plain)} in ${name}. Run ${command}.`);
+  const { title, command } = noticesOf(list).find((notice) => notice.title) ?? {};
+  if (title === undefined) return painted(style, "green", `✔ ${text} in ${name}.`);
+  const advice =
+    command === undefined ? "" : ` Run ${(style.advise ?? String)(plainLine(command))}.`;
+  return painted(style, "yellow", `! ${plainLine(title)} in ${name}.${advice}`);
 }
 
 function isSilentNode({ Spec, Status, ManagerStatus }: ApiNode): boolean {

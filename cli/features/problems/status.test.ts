@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { ENCRYPT_COMMAND } from "../../../shared/domain/network/public-links.ts";
 import { changesBetween, noticesBetween } from "./changes.ts";
 import { evidenceTable } from "./evidence-text.ts";
 import { lossLines, statusLines } from "./status-text.ts";
@@ -289,13 +290,13 @@ test("lists the costs of a loss by kind, the gravest first, as plain text", () =
 test("a notice leaves the verdict green, and stands below the problems", () => {
   const linesOf = (problems) =>
     statusLines({ list: { ...statusOf(problems).list, notices: [{ text: "A\nB." }] } }, PIPE);
-  expect(linesOf([])).toEqual(["✔ All is well in cluster prod.", "", "  Notice:   A B."]);
+  expect(linesOf([])).toEqual(["✔ All is well in cluster prod.", "  Notice:   A B."]);
   expect(linesOf([disk]).at(-1)).toBe("  Notice:   A B.");
 });
 
 test("plain networks between public addresses take the place of the green headline", () => {
   const title = "The network ingress is not encrypted between public addresses";
-  const notices = [{ kind: "plain-networks", title, text: "More." }];
+  const notices = [{ kind: "plain-networks", title, command: ENCRYPT_COMMAND, text: "More." }];
   expect(statusLines({ list: { ...statusOf([]).list, notices } }, PIPE)[0]).toBe(
     `! ${title} in cluster prod. Run \`skep settings set network-encryption on\`.`,
   );

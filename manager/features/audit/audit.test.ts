@@ -11,10 +11,10 @@ import { listen, type TestClient } from "../../gateway/testing/http-client.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
-import { fullAuditFindings } from "../access/logins/problems.ts";
 import { bytesOf, MAX_AUDIT_BYTES, planCuts } from "./expiry.ts";
 import { expireRecords } from "./expiry-loop.ts";
 import { NOTES, NOTES_PER_WINDOW, Notes, WINDOW_MS } from "./notes-loop.ts";
+import { fullAuditFindings } from "./problems.ts";
 import { storeRecord } from "./records.ts";
 
 const DAY_MS = 86_400_000;

@@ -1,12 +1,16 @@
 /** Backs up the cluster's state and built images with restic, by a schedule (README.md). */
+
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
+import { LOCAL_BACKUPS_TOPIC } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
 import type { BackupProgress } from "../../../shared/features/volume-backups/backup-report.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { type HandlerOf, json, type Route, read } from "../../api/route.ts";
+import { seldom } from "../../checks/finding.ts";
 import { backupFamilies } from "../volume-backups/metrics.ts";
 import { backUpCluster, followClusterBackup, makeSheet } from "./actions.ts";
 import { startClusterBackups } from "./backups-loop.ts";
+import { clusterBackupFindings, LOCAL_BACKUPS, localBackupFindings } from "./problems.ts";
 import { backupOf, lastInPlace, requireSchedule } from "./record.ts";
 import { checkSecret, removeSchedule, reportOf, setSchedule } from "./schedule.ts";
 
@@ -66,8 +70,16 @@ const ROUTES: readonly Route[] = [
 ];
 
 export const CLUSTER_BACKUPS: ManagerFeature = {
+  problemChecks: [seldom(clusterBackupFindings), seldom(localBackupFindings)],
   checkSecret,
-  actingDuty: startClusterBackups,
+  actingDuty(ports, signal) {
+    startClusterBackups(ports, signal);
+    ports.views.publish(
+      LOCAL_BACKUPS,
+      ports.topics.open(LOCAL_BACKUPS_TOPIC, () => {}),
+      signal,
+    );
+  },
   routes: ROUTES,
   clusterActions: {
     "set-backup-schedule": setSchedule,

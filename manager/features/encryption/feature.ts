@@ -1,9 +1,11 @@
 /** Turns the encryption of networks on, also for those that exist. */
+
 import type { EncryptedNetworks } from "../../../shared/contract/cluster.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ClusterFollower, ManagerFeature } from "../../api/feature.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
+import { plainNetworkNotices } from "./plain-networks.ts";
 import { EncryptionSwitch } from "./switch-driver.ts";
 import { offerTrials } from "./trials-driver.ts";
 
@@ -30,6 +32,7 @@ function followSetting(): ClusterFollower {
 }
 
 export const ENCRYPTION: ManagerFeature = {
+  problemChecks: [plainNetworkNotices],
   followCluster: followSetting,
   actingDuty: offerTrials,
   clusterActions: { "encrypt-networks": encryptNetworks },

@@ -6,7 +6,7 @@
 import { isPlainByDefault } from "../../../shared/domain/network/encrypted.ts";
 import { ENCRYPT_COMMAND, exposedAmong } from "../../../shared/domain/network/public-links.ts";
 import { dataAddressOf } from "../../../shared/domain/nodes/data-address.ts";
-import { type Notice, PLAIN_NETWORKS } from "../../../shared/domain/verdict/problem.ts";
+import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { clusterLinksIn } from "../../ca/cluster-links.ts";
 import type { Scene } from "../../checks/finding.ts";
 import { namesOf } from "../../checks/wording.ts";
@@ -23,7 +23,9 @@ export function plainNetworkNotices({ tx }: Pick<Scene, "tx">): readonly Notice[
   const title = `The ${subject} not encrypted between public addresses`;
   const trust = "`skep settings set trusted-links RANGES`";
   const text = `${title}: whoever is on the way to ${namesOf(exposed, "or")} can read and forge the traffic. ${ENCRYPT_COMMAND} encrypts it, and restarts no task. If you trust those links, say so with ${trust}.`;
-  return [{ kind: PLAIN_NETWORKS, title, text, services: [], nodes: [] }];
+  return [
+    { kind: "plain-networks", title, command: ENCRYPT_COMMAND, text, services: [], nodes: [] },
+  ];
 }
 
 /** Nodes without an engine relay to each other, so all count once one has a task on a network. */

@@ -3,16 +3,19 @@
 import { join } from "node:path";
 import { abortWith } from "../../../shared/node/abort-with.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
+import { seldom } from "../../checks/finding.ts";
 import { RAFT_DIR } from "../../raft/log/raft-folders.ts";
 import { addReceiver, noteTest, removeReceiver } from "./actions.ts";
 import { ping, post } from "./adapters/post.ts";
 import { startHeartbeats } from "./heartbeat-loop.ts";
 import { ATTEMPT_COUNTS, AttemptCounts, notifyMetrics } from "./metrics.ts";
 import { startNotifying } from "./notify-loop.ts";
+import { receiverFindings } from "./problems.ts";
 import { type QuorumPorts, watchQuorum } from "./quorum-loop.ts";
 import { NOTIFY_ROUTES } from "./routes.ts";
 
 export const NOTIFY: ManagerFeature = {
+  problemChecks: [seldom(receiverFindings)],
   standingDuty: (given, signal) => {
     const { stateDir, clock, views, consensus, problems } = given;
     const ports: QuorumPorts = {

@@ -1,15 +1,18 @@
 /** Problems of nodes, managers, disks, backups and certificates, on virtual time. */
+
 import { describe, expect, test } from "vitest";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
 import { on, ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { META, node, service } from "../../../test/lib/objects.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";
+import { State } from "../../store/state.ts";
 import { NO_VIEWS } from "../../topics/duty-views.ts";
 import { DELIVERY, Delivery } from "../sites/certificates/delivery.ts";
+import { findingsAmong } from "../sites/certificates/problems.ts";
 import { renewAdvice } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
 import { PROBLEMS } from "./feature.ts";
-import { clusterCertificateFindings, siteCertificateFindings } from "./nodes/certificates.ts";
+import { clusterCertificateFindings } from "./nodes/certificates.ts";
 import { PROBLEMS_VIEW } from "./source.ts";
 
 const GIB = 2 ** 30;
@@ -320,8 +323,8 @@ test("an expired certificate's cause is its end", () => {
   const NotAfter = "2026-03-01T04:00:00Z";
   const status = { Source: "secret", Secret: "own", State: "expired", NotAfter };
   const statuses = new Map([["a.test", { ...status, Problem: renewAdvice("own") }]]);
-  const scene = { now: Date.parse(NotAfter) + DAY_MS, hasLasted: () => true };
-  const found = siteCertificateFindings(scene, statuses);
+  const scene = { now: Date.parse(NotAfter) + DAY_MS, hasLasted: () => true, tx: new State() };
+  const found = findingsAmong(scene, statuses);
   expect(found).toMatchObject([{ cause: "It expired at 2026-03-01 04:00 UTC." }]);
   expect(found[0].next.text).toContain("`skep secret set own`");
 });
@@ -342,12 +345,12 @@ test.each([
     ],
   ],
 ])("the cluster's certificates on day %i", (day, expected) => {
-  const tx = { all: () => [{ rootCa: { certPem: "root" } }] };
+  const nodes = [{ ...node("n"), certificatePem: "node" }];
+  const tx = { all: (kind) => (kind === "node" ? nodes : [{ rootCa: { certPem: "root" } }]) };
   const validityOf = (pem: string) => ({
     notBeforeMs: 0,
     notAfterMs: (pem === "root" ? 1_000 : 90) * DAY_MS,
   });
-  const nodes = [{ ...node("n"), certificatePem: "node" }];
-  const found = clusterCertificateFindings({ tx, now: day * DAY_MS }, nodes, validityOf);
+  const found = clusterCertificateFindings({ tx, now: day * DAY_MS }, validityOf);
   expect(found.map(({ severity, title }) => `${severity} ${title}`)).toEqual(expected);
 });

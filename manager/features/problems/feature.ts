@@ -3,66 +3,48 @@
 import type { WhyReport } from "../../../shared/domain/api/plan-report.ts";
 import { notRunning } from "../../../shared/domain/api/refusals.ts";
 import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes/shutdown-topic.ts";
-import { OOM_KILLS_TOPIC } from "../../../shared/domain/tasks/oom-topic.ts";
-import type { Rows, Topic } from "../../../shared/domain/topic.ts";
+import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   adviceOf,
-  headingOf,
-  PROBLEM_KINDS,
   type Problem,
   type ProblemList,
   QUORUM_LOST,
-  SEVERITIES,
 } from "../../../shared/domain/verdict/problem.ts";
-import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
-import {
-  LOCAL_BACKUPS_TOPIC,
-  NOT_TRIED,
-} from "../../../shared/features/cluster-backups/local-backups-topic.ts";
-import { CHANGED_STORAGE_TOPIC } from "../../../shared/features/problems/changed-storage-topic.ts";
 import { TASKS_WITHOUT_VOLUMES_TOPIC } from "../../../shared/features/problems/disk-faults.ts";
 import { DISKS_TOPIC, type DiskList } from "../../../shared/features/problems/disks-topic.ts";
-import {
-  ENGINE_FAULTS_TOPIC,
-  SILENT_ENGINE_TOPIC,
-} from "../../../shared/features/problems/engine-topic.ts";
-import { FROZEN_TASKS_TOPIC } from "../../../shared/features/problems/frozen-topic.ts";
-import { SILENT_MOUNTS_TOPIC } from "../../../shared/features/problems/mounts-topic.ts";
-import {
-  CLOSED_PORTS_TOPIC,
-  IPV4_ONLY_TOPIC,
-} from "../../../shared/features/problems/ports-topic.ts";
+import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
 import { NEEDS_REBOOT_TOPIC } from "../../../shared/features/problems/reboot-topic.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
 import type { AnsweringAction, ClusterAction } from "../../api/action.ts";
 import { asking } from "../../api/ask-leader.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
+import { forgetRemovedNodes, keepReports } from "../../api/keep-reports-loop.ts";
 import { json } from "../../api/route.ts";
 import { askSoleImages } from "../../api/sole-images.ts";
+import { seldom } from "../../checks/finding.ts";
 import { LACKS_VOLUMES } from "../../orchestrator/slot-rescue.ts";
-import { onChange } from "../../store/on-change.ts";
 import type { Store } from "../../store/types.ts";
-import type { DutyView, ViewReader } from "../../topics/duty-views.ts";
-import { LOCAL_BACKUP_ERRORS } from "../cluster-backups/local-problems.ts";
-import { CHANGED_STORAGE } from "../volumes/checks/changed-storage.ts";
+import type { ViewReader } from "../../topics/duty-views.ts";
 import { followProbes } from "./evidence/board-loop.ts";
+import { EVIDENCE_CHECKS } from "./evidence/checks.ts";
 import { diskSicknessesOf } from "./evidence/disks.ts";
-import { evidenceOf } from "./evidence/items.ts";
-import { evidenceFamilies } from "./evidence/metrics.ts";
 import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
+import { problemFamilies } from "./metrics.ts";
+import { differingStateFindings } from "./nodes/differing-states.ts";
 import { ENGINE_FAULTS } from "./nodes/engine-faults.ts";
-import { NEEDS_REBOOT, rebootingFamily } from "./nodes/reboots.ts";
+import { versionFindings } from "./nodes/node-checks.ts";
+import { NEEDS_REBOOT } from "./nodes/reboots.ts";
 import { shutdownOrdersOf } from "./nodes/shutdown-orders.ts";
 import type { Symptoms } from "./nodes/sickness.ts";
 import { followSickness } from "./nodes/sickness-loop.ts";
+import { certificateCheck } from "./nodes/validity-driver.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "./source.ts";
 import { CLOSED_PORTS } from "./tasks/closed-ports.ts";
-import { FROZEN_TASKS } from "./tasks/frozen-tasks.ts";
-import { IPV4_ONLY } from "./tasks/ipv4-only.ts";
-import { OOM_KILLS } from "./tasks/oom-kills.ts";
+import { FROZEN_TASKS, frozenTaskFindings } from "./tasks/frozen-tasks.ts";
+import { IPV4_ONLY, ipv4OnlyNotices } from "./tasks/ipv4-only.ts";
+import { OOM_KILLS, oomKillNotices } from "./tasks/oom-kills.ts";
 import { SILENT_MOUNTS } from "./tasks/silent-mounts.ts";
 
 export const COPY_PROBLEMS = "copy-problems";
@@ -108,27 +90,12 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     else if (reports !== undefined) keeper.silentEngines.add(nodeId);
     examine(nodeId);
   });
-  const keepReports = <Report extends object>(
-    wanted: Topic<object, Report>,
-    view: DutyView<ReadonlyMap<NodeId, Rows<Report>>>,
-    onReport?: (nodeId: NodeId) => void,
-  ): Map<NodeId, Rows<Report>> => {
-    const kept = new Map<NodeId, Rows<Report>>();
-    const open = topics.open(wanted, (nodeId) => {
-      const reports = open.reportsOf(nodeId);
-      if (reports?.size === 0) kept.delete(nodeId);
-      else if (reports !== undefined) kept.set(nodeId, new Map(reports));
-      onReport?.(nodeId);
-    });
-    views.publish(view, kept, signal);
-    return kept;
-  };
-  const engineFaults = keepReports(ENGINE_FAULTS_TOPIC, ENGINE_FAULTS, (id) => examine(id));
-  const silentMounts = keepReports(SILENT_MOUNTS_TOPIC, SILENT_MOUNTS);
-  const closedPorts = keepReports(CLOSED_PORTS_TOPIC, CLOSED_PORTS);
-  const ipv4Only = keepReports(IPV4_ONLY_TOPIC, IPV4_ONLY);
-  const oomKills = keepReports(OOM_KILLS_TOPIC, OOM_KILLS);
-  const frozenTasks = keepReports(FROZEN_TASKS_TOPIC, FROZEN_TASKS);
+  keepReports(ports, ENGINE_FAULTS, signal, (nodeId) => examine(nodeId));
+  keepReports(ports, SILENT_MOUNTS, signal);
+  keepReports(ports, CLOSED_PORTS, signal);
+  keepReports(ports, IPV4_ONLY, signal);
+  keepReports(ports, OOM_KILLS, signal);
+  keepReports(ports, FROZEN_TASKS, signal);
   const shuttingDown = new Map<NodeId, Rows<ShutdownOrder>>();
   const shutdowns = topics.open(SHUTDOWN_TOPIC, (nodeId) => {
     const reports = shutdowns.reportsOf(nodeId);
@@ -143,12 +110,6 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
   });
   const needsReboot = topics.open(NEEDS_REBOOT_TOPIC, () => {});
   views.publish(NEEDS_REBOOT, needsReboot, signal);
-  const local = topics.open(LOCAL_BACKUPS_TOPIC, () => {});
-  const errorOf = (nodeId: NodeId): string | undefined => {
-    const reports = local.reportsOf(nodeId);
-    return reports === undefined ? NOT_TRIED : reports.get("error")?.error;
-  };
-  views.publish(LOCAL_BACKUP_ERRORS, errorOf, signal);
   const board = followProbes(
     ports,
     (kind, nodeId) => {
@@ -166,85 +127,16 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     const disks = topic.reportsOf(nodeId)?.values();
     const shutsDown = shuttingDown.has(nodeId);
     const isEngineSilent = keeper.silentEngines.has(nodeId);
-    const startsNothing = engineFaults.get(nodeId)?.has("processes") === true;
+    const startsNothing = views.read(ENGINE_FAULTS)?.get(nodeId)?.has("processes") === true;
     const failingDisks = ports.store.view((tx) => diskSicknessesOf(tx, board, nodeId));
     return disks && { failingDisks, shutsDown, disks: [...disks], isEngineSilent, startsNothing };
   };
   const examine = followSickness(ports, symptomsOf, signal);
-  const { disks, silentEngines } = keeper;
-  const byNode = [
-    disks,
-    silentEngines,
-    engineFaults,
-    silentMounts,
-    keepReports(CHANGED_STORAGE_TOPIC, CHANGED_STORAGE),
-    closedPorts,
-    ipv4Only,
-    oomKills,
-    frozenTasks,
-    shuttingDown,
-  ];
-  const forgetRemoved = (): void =>
-    ports.store.view((tx) => {
-      board.forgetNodes((id) => tx.get("node", id) === undefined);
-      for (const known of byNode)
-        for (const id of known.keys()) if (tx.get("node", id) === undefined) known.delete(id);
-    });
-  onChange(ports.store, ({ table, after }) => table === "node" && !after, forgetRemoved, signal);
+  forgetRemovedNodes(ports.store, [keeper.disks, keeper.silentEngines, shuttingDown], signal);
   signal.addEventListener("abort", () => {
     keeper.disks.clear();
     keeper.silentEngines.clear();
   });
-}
-
-function problemsFamily(problems: readonly Problem[]): MetricFamily {
-  const samples = PROBLEM_KINDS.flatMap((kind) =>
-    SEVERITIES.map((severity) => ({
-      labels: { kind, severity },
-      value: problems.filter((one) => one.kind === kind && one.severity === severity).length,
-    })),
-  );
-  return gauge("skep_problems", "Problems in the list that `skep status` shows.", samples);
-}
-
-function problemInfoFamily(problems: readonly Problem[]): MetricFamily {
-  const samples = problems.map((problem) => {
-    const { id, kind, severity, isExpected = false, impact } = problem;
-    const words = { summary: headingOf(problem), outlook: impact?.outlook ?? "" };
-    return { labels: { id, kind, severity, expected: String(isExpected), ...words }, value: 1 };
-  });
-  return gauge("skep_problem_info", "Always 1; the labels describe one current problem.", samples);
-}
-
-/** Lets Alertmanager hold back the alerts about those services and nodes that a problem names. */
-function problemSubjectFamily(problems: readonly Problem[]): MetricFamily {
-  const samples = problems.flatMap(({ id, kind, services, nodes }) =>
-    [
-      ...[...new Set(services.map(({ name }) => name))].map((service) => ({ service })),
-      ...nodes.map(({ id: node_id, name: hostname }) => ({ node_id, hostname })),
-    ].map((subject) => ({ labels: { id, kind, ...subject }, value: 1 })),
-  );
-  return gauge("skep_problem_subject", "1 for each service and node of a problem.", samples);
-}
-
-function verdictFamilies(verdicts: readonly Verdict[]): readonly MetricFamily[] {
-  const labelsOf = ({ id, name }: Verdict): Record<string, string> => ({
-    service_id: id,
-    service: name,
-  });
-  const states = verdicts.map((one) => ({
-    labels: { ...labelsOf(one), state: one.state },
-    value: 1,
-  }));
-  const oks = verdicts.map((one) => ({ labels: labelsOf(one), value: Number(one.isOk) }));
-  return [
-    gauge("skep_service_state", "1 for the state that `skep status` shows.", states),
-    gauge(
-      "skep_service_ok",
-      "1 for a service that is well, asleep, or has ended as it should.",
-      oks,
-    ),
-  ];
 }
 
 function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
@@ -275,6 +167,15 @@ function findingsFor(
 }
 
 export const PROBLEMS: ManagerFeature = {
+  problemChecks: [
+    frozenTaskFindings,
+    oomKillNotices,
+    ipv4OnlyNotices,
+    differingStateFindings,
+    seldom(versionFindings),
+    seldom(certificateCheck),
+    ...EVIDENCE_CHECKS,
+  ],
   actingDuty: followNodes,
   clusterActions: {
     [COPY_PROBLEMS]: copyProblems,
@@ -310,19 +211,5 @@ export const PROBLEMS: ManagerFeature = {
     },
     ...EVIDENCE_ROUTES,
   ],
-  metrics: () => ({
-    families(tx, _isLeader, now, views) {
-      const keeper = views.read(PROBLEMS_VIEW);
-      const problems = keeper?.list().problems ?? [];
-      const evidence = evidenceFamilies(evidenceOf(tx, views, tx.all("node")));
-      return [
-        problemsFamily(problems),
-        problemInfoFamily(problems),
-        problemSubjectFamily(problems),
-        rebootingFamily(tx, now),
-        ...evidence,
-        ...verdictFamilies(keeper?.verdicts() ?? []),
-      ];
-    },
-  }),
+  metrics: () => ({ families: (tx, _isLeader, now, views) => problemFamilies(tx, now, views) }),
 };

@@ -19,7 +19,7 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
-import { type Finding, type Scene, serviceSubject } from "../../checks/finding.ts";
+import { type Finding, newFinding, type Scene, serviceSubject } from "../../checks/finding.ts";
 import { namesOf } from "../../checks/wording.ts";
 import { willRestore } from "../restore-on-loss/problems.ts";
 import type { Entry } from "./ledger.ts";
@@ -121,22 +121,20 @@ function aftermathOf(
 ): readonly Finding[] {
   const services = down.map(({ service }) => serviceSubject(service));
   if (services[0] === undefined) return [];
-  const finding: Finding = {
+  const finding = newFinding({
     key,
     kind: "lost-node",
     severity: "critical",
     title: aftermathTitle(scene, problem),
     cause: "Not all services that went down with a node serve again.",
     startedMs: problem.startedMs,
-    evidence: {},
     consequences: down.map(({ service, shortage = "" }) => ({
       text: shortage,
       service: service.id,
     })),
     next: { text: "See what it waits for.", command: sh`skep why ${services[0].name}` },
     services,
-    nodes: [],
-  };
+  });
   return [finding];
 }
 

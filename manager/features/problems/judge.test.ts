@@ -24,7 +24,7 @@ test("counts large services in turns, and misses no change between a count and i
   });
   const verdicts = new Verdicts();
   const { initial: judge } = store.watch(
-    (tx) => new Judge(tx, EMPTY_LEDGER, verdicts),
+    (tx) => new Judge(tx, EMPTY_LEDGER, verdicts, []),
     ({ changes }) => {
       for (const change of changes) {
         verdicts.apply(change);
@@ -48,7 +48,7 @@ test("counts large services in turns, and misses no change between a count and i
   };
   let ledger = EMPTY_LEDGER;
   for (let now = 0; now < 70_000; now += 1_000) {
-    ledger = store.view((tx) => judge.pass(tx, { ...seen, now, validityOf() {} }));
+    ledger = store.view((tx) => judge.pass(tx, { ...seen, now }));
   }
   const short = ledger.open.flatMap(({ problem }) => problem.services.map(({ id }) => id));
   expect(short.sort()).toEqual(["a", "b", "c"]);

@@ -1,81 +1,35 @@
 /** Runs all checks on the cluster's state, and keeps the ledger. It reads no clock and does no I/O. */
 
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
-import { isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import { isNearlyFull, type NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
-import { type Finding, serviceSubject } from "../../checks/finding.ts";
+import { type Check, type Finding, type Scene, serviceSubject } from "../../checks/finding.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
-import { ownerOfHost } from "../../store/owners.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
-import { fullAuditFindings, waitingLoginFindings } from "../access/logins/problems.ts";
-import { accessPortFindings } from "../access/port/problems.ts";
-import { CLUSTER_BACKUPS_VIEW } from "../cluster-backups/backups-loop.ts";
-import { drillFindings } from "../cluster-backups/drill/problems.ts";
-import { localBackupFindings } from "../cluster-backups/local-problems.ts";
-import { plainNetworkNotices } from "../encryption/plain-networks.ts";
-import { receiverFindings } from "../notify/problems.ts";
-import { restoreNotices, withRestores } from "../restore-on-loss/problems.ts";
-import { certificatesOf } from "../sites/certificates/status.ts";
-import { EDGE_REPORTS } from "../sites/edge-reports.ts";
-import { statusOfEdge } from "../sites/edges.ts";
-import { floatingAddressFindings } from "../sites/floating/problems.ts";
-import { siteRuleFindings } from "../sites/rules/problems.ts";
 import { historyOfStack, type StackHistory } from "../stacks/versions.ts";
-import { secondClusterFindings } from "../succession/problems.ts";
-import { BACKUPS_VIEW } from "../volume-backups/listings.ts";
-import { backupFindings } from "../volume-backups/problems.ts";
-import { COPIES_VIEW } from "../volume-copies/copies-loop.ts";
-import { disputeFindings } from "../volume-copies/disputed-volumes.ts";
-import { vanishedVolumeFindings } from "../volume-copies/vanished-volumes.ts";
-import { MOVES } from "../volume-moves/moves-loop.ts";
-import { stalledMoveFindings } from "../volume-moves/problems.ts";
-import {
-  changedStorageFindings,
-  changedStorageNotices,
-} from "../volumes/checks/changed-storage.ts";
-import { leftDataFindings } from "../volumes/checks/left-data.ts";
-import { lostAccessFindings, lostAccessNotices } from "../volumes/checks/lost-access.ts";
-import { splitVolumeNotices } from "../volumes/checks/split-volumes.ts";
 import { withCausesJoined } from "./causes.ts";
-import { judgeEvidence } from "./evidence/checks.ts";
 import type { CommitWatch } from "./evidence/commit-watch.ts";
 import { stalledWriteFindings } from "./evidence/commits.ts";
 import { withImpacts } from "./impact.ts";
 import { fewNotices, type Ledger, record } from "./ledger.ts";
-import {
-  clusterCertificateFindings,
-  siteCertificateFindings,
-  type ValidityOf,
-} from "./nodes/certificates.ts";
-import { differingStateFindings } from "./nodes/differing-states.ts";
 import { engineFaultFindings } from "./nodes/engine-faults.ts";
 import { diskFindings } from "./nodes/full-disks.ts";
 import { lostNodeFindings, untilNodeIsListed } from "./nodes/lost-nodes.ts";
-import { edgeFindings, engineFindings, versionFindings } from "./nodes/node-checks.ts";
+import { engineFindings } from "./nodes/node-checks.ts";
 import { unreachableFindings, withMargins } from "./nodes/quorum.ts";
 import { nodesNeedingReboot, withReboots } from "./nodes/reboots.ts";
 import { Patience } from "./patience.ts";
 import { type CheckedService, checkService } from "./services/service-check.ts";
-import {
-  type EvidenceScene,
-  isTroubled,
-  serviceFindings,
-  type TaskOutput,
-  type Troubled,
-} from "./services/service-findings.ts";
+import { isTroubled, serviceFindings, type Troubled } from "./services/service-findings.ts";
 import { TaskTally } from "./services/service-tasks.ts";
-import type { Trouble } from "./services/trouble.ts";
+import type { EvidenceScene, TaskOutput, Trouble } from "./services/trouble.ts";
 import { Witnesses } from "./services/witnesses.ts";
 import { closedPortFindings } from "./tasks/closed-ports.ts";
-import { frozenTaskFindings } from "./tasks/frozen-tasks.ts";
-import { ipv4OnlyNotices } from "./tasks/ipv4-only.ts";
-import { oomKillNotices } from "./tasks/oom-kills.ts";
 import { withSilentMounts } from "./tasks/silent-mounts.ts";
 import type { Standing, Verdicts } from "./verdicts/verdicts.ts";
 
@@ -87,12 +41,16 @@ export interface Observations {
   readonly views: ViewReader;
   readonly silentEngines: ReadonlySet<NodeId>;
   readonly outputs: ReadonlyMap<TaskId, TaskOutput>;
-  readonly validityOf: ValidityOf;
+}
+
+/** The last run of the checks that are `seldom`. */
+interface Survey {
+  readonly scene: Scene;
+  readonly results: Map<Check, ReturnType<Check>>;
 }
 
 /** After an election, the nodes have connected and reported within this time. */
 const SETTLE_MS = 10_000;
-/** The checks that read all nodes, sites or backups run this seldom. */
 const SURVEY_MS = 5_000;
 const MAX_INHERITED = 100;
 const STREAKS_A_SERVICE = 5;
@@ -102,6 +60,7 @@ const REPLICAS_PER_TURN = 1_000;
 export class Judge {
   readonly #tally: TaskTally;
   readonly #verdicts: Verdicts;
+  readonly #checks: readonly Check[];
   readonly #patience = new Patience();
   readonly #surveyPatience = new Patience();
   /** Holds the nodes with a disk that is nearly full. */
@@ -111,10 +70,13 @@ export class Judge {
   readonly #witnesses = new Witnesses();
   #lastTroubles: ReadonlyMap<ServiceId, Trouble> = new Map();
   #ledger: Ledger;
-  #survey: { readonly atMs: Instant; readonly findings: readonly Finding[] } | undefined;
+  #survey: Survey | undefined;
+  /** The nodes that this pass has found to be down. */
+  #lost: ReadonlySet<string> = new Set();
   #isSettled = false;
 
-  constructor(tx: ReadTx, inherited: Ledger, verdicts: Verdicts) {
+  constructor(tx: ReadTx, inherited: Ledger, verdicts: Verdicts, checks: readonly Check[]) {
+    this.#checks = checks;
     this.#verdicts = verdicts;
     this.#ledger = inherited;
     this.#tally = new TaskTally(tx, inherited.streaks);
@@ -168,31 +130,13 @@ export class Judge {
     const scene = this.#sceneOf(tx, seen, this.#patience);
     this.#isSettled ||= this.#patience.heldMs("judging") >= SETTLE_MS;
     this.#tally.followNodes(tx);
-    const verdicts = this.#checkServices(scene).map((one) => this.#witnesses.keptIn(scene, one));
-    const troubled = verdicts.filter(isTroubled);
+    const checked = this.#checkServices(scene).map((one) => this.#witnesses.keptIn(scene, one));
+    const troubled = checked.filter(isTroubled);
     this.#lastTroubles = new Map(troubled.map(({ service, trouble }) => [service.id, trouble]));
-    const observed = judgeEvidence(scene);
-    const findings = [
-      ...withSilentMounts(scene, serviceFindings(scene, verdicts)),
-      ...changedStorageFindings(scene),
-      ...lostAccessFindings(scene),
-      ...frozenTaskFindings(scene),
-      ...closedPortFindings(scene, this.#verdicts),
-      ...lostNodeFindings(scene, this.#tally.down.keys(), verdicts, members),
-      ...unreachableFindings(scene, members),
-      ...stalledWriteFindings(scene, seen.commits),
-      ...secondClusterFindings(scene),
-      ...differingStateFindings(scene),
-      ...engineFindings(scene, seen.silentEngines),
-      ...engineFaultFindings(scene, seen.silentEngines),
-      ...diskFindings(scene, this.#disks),
-      ...this.#surveyed(tx, seen),
-      ...observed.findings,
-    ];
-    const told = withCausesJoined(
-      withReboots(scene, withRestores(scene, findings), verdicts, this.#ledger.open),
-    );
-    const worded = this.#withImpacts(scene, withMargins(told, members), verdicts);
+    const found = this.#find(scene, seen, checked);
+    const findings = found.filter((one) => "severity" in one);
+    const told = withCausesJoined(withReboots(scene, findings, checked, this.#ledger.open));
+    const worded = this.#withImpacts(scene, withMargins(told, members), checked);
     const { open, ended } = record(this.#ledger, worded, now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
     this.#witnesses.choose(scene, [
@@ -204,21 +148,34 @@ export class Judge {
     const { needReboot = [], notices = [] } = this.#isSettled
       ? {
           needReboot: nodesNeedingReboot(scene),
-          notices: fewNotices([
-            ...plainNetworkNotices(scene),
-            ...observed.notices,
-            ...restoreNotices(scene),
-            ...oomKillNotices(scene),
-            ...changedStorageNotices(scene),
-            ...splitVolumeNotices(scene),
-            ...lostAccessNotices(scene),
-            ...ipv4OnlyNotices(scene),
-          ]),
+          notices: fewNotices(found.filter((one) => "text" in one)),
         }
       : this.#ledger;
     const streaks = this.#streaksOf(troubled);
     this.#ledger = { open, ended, disks, streaks, needReboot, notices };
     return this.#ledger;
+  }
+
+  /** The checks that need the judge's own records come first, and then those of the features. */
+  #find(
+    scene: EvidenceScene,
+    seen: Observations,
+    checked: readonly CheckedService[],
+  ): ReturnType<Check> {
+    const { members, commits, silentEngines } = seen;
+    const lost = lostNodeFindings(scene, this.#tally.down.keys(), checked, members);
+    this.#lost = new Set(lost.flatMap(({ nodes }) => nodes.map(({ id }) => id)));
+    return [
+      ...withSilentMounts(scene, serviceFindings(scene, checked)),
+      ...closedPortFindings(scene, this.#verdicts),
+      ...lost,
+      ...unreachableFindings(scene, members),
+      ...stalledWriteFindings(scene, commits),
+      ...engineFindings(scene, silentEngines),
+      ...engineFaultFindings(scene, silentEngines),
+      ...diskFindings(scene, this.#disks),
+      ...this.#checks.flatMap((check) => check(scene)),
+    ];
   }
 
   #withImpacts(
@@ -232,7 +189,8 @@ export class Judge {
     return withImpacts({ ...scene, out, earlier, downNodes, standingOf }, findings);
   }
 
-  #sceneOf(tx: ReadTx, { now, outputs, views }: Observations, patience: Patience): EvidenceScene {
+  #sceneOf(tx: ReadTx, seen: Observations, patience: Patience): EvidenceScene {
+    const { now, outputs, views } = seen;
     patience.beginPass(now);
     const judgedMs = patience.heldMs("judging");
     const open = new Set<string>();
@@ -251,6 +209,8 @@ export class Judge {
       now,
       outputs,
       keyOf: (serviceId) => keys.get(serviceId),
+      isLost: (nodeId) => this.#lost.has(nodeId),
+      survey: (check) => this.#surveyed(tx, seen, check),
       hasLasted(kind, subject, graceMs, detail = "") {
         const heldMs = patience.heldMs(`${kind} ${subject} ${detail}`);
         const isOpen = (one: string): boolean => open.has(`${one} ${subject}`);
@@ -295,42 +255,12 @@ export class Judge {
     return verdicts;
   }
 
-  #surveyed(tx: ReadTx, seen: Observations): readonly Finding[] {
-    const { now, views, validityOf } = seen;
-    const last = this.#survey;
-    if (last !== undefined && Math.abs(now - last.atMs) < SURVEY_MS) return last.findings;
-    const scene = this.#sceneOf(tx, seen, this.#surveyPatience);
-    const nodes = [...tx.all("node")];
-    const [edges, reports] = [nodes.filter(isEdge), views.read(EDGE_REPORTS)];
-    // A broken edge serves no certificate, and is a problem of its own.
-    const broken = edges.filter((node) => statusOfEdge(node, reports).Problem !== "");
-    const sites = certificatesOf(tx, now, views, new Set(broken.map(({ id }) => id)));
-    const findings = [
-      ...edgeFindings(scene, edges, reports),
-      ...floatingAddressFindings(scene),
-      ...siteRuleFindings(scene),
-      ...siteCertificateFindings(scene, sites, (host) => ownerOfHost(tx, host)),
-      ...clusterCertificateFindings(scene, nodes, validityOf),
-      ...disputeFindings(scene),
-      ...vanishedVolumeFindings(scene),
-      ...leftDataFindings(scene),
-      ...backupFindings(
-        scene,
-        views.read(COPIES_VIEW),
-        views.read(BACKUPS_VIEW),
-        views.read(CLUSTER_BACKUPS_VIEW),
-      ),
-      ...localBackupFindings(scene),
-      ...drillFindings(scene),
-      ...stalledMoveFindings(scene, views.read(MOVES)),
-      ...receiverFindings(scene),
-      ...waitingLoginFindings(scene),
-      ...accessPortFindings(scene),
-      ...fullAuditFindings(scene),
-      ...versionFindings(scene, nodes),
-    ];
-    this.#survey = { atMs: now, findings };
-    return findings;
+  /** All checks of a survey run in one pass, so no later pass uses its scene. */
+  #surveyed(tx: ReadTx, seen: Observations, check: Check): ReturnType<Check> {
+    if (this.#survey === undefined || Math.abs(seen.now - this.#survey.scene.now) >= SURVEY_MS)
+      this.#survey = { scene: this.#sceneOf(tx, seen, this.#surveyPatience), results: new Map() };
+    const { scene, results } = this.#survey;
+    return cached(results, check, () => check(scene));
   }
 
   #streaksOf(troubled: readonly Troubled[]): Ledger["streaks"] {

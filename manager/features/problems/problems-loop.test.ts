@@ -31,6 +31,7 @@ async function managerForTest() {
     {
       store,
       views: NO_VIEWS,
+      features: [],
       logger: silentLogger,
       clock: {
         now: () => clock.now(),

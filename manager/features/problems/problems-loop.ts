@@ -20,6 +20,7 @@ import { bounded } from "../../../shared/node/with-timeout.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import type { ManagerFeature } from "../../api/feature.ts";
 import { hashOf, reasonText } from "../../checks/wording.ts";
 import type { Consensus } from "../../raft/consensus.ts";
 import { theCluster } from "../../store/the-cluster.ts";
@@ -35,7 +36,6 @@ import { EMPTY_LEDGER, type Ledger } from "./ledger.ts";
 import { ElectionWatch } from "./nodes/elections.ts";
 import { quorumLost } from "./nodes/quorum.ts";
 import { areRebooting } from "./nodes/reboots.ts";
-import { Validities } from "./nodes/validity-driver.ts";
 import { Patience } from "./patience.ts";
 import { type OutputPorts, TaskOutputs } from "./services/output-driver.ts";
 import type { KeptProblems, LedgerCopy, ProblemKeeper } from "./source.ts";
@@ -45,6 +45,7 @@ export interface ProblemsPorts extends OutputPorts {
   readonly store: Pick<Store, "view" | "watch">;
   readonly consensus: Pick<Consensus, "status" | "leadership">;
   readonly views: ViewReader;
+  readonly features: readonly ManagerFeature[];
   readonly clock: Clock;
   /** Absent without a real Raft log. */
   readonly progress?: () => WriteProgress;
@@ -86,7 +87,6 @@ export class ProblemsLoop implements ProblemKeeper {
   readonly #signal: AbortSignal;
   readonly #listeners = new Set<() => void>();
   readonly #patience = new Patience();
-  readonly #validities = new Validities();
   readonly #verdicts = new Verdicts();
   #ledger = EMPTY_LEDGER;
   #version = "";
@@ -320,17 +320,8 @@ export class ProblemsLoop implements ProblemKeeper {
       now = clock.now();
     }
     const { members } = consensus.status();
-    const validityOf = this.#validities.reader();
     const { silentEngines, commits } = this;
-    const seen = {
-      now,
-      members,
-      commits,
-      views,
-      silentEngines,
-      outputs: outputs.known,
-      validityOf,
-    };
+    const seen = { now, members, commits, views, silentEngines, outputs: outputs.known };
     this.#take(store.view((tx) => judge.pass(tx, seen)));
     outputs.want(judge.witnesses);
     this.#isSettled = judge.isSettled;
@@ -338,7 +329,8 @@ export class ProblemsLoop implements ProblemKeeper {
   }
 
   #startJudging(): Judging {
-    const { store, consensus, logger } = this.#ports;
+    const { store, consensus, logger, features } = this.#ports;
+    const checks = features.flatMap(({ problemChecks = [] }) => problemChecks);
     const over = new AbortController();
     // The nodes' reports end with the term, also if this manager leads again by the next pass.
     const lead = consensus.leadership()?.signal;
@@ -350,7 +342,7 @@ export class ProblemsLoop implements ProblemKeeper {
       outputs.hurry(tx, changes);
     };
     const { initial: judge, subscription } = store.watch(
-      (tx) => new Judge(tx, this.#ledger, this.#verdicts),
+      (tx) => new Judge(tx, this.#ledger, this.#verdicts, checks),
       ({ reset, changes }) => {
         try {
           if (reset) this.#stopJudging();

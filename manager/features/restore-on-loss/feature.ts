@@ -5,9 +5,11 @@ import { RESTORE_LABEL } from "../../volumes/labels.ts";
 import { checkRestoreLabel } from "./check.ts";
 import { startMachineWatch } from "./machines-loop.ts";
 import { sharedProbeTopic } from "./probes.ts";
+import { restoreFindings, restoreNotices } from "./problems.ts";
 import { RestoresLoop } from "./restores-loop.ts";
 
 export const RESTORE_ON_LOSS: ManagerFeature = {
+  problemChecks: [restoreFindings, restoreNotices],
   labels: [RESTORE_LABEL],
   check: checkRestoreLabel,
   actingDuty(ports, signal) {

@@ -35,38 +35,37 @@ const MAX_OUTLOOKS = 3;
 
 type Restore = VolumeMove & { readonly loss: MoveLoss };
 
-/** Adds this feature's own findings, and says in those of lost nodes what becomes of their volumes. */
-export function withRestores(scene: Scene, findings: readonly Finding[]): readonly Finding[] {
-  const all = scene.views.read(ASSESSMENTS)?.() ?? [];
+export function restoreFindings(scene: Scene): readonly Finding[] {
   const news = restoresIn(scene).filter(
     ({ releasedMs = 0 }) => Math.abs(scene.now - releasedMs) < NEWS_MS,
   );
-  const isOf = ({ kind, nodes }: Finding, { group }: Assessment): boolean =>
-    kind === "lost-node" && nodes.some(({ id }) => id === group.node?.id);
   return [
-    ...findings.map((finding) =>
-      withOutlooks(
-        finding,
-        all.filter((one) => isOf(finding, one)),
-      ),
-    ),
-    ...all.flatMap((one) =>
-      findings.some((other) => isOf(other, one)) ? [] : (faultFinding(scene, one) ?? []),
-    ),
+    // The problem of a lost node tells of its volumes.
+    ...assessmentsIn(scene)
+      .filter(({ group }) => !scene.isLost(group.node?.id ?? ""))
+      .flatMap((one) => faultFinding(scene, one) ?? []),
     ...news.map((move) => newsFinding(scene, move)),
   ];
 }
 
+function assessmentsIn({ views }: Scene): readonly Assessment[] {
+  return views.read(ASSESSMENTS)?.() ?? [];
+}
+
 /** True if the service's lost volumes come back without anybody's help. */
-export function willRestore({ views }: Scene, { id }: Service): boolean {
-  return (views.read(ASSESSMENTS)?.() ?? []).some(
+export function willRestore(scene: Scene, { id }: Service): boolean {
+  return assessmentsIn(scene).some(
     ({ verdict, group }) =>
       ["waiting", "restore", "moving"].includes(verdict) &&
       group.services.some((one) => one.id === id),
   );
 }
 
-function withOutlooks(finding: Finding, lost: readonly Assessment[]): Finding {
+/** Says in the finding of lost nodes what becomes of their volumes. */
+export function withRestoreOutlooks(scene: Scene, finding: Finding): Finding {
+  const lost = assessmentsIn(scene).filter(({ group }) =>
+    finding.nodes.some(({ id }) => id === group.node?.id),
+  );
   const outlooks = lost.flatMap((one) => {
     const text = outlookOf(one);
     const [service, ...others] = one.group.services;

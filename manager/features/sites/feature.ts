@@ -6,17 +6,21 @@ import { HTTP_LABELS, placesOf } from "../../../shared/features/sites/labels.ts"
 import { RULE_LABELS } from "../../../shared/features/sites/rule-labels.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
+import { seldom } from "../../checks/finding.ts";
 import { dropClaims, listRoutes, setAccessLog, setTrust } from "./actions.ts";
 import { grantPlaces } from "./claims.ts";
+import { edgeFindings } from "./problems.ts";
 import { HTTP_ROUTES } from "./routes.ts";
 import { checkIngressMayOpen, checkUsersSecret } from "./rules/checks.ts";
 import { grantExceptions } from "./rules/exceptions.ts";
+import { siteRuleFindings } from "./rules/problems.ts";
 import { checkFirstSite, checkSite } from "./site-check.ts";
 import { startSites } from "./sites-loop.ts";
 
 const placesText = ({ spec }: Service): string => placesOf(spec).join(",");
 
 export const SITES: ManagerFeature = {
+  problemChecks: [seldom(edgeFindings), seldom(siteRuleFindings)],
   labels: [...HTTP_LABELS, ...RULE_LABELS, ...EXCEPTION_LABELS],
   check: checkSite,
   checkSecret: checkUsersSecret,

@@ -1,6 +1,7 @@
 /** Backs up volumes with restic on their homes, and restores them (README.md). */
 
 import type { ManagerFeature } from "../../api/feature.ts";
+import { seldom } from "../../checks/finding.ts";
 import { acceptChange, backUpVolume, followBackup, listSnapshots } from "./actions.ts";
 import { startBackups } from "./backups-loop.ts";
 import { accessWarnings, checkBackups, checkSecret } from "./check.ts";
@@ -9,10 +10,12 @@ import { planExtraction } from "./extract-driver.ts";
 import { BACKUP_LABELS } from "./labels.ts";
 import { backupMetrics } from "./metrics.ts";
 import { folderRepositories } from "./place.ts";
+import { backupFindings } from "./problems.ts";
 import { restoreVolumes } from "./restore.ts";
 import { BACKUP_ROUTES } from "./routes.ts";
 
 export const VOLUME_BACKUPS: ManagerFeature = {
+  problemChecks: [seldom(backupFindings)],
   labels: BACKUP_LABELS,
   check: checkBackups,
   checkUnchanged: accessWarnings,

@@ -1,7 +1,6 @@
-/** Finds the backups of volumes and of the cluster that fail, hang, don't run or have shrunk. */
+/** Finds the backups that fail, hang, don't run or have shrunk. */
 
 import type { Node, VolumeBackup } from "../../../shared/domain/objects.ts";
-import { parseFolderName } from "../../../shared/domain/volumes/folders.ts";
 import {
   acceptCommand,
   backupCommand,
@@ -22,12 +21,10 @@ import {
 import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence } from "../../checks/wording.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { binds } from "../../volumes/home.ts";
-import { backupOf } from "../cluster-backups/record.ts";
-import type { CopiesView } from "../volume-copies/copies-loop.ts";
 import { overdueMs } from "./due.ts";
 import { type ShadowedFolder, shadowedFolders } from "./left-out.ts";
 import type { BackupsView } from "./listings.ts";
+import { BACKUPS_VIEW } from "./listings.ts";
 
 type Reports = Pick<BackupsView, "reportOf">;
 
@@ -37,26 +34,24 @@ const STALL_MS = 150_000;
 const SILENT_PATH_MS = 20_000;
 const SAME_MOMENT_MS = 5_000;
 
-export function backupFindings(
-  scene: Scene,
-  copies?: CopiesView,
-  backups?: Reports,
-  clusterBackups?: Reports,
-): readonly Finding[] {
+export function backupFindings(scene: Scene): readonly Finding[] {
   const records = [...scene.tx.all("volumeBackup")];
-  const own = [backupOf(scene.tx) ?? []].flat();
-  const stalls = [
-    ...stallFindings(scene, records, backups),
-    ...stallFindings(scene, own, clusterBackups),
-  ];
-  const stalled = new Set(stalls.flatMap(({ aliases = [] }) => aliases));
   return [
-    ...stalls,
-    ...failureFindings(scene, [...records, ...own], stalled),
+    ...runFindings(scene, records, scene.views.read(BACKUPS_VIEW)),
     ...records.flatMap((record) => dropFinding(scene, record) ?? []),
-    ...records.flatMap((record) => lapseFinding(scene, record, copies) ?? []),
     ...shadowedFolders(scene.tx).map((folder) => shadowFinding(scene, folder)),
   ];
+}
+
+/** Finds the runs that hang, fail or are overdue. */
+export function runFindings(
+  scene: Scene,
+  records: readonly VolumeBackup[],
+  reports: Reports | undefined,
+): readonly Finding[] {
+  const stalls = stallFindings(scene, records, reports);
+  const stalled = new Set(stalls.flatMap(({ aliases = [] }) => aliases));
+  return [...stalls, ...failureFindings(scene, records, stalled)];
 }
 
 function aboutVolume(
@@ -114,21 +109,9 @@ function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
   };
 }
 
-/** True after `docker volume rm` on the home. `skep volume rm` removes the record itself. */
-function isRemoved({ tx }: Scene, name: string, copies: CopiesView | undefined): boolean {
-  const home = tx.get("volumeHome", name);
-  if (!binds(home) || parseFolderName(name) !== undefined) return false;
-  const list = copies?.holdings.get(home.nodeId);
-  return !!list && !list.get(name)?.copies.some(({ role }) => role === "other");
-}
-
-function lapseFinding(
-  scene: Scene,
-  record: VolumeBackup,
-  copies: CopiesView | undefined,
-): Finding | undefined {
+export function lapseFinding(scene: Scene, record: VolumeBackup): Finding | undefined {
   const { id, lapse, last } = record;
-  if (lapse === undefined || isRemoved(scene, id, copies)) return undefined;
+  if (lapse === undefined) return undefined;
   return {
     ...aboutVolume(scene, "backup-lapse", id),
     title: `Volume ${namesOf([id])} is ${last === undefined ? "not" : "no longer"} backed up`,

@@ -3,7 +3,13 @@
 import { sh } from "../../../shared/util/command-line.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { paragraphOf } from "../../../shared/util/plain-text.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../checks/finding.ts";
 import { namesOf } from "../../checks/wording.ts";
 import { disputeAdvice, whoHas } from "../../volumes/advice.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
@@ -33,7 +39,7 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
     const hint = services.length === 0 ? " Deploy its service again first." : "";
     const text = `Say which copy the tasks shall use. Skep keeps the other one.${hint}`;
     const { intro, alternatives } = advice;
-    return {
+    return newFinding({
       key: `disputed-volume ${volumes[0]}`,
       aliases: volumes.map((volume) => `copies ${volume}`),
       kind: "waiting-volume",
@@ -42,7 +48,6 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       cause: advice.isPending ? advice.text : `${whoHas(copies)}.`,
       startedMs: Math.min(...copies.map(({ meta }) => meta.updatedMs)),
       ...(!advice.isPending && { needsAction: true }),
-      evidence: {},
       consequences: services.map(({ id, name }) => ({
         text: `${name} starts no task until you decide`,
         service: id,
@@ -54,6 +59,6 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
       },
       services,
       nodes: nodes.map(nodeSubject),
-    };
+    });
   });
 }

@@ -1,14 +1,19 @@
 /** Knows every copy of a volume, lets a person use or delete one, and deletes those that are redundant. */
+
 import { jsonBytes } from "../../../shared/domain/api/json-bytes.ts";
 import { asking, askLeader } from "../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { type HandlerOf, json, type Route } from "../../api/route.ts";
+import { seldom } from "../../checks/finding.ts";
 import { VOLUME_LISTS } from "../../volumes/mounts/lists.ts";
 import { CopiesLoop } from "./copies-loop.ts";
 import { discardCopies, discardOldCopies, removeVolume } from "./delete.ts";
+import { disputeFindings } from "./disputed-volumes.ts";
+import { lapsedBackupFindings } from "./lapsed-backups.ts";
 import { startMounters } from "./mounters-loop.ts";
 import { showDeletion, surveyCopies } from "./report.ts";
 import { useCopies } from "./use.ts";
+import { vanishedVolumeFindings } from "./vanished-volumes.ts";
 
 const listCopies: HandlerOf<"GET /skep/v1/volume-copies"> = async ({ query, signal }, ports) => {
   const argumentsJson = jsonBytes({ Refresh: ["1", "true"].includes(query.get("refresh") ?? "") });
@@ -64,6 +69,11 @@ const ROUTES: readonly Route[] = [
 ];
 
 export const VOLUME_COPIES: ManagerFeature = {
+  problemChecks: [
+    seldom(disputeFindings),
+    seldom(vanishedVolumeFindings),
+    seldom(lapsedBackupFindings),
+  ],
   actingDuty(ports, signal) {
     new CopiesLoop(ports).start(signal);
     startMounters(ports, signal);

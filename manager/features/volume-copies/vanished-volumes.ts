@@ -2,7 +2,13 @@
 
 import type { VolumeHome } from "../../../shared/domain/objects.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../checks/finding.ts";
 import { recoveryAdvice } from "../../volumes/advice.ts";
 import { dataChoice } from "../../volumes/alternatives.ts";
 import { clusterWaits, waitsForHome } from "../../volumes/policy.ts";
@@ -25,7 +31,7 @@ function findingOf({ tx, volumes }: Scene, home: VolumeHome): Finding | undefine
   const choice = advice?.alternatives[0] && dataChoice(volumes, [home], advice);
   const afresh = emptyStartOf(volumes, [id]);
   const since = fault === "replaced" ? ", and another one has its name now" : "";
-  return {
+  return newFinding({
     key: `vanished-volume ${id}`,
     kind: "waiting-volume",
     severity: "critical",
@@ -33,7 +39,6 @@ function findingOf({ tx, volumes }: Scene, home: VolumeHome): Finding | undefine
     cause: `It was deleted outside Skep, as by a prune at the engine's own socket${since}.`,
     startedMs: meta.updatedMs,
     needsAction: true,
-    evidence: {},
     consequences: services.map(({ id: service, name }) => ({
       text: `${name} can't start with its data`,
       service,
@@ -47,5 +52,5 @@ function findingOf({ tx, volumes }: Scene, home: VolumeHome): Finding | undefine
     },
     services,
     nodes: node === undefined ? [] : [nodeSubject(node)],
-  };
+  });
 }

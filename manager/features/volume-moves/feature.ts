@@ -1,11 +1,14 @@
 /** Moves volumes to other nodes with their tasks: on request, or by `skep.volume=follow`. */
+
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ManagerFeature, ServiceCheck } from "../../api/feature.ts";
+import { seldom } from "../../checks/finding.ts";
 import { VOLUME_LABEL } from "../../volumes/labels.ts";
 import { asksToFollow, hasFollowingVolumes, homedVolumesOf } from "../../volumes/policy.ts";
 import { MOVE_ACTIONS } from "./actions.ts";
 import { startFollowing } from "./follow-loop.ts";
 import { MovesLoop } from "./moves-loop.ts";
+import { stalledMoveFindings } from "./problems.ts";
 import { MOVE_ROUTES } from "./routes.ts";
 import { moveEvent, moveMetrics } from "./telemetry.ts";
 
@@ -20,6 +23,7 @@ const followWarnings: ServiceCheck = (_tx, spec, stored) => {
 };
 
 export const VOLUME_MOVES: ManagerFeature = {
+  problemChecks: [seldom(stalledMoveFindings)],
   check: followWarnings,
   duty: startFollowing,
   actingDuty: (ports, signal) => new MovesLoop(ports).start(signal),

@@ -58,5 +58,7 @@ test.each([
   const get = (_kind, id) => ({ id, spec: {}, description: { hostname: id }, status: { state } });
   const scene = { tx: { all: () => [move], get }, now: 600_000 };
   const moves = { progressOf: () => ({ sinceMs: 0, isNodesTurn: true, ...more }) };
-  expect(stalledMoveFindings(scene, moves).map(({ severity }) => severity)).toEqual(severities);
+  expect(
+    stalledMoveFindings({ ...scene, views: { read: () => moves } }).map(({ severity }) => severity),
+  ).toEqual(severities);
 });

@@ -2,22 +2,28 @@
 
 import type { VolumeMove } from "../../../shared/domain/objects.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { type Finding, nodeSubject, ownedBy, type Scene } from "../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  ownedBy,
+  type Scene,
+} from "../../checks/finding.ts";
 import { namesOf, sentence } from "../../checks/wording.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import { isUnderWay, STOPPED } from "../../volumes/under-way.ts";
-import type { MovesView } from "./moves-loop.ts";
+import { MOVES } from "./moves-loop.ts";
 import { waitText } from "./wait-text.ts";
 
 /** To list a volume with millions of files takes minutes, and copies no byte. */
 const STALL_MS = 5 * 60_000;
 
-export function stalledMoveFindings(scene: Scene, moves?: MovesView): readonly Finding[] {
-  return [...scene.tx.all("volumeMove")].flatMap((move) => findingOf(scene, move, moves) ?? []);
+export function stalledMoveFindings(scene: Scene): readonly Finding[] {
+  return [...scene.tx.all("volumeMove")].flatMap((move) => findingOf(scene, move) ?? []);
 }
 
-function findingOf({ tx, now }: Scene, move: VolumeMove, moves?: MovesView): Finding | undefined {
-  const progress = moves?.progressOf(move);
+function findingOf({ tx, now, views }: Scene, move: VolumeMove): Finding | undefined {
+  const progress = views.read(MOVES)?.progressOf(move);
   if (!isUnderWay(move) || !progress?.isNodesTurn || now - progress.sinceMs < STALL_MS)
     return undefined;
   // The tasks that wait for such a move are the problem (stalled.ts).
@@ -30,9 +36,8 @@ function findingOf({ tx, now }: Scene, move: VolumeMove, moves?: MovesView): Fin
   const names = move.volumes.map(({ name }) => name);
   const what = `${isRestore ? "restore" : "move"} of ${namesOf(names)}`;
   const hosts = namesOf(nodes.map((node) => nodeSubject(node).name));
-  return {
+  return newFinding({
     key: `stalled-move ${move.id}`,
-    aliases: [`stalled-move ${move.id}`],
     kind: "waiting-volume",
     severity: "warning",
     title: `The ${what} makes no progress`,
@@ -42,14 +47,11 @@ function findingOf({ tx, now }: Scene, move: VolumeMove, moves?: MovesView): Fin
         : `no data have been copied during the step "${move.step}"`,
     ),
     startedMs: progress.sinceMs,
-    evidence: {},
-    consequences: [],
     next: {
       text: `Check the disks of ${hosts}${isRestore ? ", and the repository's storage" : ""}. Or give the ${what} up.`,
       command: sh`skep volume move --cancel ${names[0] ?? ""}`,
     },
-    services: [],
     nodes: nodes.map(nodeSubject),
     ...ownedBy(names.map((name) => ownerOfVolume(tx, name))),
-  };
+  });
 }

@@ -204,21 +204,16 @@ export interface TwinWriters {
 export interface Notice {
   /** A stable name for programs, like "unused-path". */
   readonly kind: string;
-  /** Only of `plain-networks`: it stands in the headline in place of "All is well". */
+  /** Stands in the headline in place of "All is well". Most notices have none. */
   readonly title?: string;
+  /** The command that the headline advises, in backticks. */
+  readonly command?: string;
   /** In whole sentences. Managers copy and save each change, so keep running clocks out of it. */
   readonly text: string;
   readonly services: readonly Subject[];
   readonly nodes: readonly Subject[];
   /** Set if the text is about one team's stack alone. That team sees only such notices. */
   readonly owner?: string;
-}
-
-/** The kind of the notice about networks that are not encrypted between public addresses. */
-export const PLAIN_NETWORKS = "plain-networks";
-
-export function plainNetworksNotice(list: Pick<ProblemList, "notices">): Notice | undefined {
-  return list.notices?.find(({ kind }) => kind === PLAIN_NETWORKS);
 }
 
 /** `GET /skep/v1/problems`. Every manager answers, also without a quorum. */

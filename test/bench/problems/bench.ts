@@ -5,6 +5,7 @@ import { Judge } from "../../../manager/features/problems/judge.ts";
 import { EMPTY_LEDGER } from "../../../manager/features/problems/ledger.ts";
 import { Verdicts } from "../../../manager/features/problems/verdicts/verdicts.ts";
 import { clusterForTest } from "../../../manager/gateway/testing/gateway.ts";
+import { FEATURES } from "../../../manager/process/features.ts";
 import { storeForTest } from "../../../manager/store/testing.ts";
 import { updateInParts } from "../../../manager/store/update-in-parts.ts";
 import { NO_VIEWS } from "../../../manager/topics/duty-views.ts";
@@ -57,8 +58,11 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
   });
 
   const verdicts = new Verdicts();
+  const checks = FEATURES.flatMap(({ problemChecks = [] }) => problemChecks);
   let judge: Judge;
-  const loadMs = timed(() => store.view((tx) => (judge = new Judge(tx, EMPTY_LEDGER, verdicts))));
+  const loadMs = timed(() =>
+    store.view((tx) => (judge = new Judge(tx, EMPTY_LEDGER, verdicts, checks))),
+  );
   console.log(`a new leader reads ${services * replicas} tasks: ${loadMs.toFixed(0)} ms`);
 
   let [changes, applyMs] = [0, 0];
@@ -92,9 +96,7 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
       for (let hasMore = true; hasMore; ) {
         turns.push(timed(() => (hasMore = store.view((tx) => judge.countAhead(tx)))));
       }
-      turns.push(
-        timed(() => (ledger = store.view((tx) => judge.pass(tx, { ...seen, validityOf() {} })))),
-      );
+      turns.push(timed(() => (ledger = store.view((tx) => judge.pass(tx, seen)))));
     }
     const mean = (turns.reduce((sum, ms) => sum + ms) / passes).toFixed(2);
     const list = `${ledger.open.length} problems, ${JSON.stringify(ledger).length} bytes`;

@@ -1,9 +1,11 @@
 /** A VolumeCluster with three managers' lists of problems. The managers share its store. */
+
 import { onTestFinished } from "vitest";
 import { ProblemsLoop } from "../../../manager/features/problems/problems-loop.ts";
 import type { KeptProblems } from "../../../manager/features/problems/source.ts";
 import { admit } from "../../../manager/features/start-order/writes.ts";
 import { newService } from "../../../manager/orchestrator/next-spec.ts";
+import { FEATURES } from "../../../manager/process/features.ts";
 import type { RaftStatus } from "../../../manager/raft/consensus.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
@@ -108,6 +110,7 @@ export class ProblemCluster extends MoveCluster {
       {
         store: this.store,
         clock: this.clock,
+        features: FEATURES,
         views: { read: (key) => this.views.read(key) ?? this.leaderViews.read(key) },
         logger: { ...silentLogger, error: (fields) => this.#errors.push(fields) },
         consensus: {

@@ -108,11 +108,11 @@ test.each(COMMANDS)("%s says so if it cannot read the problems", async (command)
 test("skep status names two services that write one volume, and lists no problem", async () => {
   const { cluster, status } = await terminal();
   for (const name of [NAME, "shop_pg"]) await cluster.add(name, on("d", mounting(["data"], STACK)));
-  const [headline, writers] = (await status()).split("\n");
-  expect([headline, writers]).toEqual([
-    expect.stringMatching(/^\? No problem so far .* several services write the same data/),
+  const text = await status();
+  expect(text).toMatch(/^! Several services write the same data in cluster/);
+  expect(text).toContain(
     "  Writers:  shop_db, shop_pg write the volume data with the same image and command.",
-  ]);
+  );
   await cluster.scale(NAME, 0);
   await cluster.run(4);
   expect(await status()).toContain("All is well");

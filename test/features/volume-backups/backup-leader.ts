@@ -1,11 +1,13 @@
 /** The leader's side of backups, on virtual time. A test answers the orders in the nodes' place. */
+
 import { parseAction } from "../../../manager/api/action.ts";
 import { addVersion } from "../../../manager/control/file-versions.ts";
 import { VOLUME_BACKUPS } from "../../../manager/features/volume-backups/feature.ts";
 import { backupMetrics } from "../../../manager/features/volume-backups/metrics.ts";
 import { backupFindings } from "../../../manager/features/volume-backups/problems.ts";
+import { lapsedBackupFindings } from "../../../manager/features/volume-copies/lapsed-backups.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
-import { DutyViews } from "../../../manager/topics/duty-views.ts";
+import { DutyViews, NO_VIEWS } from "../../../manager/topics/duty-views.ts";
 import { utf8Bytes } from "../../../shared/domain/api/json-bytes.ts";
 import { BACKUPS } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { newId } from "../../../shared/util/ids.ts";
@@ -92,7 +94,10 @@ export const metric = (name: string) =>
 
 export const problems = () =>
   cluster.store
-    .view((tx) => backupFindings({ tx, now: cluster.clock.now() }))
+    .view((tx) => {
+      const scene = { tx, now: cluster.clock.now(), views: NO_VIEWS };
+      return [...backupFindings(scene), ...lapsedBackupFindings(scene)];
+    })
     .map(({ title, cause, next }) => `${title}. ${cause} ${next.command}`);
 
 export async function backUp(outcome?: object): Promise<void> {

@@ -5,6 +5,7 @@ import { coverageOf } from "../../../manager/features/cluster-backups/coverage.t
 import { jobsOf } from "../../../manager/features/volume-backups/jobs.ts";
 import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
 import { backupFindings } from "../../../manager/features/volume-backups/problems.ts";
+import { NO_VIEWS } from "../../../manager/topics/duty-views.ts";
 import { newCopy } from "../../../manager/volumes/copies.ts";
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
@@ -46,7 +47,9 @@ describe("a drop in size", () => {
       "The backup of data is far smaller than before. The volume has 20 B in snapshot 77e0c3d2, " +
         "but had 2.00 KiB in snapshot 5c1f09ab. skep volume backup --accept-size data",
     );
-    const found = cluster.store.view((tx) => backupFindings({ tx, now: cluster.clock.now() }));
+    const found = cluster.store.view((tx) =>
+      backupFindings({ tx, now: cluster.clock.now(), views: NO_VIEWS }),
+    );
     expect(found.at(-1).next.alternatives.map(({ loses }) => loses)).toEqual([
       expect.stringContaining("the snapshots from before the drop"),
       expect.stringContaining("what was written to data"),

@@ -1,8 +1,11 @@
 /** How callers get in: the logins' records, their port, and the tokens of CI jobs. */
+
 import type { ManagerFeature } from "../../../api/feature.ts";
+import { seldom } from "../../../checks/finding.ts";
 import { OIDC_ROUTE } from "../oidc/route.ts";
 import { closePort, openPort, showPort } from "../port/actions.ts";
 import { orderPorts } from "../port/port-loop.ts";
+import { accessPortFindings } from "../port/problems.ts";
 import { PORT_ROUTES } from "../port/routes.ts";
 import {
   changeStackGrants,
@@ -12,10 +15,12 @@ import {
   updateLogin,
 } from "./actions.ts";
 import { removeExpiredLogins } from "./expiry-loop.ts";
+import { waitingLoginFindings } from "./problems.ts";
 import { LOGIN_ROUTES } from "./routes.ts";
 import { TASK_ROUTE } from "./task-route.ts";
 
 export const LOGINS: ManagerFeature = {
+  problemChecks: [seldom(waitingLoginFindings), seldom(accessPortFindings)],
   routes: [...LOGIN_ROUTES, TASK_ROUTE, ...PORT_ROUTES, OIDC_ROUTE],
   clusterActions: {
     "create-login": createLogin,

@@ -2,6 +2,7 @@
 
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { Finding, Scene } from "../../../checks/finding.ts";
+import { newFinding } from "../../../checks/finding.ts";
 import { printedIn, reasonText, sentence } from "../../../checks/wording.ts";
 import { drillOf } from "./plan-drill.ts";
 
@@ -9,7 +10,7 @@ export function drillFindings({ tx }: Scene): readonly Finding[] {
   const { error, endedMs = 0 } = drillOf(tx)?.last ?? {};
   if (error === undefined) return [];
   return [
-    {
+    newFinding({
       key: "failed-drill",
       aliases: ["drill"],
       kind: "failed-backup",
@@ -23,8 +24,6 @@ export function drillFindings({ tx }: Scene): readonly Finding[] {
         text: "`skep backup drill --last` shows all that it found. Fix the cause, then drill again.",
         command: sh`skep backup drill`,
       },
-      services: [],
-      nodes: [],
-    },
+    }),
   ];
 }

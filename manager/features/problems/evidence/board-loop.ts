@@ -4,11 +4,12 @@ import { PROBE_KINDS, type ProbeKind } from "../../../../shared/domain/verdict/e
 import { probeTopic } from "../../../../shared/domain/verdict/probe-topic.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../../api/feature.ts";
+import { onChange } from "../../../store/on-change.ts";
 import { EVIDENCE, EvidenceBoard } from "./board.ts";
 
 /** @param onReport called when the board has a node's new round */
 export function followProbes(
-  { topics, views, clock }: ActingPorts,
+  { topics, views, clock, store }: ActingPorts,
   onReport: (kind: ProbeKind, nodeId: NodeId) => void,
   signal: AbortSignal,
 ): EvidenceBoard {
@@ -20,6 +21,9 @@ export function followProbes(
       onReport(kind, nodeId);
     });
   }
+  const forget = (): void =>
+    store.view((tx) => board.forgetNodes((id) => tx.get("node", id) === undefined));
+  onChange(store, ({ table, after }) => table === "node" && !after, forget, signal);
   views.publish(EVIDENCE, board, signal);
   return board;
 }

@@ -1,8 +1,7 @@
-/** Lists and runs the checks that judge evidence. */
+/** Lists the checks that judge evidence, and gives them the board. */
 
-import type { Scene } from "../../../checks/finding.ts";
+import type { Check } from "../../../checks/finding.ts";
 import { EVIDENCE } from "./board.ts";
-import type { EvidenceCheck, Judgement } from "./check.ts";
 import { checkConnections } from "./connections.ts";
 import { checkDisks } from "./disks.ts";
 import { checkLoops } from "./loops.ts";
@@ -11,7 +10,7 @@ import { checkOverdue } from "./overdue.ts";
 import { checkPaths } from "./paths.ts";
 import { checkSites } from "./sites.ts";
 
-const CHECKS: readonly EvidenceCheck[] = [
+export const EVIDENCE_CHECKS: readonly Check[] = [
   checkPaths,
   checkNetworks,
   checkConnections,
@@ -19,14 +18,8 @@ const CHECKS: readonly EvidenceCheck[] = [
   checkSites,
   checkLoops,
   checkOverdue,
-];
-
-export function judgeEvidence(scene: Scene): Required<Judgement> {
+].map((check) => (scene) => {
   const board = scene.views.read(EVIDENCE);
   board?.advance(scene.now);
-  const judgements = board === undefined ? [] : CHECKS.map((check) => check(scene, board));
-  return {
-    findings: judgements.flatMap(({ findings = [] }) => findings),
-    notices: judgements.flatMap(({ notices = [] }) => notices),
-  };
-}
+  return board === undefined ? [] : check(scene, board);
+});

@@ -3,6 +3,7 @@
 import type { EvidenceItem } from "../../../../shared/domain/verdict/evidence.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { Finding, Scene } from "../../../checks/finding.ts";
+import { newFinding } from "../../../checks/finding.ts";
 import type { RaftMember } from "../../../raft/consensus.ts";
 import { countOf, managerSubject } from "../nodes/quorum.ts";
 import { type EvidenceBoard, OVERDUE_MS } from "./board.ts";
@@ -74,7 +75,7 @@ function findingOf(
   const { title, cause, step } = WORDINGS[fault](subject.name, managerSubject(tx, leader).name);
   const stopsCluster = fault !== "unanswered" && (isBehind || member.leader);
   const isOfLog = fault === "stores-nothing" || fault === "applies-nothing";
-  return {
+  return newFinding({
     key: `stalled-writes ${member.nodeId}`,
     aliases: [member.nodeId],
     kind: "stalled-writes",
@@ -86,15 +87,13 @@ function findingOf(
     title: stopsCluster ? `${title}, so nothing can be changed` : title,
     cause,
     startedMs: now - STALLED_MS,
-    evidence: {},
     consequences: stopsCluster
       ? [{ text: "Running tasks go on, but nothing is deployed, restarted or moved" }]
       : [],
     next: { text: step, command: sh`skep raft status` },
-    services: [],
     nodes: [subject],
     ...(fault === "stores-nothing" && { lostManagers: [member.nodeId] }),
-  };
+  });
 }
 
 /** A recent commit is evidence. In an idle cluster, the synced disks of a quorum stand in for one. */

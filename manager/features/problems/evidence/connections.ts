@@ -6,11 +6,16 @@ import { UNANSWERED } from "../../../../shared/features/problems/network-causes.
 import { sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import { reasonText } from "../../../checks/wording.ts";
 import { isPausedBySkep } from "../tasks/frozen-tasks.ts";
 import type { EvidenceBoard, NodeResult } from "./board.ts";
-import type { Judgement } from "./check.ts";
 import { isPresent, ownProblemsOf, serves } from "./expected.ts";
 import { distinct, listed } from "./network-use.ts";
 
@@ -24,16 +29,14 @@ interface Call {
 /** The node has already watched for 20 s. */
 const GRACE_MS = 7_000;
 
-export function checkConnections(scene: Scene, board: EvidenceBoard): Judgement {
+export function checkConnections(scene: Scene, board: EvidenceBoard): readonly Finding[] {
   const calls = board
     .failuresOf("network")
     .filter(({ cause }) => cause === UNANSWERED)
     .flatMap((result) => callsOf(scene, result));
-  return {
-    findings: [...groupBy(calls, ({ service }) => `network ${UNANSWERED} ${service.id}`)]
-      .filter(([key]) => scene.hasLasted("network", key, GRACE_MS))
-      .flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []),
-  };
+  return [...groupBy(calls, ({ service }) => `network ${UNANSWERED} ${service.id}`)]
+    .filter(([key]) => scene.hasLasted("network", key, GRACE_MS))
+    .flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []);
 }
 
 /** Returns nothing if any called task has a reason for its silence. */
@@ -57,7 +60,7 @@ function findingOf(scene: Scene, key: string, calls: readonly Call[]): Finding |
   const from = distinct(calls.map((call) => nodeSubject(call.from)));
   const to = distinct(calls.map((call) => nodeSubject(call.to)));
   const nodes = distinct([...from, ...to]);
-  return {
+  return newFinding({
     key,
     aliases: [key],
     kind: "network",
@@ -72,7 +75,6 @@ function findingOf(scene: Scene, key: string, calls: readonly Call[]): Finding |
     title: `Connections to ${service.name} on ${listed(to)} get no answer`,
     cause: `On ${nodeSubject(first.from).name}, ${reasonText(first.detail)}`,
     startedMs: scene.now - GRACE_MS,
-    evidence: {},
     consequences: [
       { text: `Tasks on ${listed(from)} wait for ${service.name} until they time out` },
     ],
@@ -82,5 +84,5 @@ function findingOf(scene: Scene, key: string, calls: readonly Call[]): Finding |
     },
     services: [{ ...service, isUnreachable: true }],
     nodes,
-  };
+  });
 }

@@ -14,12 +14,17 @@ import {
 import { DISK_USES, type DiskUse } from "../../../../shared/features/problems/disks-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import { namesOf } from "../../../checks/wording.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { avoidanceOf, type DiskSickness } from "../nodes/sickness.ts";
 import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
-import type { Judgement } from "./check.ts";
 
 const CONTENTS: Readonly<Record<DiskUse, string>> = {
   engine: "the container engine's data",
@@ -69,7 +74,7 @@ function failsEverywhere(tx: ReadTx, board: EvidenceBoard, use: DiskUse): boolea
 }
 
 /** A node that is down has that problem instead. */
-export function checkDisks(scene: Scene, board: EvidenceBoard): Judgement {
+export function checkDisks(scene: Scene, board: EvidenceBoard): readonly Finding[] {
   const findings: Finding[] = [];
   for (const [id, probe] of board.probesOf("disk")) {
     const disks = failingDisksOf(probe);
@@ -78,7 +83,7 @@ export function checkDisks(scene: Scene, board: EvidenceBoard): Judgement {
     if (scene.hasLasted("failing-disk", id, DISK_FAULT_GRACE_MS))
       findings.push(findingOf(scene, node, disks));
   }
-  return { findings };
+  return findings;
 }
 
 function findingOf({ tx, now }: Scene, node: Node, disks: readonly FailingDisk[]): Finding {
@@ -100,20 +105,19 @@ function findingOf({ tx, now }: Scene, node: Node, disks: readonly FailingDisk[]
       "Healthy replicas on other nodes get the traffic, and replicas without data are replaced",
     hitsSkepd && "skepd stores nothing there, and could not start again",
   ];
-  return {
+  return newFinding({
     key: `failing-disk ${node.id}`,
     kind: "failing-disk",
     severity: hitsTasks ? "critical" : "warning",
     title: `A disk of ${name} ${VERBS[fault]}`,
     cause: disks.map(describeDisk).join(" "),
     startedMs: now - DISK_FAULT_GRACE_MS - (fault === "hang" ? DISK_HANG_MS : 0),
-    evidence: {},
     consequences: [...texts.flatMap((text) => (text ? { text } : [])), ...avoidanceOf([node])],
     next: repairOf(nodeSubject(node), fault),
     services,
     nodes: [nodeSubject(node)],
     ...(hitsSkepd && node.manager !== undefined && { lostManagers: [node.id] }),
-  };
+  });
 }
 
 function describeDisk({ use, about = [], detail = "unknown error" }: FailingDisk): string {

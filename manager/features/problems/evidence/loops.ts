@@ -8,17 +8,22 @@ import { isTerminal } from "../../../../shared/domain/task-state.ts";
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { MINUTE_MS } from "../../../../shared/util/time-units.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import { namesOf, sentence } from "../../../checks/wording.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import type { EvidenceBoard, NodeResult } from "./board.ts";
-import type { Judgement } from "./check.ts";
 
 /** The node has waited a minute already. This lets a loop recover that only lacked a leader. */
 const GRACE_MS = 5_000;
 
-export function checkLoops(scene: Scene, board: EvidenceBoard): Judgement {
+export function checkLoops(scene: Scene, board: EvidenceBoard): readonly (Finding | Notice)[] {
   const findings: Finding[] = [];
   const notices: Notice[] = [];
   for (const [nodeId, { failures }] of board.probesOf("loop")) {
@@ -33,7 +38,7 @@ export function checkLoops(scene: Scene, board: EvidenceBoard): Judgement {
     }
     if (needed.size > 0) findings.push(findingOf(scene, node, needed));
   }
-  return { findings, notices };
+  return [...findings, ...notices];
 }
 
 /** A worker may lie, so it speaks only for the services that have a task or an edge there. */
@@ -67,7 +72,7 @@ function findingOf(
   const [cause = "", ...others] = [...needed.keys()].map(textOf);
   const services = [...new Set([...needed.values()].flat())].map(serviceSubject);
   const key = `failing-loop ${node.id}`;
-  return {
+  return newFinding({
     key,
     aliases: [key],
     kind: "failing-loop",
@@ -76,7 +81,6 @@ function findingOf(
     title: titleOf(node),
     cause,
     startedMs: now - MINUTE_MS,
-    evidence: {},
     consequences: [
       { text: `That may affect ${namesOf(services.map(({ name }) => name))}` },
       ...others.map((text) => ({ text })),
@@ -87,5 +91,5 @@ function findingOf(
     },
     services,
     nodes: [nodeSubject(node)],
-  };
+  });
 }

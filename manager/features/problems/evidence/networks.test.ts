@@ -64,8 +64,8 @@ function start() {
         );
       }
       return {
-        findings: withCausesJoined(judged.flatMap(({ findings = [] }) => findings)),
-        notices: judged.flatMap(({ notices = [] }) => notices),
+        findings: withCausesJoined(judged.flat().filter((one) => "severity" in one)),
+        notices: judged.flat().filter((one) => "text" in one),
       };
     },
   };

@@ -4,10 +4,15 @@ import type { Node } from "../../../../shared/domain/objects.ts";
 import type { Notice, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import { UNANSWERED } from "../../../../shared/features/problems/network-causes.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import { reasonText } from "../../../checks/wording.ts";
 import type { EvidenceBoard } from "./board.ts";
-import type { Judgement } from "./check.ts";
 import { distinct, listed, NetworkUse } from "./network-use.ts";
 import { type HarmfulCause, isHarmful, wordsOf } from "./network-wording.ts";
 
@@ -23,7 +28,7 @@ interface NodeFault {
 /** This is longer than a node's round, so a fault that the node repairs at once is never shown. */
 const GRACE_MS = 15_000;
 
-export function checkNetworks(scene: Scene, board: EvidenceBoard): Judgement {
+export function checkNetworks(scene: Scene, board: EvidenceBoard): readonly (Finding | Notice)[] {
   const use = new NetworkUse(scene.tx);
   const faults = board
     .failuresOf("network")
@@ -44,12 +49,12 @@ export function checkNetworks(scene: Scene, board: EvidenceBoard): Judgement {
     faults.filter(({ services }) => services.length === 0),
     ({ detail }) => detail,
   );
-  return {
-    findings: [...harmful].flatMap(([cause, alike]) =>
+  return [
+    ...[...harmful].flatMap(([cause, alike]) =>
       isHarmful(cause) ? findingOf(scene, use, cause, alike) : [],
     ),
-    notices: [...harmless].map(([detail, alike]) => noticeOf(detail, alike)),
-  };
+    ...[...harmless].map(([detail, alike]) => noticeOf(detail, alike)),
+  ];
 }
 
 function findingOf(
@@ -62,19 +67,18 @@ function findingOf(
   const services = distinct(faults.flatMap((fault) => fault.services));
   const networks = use.networksOf(faults.flatMap(({ about }) => about));
   const first = faults.find(({ node }) => node.id === nodes[0]?.id);
-  return {
+  return newFinding({
     key: `network ${cause}`,
     aliases: faults.map(({ key }) => key),
     kind: "network",
     severity: "critical",
     cause: `On ${nodes[0]?.name ?? ""}, ${reasonText(first?.detail ?? "")}`,
     startedMs: now - GRACE_MS,
-    evidence: {},
     consequences: [{ text: `Connections of ${listed(services)} fail there` }],
     services: services.map((service) => ({ ...service, isUnreachable: true })),
     nodes,
     ...wordsOf(cause, { nodes, services, networks }),
-  };
+  });
 }
 
 function noticeOf(detail: string, faults: readonly NodeFault[]): Notice {

@@ -6,9 +6,8 @@ import type { Node } from "../../../../shared/domain/objects.ts";
 import { PROBE_KINDS, type ProbeKind } from "../../../../shared/domain/verdict/evidence.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { type Finding, nodeSubject, type Scene } from "../../../checks/finding.ts";
+import { type Finding, newFinding, nodeSubject, type Scene } from "../../../checks/finding.ts";
 import { type EvidenceBoard, OVERDUE_MS } from "./board.ts";
-import type { Judgement } from "./check.ts";
 
 const QUESTIONS: Readonly<Record<ProbeKind, string>> = {
   disk: "its disks take writes",
@@ -21,7 +20,10 @@ const QUESTIONS: Readonly<Record<ProbeKind, string>> = {
 /** A node that returns counts as ready a moment before its reports arrive. */
 const GRACE_MS = 5_000;
 
-export function checkOverdue({ tx, now, hasLasted }: Scene, board: EvidenceBoard): Judgement {
+export function checkOverdue(
+  { tx, now, hasLasted }: Scene,
+  board: EvidenceBoard,
+): readonly Finding[] {
   const overdue = new Map<Node, ProbeKind[]>();
   for (const kind of PROBE_KINDS) {
     for (const [nodeId, probe] of board.probesOf(kind)) {
@@ -30,9 +32,9 @@ export function checkOverdue({ tx, now, hasLasted }: Scene, board: EvidenceBoard
         cached(overdue, node, () => []).push(kind);
     }
   }
-  const findings = [...overdue].map(([node, kinds]): Finding => {
+  return [...overdue].map(([node, kinds]): Finding => {
     const name = hostnameOf(node);
-    return {
+    return newFinding({
       key: `no-evidence ${node.id}`,
       kind: "no-evidence",
       explainedBy: ["failing-disk", "engine", "edge", "quorum", "stalled-writes"],
@@ -40,15 +42,12 @@ export function checkOverdue({ tx, now, hasLasted }: Scene, board: EvidenceBoard
       title: `Skep cannot tell whether ${name} works`,
       cause: `The node counts as ready, but a check there has given no result for ${OVERDUE_MS / 1_000} s.`,
       startedMs: now - OVERDUE_MS,
-      evidence: {},
       consequences: kinds.map((kind) => ({ text: `It is unknown whether ${QUESTIONS[kind]}` })),
       next: {
         text: `On ${name}, read the log of skepd. Restarting skepd stops no container.`,
         ...onSystem(nodeSubject(node), sh`journalctl --unit skepd --lines 50`),
       },
-      services: [],
       nodes: [nodeSubject(node)],
-    };
+    });
   });
-  return { findings };
 }

@@ -15,11 +15,16 @@ import {
 import { cached } from "../../../../shared/util/cached.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import { namesOf, reasonText } from "../../../checks/wording.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { EvidenceBoard, NodeResult } from "./board.ts";
-import type { Judgement } from "./check.ts";
 import { distinct, listed, NetworkUse } from "./network-use.ts";
 
 interface BrokenPath {
@@ -43,22 +48,19 @@ const LOST: Readonly<Record<PathCause, string>> = {
   loss: "Many packets",
 };
 
-export function checkPaths(scene: Scene, board: EvidenceBoard): Judgement {
+export function checkPaths(scene: Scene, board: EvidenceBoard): readonly (Finding | Notice)[] {
   const use = new NetworkUse(scene.tx);
   const broken = board
     .failuresOf("path")
     .flatMap((result) => brokenPath(scene, board, use, result) ?? []);
   const lasting = broken.filter((path) => hasLasted(scene, path));
-  if (lasting.length === 0) return {};
+  if (lasting.length === 0) return [];
   // Paths that have broken a little later count too, so that the first report names the right node.
   const harms = ({ services }: BrokenPath): boolean => services.length > 0;
-  if (lasting.some(harms))
-    return { findings: [findingOf(scene, board, broken.filter(harms), broken)] };
-  if (lasting.some(isClosedTunnel)) {
-    const finding = findingOf(scene, board, broken.filter(isClosedTunnel), broken);
-    return { findings: [finding] };
-  }
-  return { notices: broken.some(harms) ? [] : [noticeOf(scene, lasting)] };
+  if (lasting.some(harms)) return [findingOf(scene, board, broken.filter(harms), broken)];
+  if (lasting.some(isClosedTunnel))
+    return [findingOf(scene, board, broken.filter(isClosedTunnel), broken)];
+  return broken.some(harms) ? [] : [noticeOf(scene, lasting)];
 }
 
 /**
@@ -163,7 +165,7 @@ function findingOf(
     services.length > 0
       ? `Connections of ${listed(services)} between these nodes fail or hang`
       : "No service uses that path yet, but its connections between these nodes would fail";
-  return {
+  return newFinding({
     key: "network paths",
     aliases: [...new Set(used.map(({ key }) => key))],
     kind: "network",
@@ -172,7 +174,6 @@ function findingOf(
     title: titleOf(worst, nodes),
     cause: `From ${hostnameOf(worst.from)} to ${hostnameOf(worst.to)}, on ${networks}: ${reasonText(worst.detail)}`,
     startedMs: scene.now - GRACE_MS,
-    evidence: {},
     consequences: [{ text: consequence }],
     next: {
       text: `${repairOf(scene, worst)} On ${nodes[0]?.name}, the doctor tries each path.`,
@@ -180,7 +181,7 @@ function findingOf(
     },
     services,
     nodes,
-  };
+  });
 }
 
 function repairOf({ tx }: Scene, { cause, networks, to }: BrokenPath): string {

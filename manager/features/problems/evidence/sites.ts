@@ -20,6 +20,7 @@ import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import {
   type Finding,
   keyFor,
+  newFinding,
   nodeSubject,
   ownedBy,
   type Scene,
@@ -28,7 +29,6 @@ import {
 import { counted, hashOf, namesOf, sentence } from "../../../checks/wording.ts";
 import { isPausedBySkep } from "../tasks/frozen-tasks.ts";
 import type { EvidenceBoard, NodeProbe, NodeResult } from "./board.ts";
-import type { Judgement } from "./check.ts";
 import { isPresent, ownProblemsOf, serves } from "./expected.ts";
 
 /** What the edges say about one site, as far as the store agrees. */
@@ -57,7 +57,7 @@ const OF_NODES: readonly ProblemKind[] = [
 
 const withCause: WeakMap<NodeProbe, readonly NodeResult[]> = new WeakMap();
 
-export function checkSites(scene: Scene, board: EvidenceBoard): Judgement {
+export function checkSites(scene: Scene, board: EvidenceBoard): readonly (Finding | Notice)[] {
   const results = [...board.probesOf("site").values()].flatMap((probe) =>
     cached(withCause, probe, () => [...probe.results.values()].filter(({ cause }) => cause)),
   );
@@ -66,13 +66,11 @@ export function checkSites(scene: Scene, board: EvidenceBoard): Judgement {
   );
   const isFailure = ({ cause }: Complaint): boolean => SITE_FAILURES.some((one) => one === cause);
   const failures = groupBy(complaints.filter(isFailure), (one) => keyOf(scene, one));
-  return {
-    findings: [...failures].flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []),
-    notices: [
-      ...complaints.filter((one) => !isFailure(one)).map((one) => noticeOf(scene, one)),
-      ...firewallNotices(scene, results),
-    ],
-  };
+  return [
+    ...[...failures].flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []),
+    ...complaints.filter((one) => !isFailure(one)).map((one) => noticeOf(scene, one)),
+    ...firewallNotices(scene, results),
+  ];
 }
 
 function worstComplaint(
@@ -128,7 +126,7 @@ function findingOf(scene: Scene, key: string, alike: readonly Complaint[]): Find
   const tasks = alike.flatMap((one) => one.tasks);
   const nodes = nodesOf(scene, tasks);
   const names = namesOf(services.map(({ name }) => name));
-  return {
+  return newFinding({
     key,
     kind: "unreachable-site",
     explainedBy: [...ownProblemsOf(scene, service), ...OF_NODES],
@@ -136,13 +134,11 @@ function findingOf(scene: Scene, key: string, alike: readonly Complaint[]): Find
     title: `Requests for ${hostsOf(alike)} fail at ${edgesText(edges)}`,
     cause: `${sentence(SITE_CAUSE_TEXTS[cause])} This concerns ${counted(tasks.length, "task")} of ${names} on ${namesOf(nodes.map(hostnameOf))}.`,
     startedMs: scene.now,
-    evidence: {},
-    consequences: [],
     next: adviceFor(first),
     services,
     nodes: [...new Set([...nodes, ...edges])].map(nodeSubject),
     ...ownedBy([service.owner]),
-  };
+  });
 }
 
 function adviceFor({ service, cause, edges }: Complaint): Finding["next"] {

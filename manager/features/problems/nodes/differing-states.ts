@@ -2,6 +2,7 @@
 
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { Finding, Scene } from "../../../checks/finding.ts";
+import { newFinding } from "../../../checks/finding.ts";
 import { counted } from "../../../checks/wording.ts";
 import type { LastComparison } from "../../../consistency/messages.ts";
 import type { DutyView } from "../../../topics/duty-views.ts";
@@ -19,9 +20,8 @@ export function differingStateFindings(scene: Scene): readonly Finding[] {
   const isUnknown = last === undefined || last.report.skipped.length > 0;
   const differs = count > 0 || (isUnknown && scene.hasLasted(KIND, KIND, Number.POSITIVE_INFINITY));
   if (!differs) return [];
-  const finding: Finding = {
+  const finding = newFinding({
     key: KIND,
-    aliases: [KIND],
     kind: KIND,
     severity: "warning",
     title: "The managers' states differ",
@@ -30,14 +30,11 @@ export function differingStateFindings(scene: Scene): readonly Finding[] {
         ? `Their last comparison found a difference in ${counted(count, "object")}.`
         : "They differed, and not all of them have been compared since.",
     startedMs: last?.atMs ?? scene.now,
-    evidence: {},
     consequences: [{ text: "A new leader may undo changes" }],
     next: {
       text: "See which manager is right, and run `skep raft repair --from` with its name.",
       command: sh`skep raft check`,
     },
-    services: [],
-    nodes: [],
-  };
+  });
   return [finding];
 }

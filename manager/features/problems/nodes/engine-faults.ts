@@ -6,17 +6,15 @@ import { sicknessOf } from "../../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../../shared/domain/objects.ts";
 import type { NextStep } from "../../../../shared/domain/verdict/problem.ts";
 import type { EngineFault } from "../../../../shared/features/problems/engine-topic.ts";
+import { ENGINE_FAULTS_TOPIC } from "../../../../shared/features/problems/engine-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import { type Finding, nodeSubject, type Scene } from "../../../checks/finding.ts";
+import { type NodeReports, nodeReports } from "../../../checks/node-reports.ts";
 import { counted, reasonText } from "../../../checks/wording.ts";
-import type { DutyView } from "../../../topics/duty-views.ts";
 import { avoidanceOf, SICK_AFTER_MS } from "./sickness.ts";
 
-/** The nodes' last reports, by the topic's keys. */
-export const ENGINE_FAULTS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, EngineFault>>> = {
-  name: "engine-faults",
-};
+export const ENGINE_FAULTS: NodeReports<EngineFault> = nodeReports(ENGINE_FAULTS_TOPIC);
 
 const FAULT_MS = SICK_AFTER_MS.processes;
 

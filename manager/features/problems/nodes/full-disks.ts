@@ -12,7 +12,7 @@ import {
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
-import { type Finding, nodeSubject, type Scene } from "../../../checks/finding.ts";
+import { type Finding, newFinding, nodeSubject, type Scene } from "../../../checks/finding.ts";
 import { avoidanceOf, FULL_PERCENT, SICK_AFTER_MS } from "./sickness.ts";
 import { spaceUse } from "./space-use.ts";
 
@@ -51,14 +51,13 @@ function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
     : `is ${percentUsed(disk)}% full: ${formatBytes(disk.freeBytes)} of ${size} are free`;
   const users = lacksInodes ? [] : (disk.users ?? []);
   const use = spaceUse(tx, users, nodeSubject(node), disk.path);
-  return {
+  return newFinding({
     key: `disk ${node.id}`,
     kind: "disk",
     severity: isFull ? "critical" : "warning",
     title: `The disk of ${name} is ${isFull ? "full" : "almost full"}`,
     cause: `The file system with ${CONTENTS[disk.use]} (${disk.path}) ${how}.${use ? ` ${use.text}` : ""}`,
     startedMs: now - DISK_MS,
-    evidence: {},
     consequences: avoidanceOf([node]),
     next: use?.next ?? {
       text: `On ${name}, see what takes the room, and remove it or enlarge the disk.`,
@@ -67,7 +66,6 @@ function diskFinding({ now, tx }: Scene, node: Node, disk: NodeDisk): Finding {
         sh`du -x ${lacksInodes ? "--inodes" : "-h"} -d 2 -- ${disk.path}`,
       ),
     },
-    services: [],
     nodes: [nodeSubject(node)],
-  };
+  });
 }

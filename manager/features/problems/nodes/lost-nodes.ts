@@ -15,7 +15,13 @@ import { formatMinute, type Instant } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import { paragraphOf, plainLine } from "../../../../shared/util/plain-text.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import { namesOf, sentence } from "../../../checks/wording.ts";
 import type { RaftMember } from "../../../raft/consensus.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
@@ -27,6 +33,7 @@ import { REPLICATED_LABEL } from "../../../volumes/labels.ts";
 import type { VolumeRecords } from "../../../volumes/records.ts";
 import { rejoinedAs } from "../../../volumes/recovery.ts";
 import { answeringText } from "../../../volumes/sole-writers.ts";
+import { withRestoreOutlooks } from "../../restore-on-loss/problems.ts";
 import { isOldManager, willStop } from "../../succession/problems.ts";
 import type { CheckedService } from "../services/service-check.ts";
 import { waitersOf, waitOf } from "../services/service-findings.ts";
@@ -78,7 +85,8 @@ export function lostNodeFindings(
   return [...harmed].map(([nodes, hit]) => {
     const short = [...hit].filter(({ shortage }) => shortage !== undefined);
     const waiters = waitersOf(scene.tx, short, verdicts).filter((one) => !hit.has(one));
-    return withWaiters(findingOf(scene, nodes, [...hit], members), waiters);
+    const finding = findingOf(scene, nodes, [...hit], members);
+    return withRestoreOutlooks(scene, withWaiters(finding, waiters));
   });
 }
 
@@ -161,7 +169,7 @@ function findingOf(
   const step = nextStepOf(first, start, restoreAdvice(records, withData, ids), advice);
   // A safe command brings the data back from a machine that is in the cluster.
   const text = paragraphOf([step.text, !advice?.safeCommand && replacement]);
-  return {
+  return newFinding({
     key: `lost-node ${first.id}`,
     aliases: [...ids],
     kind: "lost-node",
@@ -169,14 +177,13 @@ function findingOf(
     title: nodes.length === 1 ? `The ${role} ${names} is down` : `The ${role}s ${names} are down`,
     cause: causeOf(first, nodes.length === 1 ? "it" : "them"),
     startedMs: downMs(first),
-    evidence: {},
     consequences: ofServices,
     ...(missed.length > 0 && { lostManagers: missed.map(({ nodeId }) => nodeId) }),
     next: isAwaited ? GO_ON_RECOVERING : { ...step, text, ...choice },
     ...(!isAwaited && expiryOf(nodes, now, advice)),
     services: worstFirst.map(({ service }) => serviceSubject(service)),
     nodes: nodes.map(nodeSubject),
-  };
+  });
 }
 
 /** Offers the data for one task's volumes, if there are any. An empty start alone is no first step. */

@@ -9,7 +9,7 @@ import {
 } from "../../../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { type Finding, nodeSubject, type Scene } from "../../../checks/finding.ts";
+import { type Finding, newFinding, nodeSubject, type Scene } from "../../../checks/finding.ts";
 import { counted, namesOf } from "../../../checks/wording.ts";
 import type { RaftMember, RaftStatus } from "../../../raft/consensus.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -78,7 +78,7 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
   if (missed.length === 0) return [];
   const nodes = missed.map((member) => managerSubject(scene.tx, member));
   const names = namesOf(nodes.map(({ name }) => name));
-  const finding: Finding = {
+  const finding = newFinding({
     key: "quorum",
     aliases: nodes.map(({ id }) => id),
     kind: "quorum",
@@ -91,15 +91,12 @@ export function unreachableFindings(scene: Scene, members: readonly RaftMember[]
         : `The managers ${names} are unreachable`,
     cause: "The leader gets no answer in Raft. The manager is stopped or locked, or cut off.",
     startedMs: scene.now - UNREACHABLE_MS,
-    evidence: {},
-    consequences: [],
     next: {
       text: `Read the warnings of skep info on ${names}, and check port 7946/tcp between the managers.`,
       command: sh`skep raft status`,
     },
-    services: [],
     nodes,
-  };
+  });
   return [finding];
 }
 

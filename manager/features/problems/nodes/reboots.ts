@@ -14,7 +14,13 @@ import { sh } from "../../../../shared/util/command-line.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import type { NodeId, TaskId } from "../../../../shared/util/ids.ts";
 import { gauge, type MetricFamily } from "../../../../shared/util/metrics.ts";
-import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  nodeSubject,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import type { DutyView } from "../../../topics/duty-views.ts";
 import type { LeaderTopic } from "../../../topics/leader-topic.ts";
@@ -129,7 +135,7 @@ function findingOf(
     command: sh`skep node reboot --cancel`,
   };
   const time = isExpected ? "That sends no notification before" : "That should have ended by";
-  return {
+  return newFinding({
     key,
     aliases: [key],
     kind: "reboot",
@@ -140,7 +146,6 @@ function findingOf(
     cause: `\`skep node reboot\` is at the step "${step}". ${time} ${formatMinute(untilMs)}.`,
     startedMs: now,
     ...(isExpected && { isExpected }),
-    evidence: {},
     consequences: short.map(({ service, shortage = "" }) => ({
       text: shortage,
       service: service.id,
@@ -148,5 +153,5 @@ function findingOf(
     next: { ...again, alternatives: [again, end] },
     services: short.map(({ service }) => serviceSubject(service)),
     nodes: [nodeSubject(node)],
-  };
+  });
 }

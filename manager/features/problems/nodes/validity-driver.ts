@@ -1,23 +1,23 @@
 /** Reads when certificates are valid, each one once. */
+
 import { lifeOf } from "../../../../shared/node/pki.ts";
-import type { Validity, ValidityOf } from "./certificates.ts";
+import type { Finding, Scene } from "../../../checks/finding.ts";
+import type { Validity } from "./certificates.ts";
+import { clusterCertificateFindings } from "./certificates.ts";
 
 /** A new leader of thousands of nodes must not read them all in one turn. */
 const READS_A_PASS = 50;
 const MAX_KEPT = 20_000;
 
-export class Validities {
-  readonly #known = new Map<string, Validity | undefined>();
+const known: Map<string, Validity | undefined> = new Map();
 
-  /** Returns the reader for one pass. */
-  reader(): ValidityOf {
-    let reads = 0;
-    if (this.#known.size > MAX_KEPT) this.#known.clear();
-    return (pem) => {
-      if (!this.#known.has(pem) && reads++ < READS_A_PASS) this.#known.set(pem, validityOf(pem));
-      return this.#known.get(pem);
-    };
-  }
+export function certificateCheck(scene: Scene): readonly Finding[] {
+  let reads = 0;
+  if (known.size > MAX_KEPT) known.clear();
+  return clusterCertificateFindings(scene, (pem) => {
+    if (!known.has(pem) && reads++ < READS_A_PASS) known.set(pem, validityOf(pem));
+    return known.get(pem);
+  });
 }
 
 /** A node's certificate is valid since ever, so the time of its issue stands for the start. */

@@ -14,7 +14,7 @@ import { theCluster } from "../../../store/the-cluster.ts";
 import type { Change, ReadTx, Store } from "../../../store/types.ts";
 import type { TelemetryStore } from "../../../telemetry/telemetry-store.ts";
 import type { LogBroker } from "../../logs/broker/log-broker-server.ts";
-import type { TaskOutput } from "./service-findings.ts";
+import type { TaskOutput } from "./trouble.ts";
 
 export interface OutputPorts {
   readonly store: Pick<Store, "view">;

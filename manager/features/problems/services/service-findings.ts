@@ -1,18 +1,12 @@
 /** Joins the troubles of services that have one cause, and adds their evidence. */
 
-import type {
-  Consequence,
-  Evidence,
-  ProblemKind,
-} from "../../../../shared/domain/verdict/problem.ts";
+import type { Consequence, ProblemKind } from "../../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import type { TaskId } from "../../../../shared/util/ids.ts";
 import {
   type Finding,
   keyFor,
   ownedBy,
-  type Scene,
   serviceSubject,
   subjectOfNode,
 } from "../../../checks/finding.ts";
@@ -23,23 +17,11 @@ import type { ReadTx } from "../../../store/types.ts";
 import { quotesOthers } from "./quoted-others.ts";
 import { type CheckedService, isWaiting } from "./service-check.ts";
 import { portsTaken } from "./start-errors.ts";
-import type { Trouble } from "./trouble.ts";
+import type { EvidenceScene, Trouble } from "./trouble.ts";
 import { deployBefore } from "./updates.ts";
-
-/** What a task has printed. */
-export interface TaskOutput extends Pick<Evidence, "logLines" | "healthOutput"> {
-  /** True if there is no output, and the task's log could not be read. */
-  readonly isUnread?: boolean;
-}
 
 export interface Troubled extends CheckedService {
   readonly trouble: Trouble;
-}
-
-export interface EvidenceScene extends Scene {
-  readonly outputs: ReadonlyMap<TaskId, TaskOutput>;
-  /** Returns the key of the open problem of the service's own. */
-  keyOf(serviceId: string): string | undefined;
 }
 
 /** A new problem waits this long for its task's output, so that the first message has it. */

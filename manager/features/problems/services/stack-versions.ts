@@ -3,13 +3,13 @@
 import type { SpecRevision, StackVersion } from "../../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { withReplicasOf } from "../../../../shared/domain/specs/spec-parts.ts";
-import type { Scene } from "../../../checks/finding.ts";
 import { rollbackOf } from "../../../orchestrator/next-spec.ts";
 import { nameOf, stackOf } from "../../stacks/members.ts";
 import { versionBefore } from "../../stacks/rollback-target.ts";
 import { isDeployed, runsAsIn, type StackHistory, specIn } from "../../stacks/versions.ts";
+import type { EvidenceScene } from "./trouble.ts";
 
-type StackScene = Pick<Scene, "tx" | "historyOf">;
+type StackScene = Pick<EvidenceScene, "tx" | "historyOf">;
 
 /** A deploy writes its version and its services' revisions at one time. */
 const SAME_WRITE_MS = 1_000;

@@ -5,6 +5,7 @@ import type { Evidence, NextStep, ProblemKind } from "../../../../shared/domain/
 import type { Instant } from "../../../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../../../shared/util/ids.ts";
 import type { Scene } from "../../../checks/finding.ts";
+import type { StackHistory } from "../../stacks/versions.ts";
 import type { Standing, Verdicts } from "../verdicts/verdicts.ts";
 import type { ServiceTasks, TaskTally } from "./service-tasks.ts";
 
@@ -33,7 +34,21 @@ export interface Trouble {
   readonly specVersion?: number;
 }
 
-export interface ServiceScene extends Scene, Standing {
+/** What a task has printed. */
+export interface TaskOutput extends Pick<Evidence, "logLines" | "healthOutput"> {
+  /** True if there is no output, and the task's log could not be read. */
+  readonly isUnread?: boolean;
+}
+
+export interface EvidenceScene extends Scene {
+  readonly outputs: ReadonlyMap<TaskId, TaskOutput>;
+  /** Returns the key of the open problem of the service's own. */
+  keyOf(serviceId: string): string | undefined;
+  /** Reads the history once in a pass. */
+  historyOf(stack: string): StackHistory;
+}
+
+export interface ServiceScene extends EvidenceScene, Standing {
   readonly service: Service;
   readonly name: string;
   readonly tasks: ServiceTasks;

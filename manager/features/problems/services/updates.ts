@@ -17,7 +17,6 @@ import type { Instant } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { specRevisionId } from "../../../../shared/util/ids.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
-import type { Scene } from "../../../checks/finding.ts";
 import { sentence } from "../../../checks/wording.ts";
 import {
   awaitedAttempts,
@@ -33,7 +32,7 @@ import { nameKey } from "../../../store/schema.ts";
 import { stackOf } from "../../stacks/members.ts";
 import { causeOf } from "./failure-cause.ts";
 import { type StackOrigin, stackOriginOf } from "./stack-versions.ts";
-import type { ServiceScene, Trouble } from "./trouble.ts";
+import type { EvidenceScene, ServiceScene, Trouble } from "./trouble.ts";
 
 /** A service that went back is well again, so the problem only tells that the deploy has failed. */
 const ROLLED_BACK_MS = 3_600_000;
@@ -239,7 +238,7 @@ export function stuckHoldTrouble(scene: ServiceScene): Trouble | undefined {
 
 /** Returns undefined if that version was not deployed just before the trouble. */
 export function deployBefore(
-  scene: Scene,
+  scene: EvidenceScene,
   service: Service,
   version: number,
   sinceMs: Instant,

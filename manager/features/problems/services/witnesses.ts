@@ -2,8 +2,8 @@
 
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import type { CheckedService } from "./service-check.ts";
-import type { EvidenceScene, Troubled } from "./service-findings.ts";
-import type { Trouble } from "./trouble.ts";
+import type { Troubled } from "./service-findings.ts";
+import type { EvidenceScene, Trouble } from "./trouble.ts";
 
 const MAX_WITNESSES = 100;
 

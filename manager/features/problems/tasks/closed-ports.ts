@@ -2,23 +2,35 @@
  * Finds the servers that listen on none of their published TCP ports. The problem is a warning, and
  * names no node, so that it stops no deploy and no upgrade.
  */
+
 import type { Service, Task } from "../../../../shared/domain/objects.ts";
 import { isOnLoopback, listenAdvice } from "../../../../shared/domain/task-reasons/listening.ts";
 import { isWanted } from "../../../../shared/domain/task-state.ts";
-import { type ClosedPorts, tcpPortsIn } from "../../../../shared/features/problems/ports-topic.ts";
+import {
+  CLOSED_PORTS_TOPIC,
+  type ClosedPorts,
+  tcpPortsIn,
+} from "../../../../shared/features/problems/ports-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import type { NodeId, TaskId } from "../../../../shared/util/ids.ts";
-import { type Finding, ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  ownedBy,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
+import {
+  type NodeReports,
+  nodeReports,
+  type TaskReport,
+  taskReportsIn,
+} from "../../../checks/node-reports.ts";
 import { counted, namesOf, sentence } from "../../../checks/wording.ts";
-import type { DutyView } from "../../../topics/duty-views.ts";
 import { specOfTask } from "../services/service-tasks.ts";
 import type { Verdicts } from "../verdicts/verdicts.ts";
 
-/** The nodes' last reports, by task. */
-export const CLOSED_PORTS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, ClosedPorts>>> = {
-  name: "closed-ports",
-};
+export const CLOSED_PORTS: NodeReports<ClosedPorts> = nodeReports(CLOSED_PORTS_TOPIC);
 
 /**
  * A task without a health check counts as running while its server still starts. `skep.start.timeout`
@@ -27,13 +39,8 @@ export const CLOSED_PORTS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, Clos
 const START_MS = 60_000;
 
 export function closedPortFindings(scene: Scene, verdicts: Verdicts): readonly Finding[] {
-  const { tx, views } = scene;
-  const closed = [...(views.read(CLOSED_PORTS) ?? [])].flatMap(([nodeId, reports]) =>
-    [...reports].flatMap(([id, report]) => {
-      const task = tx.get("task", id as TaskId);
-      return task?.nodeId === nodeId && isClosed(scene, task, report) ? { task, ...report } : [];
-    }),
-  );
+  const { tx } = scene;
+  const closed = taskReportsIn(scene, CLOSED_PORTS).filter((report) => isClosed(scene, report));
   return [...groupBy(closed, ({ task }) => task.serviceId)].flatMap(([id, alike]) => {
     const service = tx.get("service", id);
     const isServer = service && verdicts.standingOf(tx, service).facts.role === "server";
@@ -43,9 +50,8 @@ export function closedPortFindings(scene: Scene, verdicts: Verdicts): readonly F
   });
 }
 
-function isClosed({ tx, hasLasted }: Scene, task: Task, { addresses }: ClosedPorts): boolean {
-  const isUp = tx.get("node", task.nodeId)?.status.state !== "down";
-  if (!isUp || !isWanted(task) || task.status.state !== "running") return false;
+function isClosed({ tx, hasLasted }: Scene, { task, addresses }: TaskReport<ClosedPorts>): boolean {
+  if (!isWanted(task)) return false;
   const spec = specOfTask(tx, task);
   // The routing mesh uses the task's address on the ingress network. The engine may use any.
   const isMesh = tcpPortsIn(spec).every(({ publishMode }) => publishMode !== "host");
@@ -74,7 +80,7 @@ function findingOf(
     address === undefined
       ? "see in its log where it listens, and publish that port"
       : listenAdvice(address);
-  return {
+  return newFinding({
     key: `closed-ports ${service.id}`,
     aliases: tasks.map(({ id }) => id),
     kind: "closed-ports",
@@ -82,11 +88,8 @@ function findingOf(
     title: `${subject.name} listens on none of its published ports`,
     cause: `In ${counted(tasks.length, "running task")}, nothing listens on ${where}.`,
     startedMs: now - START_MS,
-    evidence: {},
-    consequences: [],
     next: { text: sentence(advice), command: sh`skep service logs --tail 100 ${subject.name}` },
     services: [subject],
-    nodes: [],
     ...ownedBy([service.owner]),
-  };
+  });
 }

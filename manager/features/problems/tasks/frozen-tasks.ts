@@ -1,48 +1,43 @@
 /** Finds the tasks that count as running, but are paused or stopped by a signal. */
+
 import { onSystem } from "../../../../shared/domain/advice.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
-import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
+import type { Service, Task } from "../../../../shared/domain/objects.ts";
 import { isWanted } from "../../../../shared/domain/task-state.ts";
 import type { FrozenTask } from "../../../../shared/features/problems/frozen-topic.ts";
+import { FROZEN_TASKS_TOPIC } from "../../../../shared/features/problems/frozen-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import type { NodeId, TaskId } from "../../../../shared/util/ids.ts";
 import {
   type Finding,
+  newFinding,
   nodeSubject,
   ownedBy,
   type Scene,
   serviceSubject,
 } from "../../../checks/finding.ts";
+import {
+  type NodeReports,
+  nodeReports,
+  type TaskReport,
+  taskReportsIn,
+} from "../../../checks/node-reports.ts";
 import { counted, namesOf } from "../../../checks/wording.ts";
-import type { DutyView } from "../../../topics/duty-views.ts";
 
-/** The nodes' last reports, by task. */
-export const FROZEN_TASKS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, FrozenTask>>> = {
-  name: "frozen-tasks",
-};
+export const FROZEN_TASKS: NodeReports<FrozenTask> = nodeReports(FROZEN_TASKS_TOPIC);
 
-interface Frozen extends FrozenTask {
-  readonly task: Task;
-  readonly node: Node;
-}
+type Frozen = TaskReport<FrozenTask>;
 
 /** The node has looked three times by then. `docker commit` pauses a container for a shorter time. */
 const FROZEN_MS = 22_000;
 
 export function frozenTaskFindings(scene: Scene): readonly Finding[] {
-  const { tx, views, hasLasted } = scene;
-  const frozen = [...(views.read(FROZEN_TASKS) ?? [])].flatMap(([nodeId, reports]) =>
-    [...reports].flatMap(([id, report]) => {
-      if (report.how === "held") return [];
-      const [task, node] = [tx.get("task", id as TaskId), tx.get("node", nodeId)];
-      if (task?.nodeId !== nodeId || !runs(task) || !node || node.status.state === "down")
-        return [];
-      // A node that has not looked yet begins no problem, and its restart ends none.
-      const graceMs = report.how ? FROZEN_MS : Number.POSITIVE_INFINITY;
-      return hasLasted("frozen-tasks", id, graceMs) ? { task, node, ...report } : [];
-    }),
-  );
+  const { tx, hasLasted } = scene;
+  const frozen = taskReportsIn(scene, FROZEN_TASKS).filter(({ task, how }) => {
+    // A node that has not looked yet begins no problem, and its restart ends none.
+    const graceMs = how ? FROZEN_MS : Number.POSITIVE_INFINITY;
+    return how !== "held" && isWanted(task) && hasLasted("frozen-tasks", task.id, graceMs);
+  });
   return [...groupBy(frozen, ({ task }) => task.serviceId)].flatMap(([id, alike]) => {
     const [service, first] = [tx.get("service", id), alike[0]];
     return service && first ? findingOf(scene, service, first, alike) : [];
@@ -66,7 +61,7 @@ function findingOf(
   const subject = serviceSubject(service);
   const nodes = [...new Set(all.map(({ node }) => node))];
   const isOut = all.length === tx.by("task", "service", service.id).filter(runs).length;
-  return {
+  return newFinding({
     key: `frozen-tasks ${service.id}`,
     aliases: all.map(({ task }) => task.id),
     kind: "frozen-tasks",
@@ -74,12 +69,11 @@ function findingOf(
     title: `${subject.name} has ${counted(all.length, "frozen task")} on ${namesOf(nodes.map(hostnameOf))}`,
     ...explanationOf(first),
     startedMs: now - FROZEN_MS,
-    evidence: {},
     consequences: [{ text: "A frozen task still gets connections, and answers none" }],
     services: [subject],
     nodes: nodes.map(nodeSubject),
     ...ownedBy([service.owner]),
-  };
+  });
 }
 
 function explanationOf({ task, node, how }: Frozen): Pick<Finding, "cause" | "next"> {

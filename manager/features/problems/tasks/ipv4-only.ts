@@ -2,6 +2,7 @@
  * Tells of published ports that refuse IPv6 clients, because their server listens only on IPv4.
  * Docker's proxy translates between the families, and the routing mesh does not.
  */
+
 import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
 import { ADDRESS_LABEL } from "../../../../shared/domain/network/labels.ts";
 import { boundAddresses } from "../../../../shared/domain/network/port-bindings.ts";
@@ -9,30 +10,20 @@ import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { portOf } from "../../../../shared/domain/specs/published-ports.ts";
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import type { Ipv4Only } from "../../../../shared/features/problems/ports-topic.ts";
-import { cached } from "../../../../shared/util/cached.ts";
-import type { NodeId, ServiceId, TaskId } from "../../../../shared/util/ids.ts";
+import { IPV4_ONLY_TOPIC } from "../../../../shared/features/problems/ports-topic.ts";
+import { groupBy } from "../../../../shared/util/group-by.ts";
 import { formatIp } from "../../../../shared/util/ip.ts";
 import { ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import { type NodeReports, nodeReports, taskReportsIn } from "../../../checks/node-reports.ts";
 import { namesOf } from "../../../checks/wording.ts";
-import type { DutyView } from "../../../topics/duty-views.ts";
 
-/** The nodes' last reports, by task. */
-export const IPV4_ONLY: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, Ipv4Only>>> = {
-  name: "ipv4-only",
-};
+export const IPV4_ONLY: NodeReports<Ipv4Only> = nodeReports(IPV4_ONLY_TOPIC);
 
-export function ipv4OnlyNotices({ tx, views }: Scene): readonly Notice[] {
-  const byService = new Map<ServiceId, Set<number>>();
-  for (const [nodeId, reports] of views.read(IPV4_ONLY) ?? []) {
-    if (tx.get("node", nodeId)?.status.state === "down") continue;
-    for (const [id, { ports }] of reports) {
-      const task = tx.get("task", id as TaskId);
-      if (task?.nodeId !== nodeId || task.status.state !== "running") continue;
-      for (const port of ports) cached(byService, task.serviceId, () => new Set()).add(port);
-    }
-  }
-  return [...byService].flatMap(([id, reported]) => {
-    const service = tx.get("service", id);
+export function ipv4OnlyNotices(scene: Scene): readonly Notice[] {
+  const byService = groupBy(taskReportsIn(scene, IPV4_ONLY), ({ task }) => task.serviceId);
+  return [...byService].flatMap(([id, reports]) => {
+    const service = scene.tx.get("service", id);
+    const reported = new Set(reports.flatMap((report) => report.ports));
     const ports = [...ipv6PortsIn(service?.spec ?? {})].filter((port) => reported.has(port));
     if (service === undefined || ports.length === 0) return [];
     const subject = serviceSubject(service);

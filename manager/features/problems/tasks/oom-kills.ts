@@ -3,47 +3,36 @@
  * a notice, because a server may replace a killed worker without any harm.
  */
 
-import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
+import type { Service, Task } from "../../../../shared/domain/objects.ts";
 import type { OomKills } from "../../../../shared/domain/tasks/oom-topic.ts";
+import { OOM_KILLS_TOPIC } from "../../../../shared/domain/tasks/oom-topic.ts";
 import { slotName } from "../../../../shared/domain/tasks/task-name.ts";
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import type { NodeId, TaskId } from "../../../../shared/util/ids.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { nodeSubject, ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type NodeReports,
+  nodeReports,
+  type TaskReport,
+  taskReportsIn,
+} from "../../../checks/node-reports.ts";
 import { namesOf } from "../../../checks/wording.ts";
 import type { ReadTx } from "../../../store/types.ts";
-import type { DutyView } from "../../../topics/duty-views.ts";
 import { specOfTask } from "../services/service-tasks.ts";
 
-/** The nodes' last reports, by task. */
-export const OOM_KILLS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, OomKills>>> = {
-  name: "oom-kills",
-};
+export const OOM_KILLS: NodeReports<OomKills> = nodeReports(OOM_KILLS_TOPIC);
 
-interface TaskKills extends OomKills {
-  readonly task: Task;
-  readonly node: Node;
-}
-
-export function oomKillNotices({ tx, views }: Scene): readonly Notice[] {
-  const all: TaskKills[] = [];
-  for (const [nodeId, reports] of views.read(OOM_KILLS) ?? []) {
-    const node = tx.get("node", nodeId);
-    if (node === undefined || node.status.state === "down") continue;
-    for (const [id, { count }] of reports) {
-      const task = tx.get("task", id as TaskId);
-      if (task?.nodeId === nodeId && task.status.state === "running")
-        all.push({ task, node, count });
-    }
-  }
+export function oomKillNotices(scene: Scene): readonly Notice[] {
+  const { tx } = scene;
+  const all = taskReportsIn(scene, OOM_KILLS);
   return [...groupBy(all, ({ task }) => task.serviceId)].flatMap(([id, kills]) => {
     const service = tx.get("service", id);
     return service === undefined ? [] : noticeOf(tx, service, kills);
   });
 }
 
-function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskKills[]): Notice {
+function noticeOf(tx: ReadTx, service: Service, kills: readonly TaskReport<OomKills>[]): Notice {
   const total = kills.reduce((sum, { count }) => sum + count, 0);
   const processes = total === 1 ? "1 process" : `${total} processes`;
   const tasks = kills.map(({ task }) => task);

@@ -6,24 +6,23 @@ import { isWanted } from "../../../../shared/domain/task-state.ts";
 import type { NextStep, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import { isAtOrIn } from "../../../../shared/domain/volumes/folders.ts";
 import type { SilentMount } from "../../../../shared/features/problems/mounts-topic.ts";
+import { SILENT_MOUNTS_TOPIC } from "../../../../shared/features/problems/mounts-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import {
   type Finding,
+  newFinding,
   nodeSubject,
   ownedBy,
   type Scene,
   serviceSubject,
 } from "../../../checks/finding.ts";
+import { type NodeReports, nodeReports } from "../../../checks/node-reports.ts";
 import { hashOf, namesOf } from "../../../checks/wording.ts";
-import type { DutyView } from "../../../topics/duty-views.ts";
 
-/** The nodes' last reports. */
-export const SILENT_MOUNTS: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, SilentMount>>> = {
-  name: "silent-mounts",
-};
+export const SILENT_MOUNTS: NodeReports<SilentMount> = nodeReports(SILENT_MOUNTS_TOPIC);
 
 const SILENT_MS = 15_000;
 
@@ -90,7 +89,7 @@ function findingOf(scene: Scene, mount: UsedMount, waiting?: Finding): Finding |
   const names = namesOf([...all.values()].map(({ name }) => name));
   const host = nodeSubject(node);
   const next = checkTheMount(host);
-  return {
+  return newFinding({
     key,
     aliases: [key, ...(waiting?.aliases ?? [])],
     kind: "waiting-volume",
@@ -98,7 +97,6 @@ function findingOf(scene: Scene, mount: UsedMount, waiting?: Finding): Finding |
     title: `A mount of ${names} does not answer`,
     cause: `The path ${path} on ${host.name} does not answer.`,
     startedMs: now - SILENT_MS,
-    evidence: {},
     consequences: [
       ...running.map(({ id, name }) => ({
         text: `${name} runs on, but can't use its files there`,
@@ -110,5 +108,5 @@ function findingOf(scene: Scene, mount: UsedMount, waiting?: Finding): Finding |
     services: [...all.values()],
     nodes: [host],
     ...ownedBy([...all.values()].map(({ owner }) => owner)),
-  };
+  });
 }

@@ -1,6 +1,8 @@
 /** Gives each routed host a certificate: from an ACME CA, from the local CA, or from a secret. */
+
 import type { Clock } from "../../../../shared/util/clock.ts";
 import type { ManagerFeature } from "../../../api/feature.ts";
+import { seldom } from "../../../checks/finding.ts";
 import { forgetAccount, nameAccount } from "./acme/account.ts";
 import type { AcmePorts } from "./acme/acme-ports.ts";
 import { AcmeAuthority } from "./adapters/acme-authority.ts";
@@ -8,6 +10,7 @@ import { selfCheck } from "./adapters/self-check.ts";
 import { startCertificates } from "./certificates-loop.ts";
 import { checkSecret, checkService } from "./checks.ts";
 import { certificateEvent, certificateMetrics } from "./observe.ts";
+import { siteCertificateFindings } from "./problems.ts";
 import { adoptLocalCa, CERTIFICATE_ROUTES } from "./routes.ts";
 
 function network(clock: Clock): AcmePorts {
@@ -19,6 +22,7 @@ function network(clock: Clock): AcmePorts {
 }
 
 export const CERTIFICATES: ManagerFeature = {
+  problemChecks: [seldom(siteCertificateFindings)],
   check: checkService,
   checkSecret,
   actingDuty: (ports, signal) => startCertificates(ports, network(ports.clock), signal),

@@ -1,10 +1,14 @@
 /** Tells the edges which addresses to keep on one of them: see agent/features/sites/floating. */
+
 import { acting, asking } from "../../../api/ask-leader.ts";
 import type { ManagerFeature } from "../../../api/feature.ts";
+import { seldom } from "../../../checks/finding.ts";
 import { addAddress, listAddresses, removeAddress } from "./actions.ts";
 import { startAddresses } from "./addresses-loop.ts";
+import { floatingAddressFindings } from "./problems.ts";
 
 export const FLOATING_ADDRESSES: ManagerFeature = {
+  problemChecks: [seldom(floatingAddressFindings)],
   actingDuty: startAddresses,
   routes: [
     {

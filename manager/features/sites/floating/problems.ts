@@ -6,6 +6,7 @@ import {
 } from "../../../../shared/features/sites/floating/address-report.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { Finding, Scene } from "../../../checks/finding.ts";
+import { newFinding } from "../../../checks/finding.ts";
 import { namesOf, sentence } from "../../../checks/wording.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import { edgeProblems, reportAddresses } from "./report.ts";
@@ -23,18 +24,13 @@ export function floatingAddressFindings(scene: Scene): readonly Finding[] {
     const told = tell(status);
     if (told === undefined || !scene.hasLasted("edge", key, ADDRESS_MS)) return [];
     const { step, ...words } = told;
-    return {
+    return newFinding({
       ...words,
       key,
-      aliases: [key],
       kind: "edge",
       startedMs: scene.now - ADDRESS_MS,
-      evidence: {},
-      consequences: [],
       next: { text: step, command: sh`skep http address ls` },
-      services: [],
-      nodes: [],
-    };
+    });
   });
 }
 

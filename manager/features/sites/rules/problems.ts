@@ -2,7 +2,13 @@
 
 import type { Service } from "../../../../shared/domain/objects.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { type Finding, ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  ownedBy,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import { sentence } from "../../../checks/wording.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -18,20 +24,17 @@ export function siteRuleFindings(scene: Scene): readonly Finding[] {
     const key = `rules ${site.id}`;
     const told = isProtected(scene.tx, site) ? tell(scene.tx, site) : undefined;
     if (told === undefined || !scene.hasLasted("edge", key, RULES_MS)) return [];
-    return {
+    return newFinding({
       ...told,
       key,
       aliases: [key],
       kind: "edge",
       severity: "critical",
       startedMs: scene.now - RULES_MS,
-      evidence: {},
-      consequences: [],
       next: { text: "Fix the cause. The rules then work.", command: sh`skep http ls` },
       services: [serviceSubject(site)],
-      nodes: [],
       ...ownedBy([site.owner]),
-    };
+    });
   });
 }
 

@@ -8,22 +8,20 @@ import type { NextStep, Notice, Subject } from "../../../../shared/domain/verdic
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { boundFolderOf } from "../../../../shared/domain/volumes/local-volumes.ts";
 import type { ChangedMount } from "../../../../shared/features/problems/changed-storage-topic.ts";
+import { CHANGED_STORAGE_TOPIC } from "../../../../shared/features/problems/changed-storage-topic.ts";
 import { inOrder, sh } from "../../../../shared/util/command-line.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import type { NodeId } from "../../../../shared/util/ids.ts";
 import {
   type Finding,
+  newFinding,
   nodeSubject,
   ownedBy,
   type Scene,
   serviceSubject,
 } from "../../../checks/finding.ts";
-import type { DutyView } from "../../../topics/duty-views.ts";
+import { type NodeReports, nodeReports } from "../../../checks/node-reports.ts";
 
-/** The nodes' last reports. */
-export const CHANGED_STORAGE: DutyView<ReadonlyMap<NodeId, ReadonlyMap<string, ChangedMount>>> = {
-  name: "changed-storage",
-};
+export const CHANGED_STORAGE: NodeReports<ChangedMount> = nodeReports(CHANGED_STORAGE_TOPIC);
 
 export type Reported = ChangedMount & { readonly service: Service; readonly node: Subject };
 type Changed = Exclude<Reported, { owner: number }>;
@@ -40,7 +38,7 @@ export function changedStorageFindings(scene: Scene): readonly Finding[] {
       const { service } = first;
       const key = `changed-storage ${service.id}`;
       const losesWrites = all.some(({ writes, change }) => writes && change === "deleted");
-      return {
+      return newFinding({
         key,
         aliases: [key],
         kind: "left-data",
@@ -48,11 +46,9 @@ export function changedStorageFindings(scene: Scene): readonly Finding[] {
         title: `${service.spec.Name} runs on other storage than its mounts name`,
         cause: [...new Set(all.map(causeOf))].slice(0, MAX_CAUSES).join(" "),
         startedMs: scene.now,
-        evidence: {},
-        consequences: [],
         next: nextStepOf(first),
         ...subjectsOf(service, all),
-      };
+      });
     },
   );
 }

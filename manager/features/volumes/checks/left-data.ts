@@ -2,7 +2,13 @@
 
 import type { MountRecord, Service } from "../../../../shared/domain/objects.ts";
 import { slotName } from "../../../../shared/domain/tasks/task-name.ts";
-import { type Finding, ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
+import {
+  type Finding,
+  newFinding,
+  ownedBy,
+  type Scene,
+  serviceSubject,
+} from "../../../checks/finding.ts";
 import { namesOf, sentence } from "../../../checks/wording.ts";
 import { STORAGE_LOOKS } from "../../../volumes/mounts/looks.ts";
 import { leftDataOf, type Split, splitsOf } from "../../../volumes/mounts/separated.ts";
@@ -59,7 +65,7 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
   const who = record ? [subject.name] : [...new Set(split?.tasks.map(slotName))];
   const [runs, its] = who.length > 1 ? ["run", "their"] : ["runs", "its"];
   const key = `left-data ${subject.name}`;
-  return {
+  return newFinding({
     key,
     aliases: [key],
     kind: "left-data",
@@ -67,8 +73,6 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
     title: `${namesOf(who)} ${runs} on new data while ${its} earlier data are elsewhere`,
     cause: causes.slice(0, MAX_CAUSES).map(sentence).join(" "),
     startedMs: record?.meta.createdMs ?? now,
-    evidence: {},
-    consequences: [],
     next: use
       ? {
           text: `Take it to the earlier data, or accept the new ones with \`${accept}\`.`,
@@ -89,7 +93,6 @@ function findingOf(scene: Scene, service: Service): Finding | undefined {
           alternatives: [acceptance],
         },
     services: [subject],
-    nodes: [],
     ...ownedBy([service.owner]),
-  };
+  });
 }

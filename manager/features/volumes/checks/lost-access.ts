@@ -1,9 +1,11 @@
 /** Finds the running tasks that a change of a mount's owner or mode has locked out. */
+
 import { onSystem } from "../../../../shared/domain/advice.ts";
 import type { Service } from "../../../../shared/domain/objects.ts";
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { Finding, Scene } from "../../../checks/finding.ts";
+import { newFinding } from "../../../checks/finding.ts";
 import { byService, type Reported, reportsIn, subjectsOf } from "./changed-storage.ts";
 
 type Locked = Extract<Reported, { owner: number }>;
@@ -12,7 +14,7 @@ export function lostAccessFindings(scene: Scene): readonly Finding[] {
   return byService(lockedIn(scene, "no-access"), (first, all) => {
     const { service, node, source } = first;
     const key = keyOf(service);
-    return {
+    return newFinding({
       key,
       aliases: [key],
       kind: "waiting-volume",
@@ -20,14 +22,12 @@ export function lostAccessFindings(scene: Scene): readonly Finding[] {
       title: `${service.spec.Name} can no longer open its files on ${node.name}`,
       cause: causeOf(first),
       startedMs: scene.now,
-      evidence: {},
-      consequences: [],
       next: {
         text: `On ${node.name}, give it and its files the earlier owner and mode again. If the change is right, restart the service.`,
         ...onSystem(node, sh`ls -lan ${source}`),
       },
       ...subjectsOf(service, all),
-    };
+    });
   });
 }
 

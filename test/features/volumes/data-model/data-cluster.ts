@@ -150,7 +150,7 @@ export class DataCluster extends VolumeCluster {
     const error = (fields: object): void =>
       this.ledger.violate("status", "the problems cannot be listed", JSON.stringify(fields));
     const logger = { ...ports.logger, error };
-    this.problems = new ProblemsLoop({ ...ports, ...outputs, logger }, signal);
+    this.problems = new ProblemsLoop({ ...ports, ...outputs, logger, features: FEATURES }, signal);
     this.problems.restore(kept);
     ports.views.publish(PROBLEMS_VIEW, this.problems, signal);
     ports.views.publish(PROBLEM_SOURCE, this.problems, signal);

@@ -1,26 +1,35 @@
-/** Finds the managers whose local backups keep failing. */
+/** Finds the backups of the cluster that fail: in its repository, or on a manager's own disk. */
 
 import { onSkepd } from "../../../shared/domain/advice.ts";
 import { NOT_TRIED } from "../../../shared/features/cluster-backups/local-backups-topic.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import type { NodeId } from "../../../shared/util/ids.ts";
-import { type Finding, nodeSubject, type Scene } from "../../checks/finding.ts";
+import { type Finding, newFinding, nodeSubject, type Scene } from "../../checks/finding.ts";
 import { reasonText } from "../../checks/wording.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
+import type { LeaderTopic } from "../../topics/leader-topic.ts";
+import { runFindings } from "../volume-backups/problems.ts";
+import { CLUSTER_BACKUPS_VIEW } from "./backups-loop.ts";
+import { backupOf } from "./record.ts";
 
-/** Returns the error that the node reports. */
-export const LOCAL_BACKUP_ERRORS: DutyView<(nodeId: NodeId) => string | undefined> = {
-  name: "local-backup-errors",
+export const LOCAL_BACKUPS: DutyView<LeaderTopic<object, { readonly error: string }>> = {
+  name: "local-backups",
 };
 
 /** A manager tries once a minute. */
 const FAILING_MS = 150_000;
 const NO_NEWS = "The last known try failed, and the manager has not reported another one yet.";
 
+export function clusterBackupFindings(scene: Scene): readonly Finding[] {
+  const record = backupOf(scene.tx);
+  return record ? runFindings(scene, [record], scene.views.read(CLUSTER_BACKUPS_VIEW)) : [];
+}
+
 export function localBackupFindings(scene: Scene): readonly Finding[] {
-  const errorOf = scene.views.read(LOCAL_BACKUP_ERRORS);
+  const topic = scene.views.read(LOCAL_BACKUPS);
+  if (topic === undefined) return [];
   return scene.tx.by("node", "role", "manager").flatMap((node): readonly Finding[] => {
-    const [key, error] = [`local-backup ${node.id}`, errorOf?.(node.id)];
+    const [key, reports] = [`local-backup ${node.id}`, topic.reportsOf(node.id)];
+    const error = reports === undefined ? NOT_TRIED : reports.get("error")?.error;
     if (error === undefined || node.status.state === "down") return [];
     // A manager that has not tried keeps a problem open, and begins none.
     const hasLasted =
@@ -29,24 +38,21 @@ export function localBackupFindings(scene: Scene): readonly Finding[] {
         : scene.hasLasted("failed-backup", key, FAILING_MS);
     if (!hasLasted) return [];
     const subject = nodeSubject(node);
-    const finding: Finding = {
+    const finding = newFinding({
       key,
-      aliases: [key],
       kind: "failed-backup",
       explainedBy: ["failing-disk"],
       severity: "warning",
       title: `The local backups of ${subject.name} fail`,
       cause: error === NOT_TRIED ? NO_NEWS : `The last try failed: ${reasonText(error)}`,
       startedMs: scene.now - FAILING_MS,
-      evidence: {},
       consequences: [{ text: "The backups on that manager lack the latest changes" }],
       next: {
         text: `Fix the cause on ${subject.name}. The manager tries again every minute.`,
         ...onSkepd(subject, sh`skep backup ls`),
       },
-      services: [],
       nodes: [subject],
-    };
+    });
     return [finding];
   });
 }
