@@ -192,6 +192,7 @@ function writeImports(fields) {
     [/^(UpdateReason|RevisionOrigin)$/, "../specs/update-reason.ts"],
     [/^Dependencies$/, "../labels/start-condition.ts"],
     [/^StackVersionOrigin$/, "../api/stack.ts"],
+    [/^VariableUses$/, "../api/stack-variables.ts"],
     [/./, "../objects.ts"],
   ];
   const homeOf = (name) => homes.find(([pattern]) => pattern.test(name))[1];

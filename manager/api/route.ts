@@ -70,7 +70,7 @@ export type Handler<Answer extends ApiAnswer = ApiAnswer, Parameter extends stri
 export type Denial = JsonAnswer<{ readonly message: string }, 401 | 403>;
 
 type DenyingRoute =
-  `POST /skep/v1/${"access/oidc" | `stacks/:id/${"deploy" | "rollback" | "run"}`}`;
+  `POST /skep/v1/${"access/oidc" | `stacks/:id/${"deploy" | "rollback" | "run" | "variables"}`}`;
 
 /** The handler of one of Skep's own routes, such as `HandlerOf<"GET /skep/v1/task-limit">`. */
 export type HandlerOf<Name extends keyof SkepRoutes> = Handler<

@@ -25,6 +25,7 @@ import type {
   SpecRevision,
   StackCommand,
   StackOrigin,
+  StackVariables,
   StackVersion,
   Task,
   UploadedImage,
@@ -54,6 +55,7 @@ export interface Tables {
   readonly receiver: Receiver;
   readonly backupDrill: BackupDrill;
   readonly stackOrigin: StackOrigin;
+  readonly stackVariables: StackVariables;
   readonly lastingVolume: LastingVolume;
   readonly backupRepository: BackupRepository;
   readonly clusterBackup: ClusterBackup;
@@ -107,6 +109,7 @@ export interface Indexes {
   readonly receiver: never;
   readonly backupDrill: never;
   readonly stackOrigin: never;
+  readonly stackVariables: never;
   readonly lastingVolume: "source";
   readonly backupRepository: "place" | "volume";
   readonly clusterBackup: never;

@@ -2,14 +2,19 @@
 
 import type { ServiceDifference } from "../domain/api/settings-report.ts";
 import type {
-  CommandStart,
   OwnDeploy,
   StackDeploy,
   StackResult,
   StackRollback,
   StackSummary,
   StackVersionReport,
+  StartReport,
 } from "../domain/api/stack.ts";
+import type {
+  VariablesChange,
+  VariablesReport,
+  VariablesResult,
+} from "../domain/api/stack-variables.ts";
 import type { StackVolumes, StackVolumesRequest } from "../domain/api/stack-volumes.ts";
 import type { DeployQuery, GuardQuery } from "./common.ts";
 
@@ -34,7 +39,7 @@ export interface StackComparison {
 }
 
 export interface StackRoutes {
-  "GET /skep/v1/command-start": { answer: CommandStart };
+  "GET /skep/v1/command-start": { answer: StartReport };
   "GET /skep/v1/stacks": { answer: readonly StackSummary[] };
   "GET /skep/v1/stacks/:id/history": { answer: readonly StackVersionReport[] };
   "GET /skep/v1/stacks/:id/change": {
@@ -65,6 +70,14 @@ export interface StackRoutes {
     body: StackRollbackRequest;
     answer: StackRollback;
   };
+  "GET /skep/v1/stacks/:id/variables": { answer: VariablesReport };
+  "GET /skep/v1/stacks/:id/variables/values": { answer: VariablesReport };
+  "POST /skep/v1/stacks/:id/variables": {
+    query: GuardQuery;
+    body: VariablesChange;
+    answer: VariablesResult;
+  };
+  "DELETE /skep/v1/stacks/:id/variables": { answer: { Removed: readonly string[] } };
   "POST /skep/v1/stacks/:id/removal": { answer: StackResult };
   "POST /skep/v1/stacks/:id/volumes": { body: StackVolumesRequest; answer: StackVolumes };
 }

@@ -20,6 +20,8 @@ const VALUES = {
   "out-of-sequence": [],
   /** A command that began later has asked for something else. */
   overtaken: [],
+  /** A deploy was resolved without the present variables of its stack. */
+  "stale-variables": [],
   "too-large": [],
 
   /** The server has no such path. */

@@ -71,6 +71,10 @@ function placesOf(tx: ReadTx, change: Change): readonly Place[] {
     case "ownedVolume":
     case "uploadedImage":
       return [{ owner: (change.after ?? change.before).owner }];
+    case "stackVariables": {
+      const { id: stack } = change.after ?? change.before;
+      return [{ stack, owner: tx.get("ownedStack", stack)?.owner }];
+    }
     case "access":
       return [{}, ...(change.after ?? change.before).stacks.map((stack) => ({ stack }))];
     case "specRevision":

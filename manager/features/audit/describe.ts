@@ -4,6 +4,7 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { Change, TableName, Tables } from "../../store/types.ts";
 import { fieldChanges } from "../plan/field-changes.ts";
+import { differingNames } from "../stacks/variables/record.ts";
 
 const MAX_CHANGES = 100;
 /** Of a whole record. */
@@ -37,6 +38,7 @@ const SHOWN: { readonly [T in TableName]: Row<T> | null } = {
   previewSettings: ["previews of stack", itsId],
   ownedVolume: ["team's volume", itsId],
   uploadedImage: ["image", ({ name, digest }) => `${name}@${digest}`],
+  stackVariables: ["variables of stack", itsId],
   task: null,
   specRevision: null,
   stackVersion: null,
@@ -89,6 +91,14 @@ function describe(change: Change): AuditChange | undefined {
 
 function fieldsOf(change: Change): readonly string[] {
   if (change.kind === "remove") return [];
+  if (change.table === "stackVariables") {
+    const { before, after } = change;
+    const forPreviews = differingNames(before?.forPreviews ?? [], after.forPreviews);
+    return [
+      ...differingNames(before?.values ?? [], after.values),
+      ...forPreviews.map((name) => `${name} for previews`),
+    ];
+  }
   const rights = rightsChanged(change);
   if (rights.length > 0 || change.kind === "create") return rights;
   const before: Readonly<Record<string, unknown>> = { ...change.before };

@@ -51,6 +51,7 @@ import { noteOrigin } from "../stacks/origin.ts";
 import { allOrNothing, type StackWrite } from "../stacks/outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "../stacks/parse-deploy.ts";
 import type { WantedService } from "../stacks/service-writes.ts";
+import { refuseStaleVariables } from "../stacks/variables/deployed.ts";
 import { runDataOf } from "./run-data.ts";
 import { type Origin, runSpecOf } from "./run-spec.ts";
 import { CLIENTS } from "./runs-loop.ts";
@@ -145,6 +146,7 @@ const runFromFile: ClusterAction = (document) => {
   return (tx, _now, context) => {
     checkStackName(context.subject);
     const result = allOrNothing(tx, context, deploy.isCheck, (write) => {
+      refuseStaleVariables(write, deploy);
       forEachObject(write, deploy, "network", (one) => ensureNetwork(write, parseNetworkSpec(one)));
       for (const kind of FILE_KINDS) {
         forEachObject(write, deploy, kind, (one, name) => {

@@ -52,6 +52,7 @@ import {
 } from "./service-writes.ts";
 import { earlierDeploys } from "./sources.ts";
 import { guardUnaskedChanges, lastImages, withProtections } from "./unasked-changes.ts";
+import { deployVariables } from "./variables/deployed.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack } from "./versions.ts";
 
@@ -77,6 +78,7 @@ export function deployStack(
 function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch): StackResult {
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
+  const variables = deployVariables(write, history, deploy);
   refuseStaleRead(tx, deploy);
   const later = laterCommands(write, deploy.began);
   const listed = new Set(deploy.documents.service.map(({ Name }) => nameKey(Name)));
@@ -138,7 +140,7 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
     .flatMap((one) => keepService(write, one, renewed, deploy));
   const { Commit: commit, IsDirty: isDirty } = deploy.checkout ?? {};
   const cause = { cause: "deploy", origin: "deploy" } as const;
-  const version = finishWrite(write, history, files, cause, { commit, isDirty });
+  const version = finishWrite(write, history, files, cause, { commit, isDirty, variables });
   acceptRollbacks(tx, wanted.filter(isUnchanged));
   for (const service of retries) outcome.note("update", "service", nameOf(service), service.id);
   const Started = startStopped(write, wanted);
@@ -233,7 +235,7 @@ function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {
 }
 
 /** A service of the stack that the request lacks takes the new files with the others. */
-function follower(
+export function follower(
   { outcome }: StackWrite,
   stored: Service,
   files: readonly StackFile[],
@@ -250,7 +252,7 @@ function follower(
 }
 
 /** Returns the services to which the features have given another run. */
-function afterDeploy(
+export function afterDeploy(
   { tx, stack, outcome, features, now }: StackWrite,
   takesPart: (service: Service) => boolean,
 ): readonly ServiceId[] {

@@ -5,17 +5,21 @@ import { forgetRemovedStacks } from "./forget-loop.ts";
 import { announceRemoval, beginCommand } from "./order.ts";
 import { checkStackRollback, rollBackStack } from "./rollback.ts";
 import { STACK_ROUTES } from "./routes.ts";
+import { changeVariables, forgetVariables } from "./variables/change.ts";
+import { VARIABLE_ROUTES } from "./variables/routes.ts";
 import { listStackVolumes } from "./volumes.ts";
 
 export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
-  routes: STACK_ROUTES,
+  routes: [...STACK_ROUTES, ...VARIABLE_ROUTES],
   clusterActions: {
     "begin-command": beginCommand,
     "announce-stack-removal": announceRemoval,
     "deploy-stack": deployStack,
     "roll-back-stack": rollBackStack,
     "check-stack-rollback": checkStackRollback,
+    "change-variables": changeVariables,
+    "forget-variables": forgetVariables,
     "list-stack-volumes": listStackVolumes,
   },
 };

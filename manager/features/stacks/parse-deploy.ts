@@ -14,6 +14,7 @@ import {
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import { parseVolumePaths } from "../../../shared/domain/volumes/image-volumes.ts";
 import {
+  anything,
   boolean,
   choice,
   conform,
@@ -30,6 +31,7 @@ import { NO_BYTES } from "../../api/requests.ts";
 import { parseDocument } from "../../control/parse-document.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { StackWrite } from "./outcome.ts";
+import { type GivenVariables, parseDeployVariables } from "./variables/parse.ts";
 
 /** The leader checks a stack in one go, and answers nobody else meanwhile. */
 const MAX_OBJECTS = 500;
@@ -56,6 +58,7 @@ const DEPLOY = object({
   Spec: object({ Networks: OBJECTS, Secrets: OBJECTS, Configs: OBJECTS, Services: OBJECTS }),
   Began: object({ Index: uint64, Count: uint64 }),
   ReadAfter: uint64,
+  Variables: anything,
   Prune: boolean,
   Keep: list(string),
   Files: list(string),
@@ -79,6 +82,7 @@ export interface Deploy {
   readonly documents: Readonly<Record<StackObjectKind, readonly { readonly Name?: string }[]>>;
   readonly began: CommandStart | undefined;
   readonly readAfter: number | undefined;
+  readonly variables: GivenVariables | undefined;
   readonly prunes: boolean;
   /** The keys of the names that a prune leaves. */
   readonly kept: ReadonlySet<string>;
@@ -142,6 +146,7 @@ export function parseDeploy(document: unknown): Deploy {
     documents,
     began: given.Began && { Index: 0, Count: 0, ...given.Began },
     readAfter: given.ReadAfter,
+    variables: parseDeployVariables(given.Variables),
     prunes: Prune,
     kept: new Set(given.Keep?.map(nameKey)),
     files: given.Files,

@@ -64,6 +64,7 @@ import {
 } from "./service-writes.ts";
 import { withProtections } from "./unasked-changes.ts";
 import { checkUndo } from "./undo.ts";
+import { restoreVariables } from "./variables/restore.ts";
 import { finishWrite } from "./version-writes.ts";
 import { historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
 
@@ -104,6 +105,7 @@ function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): 
   if (began) checkUndo(write, history, { Version: Undoes?.Version ?? 0, Began: began });
   const target = chooseTarget(stack, history, To);
   const { version } = target;
+  const Variables = restoreVariables(write, history, version, began !== undefined);
   const attempts = attemptsOf(write);
   // No update changes a service's mode, so such a service is made anew.
   const removed = removeServices(write, attempts, (service) => {
@@ -152,7 +154,11 @@ function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): 
     objects,
     prunes: true,
   });
-  return { ...outcome.result(next), To: version.version };
+  return {
+    ...outcome.result(next),
+    To: version.version,
+    ...(Variables.length > 0 && { Variables }),
+  };
 }
 
 /** Leaves out a removed secret or config that no service of the version mounts or names in a label. */

@@ -141,8 +141,11 @@ function comparing(
 
 /** The read barrier keeps a leader that was cut off from answering with an old place. */
 const tellStart: HandlerOf<"GET /skep/v1/command-start"> = async (request, ports) => {
-  await read(ports, request.signal, () => {});
-  return asking<CommandStart>("begin-command")(request, ports);
+  const WithVariables = await read(ports, request.signal, (tx) =>
+    Array.from(tx.all("stackVariables"), ({ id }) => id),
+  );
+  const { value } = await asking<CommandStart>("begin-command")(request, ports);
+  return json({ ...value, ...(WithVariables.length > 0 && { WithVariables }) });
 };
 
 export const STACK_ROUTES: readonly Route[] = [

@@ -1,12 +1,13 @@
 /** Stores and forgets the versions of stacks. */
 import type { StackFile, StackVersion } from "../../../shared/domain/objects.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
 import { clientName } from "../../control/service-writes.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { collectConfigs, endNeedlessRollouts } from "./file-writes.ts";
 import { hasMembers, membersOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 import { versionBefore } from "./rollback-target.ts";
-import { type StackHistory, versionAfter } from "./versions.ts";
+import { type Inputs, type StackHistory, versionAfter } from "./versions.ts";
 
 const KEPT_VERSIONS = 10;
 
@@ -21,22 +22,21 @@ export function finishWrite(
   history: StackHistory,
   declared: readonly StackFile[],
   cause: Required<Pick<StackVersion, "cause" | "origin">>,
-  { commit, isDirty }: { readonly [Key in "commit" | "isDirty"]?: StackVersion[Key] | undefined },
+  { commit, isDirty, variables }: { readonly [Key in keyof Inputs]?: Inputs[Key] | undefined },
 ): number | undefined {
   const { tx, stack, outcome, now, client } = write;
   const last = history.versions.at(-1);
   const git = commit !== undefined && { commit, ...(isDirty !== undefined && { isDirty }) };
-  const origin = { ...cause, client: clientName(client), sinceMs: now, ...git };
-  if (!outcome.isChanged || outcome.refusals.length > 0) {
+  const inputs = { ...(variables && { variables }) };
+  const origin = { ...cause, client: clientName(client), sinceMs: now, ...git, ...inputs };
+  if (outcome.refusals.length > 0) return last?.version;
+  if (!outcome.isChanged) {
+    if (last === undefined || history.endsUndeployed) return last?.version;
+    const { variables: before, ...plain } = last;
     // The history shows that Skep has taken the stack over, so `skep diff` reads its file as Skep does.
-    const takesOver =
-      history.stored === 0 && !history.endsUndeployed && outcome.refusals.length === 0;
-    if (takesOver && last !== undefined) {
-      for (const version of history.versions.with(-1, { ...last, ...origin })) {
-        tx.create("stackVersion", version);
-      }
-    }
-    return last?.version;
+    if (history.stored === 0) storeLast(tx, history, { ...plain, ...origin });
+    else if (!isSame(before, variables)) storeLast(tx, history, { ...plain, ...inputs });
+    return last.version;
   }
   const services = membersOf(tx, "service", stack);
   // A rollback from here must skip a deploy that has failed.
@@ -54,6 +54,12 @@ export function finishWrite(
   endNeedlessRollouts(write, declared);
   collectConfigs(write, declared);
   return next.version;
+}
+
+/** Replaces the history's last version, and stores those that the store lacks. */
+function storeLast(tx: WriteTx, { versions, stored }: StackHistory, last: StackVersion): void {
+  if (stored === versions.length) tx.update("stackVersion", last);
+  for (const version of versions.with(-1, last).slice(stored)) tx.create("stackVersion", version);
 }
 
 /** Lists the stacks that have versions, and no service, network, secret or config any more. */

@@ -40,7 +40,10 @@ export interface StackHistory {
   readonly endsUnfinished: boolean;
 }
 
-type Origin = Pick<StackVersion, "cause" | "origin" | "client" | "sinceMs" | "commit" | "isDirty">;
+/** What a version was made from. */
+export type Inputs = Pick<StackVersion, "commit" | "isDirty" | "variables">;
+
+type Origin = Pick<StackVersion, "cause" | "origin" | "client" | "sinceMs"> & Inputs;
 
 /** @param running the last version */
 export type IsFailing = (service: Service, running: StackVersion | undefined) => boolean;
@@ -58,7 +61,8 @@ export function historyOfStack(
   const add = (contents: readonly StackService[], sinceMs: number): void => {
     const last = versions.at(-1);
     if (isSameStack(last, contents)) return;
-    const origin = { ...(last === undefined ? FOUND : CHANGED), client: "", sinceMs };
+    const kept = last?.variables && { variables: last.variables };
+    const origin = { ...(last === undefined ? FOUND : CHANGED), client: "", sinceMs, ...kept };
     versions.push(versionAfter(tx, stack, last, { services: contents, declared: [], origin }));
   };
   const sinceMs = (version: (service: Service) => number | undefined): number =>

@@ -3,6 +3,7 @@
 import type { ErrorReason } from "../../util/error-reason.ts";
 import type { ConfigSpec, NetworkSpec, SecretSpec, ServiceSpec } from "../spec.ts";
 import type { ServiceDifference } from "./settings-report.ts";
+import type { DeployVariables } from "./stack-variables.ts";
 
 /**
  * Every object has its full name and the stack's label, as `docker stack deploy` gives them.
@@ -17,7 +18,7 @@ export interface StackSpec {
   readonly Services: readonly ServiceSpec[];
 }
 
-/** Answers with a `CommandStart`. */
+/** Answers with a `StartReport`. */
 export const START_PATH = "/skep/v1/command-start";
 
 /** When a command began, without a clock. Of two commands, the later has the greater pair. */
@@ -26,6 +27,11 @@ export interface CommandStart {
   readonly Index: number;
   /** The leader counts the commands, to order those with no entry between them. */
   readonly Count: number;
+}
+
+export interface StartReport extends CommandStart {
+  /** The stacks that keep variables. It saves the deploy of any other stack a request. */
+  readonly WithVariables?: readonly string[];
 }
 
 export interface StackDeploy {
@@ -37,6 +43,8 @@ export interface StackDeploy {
    * spec since the entry, the deploy fails with the reason `out-of-sequence`.
    */
   readonly ReadAfter?: number;
+  /** A stack that has variables refuses a deploy without this, with the reason `stale-variables`. */
+  readonly Variables?: DeployVariables;
   /** Removes the stack's services that `Spec` lacks. */
   readonly Prune?: boolean;
   /** The names of services that `Prune` leaves. */
@@ -157,7 +165,8 @@ export interface StackChange {
 }
 
 export interface StackRemark {
-  readonly Kind: StackObjectKind;
+  /** With `variables`, `Name` is the stack's. */
+  readonly Kind: StackObjectKind | "variables";
   readonly Name: string;
   readonly Message: string;
   /** Absent for what no code decides on. */
@@ -215,6 +224,8 @@ export const MAX_CHANGE_WAIT_MS = 10_000;
 export interface StackRollback extends StackResult {
   /** The version that runs again. */
   readonly To: number;
+  /** The names of the stack's variables that go back too. */
+  readonly Variables?: readonly string[];
   /** Only in the answer to a GET, which changes nothing: what the rollback would change. */
   readonly Difference?: readonly ServiceDifference[];
 }

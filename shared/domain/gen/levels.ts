@@ -21,6 +21,7 @@ export const FIELD_FEATURES: Readonly<Record<string, readonly Feature[]>> = {
   ],
   stackVersion: [
     {"name":"the field StackVersion.origin","level":7,"path":["origin"]},
+    {"name":"the field StackVersion.variables","level":7,"path":["variables"]},
   ],
   ownedStack: [
     {"name":"the field OwnedStack.preview","level":7,"path":["preview"]},

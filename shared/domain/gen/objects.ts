@@ -12,6 +12,7 @@ import type { NodeReason, Sickness } from "../nodes/node-reason.ts";
 import type { RevisionOrigin, UpdateReason } from "../specs/update-reason.ts";
 import type { Dependencies } from "../labels/start-condition.ts";
 import type { StackVersionOrigin } from "../api/stack.ts";
+import type { VariableUses } from "../api/stack-variables.ts";
 import type { NodeRole, NodeMembership, NetworkDriverState, NetworkIpam, MoveCause, MoveStep, CopyRole, CopyFate, AccessRole, MountState, RuntimeName, NodeState, UpdateState, CanaryPhase, RebalanceState, MigrationStage, Heading, MigrationWay, PortProtocol, PublishMode, RootRotation, UiRole, FileKind, OrderStep, AcmeFailureCause, AcmeUseKind, RunResult } from "../objects.ts";
 import { type Draft, copyBytes, decodeList, intern, decodeDesiredState, encodeDesiredState, decodeTaskState, encodeTaskState } from "../codec.ts";
 import { jsonBytes, parseJsonBytes, utf8Bytes, utf8Text } from "../api/json-bytes.ts";
@@ -708,6 +709,8 @@ export interface StackVersion {
   readonly commit?: string;
   /** that checkout had changes; absent if git did not tell */
   readonly isDirty?: boolean;
+  /** absent unless it was deployed with a stack's variables */
+  readonly variables?: DeployedVariables;
 }
 
 export function encodeStackVersion(value: StackVersion): skep.v1.StackVersion.$Properties {
@@ -728,6 +731,7 @@ export function encodeStackVersion(value: StackVersion): skep.v1.StackVersion.$P
   if (value.goesBackTo !== undefined) wire.goesBackTo = value.goesBackTo;
   if (value.commit !== undefined) wire.commit = value.commit;
   if (value.isDirty !== undefined) wire.isDirty = value.isDirty;
+  if (value.variables !== undefined) wire.variables = encodeDeployedVariables(value.variables);
   return wire;
 }
 
@@ -749,6 +753,7 @@ export function decodeStackVersion(wire: skep.v1.StackVersion.$Properties): Stac
   if (wire.goesBackTo) value.goesBackTo = wire.goesBackTo;
   if (wire.commit) value.commit = wire.commit;
   if (wire.isDirty !== undefined && wire.isDirty !== null) value.isDirty = wire.isDirty;
+  if (wire.variables) value.variables = decodeDeployedVariables(wire.variables);
   return value;
 }
 
@@ -1733,6 +1738,40 @@ export function decodePreviewSettings(wire: skep.v1.PreviewSettings.$Properties)
     sharedVariables: decodeList(wire.sharedVariables),
   };
   if (wire.tlsSecret) value.tlsSecret = wire.tlsSecret;
+  return value;
+}
+
+/** The values that a stack's Compose file gets. They outlive the stack, as its volumes do. */
+export interface StackVariables {
+  /** the stack's name */
+  readonly id: string;
+  readonly meta: Meta;
+  /** grows with each change of `values`, and is never used again */
+  readonly revision: number;
+  /** in the order of their names */
+  readonly values: readonly Variable[];
+  readonly forPreviews: readonly Variable[];
+}
+
+export function encodeStackVariables(value: StackVariables): skep.v1.StackVariables.$Properties {
+  const wire: skep.v1.StackVariables.$Properties = {
+    id: value.id,
+    meta: encodeMeta(value.meta),
+    revision: value.revision,
+  };
+  if (value.values.length > 0) wire.values = value.values.map(encodeVariable);
+  if (value.forPreviews.length > 0) wire.forPreviews = value.forPreviews.map(encodeVariable);
+  return wire;
+}
+
+export function decodeStackVariables(wire: skep.v1.StackVariables.$Properties): StackVariables {
+  const value: Draft<StackVariables> = {
+    id: wire.id ?? "",
+    meta: decodeMeta(wire.meta ?? {}),
+    revision: wire.revision ?? 0,
+    values: decodeList(wire.values, decodeVariable),
+    forPreviews: decodeList(wire.forPreviews, decodeVariable),
+  };
   return value;
 }
 
@@ -2900,6 +2939,28 @@ export function decodeStackNetwork(wire: skep.v1.StackNetwork.$Properties): Stac
   return value;
 }
 
+/** What a version's specs were made from. */
+export interface DeployedVariables {
+  readonly values: readonly Variable[];
+  readonly uses: VariableUses;
+}
+
+export function encodeDeployedVariables(value: DeployedVariables): skep.v1.DeployedVariables.$Properties {
+  const wire: skep.v1.DeployedVariables.$Properties = {
+    usesJson: jsonBytes(value.uses),
+  };
+  if (value.values.length > 0) wire.values = value.values.map(encodeVariable);
+  return wire;
+}
+
+export function decodeDeployedVariables(wire: skep.v1.DeployedVariables.$Properties): DeployedVariables {
+  const value: Draft<DeployedVariables> = {
+    values: decodeList(wire.values, decodeVariable),
+    uses: parseJsonBytes<VariableUses>(wire.usesJson, "uses"),
+  };
+  return value;
+}
+
 export interface MovedVolume {
   readonly name: string;
   /** at the old home; empty: unknown */
@@ -3694,6 +3755,39 @@ export function decodeCreatedVolume(wire: skep.v1.CreatedVolume.$Properties): Cr
     name: wire.name ?? "",
     repository: decodeRepository(wire.repository ?? {}),
   };
+  return value;
+}
+
+export interface Variable {
+  readonly name: string;
+  readonly value: string;
+  /** the last Raft index before it was set */
+  readonly setIndex: number;
+  /** who has set it, unless that was an admin */
+  readonly login?: string;
+  /** `skep up --set` has set it */
+  readonly isOfDeploy?: boolean;
+}
+
+export function encodeVariable(value: Variable): skep.v1.Variable.$Properties {
+  const wire: skep.v1.Variable.$Properties = {
+    name: value.name,
+    value: value.value,
+    setIndex: value.setIndex,
+  };
+  if (value.login !== undefined) wire.login = value.login;
+  if (value.isOfDeploy !== undefined) wire.isOfDeploy = value.isOfDeploy;
+  return wire;
+}
+
+export function decodeVariable(wire: skep.v1.Variable.$Properties): Variable {
+  const value: Draft<Variable> = {
+    name: wire.name ?? "",
+    value: wire.value ?? "",
+    setIndex: wire.setIndex ?? 0,
+  };
+  if (wire.login) value.login = wire.login;
+  if (wire.isOfDeploy) value.isOfDeploy = wire.isOfDeploy;
   return value;
 }
 

@@ -100,6 +100,7 @@ export function fromManager(project: Project, verdict: Verdict, remark: StackRem
 
 function placed(project: Project, remark: StackRemark): Omit<Remark, "verdict"> {
   const { Kind, Name, Message, Reason } = remark;
+  if (Kind === "variables") return { path: [], message: Message };
   if (Kind !== "service") {
     const kind = `${Kind}s` as const;
     const [key = Name] =

@@ -70,6 +70,7 @@ const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   stackVersion: when(({ stack }, { tx, rights }) =>
     sees(rights, tx.get("ownedStack", stack)?.owner),
   ),
+  stackVariables: when(({ id }, { tx, rights }) => sees(rights, tx.get("ownedStack", id)?.owner)),
   stackCommand: never,
   mountRecord: never,
   hostCertificate: never,

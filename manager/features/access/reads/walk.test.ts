@@ -69,6 +69,8 @@ const REQUESTS = {
   "/skep/v1/stacks/:id/difference/whole": ({ stack }) => [`${stack}?from=1&to=2`],
   "/skep/v1/stacks/:id/history": ({ stack }) => [stack],
   "/skep/v1/stacks/:id/rollback": ({ stack }) => [stack],
+  "/skep/v1/stacks/:id/variables": ({ stack }) => [stack],
+  "/skep/v1/stacks/:id/variables/values": ({ stack }) => [stack],
   "/skep/v1/top": () => ["", "?by=task", "?by=node"],
   "/skep/v1/trace/:id": ({ stack }) => [`${stack}_web`],
   "/skep/v1/uploads": ({ stack }) => ["", `?stack=${stack}`],

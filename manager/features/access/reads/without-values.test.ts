@@ -59,8 +59,15 @@ async function markedCluster() {
   for (const version of [3, 4]) {
     await ok("boss", "POST", "/skep/v1/stacks/shop/deploy?guard=accept", {
       Spec: markedStack(version),
+      Variables: {
+        Revision: (await ok("boss", "GET", "/skep/v1/stacks/shop/variables")).Revision,
+        Set: [{ Name: "KEY", Value: `${MARKER}${version}` }],
+        Uses: { Services: [{ Name: "shop_web", Environment: [{ Name: "A", Template: MARKER }] }] },
+      },
     });
   }
+  const forPreviews = { Set: [{ Name: "KEY", Value: MARKER }], ForPreviews: true };
+  await ok("boss", "POST", "/skep/v1/stacks/shop/variables", forPreviews);
   const [web, db] = [named("service", "shop_web"), named("service", "shop_db")];
   await store.update((tx) => {
     tx.create("access", loginOf("ann", { role: "read", stacks: ["shop"] }));

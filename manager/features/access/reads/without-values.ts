@@ -26,10 +26,15 @@ type Rule<Stored> = ((object: Stored, copy: Copy) => Stored) | null;
 const RULES: { readonly [T in TableName]: Rule<Tables[T]> } = {
   service: serviceWithoutValues,
   specRevision: (revision, copy) => ({ ...revision, spec: copy(revision.spec, SERVICE_SPEC) }),
-  stackVersion: (version, copy) => ({
+  stackVersion: ({ variables: _, ...version }, copy) => ({
     ...version,
     services: version.services.map(({ spec }) => ({ spec: copy(spec, SERVICE_SPEC) })),
     networks: version.networks.map(({ id, spec }) => ({ id, spec: copy(spec, NETWORK_SPEC) })),
+  }),
+  stackVariables: (record) => ({
+    ...record,
+    values: record.values.map((one) => ({ ...one, value: HIDDEN })),
+    forPreviews: record.forPreviews.map((one) => ({ ...one, value: HIDDEN })),
   }),
   task: (task) => ({
     ...task,

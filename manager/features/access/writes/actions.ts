@@ -157,6 +157,8 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   "roll-back-stack": ofStack,
   "check-stack-rollback": ofStack,
   "announce-stack-removal": ofStack,
+  "change-variables": ofStack,
+  "forget-variables": ofStack,
   "drop-http-claims": ofClaims,
   "record-upload": ofStack,
   "remove-upload": ofStack,

@@ -10,6 +10,7 @@ import type {
   Network,
   Secret,
   Service,
+  StackVariables,
 } from "../../../../shared/domain/objects.ts";
 import { object } from "../../../../shared/util/document.ts";
 import type { ClientWrite, ServiceCheck } from "../../../api/feature.ts";
@@ -24,6 +25,7 @@ import { argumentsOf, checkRequest } from "./actions.ts";
 import { judgeFileUsers } from "./files.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
 import { isHiddenFrom } from "./hide-others.ts";
+import { checkLoginValues, type LoginValues, loginValuesIn, withLogin } from "./login-values.ts";
 import { judgeService, originOf, withoutStoredLogin } from "./services.ts";
 import {
   carriedWarnings,
@@ -45,8 +47,9 @@ const guards: WeakMap<ReadTx, Guard> = new WeakMap();
 export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: WriteTx) => R): R {
   const rights = rightsOf(tx, asked.caller, asked.now);
   const { images = [] } = asked.caller;
+  const values = loginValuesIn(tx, asked, rights);
   if (rights === undefined) {
-    return write(tx.count("ownedStack") === 0 ? tx : guarded(tx, undefined, images));
+    return write(tx.count("ownedStack") === 0 ? tx : guarded(tx, undefined, values, images));
   }
   const { isCheck = false } =
     asked.name === "deploy-stack" ? parseDeploy(argumentsOf(asked, object({}))) : {};
@@ -61,7 +64,7 @@ export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Write
     claimed: new Set(),
   };
   checkRequest(guard, asked);
-  const limited = guarded(tx, guard);
+  const limited = guarded(tx, guard, values);
   guards.set(limited, guard);
   return write(limited);
 }
@@ -137,7 +140,12 @@ function isNewest(object: object | undefined): object is Secret | Config {
  * @param guard undefined for an admin
  * @param uploads the images of teams that skepd has put in place of an admin's names
  */
-function guarded(tx: WriteTx, guard: Guard | undefined, uploads: readonly string[] = []): WriteTx {
+function guarded(
+  tx: WriteTx,
+  guard: Guard | undefined,
+  values: LoginValues,
+  uploads: readonly string[] = [],
+): WriteTx {
   const store = <T extends TableName>(
     call: "create" | "update",
     table: T,
@@ -149,7 +157,10 @@ function guarded(tx: WriteTx, guard: Guard | undefined, uploads: readonly string
     if (table === "service") admitted = admitService(tx, guard, given as Service);
     else if (table === "network" || isFile(table)) {
       admitted = admitMember(tx, guard, table, given as Member);
+    } else if (table === "stackVariables" && guard) {
+      admitted = withLogin(guard, given as StackVariables);
     }
+    if (table === "service") checkLoginValues(tx, admitted as Service, values);
     if (table === "service" && uploads.length > 0) checkUpload(tx, admitted as Service, uploads);
     if (guard) requireWritableObject(guard, table, admitted as Tables[T], before === undefined);
     tx[call](table, admitted as Tables[T]);

@@ -17,7 +17,8 @@ export function claimStacks(
 ): readonly string[] {
   return names.flatMap((stack) => {
     if (stack === ALL_STACKS || tx.get("ownedStack", stack) !== undefined) return [];
-    if (isStackInUse(tx, stack)) {
+    // Variables outlive their stack, and only an admin's word gives them to a team.
+    if (isStackInUse(tx, stack) || tx.get("stackVariables", stack) !== undefined) {
       const handOver = sh`skep access hand-over ${stack}`;
       return `the stack ${stack} exists already. Logins get it with: ${handOver}`;
     }

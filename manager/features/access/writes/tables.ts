@@ -52,6 +52,7 @@ const MAY_WRITE: {
   stackVersion: ({ stack }, guard) => byOwner(guard.tx.get("ownedStack", stack) ?? {}, guard),
   ownedStack: (stack, guard, isCreated) => !isCreated && byOwner(stack, guard),
   stackOrigin: ({ id }, guard) => byOwner(guard.tx.get("ownedStack", id) ?? {}, guard),
+  stackVariables: ({ id }, guard) => byOwner(guard.tx.get("ownedStack", id) ?? {}, guard),
   uploadedImage: byOwner,
   // Only a deploy's word of what it has found creates a home on a node.
   volumeHome: ({ id, nodeId }, guard, isCreated) =>

@@ -1,0 +1,49 @@
+/** Takes a stack's variables back with a rollback, so that the next deploy does not undo that. */
+
+import type { StackVersion } from "../../../../shared/domain/objects.ts";
+import type { StackWrite } from "../outcome.ts";
+import type { StackHistory } from "../versions.ts";
+import { differingNames, storeVariables, withVariablesOf } from "./record.ts";
+import { reaching } from "./uses.ts";
+
+/**
+ * Leaves a value that still waits for a deploy, and one that the target has no use for.
+ * @param isUndo a failed deploy takes back only its own values. The others wait again.
+ * @returns the names of the variables that have changed
+ */
+export function restoreVariables(
+  write: StackWrite,
+  { versions }: StackHistory,
+  target: StackVersion,
+  isUndo: boolean,
+): readonly string[] {
+  const { tx, stack, outcome, guard } = write;
+  const record = tx.get("stackVariables", stack);
+  // A version from before the import is taken to have had the imported values.
+  const then = versions.find((one) => one.version >= target.version && one.variables)?.variables;
+  const running = versions.findLast(({ variables }) => variables)?.variables;
+  if (record === undefined || then === undefined || running === undefined) return [];
+  const users = target.services.map(({ spec }) => reaching(then.uses, spec));
+  const changed = differingNames(then.values, running.values).filter((name) =>
+    users.some((reaches) => reaches(name)),
+  );
+  const isOfDeploy = (name: string): boolean =>
+    running.values.find((one) => one.name === name)?.isOfDeploy === true;
+  const revived = then.values.filter(({ name }) => changed.includes(name) && !isOfDeploy(name));
+  if (revived.length > 0 && !isUndo) {
+    const names = revived.map(({ name }) => name).join(", ");
+    const Message = `version ${target.version} has an earlier value of ${names}, which may be a key that has leaked`;
+    const remark = { Kind: "variables", Name: stack, Message } as const;
+    if (guard === "accept") outcome.warnings.push(remark);
+    else
+      outcome.refusals.push({
+        ...remark,
+        Message: `${Message}. To go back anyway, add --yes`,
+        IsGuarded: true,
+      });
+  }
+  const waiting = differingNames(running.values, record.values);
+  const names = changed.filter((name) => !waiting.includes(name) && (!isUndo || isOfDeploy(name)));
+  storeVariables(tx, stack, { values: withVariablesOf(record.values, then.values, names) });
+  return names;
+}

@@ -1,0 +1,193 @@
+// biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are Compose's templates
+import { expect, test } from "vitest";
+import { app, changesOf, file, replicas, secret, shopForTest } from "../testing.ts";
+
+const PATH = "/skep/v1/stacks/shop/variables";
+const named = (values) => Object.entries(values).map(([Name, Value]) => ({ Name, Value }));
+const VALUES = { MODE: "a", PW: "old", KEY: "k1", TAG: "1" };
+
+/** What the CLI would send for the shop's file. The password is also in the database's command. */
+function resolved({ MODE, PW, KEY, TAG }) {
+  const Spec = {
+    Secrets: [file("key", KEY)],
+    Services: [
+      app("web", { Env: [`DSN=db:${PW}/${MODE}`, `MODE=${MODE}`, "OWN=1"], ...secret("shop_key") }),
+      app("worker", { Env: [`MODE=${MODE}`], Labels: { tag: TAG } }),
+      app("db", { Args: ["--password", PW] }),
+    ],
+  };
+  const Environment = [{ Name: "DSN", Template: "db:${PW:?}/${MODE:-none}" }, { Name: "MODE" }];
+  const Uses = {
+    Services: [
+      { Name: "shop_web", Environment },
+      { Name: "shop_worker", Environment: [{ Name: "MODE" }], Fixed: ["TAG"] },
+      { Name: "shop_db", Fixed: ["PW"] },
+    ],
+    Files: [{ Kind: "secret", Name: "shop_key", Template: "${KEY}" }],
+  };
+  return { Spec, Uses };
+}
+
+async function shopWithVariables(resolve = resolved) {
+  const shop = await shopForTest();
+  const report = () => shop.ok("GET", `${PATH}/values`);
+  const values = async () =>
+    Object.fromEntries((await report()).Variables.map(({ Name, Value }) => [Name, Value]));
+  const set = (given, rest = {}) => shop.ok("POST", PATH, { Set: named(given), ...rest });
+  /** Resolves now, and deploys when the result is called. */
+  const prepare = async (given = {}) => {
+    const Began = await shop.ok("GET", "/skep/v1/command-start");
+    const { Revision } = await report();
+    const { Spec, Uses } = resolve({ ...(await values()), ...given });
+    const Variables = { Revision, Set: named(given), Uses };
+    return async () => ({ ...(await shop.deploy(Spec, { Began, Variables })), Began });
+  };
+  const up = async (given) => (await prepare(given))();
+  await set(VALUES, { IsImport: true });
+  await up();
+  const goBack = (guard, body = {}) =>
+    shop.ok("POST", `/skep/v1/stacks/shop/rollback?guard=${guard}`, body);
+  return { ...shop, report, values, set, prepare, up, goBack };
+}
+
+test("a stack's first set asks for an import", async () => {
+  const { ok } = await shopForTest();
+  await expect(ok("POST", PATH, { Set: named({ A: "1" }) })).rejects.toThrow("skep env import");
+  expect(await ok("GET", PATH)).toEqual({ Revision: 0, Variables: [], ForPreviews: [] });
+});
+
+test("a new value reaches all its services as one version, which the next deploy leaves", async () => {
+  const shop = await shopWithVariables();
+  const result = await shop.set({ MODE: "b" });
+  expect(changesOf(result)).toEqual(["update shop_web", "update shop_worker"]);
+  expect(shop.envOf("shop_web")).toEqual(["DSN=db:old/b", "MODE=b", "OWN=1"]);
+  expect(await shop.history()).toMatchObject([{ Version: 2, Cause: "change of MODE" }, {}]);
+  expect(changesOf(await shop.up())).toEqual([]);
+});
+
+test("a new value gives a secret new data", async () => {
+  const shop = await shopWithVariables();
+  expect(changesOf(await shop.set({ KEY: "k2" }))).toEqual(["update shop_key", "update shop_web"]);
+  expect(shop.dataOf("shop_web")).toEqual(["k2"]);
+  expect(changesOf(await shop.up())).toEqual([]);
+  expect(await shop.set({ KEY: "" })).toMatchObject({ Waits: expect.stringContaining("empty") });
+});
+
+test("a password that is also in a command is never half applied", async () => {
+  const shop = await shopWithVariables();
+  const result = await shop.set({ PW: "new" });
+  expect(result).toMatchObject({ Changes: [], Waits: "shop_db has PW outside its environment" });
+  await shop.set({ MODE: "b" });
+  expect(shop.envOf("shop_web")).toContain("DSN=db:old/b");
+  const waiting = async () => (await shop.report()).Variables.filter(({ Waits }) => Waits);
+  expect(await waiting()).toMatchObject([{ Name: "PW", UsedBy: ["shop_db", "shop_web"] }]);
+  expect(changesOf(await shop.up())).toEqual(["update shop_db", "update shop_web"]);
+  expect(await waiting()).toEqual([]);
+});
+
+test("a set keeps what other commands have changed", async () => {
+  const shop = await shopWithVariables();
+  await shop.update("shop_web", (spec) => {
+    spec.TaskTemplate.ContainerSpec.Env.push("BY_HAND=1");
+    return { ...spec, ...replicas(5) };
+  });
+  await shop.set({ MODE: "b" });
+  expect(shop.envOf("shop_web")).toEqual(["BY_HAND=1", "DSN=db:old/b", "MODE=b", "OWN=1"]);
+  expect(shop.service("shop_web").spec.Mode).toEqual(replicas(5).Mode);
+});
+
+test("a removal brings the file's default, and is refused without one", async () => {
+  const shop = await shopWithVariables();
+  await shop.set({}, { Remove: ["MODE"] });
+  expect(shop.envOf("shop_web")).toEqual(["DSN=db:old/none", "MODE", "OWN=1"]);
+  await expect(shop.set({}, { Remove: ["KEY"] })).rejects.toThrow("needs a value for KEY");
+  await expect(shop.set({}, { Remove: ["KYE"] })).rejects.toThrow('no variable "KYE"');
+  expect(await shop.values()).toHaveProperty("KEY", "k1");
+});
+
+test("a service with env_file: .env gets new variables, and loses removed ones", async () => {
+  const shop = await shopWithVariables((values) => {
+    const Env = Object.entries({ ...values, PW: "own" }).map((pair) => pair.join("="));
+    const Uses = { Services: [{ Name: "shop_web", AllBut: ["PW"] }] };
+    return { Spec: { Services: [app("web", { Env: Env.sort() })] }, Uses };
+  });
+  await shop.set({ NEW: "{{.Task.Slot}}", PW: "other" }, { Remove: ["KEY", "TAG"] });
+  expect(shop.envOf("shop_web")).toEqual(["MODE=a", 'NEW={{"{{"}}.Task.Slot}}', "PW=own"]);
+});
+
+test("a deploy that was resolved before a set does not undo it", async () => {
+  const shop = await shopWithVariables();
+  const slow = await shop.prepare();
+  await shop.set({ MODE: "b" });
+  await expect(slow()).rejects.toThrow("the variables of shop have changed");
+  await expect(shop.deploy(resolved(VALUES).Spec)).rejects.toThrow("made without them");
+  expect(shop.envOf("shop_worker")).toEqual(["MODE=b"]);
+});
+
+test("the --set of a slow deploy does not overrule a later set", async () => {
+  const shop = await shopWithVariables();
+  const Began = await shop.ok("GET", "/skep/v1/command-start");
+  await shop.set({ MODE: "later" });
+  const { Spec, Uses } = resolved({ ...VALUES, MODE: "slow" });
+  const Variables = {
+    Revision: (await shop.report()).Revision,
+    Set: named({ MODE: "slow" }),
+    Uses,
+  };
+  await expect(shop.deploy(Spec, { Began, Variables })).rejects.toThrow("since this deploy began");
+});
+
+test("a rollback past a set needs a yes, and takes the value back", async () => {
+  const shop = await shopWithVariables();
+  await shop.set({ KEY: "k2" });
+  await shop.set({ UNUSED: "1", PW: "waits" }, { NoDeploy: true });
+  await expect(shop.goBack("refuse")).rejects.toThrow("an earlier value of KEY");
+  expect(await shop.goBack("accept")).toMatchObject({ Variables: ["KEY"] });
+  expect(shop.dataOf("shop_web")).toEqual(["k1"]);
+  expect(await shop.values()).toEqual({ ...VALUES, UNUSED: "1", PW: "waits" });
+});
+
+test("a rollback takes a deploy's own values back without a question", async () => {
+  const shop = await shopWithVariables();
+  await shop.up({ TAG: "2" });
+  expect(await shop.goBack("refuse")).toMatchObject({ Variables: ["TAG"] });
+  expect(changesOf(await shop.up())).toEqual([]);
+});
+
+test("a failed deploy that takes itself back leaves a colleague's value waiting", async () => {
+  const shop = await shopWithVariables();
+  await shop.set({ PW: "new" });
+  const { Version, Began } = await shop.up({ TAG: "2" });
+  await shop.goBack("refuse", { Undoes: { Version, Began } });
+  expect(shop.envOf("shop_web")).toContain("DSN=db:old/a");
+  expect(await shop.values()).toEqual({ ...VALUES, PW: "new" });
+});
+
+test("values for previews change neither the stack nor its revision", async () => {
+  const shop = await shopWithVariables();
+  const { Revision } = await shop.report();
+  expect(changesOf(await shop.set({ MODE: "b" }, { ForPreviews: true }))).toEqual([]);
+  expect(await shop.report()).toMatchObject({ Revision, ForPreviews: named({ MODE: "b" }) });
+});
+
+test("a stack whose variables are removed deploys without them again", async () => {
+  const shop = await shopWithVariables();
+  expect(await shop.ok("DELETE", PATH)).toEqual({ Removed: ["KEY", "MODE", "PW", "TAG"] });
+  expect(changesOf(await shop.deploy(resolved(VALUES).Spec))).toEqual([]);
+  expect(await shop.set({ MODE: "b" }, { IsImport: true })).toHaveProperty("Waits");
+});
+
+test.each([
+  [{ "hunter2 x": "" }, "a name is wrong"],
+  [{ COMPOSE_FILE: "hunter2" }, "a setting of Compose"],
+  [{ A: "hunter2\0" }, "without a NUL"],
+  [{ A: ["hunter2"] }, "expected text"],
+  [{ A: "hunter2".repeat(20_000) }, "expected at most 100000"],
+  [Object.fromEntries([..."ABC"].map((name) => [name, "x".repeat(90_000)])), "at most 256000"],
+])("refuses wrong variables without quoting a value: %#", async (given, message) => {
+  const shop = await shopWithVariables();
+  const { json } = await shop.ask("POST", PATH, { Set: named(given) });
+  expect(json.message).toContain(message);
+  expect(json.message).not.toContain("hunter2");
+  expect(await shop.values()).toEqual(VALUES);
+});
