@@ -56,7 +56,7 @@ import {
   updateNode,
 } from "./node-writes.ts";
 import { parseDocument, parseUpdateDocument } from "./parse-document.ts";
-import { SERVICE_ACTIONS } from "./service-actions.ts";
+import { onSeenVersion, SERVICE_ACTIONS } from "./service-actions.ts";
 import { parseServiceSpec } from "./service-spec.ts";
 import {
   createService,
@@ -261,7 +261,7 @@ export class LeaderWrites {
     signal: AbortSignal,
   ): Promise<ServiceActionResult> {
     const ofFeatures = this.#ports.features.map(({ serviceActions = {} }) => serviceActions);
-    const act = parseAction([SERVICE_ACTIONS, ...ofFeatures], request);
+    const act = parseAction([SERVICE_ACTIONS, ...ofFeatures].map(onSeenVersion), request);
     const { client = "" } = request;
     const id = request.serviceId as ServiceId;
     const warnings = await this.#store(

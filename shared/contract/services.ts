@@ -9,8 +9,13 @@ import type { ConfigSpec, SecretSpec } from "../domain/spec.ts";
 import type { GuardQuery, Warned } from "./common.ts";
 import type { Empty } from "./media.ts";
 
-/** Each field belongs to one action. The other actions take none. */
+/** `Seen` is for every action. Each other field belongs to one. */
 export interface ServiceActionArguments {
+  /**
+   * The version of the service's history that the client has seen. If the service has another one,
+   * the reason of the refusal is `out-of-sequence`.
+   */
+  readonly Seen?: number;
   /** For `rollback`: a version of the service's history. */
   readonly To?: number;
   /** For `pin`. Without it, the service keeps its present count. */

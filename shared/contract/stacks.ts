@@ -21,6 +21,8 @@ import type { DeployQuery, GuardQuery } from "./common.ts";
 export interface StackRollbackRequest {
   /** The version to bring back. By default, it is the one before. */
   readonly To?: number | undefined;
+  /** The `Basis` of a check. If the stack has changed since, the reason of the refusal is `out-of-sequence`. */
+  readonly Basis?: string | undefined;
   /** Stops the steps that run, instead of waiting for their end. */
   readonly EndSteps?: boolean;
   /** Asks for `Specs` in the answer. */

@@ -1,10 +1,6 @@
 /** Makes the rows of one group of settings, and words their values. */
 
-import {
-  SETTING_GROUPS,
-  type Setting,
-  type SettingGroup,
-} from "../../../shared/domain/api/settings-report.ts";
+import { type Setting, type SettingGroup } from "../../../shared/domain/api/settings-report.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
 import { labelsWithoutValues } from "../../../shared/domain/specs/private-fields.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
@@ -49,14 +45,6 @@ export function labelRows(labels: Labels): readonly Row[] {
     ...(open[Name] === Value ? LITERAL : PRIVATE),
   }));
   return byName(rows);
-}
-
-export function keyOf({ Group, Name }: Pick<Setting, "Group" | "Name">): string {
-  return `${Group}\n${Name}`;
-}
-
-export function byGroup(a: Pick<Setting, "Group">, b: Pick<Setting, "Group">): number {
-  return SETTING_GROUPS.indexOf(a.Group) - SETTING_GROUPS.indexOf(b.Group);
 }
 
 /** Lists fields that have no words of their own as `Path.To.Field=value`, in a defined order. */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { compareSettings } from "./compare.ts";
+import { compareSettings } from "../../../shared/domain/api/compare-settings.ts";
 import { settingsOf } from "./settings.ts";
 
 const names = { network: (id) => `net-${id}`, dataVersion: (_kind, id) => Number(id) };

@@ -1,5 +1,6 @@
 /** Words a service's whole spec as rows of a group, a name and a value. */
 
+import { byGroup } from "../../../shared/domain/api/compare-settings.ts";
 import type { Setting } from "../../../shared/domain/api/settings-report.ts";
 import {
   DEFAULTS,
@@ -14,7 +15,6 @@ import { orderOf } from "../../../shared/domain/specs/update-order.ts";
 import { containerSettings } from "./container-settings.ts";
 import type { Names } from "./names.ts";
 import {
-  byGroup,
   durationText,
   group,
   LITERAL,

@@ -1,12 +1,12 @@
 /** Says how two versions of a stack differ, service by service and setting by setting. */
 
+import { compareSettings } from "../../../shared/domain/api/compare-settings.ts";
 import type { ServiceDifference, Setting } from "../../../shared/domain/api/settings-report.ts";
 import { BUILD_RECORD_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import { SHARED_HOME_LABEL } from "../../../shared/domain/volumes/shared-home.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import type { ReadTx } from "../../store/types.ts";
-import { compareSettings } from "../settings/compare.ts";
 import { namesIn } from "../settings/names.ts";
 import { settingsOf } from "../settings/settings.ts";
 import { nameOf } from "./members.ts";

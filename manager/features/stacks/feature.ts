@@ -1,6 +1,7 @@
 /** Deploys a whole stack in one Raft entry, and keeps the versions that it can go back to. */
 import type { ManagerFeature } from "../../api/feature.ts";
 import { deployStack } from "./deploy.ts";
+import { notePrune } from "./docker-deploys.ts";
 import { forgetRemovedStacks } from "./forget-loop.ts";
 import { announceRemoval, beginCommand } from "./order.ts";
 import { checkStackRollback, rollBackStack } from "./rollback.ts";
@@ -12,6 +13,8 @@ import { listStackVolumes } from "./volumes.ts";
 export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
   routes: [...STACK_ROUTES, ...VARIABLE_ROUTES],
+  beforeRemove: notePrune,
+  routes: STACK_ROUTES,
   clusterActions: {
     "begin-command": beginCommand,
     "announce-stack-removal": announceRemoval,

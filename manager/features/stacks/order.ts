@@ -12,6 +12,7 @@ import { clientName } from "../../control/service-writes.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { PRUNE } from "./docker-deploys.ts";
 import { nameOf } from "./members.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { type Deploy, STACK_NAME } from "./parse-deploy.ts";
@@ -81,7 +82,9 @@ export function laterCommands(
   if (beganIndex > tx.index) refuse("Began.Index", `${beganIndex}: expected at most ${tx.index}`);
   return tx
     .by("stackCommand", "stack", stack)
-    .filter((command) => latestFirst(command, { beganIndex, beganCount }) < 0)
+    .filter(
+      (command) => command.kind !== PRUNE && latestFirst(command, { beganIndex, beganCount }) < 0,
+    )
     .sort(latestFirst);
 }
 

@@ -292,3 +292,73 @@ describe("a stack that docker has deployed", () => {
     await expect(changed.rollBack()).rejects.toThrow("no earlier version");
   });
 });
+
+describe("docker's previous specs are no version", () => {
+  const cache = app("cache");
+  const prune = (shop) => shop.ok("DELETE", "/services/shop_worker");
+  const deploy = async (shop, ...specs) => {
+    for (const spec of specs) await shop.stockDeploy(spec);
+  };
+
+  test.each([
+    ["pruned a service", (shop) => prune(shop).then(() => deploy(shop, web(2)))],
+    ["added a service", (shop) => deploy(shop, web(2), worker(2), cache)],
+    ["done both", (shop) => prune(shop).then(() => deploy(shop, cache, web(2)))],
+    ["left one out twice", (shop) => deploy(shop, web(2), worker(2), web(3), web(4))],
+  ])("if its last deploy has %s", async (_name, change) => {
+    const shop = await shopForTest();
+    await deploy(shop, web(1), worker(1));
+    await change(shop);
+    expect(await shop.history()).toHaveLength(1);
+    await expect(shop.rollBack()).rejects.toThrow("no earlier version");
+  });
+
+  test("only until a deploy of the same services follows", async () => {
+    const shop = await shopForTest();
+    await deploy(shop, web(1), worker(1));
+    await prune(shop);
+    await deploy(shop, web(2), cache, web(3), cache);
+    await shop.rollBack();
+    expect([shop.envOf("shop_web"), shop.service("shop_worker")]).toEqual([["V=2"], undefined]);
+  });
+
+  test("and the note of a prune goes with the last service", async () => {
+    const shop = await shopForTest();
+    await deploy(shop, web(1), worker(1));
+    await prune(shop);
+    await shop.ok("DELETE", "/services/shop_web");
+    expect(shop.store.view((tx) => tx.count("stackCommand"))).toBe(0);
+  });
+});
+
+describe("a write that names what its client has seen", () => {
+  const OVERTAKEN = { reason: { kind: "out-of-sequence" } };
+
+  test.each([
+    ["a deploy", (shop) => shop.deploy(pair(4))],
+    ["another update under the same number", (shop) => shop.update("shop_web", () => web(9))],
+    ["a removal", (shop) => shop.ok("DELETE", "/services/shop_worker")],
+  ])("rolls no stack back after %s", async (_name, change) => {
+    const path = "/skep/v1/stacks/shop/rollback";
+    const shop = await shopForTest();
+    for (const v of [1, 2]) await shop.deploy(pair(v));
+    await shop.update("shop_web", () => web(3));
+    const { Basis } = await shop.ok("GET", path);
+    await change(shop);
+    const before = shop.index();
+    expect((await shop.ask("POST", path, { To: 1, Basis })).json).toMatchObject(OVERTAKEN);
+    expect(shop.index()).toBe(before);
+    await shop.ok("POST", path, { To: 1, Basis: (await shop.ok("GET", path)).Basis });
+    expect(shop.envOf("shop_web")).toEqual(["V=1"]);
+  });
+
+  test("acts only on that version of a service", async () => {
+    const shop = await shopForTest();
+    for (const v of [1, 2]) await shop.deploy(pair(v));
+    const act = (action: string, Seen: number) =>
+      shop.ask("POST", `/skep/v1/services/shop_web/${action}`, { Seen, To: 1 });
+    for (const action of ["promote-update", "abort-update", "rollback", "restart"])
+      expect((await act(action, 1)).json).toMatchObject(OVERTAKEN);
+    expect((await act("rollback", 2)).status).toBe(204);
+  });
+});

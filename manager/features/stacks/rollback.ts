@@ -31,6 +31,7 @@ import {
   conform,
   object,
   refuse,
+  string,
   type TypeOf,
   uint64,
 } from "../../../shared/util/document.ts";
@@ -66,10 +67,11 @@ import { withProtections } from "./unasked-changes.ts";
 import { checkUndo } from "./undo.ts";
 import { restoreVariables } from "./variables/restore.ts";
 import { finishWrite } from "./version-writes.ts";
-import { historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
+import { basisOf, historyOfStack, isOwnFile, type StackHistory, specIn } from "./versions.ts";
 
 const ARGUMENTS = object({
   To: uint64,
+  Basis: string,
   EndSteps: boolean,
   WithSpecs: boolean,
   Undoes: object({ Version: uint64, Began: object({ Index: uint64, Count: uint64 }) }),
@@ -94,13 +96,19 @@ function check(write: StackWrite, given: Arguments): StackRollback {
   const { tx, stack } = write;
   const running = () => ({ services: membersOf(tx, "service", stack), networks: [] });
   const before = running();
+  const Basis = basisOf(tx, stack, historyOfStack(tx, stack));
   const result = apply(write, given);
-  return { ...result, Difference: differenceOf(tx, before, running()) };
+  return { ...result, Basis, Difference: differenceOf(tx, before, running()) };
 }
 
-function apply(write: StackWrite, { To, EndSteps = false, Undoes }: Arguments): StackRollback {
+function apply(write: StackWrite, given: Arguments): StackRollback {
+  const { To, Basis, EndSteps = false, Undoes } = given;
   const { tx, stack, outcome } = write;
   const history = historyOfStack(tx, stack, failingIn(write));
+  if (Basis !== undefined && Basis !== basisOf(tx, stack, history)) {
+    const message = `${stack} has changed since this rollback was checked`;
+    refuse("", message, "FAILED_PRECONDITION", { kind: "out-of-sequence" });
+  }
   const began = Undoes && { Index: 0, Count: 0, ...Undoes.Began };
   if (began) checkUndo(write, history, { Version: Undoes?.Version ?? 0, Began: began });
   const target = chooseTarget(stack, history, To);

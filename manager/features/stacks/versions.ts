@@ -24,6 +24,7 @@ import { runsToAnEnd } from "../../orchestrator/one-shot.ts";
 import { changedFields } from "../../orchestrator/spec-changes.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { hasEarlierDeploy } from "./docker-deploys.ts";
 import { hasMembers, membersOf, nameOf, stackOf } from "./members.ts";
 
 const FOUND = { cause: "found running", origin: "found" } as const;
@@ -67,7 +68,7 @@ export function historyOfStack(
   };
   const sinceMs = (version: (service: Service) => number | undefined): number =>
     Math.max(0, ...services.map((service) => writtenMs(tx, service, version(service))));
-  if (kept.length === 0 && services.every((service) => isFromStackFile(tx, service))) {
+  if (kept.length === 0 && hasEarlierDeploy(tx, stack, services)) {
     add(
       services.map(previousOf),
       sinceMs(({ previousSpecVersion }) => previousSpecVersion),
@@ -105,14 +106,13 @@ function isUnfinished(
   });
 }
 
-/**
- * `docker stack deploy` updates every service, so their previous specs are its deploy before. That
- * ends when another command changes one service. Such a command names its cause, or sends back the
- * spec that it has read, in which the API has filled in `Runtime`.
- */
-function isFromStackFile(tx: ReadTx, { id, spec, specVersion }: Service): boolean {
-  const revision = tx.get("specRevision", specRevisionId(id, specVersion));
-  return spec.TaskTemplate?.Runtime === undefined && revision?.cause === undefined;
+/** Changes whenever a version is stored, or a service of the stack comes, goes or gets a new spec. */
+export function basisOf(tx: ReadTx, stack: string, { versions }: StackHistory): string {
+  const indexes = membersOf(tx, "service", stack).map(
+    ({ id, specVersion }) =>
+      tx.get("specRevision", specRevisionId(id, specVersion))?.meta.versionIndex ?? 0,
+  );
+  return [versions.at(-1)?.version, indexes.length, Math.max(0, ...indexes)].join(".");
 }
 
 function previousOf(service: Service): StackService {

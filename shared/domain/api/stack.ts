@@ -228,6 +228,8 @@ export interface StackRollback extends StackResult {
   readonly Variables?: readonly string[];
   /** Only in the answer to a GET, which changes nothing: what the rollback would change. */
   readonly Difference?: readonly ServiceDifference[];
+  /** Only in the answer to a GET: stands for the state of the stack that was checked. */
+  readonly Basis?: string;
 }
 
 /** `found`: the stack ran before Skep kept a version of it. */

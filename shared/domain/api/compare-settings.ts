@@ -1,13 +1,13 @@
 /** Lists the settings that differ between two specs. */
-import type { Setting, SettingChange } from "../../../shared/domain/api/settings-report.ts";
-import { type Change, changesBetween } from "../../../shared/util/changes.ts";
-import { byGroup, keyOf } from "./rows.ts";
+import { type Change, changesBetween } from "../../util/changes.ts";
+import { SETTING_GROUPS, type Setting, type SettingChange } from "./settings-report.ts";
 
 export function compareSettings(
   before: readonly Setting[],
   after: readonly Setting[],
 ): readonly SettingChange[] {
-  const named = (settings: readonly Setting[]) => settings.map((one) => [keyOf(one), one] as const);
+  const named = (settings: readonly Setting[]) =>
+    settings.map((one) => [`${one.Group} ${one.Name}`, one] as const);
   const isSame = ({ from, to }: Change<Setting>): boolean => from?.Value === to?.Value;
   return changesBetween(named(before), named(after), isSame, "after").map(worded).sort(byGroup);
 }
@@ -17,4 +17,8 @@ function worded({ from, to }: Change<Setting>): SettingChange {
   const { Value: _, ...setting } = { ...from, ...to } as Setting;
   const Action = from === undefined ? "add" : to === undefined ? "remove" : "change";
   return { ...setting, Action, ...(from && { From: from.Value }), ...(to && { To: to.Value }) };
+}
+
+export function byGroup(a: Pick<Setting, "Group">, b: Pick<Setting, "Group">): number {
+  return SETTING_GROUPS.indexOf(a.Group) - SETTING_GROUPS.indexOf(b.Group);
 }
