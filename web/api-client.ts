@@ -4,6 +4,7 @@ import type { AnswerOf, BodyOf, KnownPath, Method, RouteAt } from "../shared/con
 import type { Empty } from "../shared/contract/media.ts";
 import { type Backoff, backoffMs } from "../shared/util/backoff.ts";
 import type { Instant } from "../shared/util/clock.ts";
+import { formatDuration } from "../shared/util/duration.ts";
 import type { ErrorReason } from "../shared/util/error-reason.ts";
 import { messageOf } from "../shared/util/errors.ts";
 import { rngFrom } from "../shared/util/rng.ts";
@@ -20,13 +21,12 @@ export interface Session {
 export class ApiError extends Error {
   override readonly name = "ApiError";
   readonly status: number;
-  /** What would follow from a guarded change. Empty for any other refusal. */
-  readonly doubts: readonly string[];
+  readonly reason: ErrorReason | undefined;
 
-  constructor(status: number, message: string, doubts: readonly string[] = []) {
+  constructor(status: number, message: string, reason?: ErrorReason) {
     super(message);
     this.status = status;
-    this.doubts = doubts;
+    this.reason = reason;
   }
 }
 
@@ -219,12 +219,16 @@ async function send(path: string, init: RequestInit, waitMs = ANSWER_MS): Promis
   const timeout = AbortSignal.timeout(waitMs);
   const signal = init.signal ? AbortSignal.any([init.signal, timeout]) : timeout;
   const response = await fetch(path, { ...init, signal }).catch((error: unknown) => {
-    // The browser's own message for a failed connection does not say which server failed.
+    // The browser's own messages do not say which server failed.
+    if (timeout.aborted) {
+      const outcome = init.method === "GET" ? "" : ", so a change may still take effect";
+      throw new Error(`the manager has not answered for ${formatDuration(waitMs)}${outcome}`);
+    }
     throw error instanceof TypeError ? new Error("the page's server does not answer") : error;
   });
   if (response.ok) return response;
   const { message, reason } = await refusal(response);
-  throw new ApiError(response.status, message, reason?.kind === "guarded" ? reason.doubts : []);
+  throw new ApiError(response.status, message, reason);
 }
 
 async function refusal(response: Response): Promise<{ message: string; reason?: ErrorReason }> {

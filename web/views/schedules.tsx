@@ -20,6 +20,7 @@ import { REFRESH_MS } from "./schedules/runs.tsx";
 import { resultOf, scheduleText, timeOf, tookOf } from "./schedules/schedule-words.ts";
 import { ActionButton } from "./service/action-button.tsx";
 import { Run } from "./service/actions.tsx";
+import { ServiceForm } from "./service/seen-service.tsx";
 import { byTrouble, troubleText } from "./trouble-first.ts";
 
 const MOST_RUNS = 10;
@@ -130,7 +131,7 @@ function Row({ schedule }: { readonly schedule: Schedule }): JSX.Element {
         </a>
         {canAct.value && service !== undefined && (
           <ActionButton label="Run now" subject={Name}>
-            {(close) => <Run service={service} close={close} />}
+            {(close) => <ServiceForm service={service} Form={Run} close={close} />}
           </ActionButton>
         )}
       </td>

@@ -1,46 +1,71 @@
 /** The buttons that drain a node and make it active again. Each first says what it will do. */
 import type { JSX } from "preact";
+import type { NodeSpec } from "../../../shared/domain/spec.ts";
 import type { LiveNode } from "../../../shared/features/live/protocol.ts";
+import { changesBetween } from "../../../shared/util/changes.ts";
 import { api } from "../../api-client.ts";
 import { nodes, tasks } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
 import { isLimited } from "../../visitor-client.ts";
 import { ActionButton } from "../service/action-button.tsx";
-import { ActionForm } from "../service/action-form.tsx";
+import { ActionForm, Unready } from "../service/action-form.tsx";
+import { useSeen } from "../service/seen-client.ts";
+
+const LABELS = { active: "Activate", drain: "Drain" } as const;
+const ACTIVATE = "The node takes new tasks again. Tasks that run elsewhere stay there.";
 
 export function NodeActions({ node }: { readonly node: LiveNode }): JSX.Element | null {
   if (!canAct.value || isLimited.value) return null;
-  const action = (label: string, availability: LiveNode["availability"], explain: () => string) =>
-    node.availability !== availability && (
-      <ActionButton key={label} label={label}>
-        {(close) => (
-          <ActionForm
-            title={`${label} ${node.name}`}
-            explanation={explain()}
-            submit={label}
-            run={() => setAvailability(node.id, availability)}
-            close={close}
-          />
-        )}
-      </ActionButton>
-    );
   return (
     <>
-      {action(
-        "Activate",
-        "active",
-        () => "The node takes new tasks again. Tasks that run elsewhere stay there.",
-      )}
-      {action("Drain", "drain", () => explainDrain(node))}
+      {(["active", "drain"] as const).map((wanted) => (
+        <ActionButton key={wanted} label={LABELS[wanted]} isHidden={node.availability === wanted}>
+          {(close) => <AvailabilityForm node={node} wanted={wanted} close={close} />}
+        </ActionButton>
+      ))}
     </>
   );
 }
 
-async function setAvailability(id: string, availability: LiveNode["availability"]): Promise<void> {
-  const { Version, Spec } = await api("GET", `/nodes/${id}`);
-  const body = { ...Spec, Availability: availability };
-  await api("POST", `/nodes/${id}/update?version=${Version.Index}`, { body });
+interface FormProps {
+  readonly node: LiveNode;
+  readonly wanted: keyof typeof LABELS;
+  readonly close: () => void;
+}
+
+function AvailabilityForm({ node, wanted, close }: FormProps): JSX.Element {
+  const { id, name } = node;
+  const {
+    value: seen,
+    problem,
+    findConflict,
+  } = useSeen(
+    () => api("GET", `/nodes/${id}`),
+    (before, now) => describeChanges(before.Spec, now.Spec).map((text) => <p key={text}>{text}</p>),
+  );
+  if (seen === undefined) return <Unready problem={problem} close={close} />;
+  const body = { ...seen.Spec, Availability: wanted };
+  return (
+    <ActionForm
+      title={`${LABELS[wanted]} ${name}`}
+      explanation={wanted === "drain" ? explainDrain(node) : ACTIVATE}
+      submit={LABELS[wanted]}
+      run={() => api("POST", `/nodes/${id}/update?version=${seen.Version.Index}`, { body })}
+      findConflict={findConflict}
+      close={close}
+    />
+  );
+}
+
+function describeChanges(before: NodeSpec, after: NodeSpec): readonly string[] {
+  const fieldsOf = ({ Labels = {}, ...fields }: NodeSpec): readonly [string, unknown][] => [
+    ...Object.entries(fields),
+    ...Object.entries(Labels).map(([name, value]): [string, unknown] => [`Label ${name}`, value]),
+  ];
+  return changesBetween(fieldsOf(before), fieldsOf(after), ({ from, to }) => from === to).map(
+    ({ name, from = "none", to = "none" }) => `${name}: ${from} → ${to}`,
+  );
 }
 
 function explainDrain({ id }: LiveNode): string {

@@ -7,6 +7,8 @@ interface ActionButtonProps {
   /** Tells the buttons of a table's rows apart: "Run now: backup". */
   readonly subject?: string;
   readonly isPrimary?: boolean;
+  /** Hides the button, and leaves its dialog open. */
+  readonly isHidden?: boolean;
   readonly children: (close: () => void) => ComponentChildren;
 }
 
@@ -14,34 +16,44 @@ export function ActionButton({
   label,
   subject,
   isPrimary,
+  isHidden,
   children,
 }: ActionButtonProps): JSX.Element {
   const [isOpen, setOpen] = useState(false);
-  const dialog = useRef<HTMLDialogElement>(null);
-  useLayoutEffect(() => dialog.current?.showModal(), [isOpen]);
   const name = subject && `${label}: ${subject}`;
   return (
     <>
-      <button
-        type="button"
-        class={isPrimary ? "primary" : undefined}
-        aria-label={name}
-        aria-haspopup="dialog"
-        onClick={() => setOpen(true)}
-      >
-        {label}
-      </button>
-      {isOpen && (
-        <dialog
-          ref={dialog}
-          class="action"
-          aria-label={name ?? label}
-          onClose={() => setOpen(false)}
+      {!isHidden && (
+        <button
+          type="button"
+          class={isPrimary ? "primary" : undefined}
+          aria-label={name}
+          aria-haspopup="dialog"
+          onClick={() => setOpen(true)}
         >
-          {/* The browser gives the focus back to the button when it closes the dialog. */}
-          {children(() => dialog.current?.close())}
-        </dialog>
+          {label}
+        </button>
+      )}
+      {isOpen && (
+        <ActionDialog label={name ?? label} closed={() => setOpen(false)}>
+          {children}
+        </ActionDialog>
       )}
     </>
+  );
+}
+
+interface DialogProps extends Pick<ActionButtonProps, "label" | "children"> {
+  readonly closed: () => void;
+}
+
+export function ActionDialog({ label, closed, children }: DialogProps): JSX.Element {
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  return (
+    <dialog ref={dialog} class="action" aria-label={label} onClose={closed}>
+      {/* The browser gives the focus back to the button when it closes the dialog. */}
+      {children(() => dialog.current?.close())}
+    </dialog>
   );
 }

@@ -3,8 +3,14 @@ import { useSignal } from "@preact/signals";
 import type { ComponentChildren, JSX } from "preact";
 import { useEffect, useId, useRef } from "preact/hooks";
 import type { Guard } from "../../../shared/domain/api/guard.ts";
+import type { StackVersionReport } from "../../../shared/domain/api/stack.ts";
+import { isBecause } from "../../../shared/util/error-reason.ts";
 import { ApiError } from "../../api-client.ts";
+import { Sentences } from "../../parts/command.tsx";
 import { reasonOf } from "../answer-client.ts";
+import { Ago } from "../lists.tsx";
+import { changeWords } from "./change-words.ts";
+import type { Conflict } from "./seen-client.ts";
 
 interface ActionFormProps {
   readonly title: string;
@@ -16,6 +22,8 @@ interface ActionFormProps {
    * It gets `accept` once the user has confirmed what the leader doubts.
    */
   readonly run: (guard: Guard) => Promise<unknown>;
+  /** Is called if the leader refuses `run` because somebody else was first. */
+  readonly findConflict?: () => Promise<Conflict>;
   readonly close: () => void;
   /** Is shown while `run` is under way. */
   readonly progress?: ComponentChildren;
@@ -23,13 +31,25 @@ interface ActionFormProps {
   readonly children?: ComponentChildren;
 }
 
+export type FormFrame = Pick<ActionFormProps, "findConflict" | "close">;
+
+const OVERTAKEN = "Another change came in between, since you opened this dialog.";
+
 export function ActionForm(props: ActionFormProps): JSX.Element {
   const { title, explanation, submit, disabled = false, run, close, progress, children } = props;
   const problem = useSignal("");
   const warnings = useSignal<readonly string[]>([]);
   const doubts = useSignal<readonly string[]>([]);
+  const conflict = useSignal<Conflict | undefined>(undefined);
   const isBusy = useSignal(false);
   const id = useId();
+  const explain = async (error: unknown): Promise<void> => {
+    if (error instanceof ApiError && error.reason?.kind === "guarded")
+      doubts.value = error.reason.doubts;
+    else if (isBecause(error, "out-of-sequence") && props.findConflict !== undefined)
+      conflict.value = await props.findConflict();
+    else throw error;
+  };
   const send = async (guard: Guard): Promise<void> => {
     isBusy.value = true;
     problem.value = "";
@@ -39,8 +59,9 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
       if (Array.isArray(result) && result.length > 0) warnings.value = result;
       else close();
     } catch (error) {
-      if (error instanceof ApiError && error.doubts.length > 0) doubts.value = error.doubts;
-      else problem.value = reasonOf(error);
+      await explain(error).catch((unexplained: unknown) => {
+        problem.value = reasonOf(unexplained);
+      });
     }
     isBusy.value = false;
   };
@@ -57,6 +78,25 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
         </button>
       </Remarks>
     );
+  if (conflict.value !== undefined) {
+    const { changes, accept } = conflict.value;
+    const review = (): void => {
+      accept();
+      conflict.value = undefined;
+    };
+    return (
+      <Remarks
+        title={`${title}: nothing was changed`}
+        texts={[OVERTAKEN]}
+        more={changes}
+        close={close}
+      >
+        <button type="button" onClick={review}>
+          Review with these changes
+        </button>
+      </Remarks>
+    );
+  }
   return (
     <form
       class="action-form"
@@ -72,7 +112,7 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
       {isBusy.value && progress}
       {problem.value !== "" && (
         <p class="problem" role="alert">
-          {problem.value}
+          <Sentences text={problem.value} />
         </p>
       )}
       <div class="row">
@@ -89,9 +129,10 @@ export function ActionForm(props: ActionFormProps): JSX.Element {
 
 interface RemarksProps extends Pick<ActionFormProps, "title" | "close" | "children"> {
   readonly texts: readonly string[];
+  readonly more?: ComponentChildren;
 }
 
-function Remarks({ title, texts, close, children }: RemarksProps): JSX.Element {
+function Remarks({ title, texts, more, close, children }: RemarksProps): JSX.Element {
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => button.current?.focus(), []);
   return (
@@ -99,9 +140,10 @@ function Remarks({ title, texts, close, children }: RemarksProps): JSX.Element {
       <h2>{title}</h2>
       {texts.map((text) => (
         <p key={text} class="problem" role="alert">
-          {text}
+          <Sentences text={text} />
         </p>
       ))}
+      {more}
       <div class="row">
         <button type="button" class="primary" ref={button} onClick={close}>
           Close
@@ -109,6 +151,23 @@ function Remarks({ title, texts, close, children }: RemarksProps): JSX.Element {
         {children}
       </div>
     </div>
+  );
+}
+
+/** Lists the versions of a service or a stack that a conflict has brought. */
+export function NewVersions(props: {
+  readonly versions: readonly Omit<StackVersionReport, "Origin">[];
+}): JSX.Element {
+  return (
+    <>
+      {props.versions.map(({ Version, CreatedAt, Cause, Client, Changes }) => (
+        <p key={Version}>
+          <strong>Version {Version}</strong>, <Ago at={CreatedAt} />: {Cause}
+          {Client && ` by ${Client}`}
+          {Changes.length > 0 && ` (${changeWords(Changes.join(", "))})`}
+        </p>
+      ))}
+    </>
   );
 }
 
@@ -120,7 +179,9 @@ interface UnreadyProps extends Pick<ActionFormProps, "close"> {
 export function Unready({ problem, close }: UnreadyProps): JSX.Element {
   return (
     <div class="action-form">
-      <p role="status">{problem ?? "Loading…"}</p>
+      <p role="status">
+        <Sentences text={problem ?? "Loading…"} />
+      </p>
       <div class="row">
         <button type="button" onClick={close}>
           Close
@@ -128,4 +189,10 @@ export function Unready({ problem, close }: UnreadyProps): JSX.Element {
       </div>
     </div>
   );
+}
+
+/** Is the `ref` of a form's first field. Typing then replaces a number, and adds to a text. */
+export function focus(field: HTMLElement | null): void {
+  field?.focus();
+  if (field instanceof HTMLInputElement && field.type === "number") field.select();
 }

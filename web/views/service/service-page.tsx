@@ -2,7 +2,7 @@
 
 import type { JSX } from "preact";
 import { describeVerdict } from "../../../shared/domain/verdict/verdict.ts";
-import type { LiveService, LiveUpdate } from "../../../shared/features/live/protocol.ts";
+import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { link, moment } from "../../address-client.ts";
 import { shownAt, taskName } from "../../cluster.ts";
 import { shortDigests } from "../../format.ts";
@@ -29,7 +29,6 @@ import { lastFailure, slotRows } from "./slots.ts";
 import { SlotsTable } from "./slots-table.tsx";
 import { Spec } from "./spec.tsx";
 import { UpdatePanel } from "./update-panel.tsx";
-import { isUnderWay } from "./update-state.ts";
 import { Waiting } from "./waiting.tsx";
 
 export function ServicePage({ service }: { readonly service: LiveService }): JSX.Element {
@@ -37,7 +36,6 @@ export function ServicePage({ service }: { readonly service: LiveService }): JSX
   const rows = slotRows(service, tasks, taskName);
   const state = rowOf(service, problems.value);
   const failed = lastFailure(tasks, state, shownAt.value);
-  const { update } = service;
   const isLive = moment.value === undefined;
   return (
     <div class="view service">
@@ -49,9 +47,7 @@ export function ServicePage({ service }: { readonly service: LiveService }): JSX
       )}
       <ProblemCards problems={state.problems} />
       {failed !== undefined && <LastFailure key={failed.id} task={failed} />}
-      {update !== undefined && !isJob(service) && isRecent(update) && (
-        <UpdatePanel service={service} update={update} rows={rows} />
-      )}
+      {!isJob(service) && <UpdatePanel service={service} rows={rows} />}
       <Waiting service={service} rows={rows} />
       {!isJob(service) && <Activity service={service} state={state} />}
       {followsLoad(service) && isLive && <LoadPanel service={service} />}
@@ -68,12 +64,6 @@ export function ServicePage({ service }: { readonly service: LiveService }): JSX
       <Versions service={service} />
     </div>
   );
-}
-
-const RECENT_MS = 3_600_000;
-
-function isRecent(update: LiveUpdate): boolean {
-  return isUnderWay(update) || shownAt.value - (update.completedMs ?? 0) < RECENT_MS;
 }
 
 interface HeaderProps {

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import {
+  editedImage,
   explainReplacement,
   explainScale,
-  templateOf,
   versionBefore,
   withReplicas,
   withTemplate,
@@ -15,21 +15,22 @@ const web: ServiceSpec = {
   Mode: { Replicated: { Replicas: 3 } },
 };
 
-test("changes the image and the environment, and nothing else", () => {
-  const before = templateOf(web);
-  expect(withTemplate(web, before)).toEqual(web);
-  const change = { image: " docker.io/library/nginx ", environment: "A=1\n\nB=x y\n" };
-  expect(withTemplate(web, change).TaskTemplate).toEqual({
-    ContainerSpec: { Image: "nginx:latest", User: "www", Env: ["A=1", "B=x y"] },
-    ForceUpdate: 2,
-  });
+test("changes the variables that were edited, and keeps every byte of the others", () => {
+  const others = ["KEY=-----BEGIN-----\r\nab==\n\n-----END-----\n", "BARE", "EMPTY=", "PAD= x "];
+  const before = { TaskTemplate: { ContainerSpec: { Env: ["A=1", ...others, "OLD=1"] } } };
+  const variables = new Map(Object.entries({ A: "2\nB=3", OLD: null, NEW: "", GONE: null }));
+  const { Env } = withTemplate(before, { variables }).TaskTemplate.ContainerSpec;
+  expect(Env).toEqual(["A=2\nB=3", ...others, "NEW="]);
+  expect(withTemplate(web, { variables: new Map() })).toEqual(web);
 });
 
-test("a new tag drops the old image's digest, and keeps a new one", () => {
-  const imageAfter = (image: string): string =>
-    templateOf(withTemplate(web, { image, environment: "" })).image;
-  expect(imageAfter("nginx:1.28@sha256:0")).toBe("nginx:1.28");
-  expect(imageAfter("nginx:1.28@sha256:1")).toBe("nginx:1.28@sha256:1");
+test.each([
+  [" docker.io/library/nginx ", "nginx:latest"],
+  ["nginx:1.28@sha256:0", "nginx:1.28"],
+  ["nginx:1.28@sha256:1", "nginx:1.28@sha256:1"],
+  ["nginx:1.27@sha256:0 ", undefined],
+])("a new tag drops the old image's digest, and keeps a new one: %s", (typed, image) => {
+  expect(editedImage(typed, "nginx:1.27@sha256:0")).toBe(image);
 });
 
 test("scales services and jobs", () => {

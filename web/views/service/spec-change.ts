@@ -6,38 +6,57 @@ import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mountsLocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
 import { NS_PER_MS } from "../../../shared/util/time-units.ts";
 import { formatCount } from "../../format.ts";
 
-export interface TemplateChange {
-  readonly image: string;
-  /** The environment variables, with one `KEY=VALUE` on each line. */
-  readonly environment: string;
+/** What the user has edited. It holds nothing else, so it applies to a later spec too. */
+export interface TemplateEdit {
+  readonly image?: string | undefined;
+  /** The new values by name. Null removes a variable. */
+  readonly variables: ReadonlyMap<string, string | null>;
 }
 
-export function templateOf({ TaskTemplate: template }: ServiceSpec): TemplateChange {
-  const { Image: image = "", Env: environment } = template?.ContainerSpec ?? {};
-  return { image, environment: (environment ?? []).join("\n") };
+export function splitVariable(entry: string): readonly [name: string, value: string] {
+  const [name = ""] = entry.split("=", 1);
+  return [name, entry.slice(name.length + 1)];
 }
 
-export function withTemplate(spec: ServiceSpec, change: TemplateChange): ServiceSpec {
+export function withTemplate(spec: ServiceSpec, { image, variables }: TemplateEdit): ServiceSpec {
   const { TaskTemplate: template } = spec;
-  const before = templateOf(spec);
-  const image = change.image.trim();
-  const Env = change.environment.split("\n").filter((line) => line.trim() !== "");
+  const before = template?.ContainerSpec?.Env ?? [];
+  const names = new Set(before.map((entry) => splitVariable(entry)[0]));
+  const edited = (name: string): readonly string[] =>
+    variables.get(name) === null ? [] : [`${name}=${variables.get(name)}`];
+  const Env = [
+    ...before.flatMap((entry) => {
+      const [name] = splitVariable(entry);
+      return variables.has(name) ? edited(name) : entry;
+    }),
+    ...[...variables.keys()].filter((name) => !names.has(name)).flatMap(edited),
+  ];
   const ContainerSpec = {
     ...template?.ContainerSpec,
-    // Only edited fields are set, so that an image keeps its digest and a missing Env stays so.
-    ...(image !== before.image && { Image: newImage(image, before.image) }),
-    ...(Env.join("\n") !== before.environment && { Env }),
+    ...(image !== undefined && { Image: image }),
+    ...(!isSame(Env, before) && { Env }),
   };
   return { ...spec, TaskTemplate: { ...template, ContainerSpec } };
 }
 
-/** Drops the digest if the user edited the tag but left the old digest, so the new tag applies. */
-function newImage(image: string, before: string): string {
+/**
+ * Returns the image that the user means, or undefined if that is still `before`. A new tag drops
+ * the old digest, which would otherwise decide what runs.
+ */
+export function editedImage(typed: string, before: string): string | undefined {
+  const image = typed.trim();
+  if (image === before) return undefined;
   const [name = "", digest] = image.split("@");
   return taggedImage(digest === before.split("@")[1] ? name : image);
+}
+
+export function replicasIn({ Mode: mode }: ServiceSpec): number {
+  const job = mode?.ReplicatedJob;
+  return job?.TotalCompletions ?? job?.MaxConcurrent ?? mode?.Replicated?.Replicas ?? 1;
 }
 
 export function withReplicas(spec: ServiceSpec, replicas: number): ServiceSpec {
@@ -74,12 +93,15 @@ const ON_FAILURE = {
 };
 
 /** Explains how the tasks will be replaced when the task template changes. */
-export function explainReplacement(spec: ServiceSpec, tasks: number): string {
-  const {
-    Mode: mode,
-    Labels: labels = {},
-    UpdateConfig: rules = DEFAULTS.service.UpdateConfig,
-  } = spec;
+export function explainReplacement(
+  spec: ServiceSpec,
+  tasks: number,
+  invalidLabels: readonly string[] = [],
+): string {
+  const { Mode: mode, UpdateConfig: rules = DEFAULTS.service.UpdateConfig } = spec;
+  const labels = Object.fromEntries(
+    Object.entries(spec.Labels ?? {}).filter(([label]) => !invalidLabels.includes(label)),
+  );
   if (mode?.ReplicatedJob !== undefined || mode?.GlobalJob !== undefined)
     return labels[LABELS.cron.name] === undefined ? "Runs the job again." : "The next run uses it.";
   const {

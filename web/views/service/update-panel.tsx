@@ -1,25 +1,76 @@
 /** Shows the progress of a service's update, with buttons for the decisions that it allows. */
 import type { JSX } from "preact";
+import { useMemo, useState } from "preact/hooks";
 import type { LiveService, LiveUpdate } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { shownAt } from "../../cluster.ts";
 import { shortDigests } from "../../format.ts";
 import { canAct } from "../../live-client.ts";
+import { Sentences } from "../../parts/command.tsx";
 import { Icon } from "../../parts/icon.tsx";
-import { ActionButton } from "./action-button.tsx";
+import { ActionDialog } from "./action-button.tsx";
 import { ActionForm } from "./action-form.tsx";
 import { capitalized } from "./change-words.ts";
+import { ServiceForm, type ServiceFormProps } from "./seen-service.tsx";
 import { actOn } from "./service-client.ts";
 import { type SlotRow, updatedCount } from "./slots.ts";
-import { DECISIONS, decisionsOf, isUnderWay, titleOf } from "./update-state.ts";
+import {
+  DECISIONS,
+  decisionsOf,
+  isUnderWay,
+  titleOf,
+  type UpdateDecision,
+} from "./update-state.ts";
+
+const RECENT_MS = 3_600_000;
 
 interface UpdatePanelProps {
   readonly service: LiveService;
-  readonly update: LiveUpdate;
   readonly rows: readonly SlotRow[];
 }
 
-export function UpdatePanel({ service, update, rows }: UpdatePanelProps): JSX.Element {
+/** The dialog outlives the update that it was opened for, so that it can tell of a newer one. */
+export function UpdatePanel({ service, rows }: UpdatePanelProps): JSX.Element {
+  const { update } = service;
+  const [decision, setDecision] = useState<UpdateDecision>();
+  const Form = useMemo(() => decision && formOf(decision), [decision]);
+  return (
+    <>
+      {update !== undefined && isRecent(update) && (
+        <Progress update={update} rows={rows} decide={setDecision} />
+      )}
+      {decision && Form && (
+        <ActionDialog label={DECISIONS[decision].label} closed={() => setDecision(undefined)}>
+          {(close) => <ServiceForm service={service} Form={Form} close={close} />}
+        </ActionDialog>
+      )}
+    </>
+  );
+}
+
+function isRecent(update: LiveUpdate): boolean {
+  return isUnderWay(update) || shownAt.value - (update.completedMs ?? 0) < RECENT_MS;
+}
+
+function formOf(decision: UpdateDecision): (props: ServiceFormProps) => JSX.Element {
+  const { label, explanation } = DECISIONS[decision];
+  return ({ seen, frame }) => (
+    <ActionForm
+      {...frame}
+      title={`${label} the update to version ${seen.version}`}
+      explanation={explanation}
+      submit={label}
+      run={(guard) => actOn(seen, guard, `${decision}-update`)}
+    />
+  );
+}
+
+interface ProgressProps extends Pick<UpdatePanelProps, "rows"> {
+  readonly update: LiveUpdate;
+  readonly decide: (decision: UpdateDecision) => void;
+}
+
+function Progress({ update, rows, decide }: ProgressProps): JSX.Element {
   const { state, startedMs, completedMs, message, canary } = update;
   const done = updatedCount(rows);
   const since = formatDuration(shownAt.value - (completedMs ?? startedMs));
@@ -35,7 +86,11 @@ export function UpdatePanel({ service, update, rows }: UpdatePanelProps): JSX.El
           <h2>{titleOf(update)}</h2>
           <span class="muted small">{isUnderWay(update) ? `for ${since}` : `${since} ago`}</span>
         </div>
-        {reason !== "" && <p class="muted">{capitalized(reason)}</p>}
+        {reason !== "" && (
+          <p class="muted">
+            <Sentences text={capitalized(reason)} />
+          </p>
+        )}
       </div>
       {isUnderWay(update) && (
         <label class="progress">
@@ -45,22 +100,17 @@ export function UpdatePanel({ service, update, rows }: UpdatePanelProps): JSX.El
       )}
       {canAct.value && isUnderWay(update) && (
         <div class="row">
-          {decisionsOf(update).map((decision) => {
-            const { label, explanation } = DECISIONS[decision];
-            return (
-              <ActionButton key={decision} label={label} isPrimary={decision === "promote"}>
-                {(close) => (
-                  <ActionForm
-                    title={`${label} the update`}
-                    explanation={explanation}
-                    submit={label}
-                    run={(guard) => actOn(service.id, guard, `${decision}-update`)}
-                    close={close}
-                  />
-                )}
-              </ActionButton>
-            );
-          })}
+          {decisionsOf(update).map((decision) => (
+            <button
+              key={decision}
+              type="button"
+              class={decision === "promote" ? "primary" : undefined}
+              aria-haspopup="dialog"
+              onClick={() => decide(decision)}
+            >
+              {DECISIONS[decision].label}
+            </button>
+          ))}
         </div>
       )}
     </section>

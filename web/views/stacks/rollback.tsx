@@ -7,10 +7,13 @@ import type {
   StackRollback,
   StackVersionReport,
 } from "../../../shared/domain/api/stack.ts";
+import { isSame } from "../../../shared/util/is-same.ts";
 import { api } from "../../api-client.ts";
 import { formatCount, formatMoment } from "../../format.ts";
+import { Sentences } from "../../parts/command.tsx";
 import { useAnswer } from "../answer-client.ts";
-import { ActionForm } from "../service/action-form.tsx";
+import { ActionForm, NewVersions } from "../service/action-form.tsx";
+import type { Conflict } from "../service/seen-client.ts";
 import { Difference } from "./difference.tsx";
 
 interface RollBackProps {
@@ -25,19 +28,27 @@ interface RollBackProps {
 const VERBS = { update: "updates", create: "creates", remove: "removes" } as const;
 const LIST = new Intl.ListFormat("en-GB");
 
-export function RollBack({ stack, path, versions, close }: RollBackProps): JSX.Element {
+export function RollBack({ stack, path, versions: first, close }: RollBackProps): JSX.Element {
+  // The form does not follow the cluster: it sends the rollback that it has shown.
+  const [versions, setVersions] = useState(first);
   // Until the user chooses, the leader does: it skips a version whose update has failed.
   const [chosen, setChosen] = useState<number>();
   // With `accept`, the check lists the doubts as warnings. The form asks about them when it is sent.
   const asked =
     `${path}/rollback?guard=accept${chosen === undefined ? "" : (`&to=${chosen}` as const)}` as const;
-  const { value: check, problem } = useAnswer(asked, versions[0]?.Version);
+  const { value: check, problem } = useAnswer(asked, versions);
   const to = chosen ?? check?.To;
   const { Refusals = [], Warnings = [], Difference: difference = [] } = check ?? {};
   const plan = check && Refusals.length === 0 ? planOf(check) : "";
   const run = async (guard: Guard): Promise<readonly string[]> => {
-    const done = await api("POST", `${path}/rollback?guard=${guard}`, { body: { To: to } });
+    const body = { To: to, Basis: check?.Basis };
+    const done = await api("POST", `${path}/rollback?guard=${guard}`, { body });
     return done.Warnings.map(remarkText).filter((text) => !Warnings.map(remarkText).includes(text));
+  };
+  const findConflict = async (): Promise<Conflict> => {
+    const now = await api("GET", `${path}/history`);
+    const news = now.filter((one) => !versions.some((old) => isSame(old, one)));
+    return { changes: <NewVersions versions={news} />, accept: () => setVersions(now) };
   };
   return (
     <ActionForm
@@ -49,6 +60,7 @@ export function RollBack({ stack, path, versions, close }: RollBackProps): JSX.E
       submit={to === undefined ? "Roll back" : `Roll back to version ${to}`}
       disabled={plan === ""}
       run={run}
+      findConflict={findConflict}
       close={close}
     >
       <label>
@@ -66,7 +78,9 @@ export function RollBack({ stack, path, versions, close }: RollBackProps): JSX.E
         </select>
       </label>
       {check === undefined && (
-        <p role="status">{problem ?? "Asking the managers what would change…"}</p>
+        <p role="status">
+          <Sentences text={problem ?? "Asking the managers what would change…"} />
+        </p>
       )}
       {check && Refusals.length === 0 && plan === "" && (
         <p>The stack already runs what that version has.</p>
@@ -81,7 +95,7 @@ export function RollBack({ stack, path, versions, close }: RollBackProps): JSX.E
           class="note"
           data-tone={Refusals.includes(remark) ? "critical" : "warning"}
         >
-          {remarkText(remark)}
+          <Sentences text={remarkText(remark)} />
         </p>
       ))}
     </ActionForm>

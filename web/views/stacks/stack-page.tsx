@@ -71,9 +71,12 @@ export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element 
         <a class="button" href={link(`/logs/stack:${encodeURIComponent(name)}`)}>
           <Icon name="logs" /> Logs
         </a>
-        {canAct.value && versions !== undefined && versions.length > 1 && (
-          <ActionButton label="Roll back">
-            {(close) => <RollBack stack={name} path={path} versions={versions} close={close} />}
+        {canAct.value && (
+          // A deploy by the docker CLI may take the earlier version away while the dialog is open.
+          <ActionButton label="Roll back" isHidden={(versions?.length ?? 0) < 2}>
+            {(close) => (
+              <RollBack stack={name} path={path} versions={versions ?? []} close={close} />
+            )}
           </ActionButton>
         )}
       </PageHeader>
