@@ -71,7 +71,7 @@ function topRow(entry: TopEntry): OutputRow {
     Name: entry.Name,
     Tasks: entry.Tasks ?? "",
     Node: entry.Node ?? "",
-    Cpu: `${(entry.Cpu * 100).toFixed(1)}%`,
+    Cpu: `${((entry.Cpu * 100) / (entry.Cpus || 1)).toFixed(1)}%`,
     Memory: `${formatBytes(entry.MemoryBytes)}${limit > 0 ? ` / ${formatBytes(limit)}` : ""}`,
     Network: `${formatBytes(entry.NetworkRxBytes)} / ${formatBytes(entry.NetworkTxBytes)}`,
     Io: `${formatBytes(entry.IoReadBytes)} / ${formatBytes(entry.IoWriteBytes)}`,

@@ -58,3 +58,22 @@ test("adds up the newest samples of running tasks", async () => {
     ["host-n1", 1, 1, 10],
   ]);
 });
+
+test("shows a node's own load and memory, with or without tasks", async () => {
+  const { store } = storeForTest();
+  await store.update((tx) => {
+    for (const id of ["n1", "n2"]) tx.create("node", node(id));
+    tx.create("service", service("web"));
+    tx.create("task", task("w1", "web", { state: "running", nodeId: "n1" }));
+  });
+  const tasks = [{ ...sample("w1", "n1", 0), memoryLimitBytes: 64 }];
+  const nodes = [
+    { nodeId: "n1", timestampMs: 2, cpuRatio: 2, memoryBytes: 700, memoryTotalBytes: 1000 },
+    { nodeId: "n1", timestampMs: 1, cpuRatio: 0, memoryBytes: 100, memoryTotalBytes: 1000 },
+    { nodeId: "n2", timestampMs: 2, cpuRatio: 0.5, memoryBytes: 300, memoryTotalBytes: 1000 },
+  ];
+  expect(store.view((tx) => topOf(tx, { tasks, nodes }, "node"))).toMatchObject([
+    { Name: "host-n1", Tasks: 1, Cpu: 2, MemoryBytes: 700, MemoryLimitBytes: 1000, Pids: 1 },
+    { Name: "host-n2", Tasks: 0, Cpu: 0.5, MemoryBytes: 300, MemoryLimitBytes: 1000, Pids: 0 },
+  ]);
+});

@@ -8,6 +8,8 @@ export interface TopEntry {
   readonly Tasks: number;
   /** Cores in use. */
   readonly Cpu: number;
+  /** Only of a node: its cores. Its CPU and memory are those of the whole machine. */
+  readonly Cpus?: number;
   readonly MemoryBytes: number;
   readonly MemoryLimitBytes: number;
   readonly NetworkRxBytes: number;
