@@ -1,6 +1,7 @@
 /** An HTTP client for skepd's Docker API, over its unix socket or TCP. */
 
 import type { IncomingMessage } from "node:http";
+import { userInfo } from "node:os";
 import { type Duplex, Readable } from "node:stream";
 import type { ConnectionOptions } from "node:tls";
 import type { EnginePath, NodeEnginePath } from "../../shared/contract/docker.ts";
@@ -258,8 +259,8 @@ export class ApiClient {
 
   async #open(path: string, options: CallOptions, timeoutMs: number): Promise<IncomingMessage> {
     const { method = "GET", query, body, signal } = options;
-    const namesUser = method !== "GET" && this.target.tunnel !== undefined;
-    const headers = namesUser ? { ...userHeader(), ...options.headers } : options.headers;
+    const headers =
+      method === "GET" ? options.headers : { ...userHeader(this.target), ...options.headers };
     if (signal?.aborted === true) throw interrupted();
     if (method !== "GET") this.#listeners.beforeChange?.();
     const content =
@@ -297,10 +298,20 @@ export class ApiClient {
   }
 }
 
-function userHeader(): Readonly<Record<string, string>> {
-  const { USER, LOGNAME } = process.env;
-  const user = USER ?? LOGNAME ?? "";
-  return USER_NAME.test(user) ? { [USER_HEADER]: user } : {};
+/** Names the person for histories. On the node itself, "root" would say no more than the node's name. */
+export function userHeader({ tunnel }: ApiTarget): Readonly<Record<string, string>> {
+  const { SUDO_USER, USER, LOGNAME } = process.env;
+  const user = SUDO_USER || USER || LOGNAME || accountName();
+  const isTelling = USER_NAME.test(user) && (tunnel !== undefined || user !== "root");
+  return isTelling ? { [USER_HEADER]: user } : {};
+}
+
+function accountName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    return ""; // A container's user may have no account.
+  }
 }
 
 function interrupted(): CliError {

@@ -4,7 +4,7 @@ import { SELF_PATH } from "../../shared/features/access/api.ts";
 import { type PageClient, unreachable } from "../../shared/node/page-server/upstream.ts";
 import { CliError } from "../base/exit.ts";
 import { type Poller, poll } from "../base/poll.ts";
-import { type ApiClient, type ApiTarget, clientOf } from "../connection/api-client.ts";
+import { type ApiClient, type ApiTarget, clientOf, userHeader } from "../connection/api-client.ts";
 
 const PROBE_MS = 3_000;
 
@@ -17,7 +17,8 @@ export class PageManager implements PageClient {
   }
 
   send: PageClient["send"] = async (request) => {
-    const answer = await this.#api.send(request).catch(rethrow);
+    const headers = { ...request.headers, ...userHeader(this.#api.target) };
+    const answer = await this.#api.send({ ...request, headers }).catch(rethrow);
     this.#keep(answer, this.#api.target);
     return answer;
   };

@@ -166,6 +166,8 @@ export interface ClientWrite {
   /** Those of a cluster action. */
   readonly argumentsJson?: Uint8Array;
   readonly caller: ApiCaller;
+  /** The name that histories show. */
+  readonly client?: string | undefined;
   readonly now: Instant;
   readonly newId: () => string;
 }

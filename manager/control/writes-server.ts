@@ -320,7 +320,13 @@ export class LeaderWrites {
     const [caller, guard] = [parseApiCaller(sender.caller), guardOf(sender)];
     return withNodeAnswers(all, signal, async (views) => {
       const now = this.#ports.now();
-      const asked = { caller, ...what, now, newId: () => newId<string>(rng) };
+      const asked = {
+        caller,
+        client: sender.client,
+        ...what,
+        now,
+        newId: () => newId<string>(rng),
+      };
       const whole = features.reduceRight(
         (inner, { aroundWrite }) => (aroundWrite ? (tx) => aroundWrite(tx, asked, inner) : inner),
         (tx: WriteTx) => write(tx, { now, features, views, guard }),

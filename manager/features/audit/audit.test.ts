@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { CALLER_HEADER, formatApiCaller } from "../../../shared/domain/api/api-caller.ts";
 import { AGENT_HEADER } from "../../../shared/domain/api/docker-api.ts";
+import { detailsOf, headlineOf } from "../../../shared/features/audit/words.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
@@ -155,6 +156,40 @@ test("records a refusal, and shows a team only what is its own", async () => {
   ]);
   expect(await records("stack=shop")).toHaveLength(3);
   expect((await records("", JANE)).map(({ Subject }) => Subject)).toEqual(["shop_web", "/swarm"]);
+});
+
+test("says who has scaled what, although the client sends the API's defaults back", async () => {
+  await turnOn();
+  await ask(ROOT, "POST", "/services/create", specOf("web", []));
+  const { ID, Version, Spec } = (await ask(ROOT, "GET", "/services/web?insertDefaults=true")).json;
+  const socket = { kind: "admin", name: "the unix socket", from: "host-1" };
+  const scaled = { ...Spec, Mode: { Replicated: { Replicas: 3 } } };
+  const headers = { "skep-client": "host-1", "skep-user": "ada" };
+  await ask(socket, "POST", `/services/${ID}/update?version=${Version.Index}`, scaled, headers);
+  const last = (await records()).at(-1);
+  expect([last.Who, headlineOf(last), detailsOf(last)]).toEqual([
+    "ada (unverified) via host-1",
+    "scaled web from 1 to 3",
+    [],
+  ]);
+});
+
+test("names the service of a refused request, but not that of another stack", async () => {
+  await turnOn();
+  await addJane();
+  await gateway.store.update((tx) =>
+    tx.update("access", { ...tx.get("access", JANE.accessId), role: "read" }),
+  );
+  const ids = [];
+  for (const spec of [specOf("shop_web", [], IN_SHOP), specOf("blog", [])]) {
+    const { ID } = (await ask(ROOT, "POST", "/services/create", spec)).json;
+    await ask(JANE, "POST", `/services/${ID}/update?version=1`, spec);
+    ids.push(ID);
+  }
+  await passes(0);
+  expect((await records("refused=1")).map(headlineOf).sort()).toEqual(
+    ["update service shop_web", `update service ${ids[1]}`].sort(),
+  );
 });
 
 test("records the denials of a deploy, and not its other refusals, which may quote a value", async () => {

@@ -1,5 +1,7 @@
-/** Says which objects and fields a write has changed. It returns no value of a spec. */
+/** Says which objects and fields a write has changed. Of a spec's values, it returns only the replicas. */
 import type { Access, AuditChange } from "../../../shared/domain/objects.ts";
+import { keepUnchanged } from "../../../shared/domain/specs/same-spec.ts";
+import { SCALE_VERB } from "../../../shared/features/audit/api.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { Change, TableName, Tables } from "../../store/types.ts";
@@ -86,6 +88,16 @@ function describe(change: Change): AuditChange | undefined {
     return { verb: "update", kind, name, fields: ["Data"] };
   }
   if (isFile && (change.after ?? change.before).replacedBy !== undefined) return undefined;
+  if (change.table === "service" && change.kind === "update") {
+    // A client sends back the defaults that the API has filled in, and means no change by them.
+    const { before, after } = change;
+    const spec = keepUnchanged(before.spec, after.spec);
+    const fields = fieldsOf({ ...change, after: { ...after, spec } });
+    const [from, to] = [before.spec, spec].map(({ Mode }) => Mode?.Replicated?.Replicas ?? 1);
+    return from !== to && fields.length === 1
+      ? { verb: SCALE_VERB, kind, name, fields: [`from ${from} to ${to}`] }
+      : { verb: "update", kind, name, fields };
+  }
   return { verb: change.kind, kind, name, fields: fieldsOf(change) };
 }
 

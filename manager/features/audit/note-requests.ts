@@ -1,7 +1,6 @@
 /** Records a request's refusal, and lets its handler record what is no write. */
 
 import { type ApiCaller, accessIdOf } from "../../../shared/domain/api/api-caller.ts";
-import { splitTarget } from "../../../shared/domain/api/docker-api.ts";
 import { withoutRpcPrefix } from "../../../shared/domain/api/rpc-prefix.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { newId, type ServiceId } from "../../../shared/util/ids.ts";
@@ -9,6 +8,7 @@ import { plainLine } from "../../../shared/util/plain-text.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import type { AuditNote, GatewayPorts } from "../../api/ports.ts";
 import { concernedByLogin, concernedByService } from "./concerned.ts";
+import { nameRequest } from "./name-request.ts";
 import { NOTES } from "./notes-loop.ts";
 import { headOf, keepMsOf } from "./records.ts";
 
@@ -30,12 +30,12 @@ export const noteRequest: NonNullable<ManagerFeature["aroundRequest"]> = async (
   next,
 ) => {
   const audit = (note: AuditNote): void => record(ports, note.caller ?? request.caller, note);
-  const noteCall = (refusal?: string): void =>
-    audit({
-      action: route.method,
-      subject: splitTarget(request.url).path,
-      ...(refusal && { refusal }),
-    });
+  const noteCall = (refusal?: string): void => {
+    const asked = ports.store.view((tx) =>
+      nameRequest(tx, route, request, concernedByLogin(tx, accessIdOf(request.caller)).owners),
+    );
+    audit({ ...asked, ...(refusal && { refusal }) });
+  };
   try {
     const answer = await next({ ...ports, audit });
     if (NOTED_PATHS.has(route.path)) noteCall();

@@ -72,7 +72,7 @@ export function callerHeaders(caller: ApiCaller): Readonly<Record<string, string
 
 /**
  * Returns the name that histories show. Over ssh, skepd knows only its own node, so the user whom
- * the client names is added. No right and no record of the audit depends on that name.
+ * the client names is added. No right depends on that name.
  */
 export function clientWithUser(client: string, caller: ApiCaller, user = ""): string {
   const isShown = caller.kind === "admin" && caller.name === UNIX_SOCKET && USER_NAME.test(user);

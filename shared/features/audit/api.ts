@@ -7,6 +7,9 @@ export const AUDIT_NOTE_PATH = "/agent/audit";
 /** The action of the record that says whose records a full audit has cut. */
 export const TRIM_ACTION = "trim-audit";
 
+/** The verb of a change of only the replicas. Its one field is like "from 1 to 3". */
+export const SCALE_VERB = "scale";
+
 export const DEFAULT_AUDIT_KEEP_MS: number = 90 * 86_400_000;
 
 export interface AuditChangeReport {
