@@ -2,7 +2,7 @@
 import type { JSX } from "preact";
 import { compareNames } from "../../shared/util/compare-names.ts";
 import { groupBy } from "../../shared/util/group-by.ts";
-import { link, moment, query } from "../address-client.ts";
+import { link, query } from "../address-client.ts";
 import { connection, services } from "../cluster.ts";
 import { Card } from "../parts/card.tsx";
 import { Empty } from "../parts/empty.tsx";
@@ -18,9 +18,7 @@ export function LogsView({ name }: { readonly name: string }): JSX.Element {
   if (source === undefined && connection.value.kind === "loading") {
     return <p class="empty">Loading…</p>;
   }
-  return (
-    <LogView key={name} name={name} source={source ?? goneSource(name)} until={moment.value} />
-  );
+  return <LogView key={name} name={name} source={source ?? goneSource(name)} />;
 }
 
 function Choice(): JSX.Element {

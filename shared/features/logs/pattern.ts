@@ -3,6 +3,7 @@ import { RE2JS } from "re2js";
 import { refuse, show } from "../../util/document.ts";
 import { messageOf } from "../../util/errors.ts";
 import { type LogPattern, MAX_PATTERN_LENGTH } from "./search.ts";
+import { withoutTerminalCodes } from "./terminal-codes.ts";
 
 export interface Matcher {
   /** Matches the line as people see it: without colour codes, and without a terminal's `\r`. */
@@ -14,12 +15,8 @@ export interface Matcher {
   readonly clues: readonly string[];
 }
 
-/** The source of an expression for a terminal's code, such as a colour. */
-export const TERMINAL_CODE = "\\x1b\\[[0-?]*[ -/]*[@-~]";
-const TERMINAL_CODES = new RegExp(TERMINAL_CODE, "g");
-
 function shown(line: string): string {
-  const text = line.includes("\u001b") ? line.replace(TERMINAL_CODES, "") : line;
+  const text = withoutTerminalCodes(line);
   return text.endsWith("\r") ? text.slice(0, -1) : text;
 }
 

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { levelOf } from "./level.ts";
+import { compilePattern } from "../../../shared/features/logs/pattern.ts";
+import { levelOf, levelPattern } from "./level.ts";
 
 test.each([
   ['{"time":1,"level":"warn","msg":"slow"}', "warning"],
@@ -22,4 +23,16 @@ test.each([
   ["", undefined],
 ])("%s: %s", (line, level) => {
   expect(levelOf(line)).toBe(level);
+});
+
+test.each([
+  "FATAL no disk",
+  '{"level":50,"msg":"no"}',
+  "level=crit",
+  "E1224 03:12:00.000000 no",
+  "<3>no",
+])("the nodes' search for errors finds %s", (line) => {
+  const search = { grep: levelPattern("error"), isFixed: false, ignoresCase: true };
+  const { matches } = compilePattern(search, "grep");
+  expect([levelOf(line), matches(line), matches('{"level":30}')]).toEqual(["error", true, false]);
 });

@@ -65,6 +65,18 @@ export function levelOf(line: string): Level | undefined {
   return word === undefined ? undefined : named(word);
 }
 
+/**
+ * Returns an expression, to be matched in any case, that finds every line of this level or above.
+ * It finds other lines too, so `levelOf` has the last word.
+ */
+export function levelPattern(least: Level): string {
+  const isWanted = (level: Level): boolean => LEVELS.indexOf(level) >= LEVELS.indexOf(least);
+  const words = Object.entries(WORDS).flatMap(([word, level]) => (isWanted(level) ? word : []));
+  const tens = { debug: "", info: "[3-9]", warning: "[4-9]", error: "[5-9]" }[least];
+  const field = `(?:level|severity|lvl)"?\\s*[=:]\\s*"?(?:${tens}\\d|\\d{3})`;
+  return [...words, field, "^[IWEF]\\d{4} ", "^<\\d+>"].join("|");
+}
+
 function named(word: string): Level | undefined {
   const key = word.toLowerCase();
   return Object.hasOwn(WORDS, key) ? WORDS[key] : undefined;

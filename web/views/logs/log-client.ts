@@ -5,7 +5,7 @@ import { LOG_SEARCH_PATH, type PlacedTask } from "../../../shared/features/logs/
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ApiError, openSocket, openStream } from "../../api-client.ts";
 import { FoundLines } from "./log-found.ts";
-import { LogLines, MOST_LINES, newestOf, type Page, wholePage } from "./log-lines.ts";
+import { type Filter, LogLines, MOST_LINES, newestOf, type Page, wholePage } from "./log-lines.ts";
 import type { LogPath } from "./log-source.ts";
 import { type LogBatch, LogParser, type ShownLine } from "./log-stream.ts";
 
@@ -43,8 +43,8 @@ export class LogClient {
   readonly #isPaging = signal(false);
   readonly #closed = new AbortController();
   readonly #tail: number;
-  readonly #until: Instant | undefined;
-  #search: PageSearch | undefined;
+  readonly until: Instant | undefined;
+  readonly search: PageSearch | undefined;
   /** The first page has all wanted lines up to this time. */
   #searchedMs: Instant = 0;
   #sources: readonly LogPath[] = [];
@@ -56,9 +56,9 @@ export class LogClient {
    * @param until the past moment at which the log ends; if undefined, the client follows new lines
    */
   constructor(tail: number, until: Instant | undefined, search?: PageSearch) {
-    this.#search = search;
+    this.search = search;
     this.#tail = tail;
-    this.#until = until;
+    this.until = until;
   }
 
   get state(): ReadonlySignal<LogReadState> {
@@ -73,10 +73,6 @@ export class LogClient {
   /** True once the log has been read back to its first line. */
   get isComplete(): ReadonlySignal<boolean> {
     return this.#isComplete;
-  }
-
-  get search(): PageSearch | undefined {
-    return this.#search;
   }
 
   get isClosed(): boolean {
@@ -95,27 +91,21 @@ export class LogClient {
     const isFirst = this.#state.peek().kind === "loading";
     this.#sources = [...this.#sources, ...added];
     try {
-      if (isFirst) await this.#readPage(this.#until);
+      if (isFirst) await this.#readPage(this.until, () => true);
     } catch (error) {
       const isUnknown = error instanceof ApiError && error.status === NOT_FOUND;
       if (!this.isClosed) this.#state.value = { kind: "refused", ...reasonOf(error), isUnknown };
       return;
     }
     if (isFirst) this.#state.value = { kind: "open" };
-    if (this.#until === undefined) for (const source of added) this.#follow(source);
+    if (this.until === undefined) for (const source of added) this.#follow(source);
   }
 
   async readOlder(): Promise<void> {
     const [oldest] = this.lines.all;
     if (oldest === undefined || this.#isPaging.value || this.#isComplete.value) return;
     try {
-      await this.#readPage(oldest.atMs);
-      // A page ends with a whole millisecond, which may have more lines than a page holds.
-      for (let search = this.#search; search && search.last < MOST_LINES; search = this.#search) {
-        if (this.lines.all[0] !== oldest || this.#isComplete.value) break;
-        this.#search = { ...search, last: 4 * search.last };
-        await this.#readPage(oldest.atMs);
-      }
+      await this.#readPage(oldest.atMs, ({ atMs }) => atMs < oldest.atMs);
     } catch (error) {
       if (!this.#closed.signal.aborted) this.#warn([reasonOf(error).reason]);
     }
@@ -126,22 +116,35 @@ export class LogClient {
     clearTimeout(this.#drawing);
   }
 
-  async #readPage(before: Instant | undefined): Promise<void> {
+  /** @param endMs the page ends with this whole millisecond */
+  async #readPage(endMs: Instant | undefined, isNew: Filter): Promise<void> {
     this.#isPaging.value = true;
-    const until = before === undefined ? "" : `&until=${Math.ceil(before) / 1000}`;
+    const until = endMs === undefined ? "" : `&until=${Math.floor(endMs) / 1000}`;
     try {
-      const { lines, isFirst } = (await this.#searchPage(until)) ?? (await this.#listedPage(until));
+      const { lines, isFirst } = await (this.search === undefined
+        ? this.#listedPage(until)
+        : this.#wholeTimes(this.search, until, isNew));
       this.#isComplete.value = isFirst;
-      this.#add(before === undefined ? lines : lines.filter(({ atMs }) => atMs < before));
+      this.#add(lines.filter(isNew));
     } finally {
       this.#isPaging.value = false;
     }
   }
 
-  /** Returns undefined if this client does not search. */
-  async #searchPage(until: string): Promise<Page | undefined> {
-    if (this.#search === undefined) return undefined;
-    const { params, last } = this.#search;
+  /**
+   * Many lines may have one time, and a page may begin among them. Those are left to the next page.
+   * If no new line remains, a larger page is read.
+   */
+  async #wholeTimes(search: PageSearch, until: string, isNew: Filter): Promise<Page> {
+    const page = await this.#searchPage(search, until);
+    if (page.isFirst || search.last >= MOST_LINES) return page;
+    const cutMs = page.lines.reduce((first, { atMs }) => Math.min(first, atMs), Infinity);
+    const lines = page.lines.filter(({ atMs }) => atMs > cutMs);
+    if (lines.some(isNew)) return { lines, isFirst: false };
+    return this.#wholeTimes({ ...search, last: 4 * search.last }, until, isNew);
+  }
+
+  async #searchPage({ params, last }: PageSearch, until: string): Promise<Page> {
     const found = new FoundLines();
     const path = `${LOG_SEARCH_PATH}?${new URLSearchParams(params)}&last=${last}${until}` as const;
     await readAll(path, (bytes) => found.push(bytes), this.#closed.signal);

@@ -10,16 +10,18 @@ import { saveText } from "./download-client.ts";
 import type { LogClient } from "./log-client.ts";
 import { foundTaskName } from "./log-found.ts";
 import type { LogSource } from "./log-source.ts";
+import type { ShownLine } from "./log-stream.ts";
 
 interface LogControlsProps {
   readonly name: string;
   readonly reader: LogClient;
+  readonly lines: readonly ShownLine[];
   readonly source: LogSource;
   readonly follows: Signal<boolean>;
   /** Chooses the next line that the search finds, or the one before. */
   readonly step: (by: 1 | -1) => void;
-  /** The number of lines that match the search, or undefined if there is no search. */
-  readonly found: number | undefined;
+  /** The number of lines that match the search, null while it runs, and undefined without one. */
+  readonly found: number | null | undefined;
 }
 
 const LEVEL_NAMES = {
@@ -70,14 +72,9 @@ export function LogControls(props: LogControlsProps): JSX.Element {
           <Search label="Search the log" placeholder="Search, or /expression/" />
           {found !== undefined && (
             <>
-              <span class="muted">{found.toLocaleString("en")} found</span>
-              <Step
-                name="Previous match"
-                sign="↑"
-                disabled={found === 0}
-                onClick={() => step(-1)}
-              />
-              <Step name="Next match" sign="↓" disabled={found === 0} onClick={() => step(1)} />
+              <span class="muted">{found?.toLocaleString("en") ?? "…"} found</span>
+              <Step name="Previous match" sign="↑" disabled={!found} onClick={() => step(-1)} />
+              <Step name="Next match" sign="↓" disabled={!found} onClick={() => step(1)} />
               <Switch name="context">Show the lines between</Switch>
             </>
           )}
@@ -131,14 +128,15 @@ function Switch({ name, children }: { readonly name: string; readonly children: 
 
 /** Leads from a service to one of its tasks, and back. */
 function Tasks({ source: { kind, owner, tasks } }: { readonly source: LogSource }) {
+  const { params } = address.value;
   const names = [...new Set(tasks.map(taskName))].sort(compareNames);
-  if (kind === "tasks") return <a href={link(`/logs/${owner}`)}>All tasks</a>;
+  if (kind === "tasks") return <a href={link(`/logs/${owner}`, params)}>All tasks</a>;
   if (names.length < 2) return null;
   return (
     <select
       aria-label="Task"
       value=""
-      onChange={({ currentTarget }) => go(link(`/logs/${currentTarget.value}`))}
+      onChange={({ currentTarget }) => go(link(`/logs/${currentTarget.value}`, params))}
     >
       <option value="">{names.length} tasks</option>
       {names.map((name) => (
@@ -150,14 +148,13 @@ function Tasks({ source: { kind, owner, tasks } }: { readonly source: LogSource 
   );
 }
 
-function Download({ reader, source }: LogControlsProps): JSX.Element {
+function Download({ reader, source, lines: shown }: LogControlsProps): JSX.Element {
   const save = (): void => {
     const names = new Map([
       ...[...reader.tasks].map(([id, task]) => [id, foundTaskName(task)] as const),
       ...source.tasks.map((task) => [task.id, taskName(task)] as const),
     ]);
-    const { found, shown } = reader.lines;
-    const lines = (found.length > 0 ? found : shown).map(
+    const lines = shown.map(
       ({ atMs, task, text }) =>
         `${new Date(atMs).toISOString()} ${names.get(task) ?? task} ${text}\n`,
     );

@@ -2,9 +2,10 @@
 import type { JSX } from "preact";
 import { type PlacedTask, SHORT_ID_LENGTH } from "../../../shared/features/logs/search.ts";
 import { formatAddress } from "../../address.ts";
-import { address, link } from "../../address-client.ts";
+import { address, here, link } from "../../address-client.ts";
 import { nodes, taskName, tasks } from "../../cluster.ts";
 import { Icon } from "../../parts/icon.tsx";
+import { indentJson } from "./indent-json.ts";
 import { foundTaskName } from "./log-found.ts";
 import type { ShownLine } from "./log-stream.ts";
 
@@ -25,7 +26,7 @@ export function LogDetails({ line, found, close }: LogDetailsProps): JSX.Element
     <aside class="panel log-details" aria-label="The chosen line">
       <div class="row">
         <strong>
-          <a href={link(`/logs/${name}`)}>{name}</a>
+          <a href={link(`/logs/${name}`, address.value.params)}>{name}</a>
         </strong>
         {host !== undefined && <span>on {host}</span>}
         {version !== undefined && (
@@ -36,26 +37,21 @@ export function LogDetails({ line, found, close }: LogDetailsProps): JSX.Element
         <time class="muted">{new Date(line.atMs).toISOString()}</time>
         {line.isError && <span class="muted">stderr</span>}
         <span class="grow" />
-        <a href={formatAddress({ path: address.value.path, params })}>Lines before</a>
+        <a href={here({ until: String(Math.floor(line.atMs)), q: undefined, level: undefined })}>
+          Lines before
+        </a>
         <a href={formatAddress({ path: "/", params })}>The cluster at that time</a>
-        <button type="button" onClick={() => void navigator.clipboard.writeText(line.text)}>
+        <button
+          type="button"
+          onClick={() => void navigator.clipboard.writeText(line.whole ?? line.text)}
+        >
           Copy
         </button>
         <button type="button" class="quiet" aria-label="Close" onClick={close}>
           <Icon name="close" />
         </button>
       </div>
-      <pre>{readable(line.text)}</pre>
+      <pre>{line.whole ?? indentJson(line.text)}</pre>
     </aside>
   );
-}
-
-/** Indents the text if it is JSON, and otherwise returns it unchanged. */
-function readable(text: string): string {
-  if (!/^\s*[{[]/.test(text)) return text;
-  try {
-    return JSON.stringify(JSON.parse(text), undefined, 2);
-  } catch {
-    return text; // The text only looked like JSON.
-  }
 }

@@ -74,6 +74,17 @@ export function firstAt(lines: readonly ShownLine[], atMs: Instant): number {
   return low;
 }
 
+/** Returns the index of this line among those of another reader, or -1. */
+export function indexOfSame(lines: readonly ShownLine[], line: ShownLine | undefined): number {
+  if (line === undefined) return -1;
+  let same = -1;
+  for (let at = firstAt(lines, line.atMs); lines[at]?.atMs === line.atMs; at++) {
+    if (lines[at] === line) return at;
+    if (same < 0 && lines[at]?.task === line.task && lines[at]?.text === line.text) same = at;
+  }
+  return same;
+}
+
 export interface Page {
   readonly lines: readonly ShownLine[];
   /** True if the log has no older lines. */

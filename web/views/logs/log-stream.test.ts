@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { encodeLine, encodeWarning } from "../../../shared/node/docker-frames.ts";
-import { type LogBatch, LogParser } from "./log-stream.ts";
+import { type LogBatch, LogParser, shownLine } from "./log-stream.ts";
 
 const AT = Date.parse("2026-12-24T03:12:00.123Z");
 const details = (task: string): string =>
@@ -55,4 +55,13 @@ test.each([1, 64, 10_000])("reads a terminal's plain lines in chunks of %i bytes
     lines: [expected[0]],
     warnings: ["node n2 is not available"],
   });
+});
+
+test.each([
+  ["\u001b[1mdone\u001b(B\u001b[m\r\n", "done", undefined],
+  ["\u001b]0;title\u0007\u001b7a\u001b8", "a", undefined],
+  ["\r10%\r50%\r\u001b[K100%\r\n", "100%", "10%\n50%\n100%"],
+])("shows %j as a terminal does", (written, text, whole) => {
+  const shown = shownLine("2026-12-24T03:12:00Z", "t1", false, written);
+  expect([shown.text, shown.whole]).toEqual([text, whole]);
 });

@@ -1,4 +1,5 @@
 /** Parses the logs of a service or task, as Docker's API streams them, from chunks of any size. */
+import { withoutTerminalCodes } from "../../../shared/features/logs/terminal-codes.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { type Level, levelOf } from "./level.ts";
 
@@ -8,6 +9,8 @@ export interface ShownLine {
   readonly task: string;
   readonly isError: boolean;
   readonly text: string;
+  /** If the line has written over itself, like a progress bar: all its states, one on each line. */
+  readonly whole?: string;
   readonly level?: Level;
 }
 
@@ -73,9 +76,6 @@ function joined(first: Uint8Array, second: Uint8Array): Uint8Array {
 }
 
 const TASK = "com.docker.swarm.task.id=";
-/** Colours and cursor movements, which programs write for terminals. */
-// biome-ignore lint/suspicious/noControlCharactersInRegex: terminal sequences begin with one
-const TERMINAL_CODES = /\u001b(?:\[[0-?]*[ -/]*[@-~]|\][^\u0007\u001b]*(?:\u0007|\u001b\\))/g;
 
 /**
  * Parses `2026-12-24T03:12:00.123456789Z KEY=VALUE,… text`, which is the form of a line when the
@@ -92,10 +92,13 @@ function parseLine(line: string, isError: boolean): ShownLine | undefined {
 
 export function shownLine(time: string, task: string, isError: boolean, line: string): ShownLine {
   const atMs = parseTime(time);
-  const written = line.replace(/\r?\n?$/, "");
-  const text = written.includes("\u001b") ? written.replace(TERMINAL_CODES, "") : written;
+  const states = withoutTerminalCodes(line)
+    .split(/[\r\n]/)
+    .filter((state) => state !== "");
+  const text = states.findLast((state) => state.trim() !== "") ?? "";
   const level = levelOf(text);
-  return { atMs, task, isError, text, ...(level && { level }) };
+  const whole = states.length > 1 && states.join("\n");
+  return { atMs, task, isError, text, ...(whole && { whole }), ...(level && { level }) };
 }
 
 /** Parses a time and keeps the fraction of a millisecond, which `Date` would drop. */

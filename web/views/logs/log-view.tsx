@@ -1,58 +1,41 @@
 /** Shows the log of a service or task, with the controls that filter it. */
+import { Sentences } from "../../parts/command.tsx";
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
-import { useEffect, useMemo, useState } from "preact/hooks";
-import type { Instant } from "../../../shared/util/clock.ts";
-import { address, link, query } from "../../address-client.ts";
-import { nodes, taskName, tasks } from "../../cluster.ts";
-import { formatCount } from "../../format.ts";
+import { useMemo } from "preact/hooks";
+import { address, link, moment, setParams } from "../../address-client.ts";
+import { taskName, tasks } from "../../cluster.ts";
+import { formatCount, formatMoment } from "../../format.ts";
 import { Empty } from "../../parts/empty.tsx";
-import { LEVELS, type Level } from "./level.ts";
-import { LogClient } from "./log-client.ts";
+import type { LogClient } from "./log-client.ts";
 import { LogControls } from "./log-controls.tsx";
 import { LogDetails } from "./log-details.tsx";
 import { foundTaskName } from "./log-found.ts";
-import type { Filter } from "./log-lines.ts";
+import { indexOfSame } from "./log-lines.ts";
 import { LogList } from "./log-list.tsx";
 import type { TaskLabel } from "./log-row.tsx";
-import { type Search, searchFor } from "./log-search.ts";
 import type { LogSource } from "./log-source.ts";
 import type { ShownLine } from "./log-stream.ts";
+import { type ReadLog, useLog } from "./readers-client.ts";
 
 interface LogViewProps {
   readonly name: string;
   readonly source: LogSource;
-  readonly until: Instant | undefined;
 }
 
-const SETTLE_MS = 150;
-/** Each search starts a process on every node, so it waits for a pause in the typing. */
-const TYPING_MS = 400;
-const PAGE_LINES = 4000;
-const FEWEST_OF_A_TASK = 50;
 const MOST_TASK_COLUMNS = 28;
 
-export function LogView({ name, source, until }: LogViewProps): JSX.Element {
+export function LogView({ name, source }: LogViewProps): JSX.Element {
   const attempts = useSignal(0);
-  const search = useMemo(() => searchFor(query.value), [query.value]);
   const { params } = address.value;
-  const onlyFound = search !== undefined && params["context"] === undefined;
-  const { reader, isCurrent } = useReader(
-    source,
-    onlyFound ? search : undefined,
-    until,
-    attempts.value,
-  );
   const follows = useSignal(true);
   const chosen = useSignal<ShownLine | undefined>(undefined);
+  const { reader, lines, search, found, filter } = useLog(source, chosen, attempts.value);
   const labels = useMemo(() => new Map<string, TaskLabel>(), []);
-  useFilter(reader, search);
-  reader.revision.value; // Reading the signal redraws the view when lines arrive.
-  const { shown, found } = reader.lines;
-  const lines = onlyFound ? found : shown;
   const longest = longestName(source, reader);
   const step = (by: number): void => {
-    const at = chosen.value === undefined ? -1 : found.indexOf(chosen.value);
+    if (found === undefined) return;
+    const at = indexOfSame(found, chosen.value);
     const next = at < 0 && by < 0 ? found.length - 1 : at + by;
     chosen.value = found[(next + found.length) % found.length];
   };
@@ -66,12 +49,15 @@ export function LogView({ name, source, until }: LogViewProps): JSX.Element {
   }
   return (
     <div class="logs">
-      <LogControls {...{ name, reader, follows, step, source }} found={search && found.length} />
+      <LogControls
+        {...{ name, reader, lines, follows, step, source }}
+        found={search && (found?.length ?? null)}
+      />
       <State
         reader={reader}
         lines={lines.length}
-        isLive={until === undefined && source.paths.length > 0}
-        search={onlyFound ? (isCurrent ? "done" : "running") : "none"}
+        isLive={reader.until === undefined && source.paths.length > 0}
+        search={filter}
         tryAgain={() => {
           attempts.value++;
         }}
@@ -107,58 +93,11 @@ export function LogView({ name, source, until }: LogViewProps): JSX.Element {
   );
 }
 
-/**
- * Returns the client that reads the log. The old client's lines stay until the new client has
- * loaded, so that the log does not go blank during a drag over the timeline.
- */
-function useReader(
-  { paths, scope, tasks: own }: LogSource,
-  search: Search | undefined,
-  until: Instant | undefined,
-  attempt: number,
-): { readonly reader: LogClient; readonly isCurrent: boolean } {
-  const params = { ...scope, ...search?.params };
-  const [reader, setReader] = useState(() => new LogClient(0, until));
-  useEffect(() => {
-    const tail = Math.round(PAGE_LINES / Math.max(1, own.length));
-    const last = Math.round(
-      PAGE_LINES / Math.max(1, Math.min(own.length || 4, nodes.all.peek().length)),
-    );
-    const pages = { params, last: Math.max(FEWEST_OF_A_TASK, last) };
-    const next = new LogClient(Math.max(FEWEST_OF_A_TASK, tail), until, pages);
-    const timer = setTimeout(
-      () => void next.read(paths).then(() => next.isClosed || setReader(next)),
-      search !== undefined ? TYPING_MS : until === undefined ? 0 : SETTLE_MS,
-    );
-    return () => {
-      clearTimeout(timer);
-      next.close();
-    };
-  }, [until, attempt, JSON.stringify(params)]);
-  useEffect(() => {
-    if (reader.state.peek().kind !== "loading" && !reader.isClosed) void reader.read(paths);
-  }, [reader, paths.join()]);
-  return {
-    reader,
-    isCurrent: JSON.stringify(reader.search?.params ?? params) === JSON.stringify(params),
-  };
-}
-
-function useFilter(reader: LogClient, search: Search | undefined): void {
-  const least = address.value.params["level"];
-  useMemo(() => {
-    const from = LEVELS.indexOf(least as Level);
-    const isShown: Filter | undefined =
-      from < 0 ? undefined : ({ level }) => level !== undefined && LEVELS.indexOf(level) >= from;
-    reader.lines.filter(isShown, search && (({ text }) => search.finds(text)));
-  }, [reader, search, least]);
-}
-
 interface StateProps {
   readonly reader: LogClient;
   readonly lines: number;
   readonly isLive: boolean;
-  readonly search: "none" | "running" | "done";
+  readonly search: ReadLog["filter"];
   readonly tryAgain: () => void;
 }
 
@@ -171,7 +110,11 @@ function State({ reader, lines, isLive, search, tryAgain }: StateProps): JSX.Ele
       <span role="status">
         {state.kind === "loading" && "Loading…"}
         {state.kind === "lost" && <span class="problem">Connecting again: {state.reason}</span>}
-        {state.kind === "refused" && <span class="problem">{state.reason}</span>}
+        {state.kind === "refused" && (
+          <span class="problem">
+            <Sentences text={state.reason} />
+          </span>
+        )}
         {state.kind === "open" && search === "running" && "Searching…"}
         {state.kind === "open" && search === "done" && lines === 0 && (
           <span class="muted">No line matches.</span>
@@ -189,8 +132,7 @@ function State({ reader, lines, isLive, search, tryAgain }: StateProps): JSX.Ele
       )}
       {held > 0 && (
         <span class="muted">
-          {lines === held ? "" : `${lines.toLocaleString("en")} of `}
-          {formatCount(held, "line")}
+          {formatCount(lines, "line")}
           {reader.isComplete.value && ", from the beginning"}
         </span>
       )}
@@ -204,15 +146,27 @@ function State({ reader, lines, isLive, search, tryAgain }: StateProps): JSX.Ele
           {reader.isPaging.value ? "Loading older lines…" : "Load older lines"}
         </button>
       )}
+      {state.kind === "open" && reader.until !== undefined && reader.until !== moment.value && (
+        <>
+          <span class="muted">The log ends at {formatMoment(reader.until)}.</span>
+          <button
+            type="button"
+            class="quiet"
+            onClick={() => setParams({ until: undefined, context: undefined })}
+          >
+            Show the newest lines
+          </button>
+        </>
+      )}
       {reader.warnings.value.map((warning) => (
         <span key={warning} class="problem">
-          {warning}
+          <Sentences text={warning} />
         </span>
       ))}
       {reader.isComplete.value &&
         reader.dropped.value.map((text) => (
           <span key={text} class="muted">
-            {text}
+            <Sentences text={text} />
           </span>
         ))}
     </div>

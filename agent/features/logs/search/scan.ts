@@ -1,10 +1,11 @@
 /** Finds the wanted lines in a block of a log's text, without looking at most lines. */
-import { compilePattern, TERMINAL_CODE } from "../../../../shared/features/logs/pattern.ts";
+import { compilePattern } from "../../../../shared/features/logs/pattern.ts";
 import {
   type FoundLine,
   type LogSearch,
   logTime,
 } from "../../../../shared/features/logs/search.ts";
+import { TERMINAL_CODE } from "../../../../shared/features/logs/terminal-codes.ts";
 import { HEAD_BYTES, NEWLINE, TIME_BYTES } from "../log-text.ts";
 
 /** `text` has whole lines. */
