@@ -30,14 +30,14 @@ export function Help(): JSX.Element {
       <dialog ref={dialog} onClose={show(false)} aria-labelledby="keys">
         <h2 id="keys">Keyboard shortcuts</h2>
         <dl class="pairs">
-          <Row keys="/">search in this view</Row>
+          <Row keys="/">search this view, or the services</Row>
           {Object.entries(VIEW_KEYS).map(([key, [, name]]) => (
             <Row key={key} keys={`g ${key}`}>
               {name}
             </Row>
           ))}
           <Row keys="[ ]">go to the previous or next event</Row>
-          <Row keys="Esc">back to now</Row>
+          <Row keys="Esc">end the search, or go back to now</Row>
           <Row keys="?">this list</Row>
         </dl>
         <p class="muted">

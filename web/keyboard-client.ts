@@ -20,6 +20,10 @@ export const VIEW_KEYS: Readonly<Record<string, readonly [path: string, name: st
 
 export const helpOpen: Signal<boolean> = signal(false);
 
+/** The next search field that is drawn takes the focus. */
+export const isSearchWanted: Signal<boolean> = signal(false);
+
+const SEARCH = "main input[type=search]";
 const SECOND_KEY_MS = 1500;
 let firstKeyAt = Number.NEGATIVE_INFINITY;
 
@@ -39,22 +43,29 @@ export function followKeys(): void {
 }
 
 /**
- * Handles Escape. Each press does the first of these that applies: it closes the help, leaves the
- * focused field, closes the details, or returns from the past to the live view.
+ * Handles Escape, unless a dialog does. Each press does the first of these that applies: it leaves
+ * the focused field, closes the details, ends the filter, or returns from the past to the live view.
  */
 function leave(): void {
-  const { task, node } = address.peek().params;
-  if (helpOpen.peek()) helpOpen.value = false;
-  else if (isTyping(document.activeElement)) (document.activeElement as HTMLElement).blur();
-  else if (task ?? node) setParams({ task: undefined, node: undefined });
+  if (document.querySelector("dialog[open]") !== null) return;
+  const { task, node, q } = address.peek().params;
+  const field = document.activeElement as HTMLElement;
+  if (isTyping(field)) {
+    if (field.matches(SEARCH)) setParams({ q: undefined });
+    field.blur();
+  } else if (task ?? node) setParams({ task: undefined, node: undefined });
+  else if (q !== undefined) setParams({ q: undefined });
   else if (moment.peek() !== undefined) setParams({ at: undefined });
 }
 
+/** A view without a search field leads to that of the services. */
 function focusSearch(event: KeyboardEvent): void {
-  const search = document.querySelector<HTMLInputElement>("main input[type=search]");
-  if (search === null) return;
+  if (document.querySelector("dialog[open]") !== null) return;
   event.preventDefault();
-  search.select();
+  const search = document.querySelector<HTMLInputElement>(SEARCH);
+  isSearchWanted.value = search === null;
+  if (search === null) go(link("/services"));
+  else search.select();
 }
 
 /** Returns true if the target is a form field. That includes a terminal's hidden text area. */

@@ -20,7 +20,9 @@ import { LineReader } from "./line-reader.ts";
 import { LiveObjects } from "./live-state.ts";
 
 const MOST_EVENTS = 200;
-/** The manager sends something at least every 10 s. */
+/** The manager sends something at least every 2 s. After this long, the page shows no green. */
+const QUIET_MS = 4_500;
+/** After this long, it connects again. */
 const SILENCE_MS = 25_000;
 const REFUSED_MS = 10_000;
 /** The page fetches a past state only after a drag over the timeline has rested this long. */
@@ -85,6 +87,7 @@ function followStream(until: AbortSignal): void {
   let lines = new LineReader<LiveLine>();
   const path = () =>
     `/skep/v1/live${index === undefined ? "" : (`?since=${index}` as const)}` as const;
+  let quiet: ReturnType<typeof setTimeout> | undefined;
   const reader = {
     silenceMs: SILENCE_MS,
     opened: () => {
@@ -93,13 +96,14 @@ function followStream(until: AbortSignal): void {
     chunk: (bytes: Uint8Array) => {
       for (const line of lines.read(bytes)) take(line);
       if (connection.peek().kind !== "open") connection.value = { kind: "open" };
+      clearTimeout(quiet);
+      quiet = setTimeout(() => noteLoss("the manager does not answer", QUIET_MS), QUIET_MS);
       // All changes of a frame are drawn together; a page in the background draws none.
       if (frame === undefined) frame = requestAnimationFrame(draw);
     },
     lost: (reason: string, refused: boolean) => {
-      const known = connection.peek();
-      const sinceMs = known.kind === "lost" ? known.sinceMs : now.peek();
-      connection.value = { kind: "lost", sinceMs, reason };
+      clearTimeout(quiet);
+      noteLoss(reason, 0);
       if (!refused) return;
       // Another manager may know no such index, or be too old for this page.
       index = undefined;
@@ -107,6 +111,12 @@ function followStream(until: AbortSignal): void {
     },
   };
   openStream(path, reader, until);
+}
+
+function noteLoss(reason: string, agoMs: number): void {
+  const known = connection.peek();
+  const sinceMs = known.kind === "lost" ? known.sinceMs : now.peek() - agoMs;
+  connection.value = { kind: "lost", sinceMs, reason };
 }
 
 function take(line: LiveLine): void {

@@ -53,7 +53,7 @@ describe.skipIf(unavailable("docker", "chromium"))("the web page", () => {
     await page.goto(`${origin}/services/app`);
     await expect.poll(() => page.getByRole("cell", { name: /^Running/ }).count()).toBe(3);
     await press("Update");
-    await page.getByLabel("Environment, one variable on each line").fill("V=2");
+    await page.getByLabel("Value of V").fill("2");
     await page.getByText("One task gets it first, as a canary").waitFor();
     await page.locator("form").getByRole("button", { name: "Update" }).click();
     await page.getByText("The canary waits for your decision").waitFor();

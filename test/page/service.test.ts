@@ -43,12 +43,12 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
   });
 
   test("shows a refusal in the API's words, and keeps what was typed", async () => {
-    server.refusal = "rpc error: code = Unknown desc = update out of sequence";
+    server.refusal = "rpc error: code = Unknown desc = the disk is full";
     await press("Update");
     await page.getByLabel("Image").fill("redis:9");
     await page.getByText("Replaces 5 tasks, 1 at a time.").waitFor();
     await page.getByLabel("Image").press("Enter");
-    await page.getByRole("alert").getByText("update out of sequence").waitFor();
+    await page.getByRole("alert").getByText("the disk is full").waitFor();
     expect(await page.getByLabel("Image").inputValue()).toBe("redis:9");
   });
 
@@ -102,7 +102,7 @@ describe.skipIf(unavailable("chromium"))("the page's services", () => {
     expect(server.calls[0]?.path).toMatch(
       /^\/skep\/v1\/services\/\w+\/rollback\?warnings=1&guard=refuse$/,
     );
-    expect(server.calls[0]?.body).toEqual({ To: 1 });
+    expect(server.calls[0]?.body).toEqual({ To: 1, Seen: expect.any(Number) });
   });
 
   test("explains node by node why a task waits", async () => {

@@ -77,7 +77,7 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     );
     const sent = page.waitForRequest((request) => request.method() === "POST");
     await press("Roll back to version 1");
-    expect((await sent).postDataJSON()).toEqual({ To: 1 });
+    expect((await sent).postDataJSON()).toEqual({ To: 1, Basis: "4" });
     await dialog.getByText("shop_web: the image had no digest").waitFor();
   });
 

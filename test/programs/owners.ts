@@ -240,7 +240,7 @@ export const AREAS: Readonly<Record<string, Owner>> = {
     tests: [
       ...page("console", "logs", "map", "overview", "service", "shell", "sites", "stacks"),
       ...page("team", "usage"),
-      ...e2e("web-page"),
+      ...e2e("web-page", "web-page-jobs"),
       ...security("web-page"),
     ],
   },

@@ -2,7 +2,6 @@
 
 import type { JSX } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { splitAtCommands } from "../../shared/util/plain-text.ts";
 import { Icon } from "./icon.tsx";
 
 const COPIED_MS = 1500;
@@ -43,11 +42,11 @@ export function Command({ text }: { readonly text: string }): JSX.Element {
   );
 }
 
-/** Shows a text of the managers, which may have commands in backticks. */
+/** Shows a text of the managers, which may have commands and names in backticks. */
 export function Sentences({ text }: { readonly text: string }): JSX.Element {
   return (
     <>
-      {splitAtCommands(text).map((part, at) =>
+      {text.split(/`([^`\n]+)`/).map((part, at) =>
         at % 2 === 0 ? (
           part
         ) : (

@@ -163,7 +163,9 @@ function Consequences(props: { readonly all: readonly Consequence[]; readonly mo
   const list = (some: readonly Consequence[]) => (
     <ul>
       {some.map(({ text }, i) => (
-        <li key={i}>{shortDigests(text)}</li>
+        <li key={i}>
+          <Sentences text={shortDigests(text)} />
+        </li>
       ))}
     </ul>
   );

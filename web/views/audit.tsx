@@ -1,4 +1,5 @@
 /** `/audit` lists who changed what, who entered a task, and who was refused. */
+import { Sentences } from "../parts/command.tsx";
 import type { JSX } from "preact";
 import { AUDIT_PATH, type AuditEntry, type AuditReport } from "../../shared/features/audit/api.ts";
 import { detailsOf, headlineOf } from "../../shared/features/audit/words.ts";
@@ -70,7 +71,7 @@ function Row({ entry }: { readonly entry: AuditEntry }): JSX.Element {
         <Ago at={entry.Time} />
       </td>
       <th scope="row">
-        {entry.Who}
+        <span>{entry.Who}</span>
         <div class="detail">{entry.From}</div>
       </th>
       <td>
@@ -82,7 +83,7 @@ function Row({ entry }: { readonly entry: AuditEntry }): JSX.Element {
         )}
         {detailsOf(entry).map((line) => (
           <div key={line} class="detail">
-            {line}
+            <Sentences text={line} />
           </div>
         ))}
       </td>

@@ -1,4 +1,5 @@
 /** What the lists of stacks, services, routes, volumes and schedules have in common. */
+import { Sentences } from "../parts/command.tsx";
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { ProblemKind } from "../../shared/domain/verdict/problem.ts";
@@ -50,7 +51,9 @@ export function Unanswered({ what, problem }: UnansweredProps): JSX.Element {
   if (problem === undefined) return <p class="empty">Loading…</p>;
   return (
     <div role="status">
-      <Empty title={`${what} could not be loaded`}>{capitalized(problem)}</Empty>
+      <Empty title={`${what} could not be loaded`}>
+        <Sentences text={capitalized(problem)} />
+      </Empty>
     </div>
   );
 }

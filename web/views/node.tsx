@@ -1,4 +1,5 @@
 /** The view of one node: its state, its load, its tasks and what machine it is. */
+import { Sentences } from "../parts/command.tsx";
 import type { JSX } from "preact";
 import type { LiveNode } from "../../shared/features/live/protocol.ts";
 import { formatShortBytes } from "../../shared/util/size.ts";
@@ -45,7 +46,11 @@ function NodePage({ node }: { readonly node: LiveNode }): JSX.Element {
         title={node.name}
         parents={[["Nodes", "/nodes"]]}
         state={<Badge tone={tone}>{word}</Badge>}
-        summary={`${roleOf(node)} at ${node.addr}${node.message === undefined ? "" : `: ${node.message}`}`}
+        summary={
+          <Sentences
+            text={`${roleOf(node)} at ${node.addr}${node.message === undefined ? "" : `: ${node.message}`}`}
+          />
+        }
       >
         <NodeActions node={node} />
       </PageHeader>

@@ -1,4 +1,5 @@
 /** `/sites` lists the sites' routes with their certificates, and the edges. */
+import { Sentences } from "../parts/command.tsx";
 import type { JSX } from "preact";
 import type {
   EdgeStatus,
@@ -132,9 +133,14 @@ function Route({ row }: { readonly row: SiteRow }): JSX.Element {
         </Badge>
         {reasons.map((reason) => (
           <div key={reason} class="detail reason">
-            {reason}
+            <Sentences text={reason} />
           </div>
         ))}
+        {route.Certificate !== undefined && (
+          <div class="detail narrow-only">
+            Certificate: <Certificate route={route} />
+          </div>
+        )}
       </td>
       <td class="wide-only">
         <ServiceLink name={Service} />
@@ -164,7 +170,7 @@ function Certificate({ route }: { readonly route: RouteReport }): JSX.Element {
     Problem && NextTry && `next try in ${formatDuration(Date.parse(NextTry) - now.value)}`;
   return (
     <>
-      <span class="nowrap" title={NotAfter && formatMoment(Date.parse(NotAfter))}>
+      <span title={NotAfter && formatMoment(Date.parse(NotAfter))}>
         {certificateText(status, now.value)}
       </span>
       <div class="detail">

@@ -206,7 +206,7 @@ export type LiveLine =
     }
   /** Every few seconds. */
   | ({ readonly kind: "usage"; readonly atMs: Instant } & UsageTotals)
-  /** At least every 10 s, so that a reader notices a dead connection. */
+  /** At least every 2 s, so that a reader notices a dead connection. */
   | {
       readonly kind: "alive";
       readonly atMs: Instant;

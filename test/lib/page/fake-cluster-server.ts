@@ -55,6 +55,7 @@ export const GUEST_TOKEN = "guest";
 const GUEST_DELAY_MS = 300;
 const TOKENS = [TOKEN, GUEST_TOKEN];
 const STEPS_PER_SECOND = 10;
+const ALIVE_MS = 1500;
 const USAGE_MS = 3000;
 const LOG_LINE_MS = 1000;
 const GAP_HOURS = [20, 18] as const;
@@ -115,6 +116,7 @@ export class FakePage {
       this.#timers.push(setInterval(step, 1000 / STEPS_PER_SECOND));
     }
     this.#timers.push(setInterval(() => this.#tellUsage(), usageEveryMs));
+    this.#timers.push(setInterval(() => this.#sayAlive(), ALIVE_MS));
     this.#timers.push(setInterval(() => this.writeLogs(1), LOG_LINE_MS));
     return `${this.origin}/#login=${TOKEN}`;
   }
@@ -220,10 +222,13 @@ export class FakePage {
     }
   }
 
+  #sayAlive(): void {
+    this.#send({ kind: "alive", atMs: Date.now(), hasLeader: this.hasLeader });
+  }
+
   #tellUsage(): void {
-    const atMs = Date.now();
-    this.#send({ kind: "alive", atMs, hasLeader: this.hasLeader });
-    this.#send({ kind: "usage", atMs, ...this.cluster.usage() });
+    this.#sayAlive();
+    this.#send({ kind: "usage", atMs: Date.now(), ...this.cluster.usage() });
   }
 
   #send(line: LiveLine): void {

@@ -79,7 +79,15 @@ export function fakeRollback(cluster: FakeCluster, stack: string, To = NEWEST - 
     Name: Service,
     Action: Action === "remove" ? "remove" : "update",
   }));
-  return { To, Version: NEWEST + 1, Changes, Warnings: [], Refusals: [], Difference };
+  return {
+    To,
+    Basis: `${NEWEST}`,
+    Version: NEWEST + 1,
+    Changes,
+    Warnings: [],
+    Refusals: [],
+    Difference,
+  };
 }
 
 export function fakeStackHistory(cluster: FakeCluster, stack: string) {

@@ -64,7 +64,11 @@ function NodePeek({ id }: { readonly id: string }): JSX.Element | null {
       <div>
         {roleOf(node)}, {nodeState(node, problems.value).word.toLowerCase()}
       </div>
-      {node.message !== undefined && <div>{node.message}</div>}
+      {node.message !== undefined && (
+        <div>
+          <Sentences text={node.message} />
+        </div>
+      )}
       {cpus !== undefined && bytes !== undefined && (
         <div class="muted">
           {formatCores(cpus)} of {formatCount(node.cpus, "core")}, {formatShortBytes(bytes)} of{" "}

@@ -1,4 +1,5 @@
 /** Shows a node's disks, network and evidence. The live state lacks them, so the page asks. */
+import { Sentences } from "../../parts/command.tsx";
 import type { JSX } from "preact";
 import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { type EvidenceState, evidenceLines } from "../../../shared/domain/verdict/evidence.ts";
@@ -87,7 +88,11 @@ export function EvidenceCard({ node }: NodeProps): JSX.Element | null {
           <Fact key={what} name={what}>
             <Badge tone={EVIDENCE_TONES[state]}>{state.replace("-", " ")}</Badge>{" "}
             {ageMs !== undefined && <span class="muted">worked {formatDuration(ageMs)} ago</span>}
-            {detail !== undefined && <div class="muted">{detail}</div>}
+            {detail !== undefined && (
+              <div class="muted">
+                <Sentences text={detail} />
+              </div>
+            )}
           </Fact>
         ))}
       </Facts>

@@ -33,6 +33,7 @@ export function Versions({ service }: { readonly service: LiveService }): JSX.El
               <td>
                 {capitalized(one.Cause)}
                 <div class="detail">{changeWords(one.Changes.join(", "))}</div>
+                {one.Client && <div class="detail narrow-only">By {one.Client}</div>}
               </td>
               <td class="mono wide-only">{shortImage(one.Image)}</td>
               <td class="wide-only">{one.Client || <None />}</td>

@@ -1,4 +1,5 @@
 /** Shows how a service's task failed last, with the end of that task's log. */
+import { Sentences } from "../../parts/command.tsx";
 import type { JSX } from "preact";
 import { useEffect, useMemo } from "preact/hooks";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
@@ -30,7 +31,10 @@ export function LastFailure({ task }: { readonly task: LiveTask }): JSX.Element 
             on <NodeLink name={node} />
           </>
         )}
-        : <span class="problem">{failureText(task) || "the node gave no reason"}</span>
+        :{" "}
+        <span class="problem">
+          <Sentences text={failureText(task) || "the node gave no reason"} />
+        </span>
       </p>
       {hasRun && <LastLines task={task.id} />}
     </Card>

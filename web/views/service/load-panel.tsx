@@ -1,4 +1,5 @@
 /** Shows how a service with `skep.scale` follows its load, as `skep why` does, and charts both. */
+import { Sentences } from "../../parts/command.tsx";
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
@@ -23,7 +24,11 @@ export function LoadPanel({ service }: { readonly service: LiveService }): JSX.E
   );
   return (
     <Card title="Load and replicas" aside={`Scales within ${service.labels[LABELS.scale.name]}`}>
-      {problem !== undefined && <p class="problem">{problem}</p>}
+      {problem !== undefined && (
+        <p class="problem">
+          <Sentences text={problem} />
+        </p>
+      )}
       {value !== undefined && <Load details={value} />}
     </Card>
   );

@@ -85,6 +85,7 @@ function Row({ state }: { readonly state: ServiceRow }): JSX.Element {
               <span class="wide-only">runs</span> <Ago at={nextRunMs} from={shownAt.value} />
             </span>
           ))}
+        {bytes !== undefined && <div class="detail narrow-only">{formatShortBytes(bytes)}</div>}
       </td>
       <td class="wide-only">
         <Addresses of={[service]} most={2} otherwise={<None />} />

@@ -91,9 +91,17 @@ function Slot({ row, hasFailures, isShaky }: SlotProps): JSX.Element {
     <>
       {tasks.map((task, at) => (
         <tr key={task.id} class={at < tasks.length - 1 ? "continued" : undefined}>
-          <th scope="row">{at === 0 ? name : <span class="unseen">{name}</span>}</th>
+          <th scope="row">
+            <span class={at === 0 ? undefined : "unseen"}>{name}</span>
+          </th>
           <td>
             <State task={task} isShaky={isShaky} />
+            {task.node !== "" && (
+              <div class="detail narrow-only">
+                On <NodeLink name={nodes.get(task.node)?.name ?? task.node} />, version{" "}
+                {task.version}
+              </div>
+            )}
           </td>
           <td class="wide-only">
             {task.node === "" ? (
@@ -155,7 +163,9 @@ function Failures({ tasks }: { readonly tasks: readonly LiveTask[] }): JSX.Eleme
   if (last === undefined) return <None />;
   const line = (task: LiveTask): JSX.Element => (
     <div key={task.id} class="text">
-      <span class="problem">{failureText(task) || taskWord(task)[0]}</span>{" "}
+      <span class="problem">
+        <Sentences text={failureText(task) || taskWord(task)[0]} />
+      </span>{" "}
       <a class="muted" href={link(`/logs/${task.id}`)}>
         <Ago at={task.sinceMs} from={shownAt.value} />
       </a>

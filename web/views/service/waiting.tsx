@@ -33,8 +33,16 @@ export function Waiting({ service, rows }: WaitingProps): JSX.Element | null {
   if (service.waitsFor === undefined && !asks) return null;
   return (
     <Card title="What tasks wait for">
-      {service.waitsFor !== undefined && <p>{capitalized(service.waitsFor)}</p>}
-      {problem !== undefined && <p class="problem">{problem}</p>}
+      {service.waitsFor !== undefined && (
+        <p>
+          <Sentences text={capitalized(service.waitsFor)} />
+        </p>
+      )}
+      {problem !== undefined && (
+        <p class="problem">
+          <Sentences text={problem} />
+        </p>
+      )}
       {asks && value === undefined && problem === undefined && (
         <p class="muted">Asking the managers what tasks wait for…</p>
       )}
@@ -84,7 +92,9 @@ function Answer({ node }: { readonly node: NodeAnswer }): JSX.Element {
       <th scope="row">
         <NodeLink name={node.Node} />
       </th>
-      <td>{node.Refusal ?? "has room"}</td>
+      <td>
+        <Sentences text={node.Refusal ?? "has room"} />
+      </td>
       <td class="number">{node.Tasks}</td>
     </tr>
   );

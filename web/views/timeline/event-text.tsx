@@ -1,4 +1,5 @@
 /** Shows what happened in an event, and for a deploy what it changed and who made it. */
+import { Sentences } from "../../parts/command.tsx";
 import type { JSX } from "preact";
 import type { TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
@@ -31,7 +32,7 @@ export function EventText({ event, linksToPast }: EventTextProps): JSX.Element {
           {linked}
         </a>
       )}
-      {text.slice(linked.length)}
+      <Sentences text={text.slice(linked.length)} />
       {details !== "" && <div class="muted small">{details}</div>}
     </div>
   );

@@ -37,6 +37,7 @@ const AMOUNTS: readonly (readonly [Column, string])[] = [
   ["memory-reserved", "Reserved"],
   ["memory-limit", "Limit"],
 ];
+const ON_A_PHONE: readonly Column[] = ["cpu", "memory"];
 
 export function UsageTable({ kind, rows }: UsageTableProps): JSX.Element {
   const order = parseOrder(address.value.params["sort"]);
@@ -84,7 +85,7 @@ function Head({ column, order, children }: HeadProps): JSX.Element {
   return (
     <th
       scope="col"
-      class={column === "name" ? "" : "number"}
+      class={column === "name" ? "" : `number ${ON_A_PHONE.includes(column) ? "" : "wide-only"}`}
       aria-sort={isSorted ? direction : undefined}
     >
       <button type="button" class="quiet" onClick={() => setParams({ sort: next })}>
@@ -118,7 +119,7 @@ function Row({ row, kind }: { readonly row: UsageRow; readonly kind: UsageKind }
           </button>
         )}
       </th>
-      <td class="number">{tasks}</td>
+      <td class="number wide-only">{tasks}</td>
       <Cells amounts={cpu} format={formatCores} />
       <Cells amounts={memory} format={formatShortBytes} />
     </tr>
@@ -143,8 +144,8 @@ function Cells({ amounts, format }: CellsProps): JSX.Element {
         {isNear && <span class="problem"> near its limit</span>}
         {whole !== undefined && <Share used={used ?? 0} reserved={reserved} whole={whole} />}
       </td>
-      <td class="number">{reserved === 0 ? "–" : format(reserved)}</td>
-      <td class={isOver ? "number over" : "number"}>
+      <td class="number wide-only">{reserved === 0 ? "–" : format(reserved)}</td>
+      <td class={`number wide-only ${isOver ? "over" : ""}`}>
         {limit === undefined ? "No limit" : format(limit)}
         {isOver && <div class="small">overcommitted</div>}
       </td>
