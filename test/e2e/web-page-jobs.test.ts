@@ -9,6 +9,7 @@ import { runCommand, SKEP, TestCluster } from "../lib/cluster.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
 import { openBrowser, seriousProblems } from "../lib/page/browser.ts";
+import { eventually } from "../lib/wait.ts";
 
 const PORT = 8443;
 const IDLE = "exec sleep 100000";
@@ -203,7 +204,7 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
       ];
       await create("talk", script.join("; "), "--replicas", "2");
       const ends = async () => (await skep("logs", "talk", "-n1")).match(/99%/g)?.length;
-      await expect.poll(ends).toBe(2);
+      await eventually("both logs are written", 60_000, async () => (await ends()) === 2);
     });
 
     test("shows numbers and terminal codes as they were meant", async () => {

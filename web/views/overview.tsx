@@ -8,6 +8,7 @@ import { formatShortBytes } from "../../shared/util/size.ts";
 import { moment } from "../address-client.ts";
 import { nodes, tasks, usageOf } from "../cluster.ts";
 import { formatCount, formatShare } from "../format.ts";
+import { Sentences } from "../parts/command.tsx";
 import { Stat, Stats } from "../parts/facts.tsx";
 import { Icon } from "../parts/icon.tsx";
 import { Meter } from "../parts/meter.tsx";
@@ -89,7 +90,7 @@ function Notices({ shown }: { readonly shown: readonly ShownNotice[] }): JSX.Ele
     <>
       {shown.map(({ label, title, text }) => (
         <p key={`${label} ${text}`} class={title ? undefined : "muted"}>
-          {label}: {text.replaceAll("`", "")}
+          {label}: <Sentences text={text} />
         </p>
       ))}
     </>

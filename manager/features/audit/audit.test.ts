@@ -161,7 +161,7 @@ test("records a refusal, and shows a team only what is its own", async () => {
 test("says who has scaled what, although the client sends the API's defaults back", async () => {
   await turnOn();
   await ask(ROOT, "POST", "/services/create", specOf("web", []));
-  const { ID, Version, Spec } = (await ask(ROOT, "GET", "/services/web?insertDefaults=true")).json;
+  const { ID, Version, Spec } = (await ask(ROOT, "GET", "/services/web")).json;
   const socket = { kind: "admin", name: "the unix socket", from: "host-1" };
   const scaled = { ...Spec, Mode: { Replicated: { Replicas: 3 } } };
   const headers = { "skep-client": "host-1", "skep-user": "ada" };

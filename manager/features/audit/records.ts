@@ -9,7 +9,7 @@ import type { ClusterAction } from "../../api/action.ts";
 import type { ClientWrite } from "../../api/feature.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { onlyCluster, theCluster } from "../../store/the-cluster.ts";
-import type { ReadTx, WriteTx } from "../../store/types.ts";
+import type { Change, ReadTx, WriteTx } from "../../store/types.ts";
 import { concernedByChanges } from "./concerned.ts";
 import { describeChanges, nameOfChange } from "./describe.ts";
 
@@ -50,7 +50,8 @@ export function recordWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Writ
   const action = call.endsWith("action") ? name : `${call} ${name}`;
   const target = changes.find(({ before, after }) => (after ?? before).id === asked.subject);
   const subject = target && nameOfChange(target);
-  const stored = (): string | undefined => tx.get("service", asked.subject as never)?.spec.Name;
+  const stored = (): string | undefined =>
+    tx.get("service", asked.subject as never)?.spec.Name ?? tokenName(changes, asked.subject);
   tx.create("auditRecord", {
     ...headOf(
       withPerson(asked),
@@ -63,6 +64,14 @@ export function recordWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Writ
     meta: newMeta(),
   });
   return result;
+}
+
+/** The page's tokens are a part of the cluster's object. */
+function tokenName(changes: readonly Change[], id: string): string | undefined {
+  return changes
+    .flatMap(({ table, before, after }) => (table === "cluster" ? [before, after] : []))
+    .flatMap((cluster) => cluster?.uiTokens ?? [])
+    .find((token) => token.id === id)?.name;
 }
 
 /** At the unix socket everybody is root, so only the client can say which person that is. */

@@ -14,7 +14,6 @@ export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
   routes: [...STACK_ROUTES, ...VARIABLE_ROUTES],
   beforeRemove: notePrune,
-  routes: STACK_ROUTES,
   clusterActions: {
     "begin-command": beginCommand,
     "announce-stack-removal": announceRemoval,

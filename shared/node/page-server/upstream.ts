@@ -4,6 +4,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { CALLER_HEADER, formatApiCaller } from "../../domain/api/api-caller.ts";
+import type { ErrorReason } from "../../util/error-reason.ts";
 import { ClusterError, messageOf } from "../../util/errors.ts";
 import { isRefusal, readRefusal, readText, type SizeLimit } from "../docker-client/answers.ts";
 import type { ApiAddress } from "../docker-client/connections.ts";
@@ -96,8 +97,10 @@ async function refusalOf(answer: IncomingMessage): Promise<ApiRefusal> {
 export function describeError(error: unknown): {
   readonly status: number;
   readonly message: string;
+  readonly reason?: ErrorReason;
 } {
   const known = error instanceof ApiRefusal ? error.status : undefined;
   const status = error instanceof ClusterError ? error.httpStatus : 500;
-  return { status: known ?? status, message: messageOf(error) };
+  const reason = error instanceof ClusterError ? error.reason : undefined;
+  return { status: known ?? status, message: messageOf(error), ...(reason && { reason }) };
 }

@@ -98,8 +98,7 @@ function Slot({ row, hasFailures, isShaky }: SlotProps): JSX.Element {
             <State task={task} isShaky={isShaky} />
             {task.node !== "" && (
               <div class="detail narrow-only">
-                On <NodeLink name={nodes.get(task.node)?.name ?? task.node} />, version{" "}
-                {task.version}
+                On <NodeLink name={nodes.get(task.node)?.name ?? task.node} />
               </div>
             )}
           </td>

@@ -106,7 +106,9 @@ function Row({ row, kind }: { readonly row: UsageRow; readonly kind: UsageKind }
   return (
     <tr aria-current={address.value.params["of"] === id ? "true" : undefined}>
       <th scope="row">
-        <a href={addressOf(row, kind)}>{name}</a>{" "}
+        <a class="nowrap" href={addressOf(row, kind)}>
+          {name}
+        </a>{" "}
         {kind !== "tasks" && (
           <button
             type="button"
@@ -139,8 +141,8 @@ function Cells({ amounts, format }: CellsProps): JSX.Element {
   return (
     <>
       <td class="number">
-        {used === undefined ? "–" : format(used)}
-        {capacity !== undefined && <span class="muted"> of {format(capacity)}</span>}
+        <span class="nowrap">{used === undefined ? "–" : format(used)}</span>{" "}
+        {capacity !== undefined && <span class="muted nowrap">of {format(capacity)}</span>}
         {isNear && <span class="problem"> near its limit</span>}
         {whole !== undefined && <Share used={used ?? 0} reserved={reserved} whole={whole} />}
       </td>
