@@ -16,6 +16,7 @@ import type { Login } from "./logins.ts";
 import { requireAvailabilityOnly } from "./node-update.ts";
 import type { PageParts } from "./page-server.ts";
 import { requireAllowed } from "./routes.ts";
+import type { describeError } from "./upstream.ts";
 
 const MAX_TOKEN_BYTES = 4 * 1024;
 /** As much as the API takes. */
@@ -150,7 +151,7 @@ function goneSignal(response: ServerResponse, ...ends: readonly AbortSignal[]): 
 export function sendRefusal(
   incoming: IncomingMessage,
   response: ServerResponse,
-  { status, message }: { readonly status: number; readonly message: string },
+  { status, message, reason }: ReturnType<typeof describeError>,
 ): void {
   if (response.headersSent) {
     response.destroy();
@@ -162,7 +163,7 @@ export function sendRefusal(
   if (incoming.headers.accept?.startsWith("text/html") === true) {
     response.writeHead(status, { "Content-Type": "text/plain; charset=utf-8" });
     response.end(`${message}\n`);
-  } else sendJson(response, status, { message });
+  } else sendJson(response, status, { message, reason });
 }
 
 function sendJson(response: ServerResponse, status: number, value: object): void {
