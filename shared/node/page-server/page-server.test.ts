@@ -35,7 +35,8 @@ async function answer(incoming: IncomingMessage, response: ServerResponse): Prom
     response.writeHead(404, { "content-type": "application/json" });
     response.end('{"message":"service gone not found"}\n');
   } else if (url === "/nodes/box") {
-    response.end('{"Spec":{"Role":"worker","Availability":"active","Labels":{"a":"b"}}}');
+    const Spec = { Role: "worker", Availability: "active", Labels: { a: "b" } };
+    response.end(JSON.stringify({ Version: { Index: 1 }, Spec }));
   } else response.end(`answer to ${url}`);
 }
 
