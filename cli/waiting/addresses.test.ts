@@ -34,7 +34,7 @@ test.each<[string, object[], object, string[]]>([
   ["host mode", [port(81, 80, HOST_MODE)], {}, ["http://192.0.2.2:81 (on host-2)"]],
   ["host mode without a number", [port(0, 80, HOST_MODE)], {}, ["http://192.0.2.2:32768 (on host-2)"]],
   ["host mode on loopback", [port(81, 80, HOST_MODE)], bind("127.0.0.1:81:80"), ["http://127.0.0.1:81 (only from host-2 itself)"]],
-  ["the host's network", [], { TaskTemplate: { Networks: [{ Target: "host" }] } }, ["192.0.2.2 (its own ports, on host-2)"]],
+  ["the host's network", [], { TaskTemplate: { Networks: [{ Target: "host" }] } }, ["the host's network of host-2"]],
   ["a site", [], { Labels: { "skep.http": "a.test:80,a.test/api" } }, ["https://a.test", "https://a.test/api"]],
   ["no port", [], {}, []],
 ])("names the address of %s", (_, ports, spec, expected) => {

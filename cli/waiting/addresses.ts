@@ -96,10 +96,9 @@ function addressesOf(service: StackService, snapshot: Snapshot, clusterHost: str
     );
   });
   if (openings.length > 0 || !isOnHost) return joinRanges(openings).map(describe);
-  return tasks.map((task) => ({
-    text: addressOf(task),
-    remark: `its own ports, on ${hostnameOf(task, snapshot)}`,
-  }));
+  // The program chooses its addresses itself, and may listen on loopback alone.
+  const nodes = [...new Set(tasks.map((task) => hostnameOf(task, snapshot)))].sort();
+  return nodes.map((node) => ({ text: `the host's network of ${node}` }));
 }
 
 /** Returns undefined for a port that answers on all addresses. */

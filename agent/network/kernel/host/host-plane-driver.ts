@@ -195,9 +195,7 @@ export class HostPlane {
       signal,
     );
     if (!hasSettings(settings, stdout)) return false;
-    const taken = this.taken.join();
-    await this.#mesh.lookForPorts(topology, signal);
-    return this.taken.join() === taken;
+    return !(await this.#mesh.lookForPorts(topology, signal));
   }
 
   async addPort({ port, bridge }: BridgePort, signal: AbortSignal): Promise<void> {
@@ -234,9 +232,9 @@ export class HostPlane {
     return this.#mesh.taken;
   }
 
-  /** Returns true if `apply` has a port to open. */
+  /** Returns true if `apply` has a port to open or to close. */
   lookForFreedPorts(signal: AbortSignal): Promise<boolean> {
-    return this.#mesh.lookForFreedPorts(signal);
+    return this.#mesh.lookAgain(signal);
   }
 
   /** Lists the features that this kernel does not support. */

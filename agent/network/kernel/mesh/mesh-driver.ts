@@ -1,14 +1,10 @@
 /** Applies the plan of published ports: see plan-mesh.ts. */
 
 import { REPLACED_TABLES } from "../../../../shared/domain/migration/node-files/kernel-tables.ts";
-import { TAKES_PORTS_LABEL } from "../../../../shared/domain/specs/migration-stage.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
+import { isSame } from "../../../../shared/util/is-same.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
-import {
-  isListening,
-  type ListeningPorts,
-  listeningPorts,
-} from "../../../sockets/listening-ports.ts";
+import { type ListeningPorts, listeningPorts } from "../../../sockets/listening-ports.ts";
 import type { LeftOut } from "../../parse-rows.ts";
 import { cmd, identifier } from "../commands/command-text.ts";
 import type { NetCommands } from "../commands/commands-driver.ts";
@@ -18,8 +14,9 @@ import { emptyTable } from "../nft/nft-table.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { Topology, TopologyService } from "../topology.ts";
 import { findRefused } from "./find-refused.ts";
-import { listPorts, type MeshPort, meshPorts } from "./mesh-ports.ts";
+import { listPorts, publishedBy } from "./mesh-ports.ts";
 import { type MeshPlan, NO_MESH, planMesh } from "./plan-mesh.ts";
+import { findHolders, NO_HOLDERS, type PortHolders } from "./port-holders.ts";
 
 /** Matches listening sockets in /proc/net, and skips connections, of which a busy host has many. */
 const NO_PEER = ":0000 0[7A] ";
@@ -35,7 +32,8 @@ export class Mesh {
   #refused: ReadonlySet<string> = new Set();
   /** Linux before 5.9 has no `reject` in the prerouting hook. */
   #canRefuseLost = true;
-  #taken: ReadonlyMap<string, MeshPort> = new Map();
+  #publishing: readonly TopologyService[] = [];
+  #holders: PortHolders = NO_HOLDERS;
 
   constructor(commands: NetCommands, networkHost: string, logger: Logger) {
     this.#commands = commands;
@@ -58,10 +56,9 @@ export class Mesh {
     if (ports !== known && [...ports.keys()].some((port) => !known.has(port)))
       await this.lookForPorts(topology, signal);
     const planFor = (services: readonly TopologyService[]): MeshPlan => {
-      const taken = new Set(this.#taken.keys());
-      const here = { networkHost: this.#networkHost, salt: this.#networkHost, taken, edgeUid };
+      const here = { networkHost: this.#networkHost, salt: this.#networkHost, edgeUid };
       const wanted = { ...topology, services, ...(!this.#canRefuseLost && { lost: [] }) };
-      return planMesh({ ...here, topology: wanted, overlays }, this.#plan);
+      return planMesh({ ...here, ...this.#holders, topology: wanted, overlays }, this.#plan);
     };
     const usable = (): readonly TopologyService[] =>
       topology.services.filter(({ id }) => !this.#refused.has(id));
@@ -110,33 +107,30 @@ export class Mesh {
 
   /** Lists the published ports that other programs listen on, such as `80/tcp`. */
   get taken(): readonly string[] {
-    return [...this.#taken.keys()].toSorted();
+    return [...this.#holders.taken].toSorted();
   }
 
-  /** Finds the published ports that other programs listen on. The mesh leaves those ports alone. */
-  async lookForPorts(topology: Topology, signal: AbortSignal): Promise<void> {
-    // The engine listens on the ports of its Swarm's mesh, and those are ours to take.
-    const services = topology.services.filter(({ labels }) => !(TAKES_PORTS_LABEL in labels));
-    const wanted = meshPorts({ ...topology, services });
-    const listening = wanted.size === 0 ? new Map() : await this.#listening(signal);
-    const taken = new Map([...wanted].filter(([, port]) => isListening(listening, port)));
-    for (const port of taken.keys()) {
-      if (this.#taken.has(port)) continue;
+  /** Finds the programs that listen on published ports. Returns true if they have changed. */
+  lookForPorts({ services }: Topology, signal: AbortSignal): Promise<boolean> {
+    this.#publishing = services.filter((service) => publishedBy(service).length > 0);
+    return this.lookAgain(signal);
+  }
+
+  /** Repeats the last look. It may run during an `apply`. */
+  async lookAgain(signal: AbortSignal): Promise<boolean> {
+    const listening = this.#publishing.length > 0 ? await this.#listening(signal) : new Map();
+    const found = findHolders(this.#publishing, listening);
+    const before = this.#holders;
+    this.#holders = found;
+    const newlyTaken = [...found.taken].filter((port) => !before.taken.has(port));
+    for (const port of newlyTaken) {
       this.#logger.warn(
         { port },
         "a published port is in use on this host: other nodes answer on it, this one does not",
       );
     }
-    this.#taken = taken;
-  }
-
-  /** Returns true if `apply` has a port to open. It may run during an `apply`. */
-  async lookForFreedPorts(signal: AbortSignal): Promise<boolean> {
-    const before = this.#taken;
-    const listening = await this.#listening(signal);
-    const freed = new Map([...before].filter(([, port]) => !isListening(listening, port)));
-    this.#taken = new Map([...this.#taken].filter(([name]) => !freed.has(name)));
-    return freed.size > 0;
+    const hasSamePorts = newlyTaken.length === 0 && found.taken.size === before.taken.size;
+    return !hasSamePorts || !isSame(found.onLoopback, before.onLoopback);
   }
 
   async #listening(signal: AbortSignal): Promise<ListeningPorts> {

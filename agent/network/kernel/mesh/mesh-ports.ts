@@ -1,9 +1,11 @@
 /** Groups a service's ingress ports, and finds the long ranges among them. */
 
 import type { BindAddress } from "../../../../shared/domain/network/bind-address.ts";
+import { ADDRESS_LABEL } from "../../../../shared/domain/network/labels.ts";
 import { rangesOf } from "../../../../shared/domain/specs/port-ranges.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
+import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import type { PublishedPort, Topology, TopologyService } from "../topology.ts";
 
@@ -73,6 +75,15 @@ function byProtocol(
       ...(address !== undefined && { address }),
     }));
   return [...groupBy(published, ({ protocol }) => protocol).values()].flatMap(asGroups);
+}
+
+/**
+ * Returns the address at which the service publishes its ports: "" for all addresses of the host,
+ * or undefined if the label is no valid address.
+ */
+export function addressOf({ labels }: TopologyService): IpAddress | "" | undefined {
+  const text = labels[ADDRESS_LABEL.name] ?? "";
+  return text === "" || parseIp(text)?.bits === 0n ? "" : parseIpAddress(text);
 }
 
 export function asGroups([first, ...rest]: readonly MeshPort[]): readonly PortGroup[] {

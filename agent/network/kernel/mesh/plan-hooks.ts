@@ -27,6 +27,7 @@ import {
 } from "./plan-entry-zones.ts";
 import { keepClient, lookUpVirtual } from "./plan-ingress-virtual.ts";
 import type { LocalUserRules } from "./plan-local-users.ts";
+import type { LoopbackListener } from "./port-holders.ts";
 
 /** Says which of the table's maps have elements. The rules skip the others. */
 export interface UsedMaps {
@@ -35,6 +36,8 @@ export interface UsedMaps {
   /** A service has the label `skep.publish.address`. */
   readonly hasAddresses: boolean;
   readonly hasLost: boolean;
+  /** The maps of ports do not apply to these. */
+  readonly onLoopback: readonly LoopbackListener[];
 }
 
 export function planHooks(
@@ -105,7 +108,7 @@ function filterHooks(
 function natHooks(
   overlays: readonly OverlayPlan[],
   ingress: OverlayPlan | undefined,
-  { hasAddresses }: UsedMaps,
+  { hasAddresses, onLoopback }: UsedMaps,
 ): ReadonlyMap<CommandText, NftChain> {
   const byAddress = eachFamily(
     ({ nft, suffix }) => cmd`${nft} daddr . meta l4proto . th dport vmap @ports_${suffix}`,
@@ -119,6 +122,10 @@ function natHooks(
   ];
   // Only a forged packet arrives with a loopback address. NAT would hide that from the kernel.
   const forged = cmd`ip daddr 127.0.0.0/8 return`;
+  const toListeners = onLoopback.map(
+    ({ address, protocol, port }) =>
+      cmd`${WORDS[familyOf(address)].nft} daddr ${address} ${protocol} dport ${port} return`,
+  );
   const published = [
     cmd`ct mark ${MARK_MASQUERADED} masquerade`,
     cmd`ct mark ${MARK_FORWARDED} jump forwarded`,
@@ -130,7 +137,7 @@ function natHooks(
       ...lookUpVirtual(ingress, "virtual"),
       ...lookups,
     ]),
-    asked_here: baseChain(cmd`nat hook output priority -110`, lookups),
+    asked_here: baseChain(cmd`nat hook output priority -110`, [...toListeners, ...lookups]),
     // This chain runs before the engine's masquerading, which is at 100.
     leaving: baseChain(cmd`nat hook postrouting priority 90`, [
       ...(ingress ? [...keepClient(ingress), ...published] : []),

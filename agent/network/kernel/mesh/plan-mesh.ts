@@ -5,9 +5,9 @@
  * return through the entry node (plan-return-routes.ts); where they wouldn't, it masquerades.
  */
 
-import { ADDRESS_LABEL, CLIENT_IP_LABEL } from "../../../../shared/domain/network/labels.ts";
+import { CLIENT_IP_LABEL } from "../../../../shared/domain/network/labels.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/util/ip.ts";
+import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { renewalSets } from "../connections/plan-renewal.ts";
 import { isSticky } from "../container/plan-virtual.ts";
@@ -30,6 +30,7 @@ import { planNarrowLink } from "../overlay/plan-narrow-link.ts";
 import type { OverlayPlan } from "../overlay/plan-overlay.ts";
 import type { PublishedPort, Topology, TopologyMember, TopologyService } from "../topology.ts";
 import {
+  addressOf,
   asGroups,
   cachedByObject,
   type ListedPorts,
@@ -46,6 +47,7 @@ import { planHooks } from "./plan-hooks.ts";
 import { planIngressVirtual, type ServedPorts } from "./plan-ingress-virtual.ts";
 import { planLocalUsers } from "./plan-local-users.ts";
 import { NO_RETURNS, planReturnRoutes, type ReturnRoutes } from "./plan-return-routes.ts";
+import type { LoopbackListener } from "./port-holders.ts";
 
 /** Lists all published ports, also those that other programs listen on. */
 export interface MeshPlan extends ListedPorts {
@@ -59,6 +61,7 @@ export interface DesiredMesh {
   readonly overlays: readonly OverlayPlan[];
   /** Names the ports that other programs listen on. */
   readonly taken: ReadonlySet<string>;
+  readonly onLoopback?: readonly LoopbackListener[];
   readonly networkHost: string;
   readonly salt: string;
   /** The user of an edge's proxy on this host. */
@@ -91,6 +94,7 @@ export function planMesh(desired: DesiredMesh, before: MeshPlan): MeshPlan {
     hasZones: open.some(({ zones }) => zones.length > 0),
     hasAddresses: open.some(({ at }) => at !== ""),
     hasLost: (topology.lost ?? []).length > 0,
+    onLoopback: desired.onLoopback ?? [],
   };
   const chains = open.flatMap(({ name, rules, zones }) => [
     [cmd`p_${name}`, { rules }] as const,
@@ -297,15 +301,6 @@ function hostSets(
     zones: nftMapInParts(cmd`type inet_service : verdict`, zoned.map(jumpsToZones)),
     peers: nftMap(cmd`type ether_addr : mark`, marks),
   });
-}
-
-/**
- * Returns the address at which the service publishes its ports: "" for all addresses of the host,
- * or undefined if the label is no valid address.
- */
-function addressOf({ labels }: TopologyService): IpAddress | "" | undefined {
-  const text = labels[ADDRESS_LABEL.name] ?? "";
-  return text === "" || parseIp(text)?.bits === 0n ? "" : parseIpAddress(text);
 }
 
 /** Returns the packet's fields whose hash picks the backend, or undefined for round robin. */

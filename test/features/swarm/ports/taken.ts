@@ -9,17 +9,24 @@ import { ON_SWARM, on, type Site, WAIT_MS } from "../site.ts";
 import { allAnswer, PROTOCOLS, publish, server } from "./programs.ts";
 
 const HOLDER = `
-  const port = Number(process.argv[1]);
-  require("dgram").createSocket("udp6").bind(port, () => {
+  const [port, address] = [Number(process.argv[1]), process.argv[2]];
+  require("dgram").createSocket(address === "::" ? "udp6" : "udp4").bind(port, address, () => {
     require("net").createServer((socket) => socket.on("error", () => {}).end("holder"))
-      .listen(port, () => console.log("bound"));
+      .listen(port, address, () => console.log("bound"));
   });
   process.stdin.on("end", () => process.exit()).resume();
 `;
 
 /** Returns the function that gives the port up. */
-async function hold({ station }: Host, port: number): Promise<() => void> {
-  const [nsenter = "", ...words] = [...station.enter, process.execPath, "-e", HOLDER, `${port}`];
+async function hold({ station }: Host, port: number, address = "::"): Promise<() => void> {
+  const [nsenter = "", ...words] = [
+    ...station.enter,
+    process.execPath,
+    "-e",
+    HOLDER,
+    `${port}`,
+    address,
+  ];
   const child = spawn(nsenter, words, { stdio: ["pipe", "pipe", "inherit"] });
   const giveUp = (): void => void child.stdin.end();
   onTestFinished(giveUp);
@@ -48,6 +55,20 @@ export function takenPorts(site: Site): void {
     await answers(worker, 8400, "late:80");
     await annotate(`open after ${Math.round(performance.now() - from)} ms`);
   });
+
+  test.skipIf(ON_SWARM)(
+    "is open beside a listener on loopback, which keeps its address",
+    async () => {
+      const { manager, worker } = site;
+      await hold(worker, 8402, "127.0.0.1");
+      await site.create("beside", ...on(manager), ...publish(8402, 80), ...server("beside", 80));
+      await answers(worker, 8402, "beside:80");
+      await allAnswer(worker.station, [
+        { protocol: "tcp", address: "127.0.0.1", port: 8402, expected: "holder" },
+        { protocol: "tcp", address: worker.address, port: 8402, expected: "beside:80" },
+      ]);
+    },
+  );
 
   test("opens in host mode, where tasks fail meanwhile", LONG, async ({ annotate }) => {
     const { manager, worker } = site;
