@@ -2,8 +2,7 @@
 # for Docker Swarm. It is written for a Prometheus that runs as a task, on any node, of a service
 # with the label skep.api=read: skepd answers such a task at /var/run/docker.sock.
 #
-# Outside a task that path is the engine, which is in no swarm. Run Prometheus on a manager then,
-# and change each `host` to unix:///run/skep/skep.sock.
+# Outside a task, use prometheus.yml: only tasks can look up the names that this file scrapes.
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -30,24 +29,44 @@ scrape_configs:
       - host: unix:///var/run/docker.sock
         role: tasks
     relabel_configs:
-      - source_labels: [__meta_dockerswarm_task_desired_state]
-        regex: running
+      - source_labels: [__meta_dockerswarm_task_desired_state, __meta_dockerswarm_task_state]
+        regex: running;running
         action: keep
       - source_labels: [__meta_dockerswarm_service_label_prometheus_scrape]
         regex: "true"
         action: keep
-      # Keep one address per task: on the named network, or on its only network.
-      - source_labels: [__meta_dockerswarm_network_ingress]
-        regex: "true"
-        action: drop
-      # A port published in host mode is an address already; on a network the label gives the port.
+      # A task is called SERVICE.SLOT, or SERVICE.NODE in a global service.
+      - source_labels: [__meta_dockerswarm_service_name, __meta_dockerswarm_task_slot]
+        separator: .
+        target_label: task
       - source_labels:
+          - __meta_dockerswarm_task_slot
+          - __meta_dockerswarm_service_name
+          - __meta_dockerswarm_node_id
+        regex: 0;(.+);(.+)
+        target_label: task
+        replacement: $1.$2
+      # The discovery lists a task for each network and published port. A host-mode port is listed
+      # with the node's address too, and that one is scraped, unless the service names a network.
+      - source_labels:
+          - __meta_dockerswarm_service_label_prometheus_network
           - __meta_dockerswarm_task_port_publish_mode
-          - __address__
+          - __meta_dockerswarm_network_id
+        regex: ;host;.+|.+;host;
+        action: drop
+      # All others become one target: the task's name, which resolves on whichever network it shares
+      # with Prometheus.
+      - source_labels:
+          - __meta_dockerswarm_network_id
+          - task
+          - __meta_dockerswarm_task_id
           - __meta_dockerswarm_service_label_prometheus_port
-        regex: ;(.+):\d+;(\d+)
+        regex: .+;(.+);(.+);(\d+)
         target_label: __address__
-        replacement: $1:$2
+        replacement: $1.$2:$3
+      - source_labels: [__meta_dockerswarm_service_label_prometheus_scheme]
+        regex: (.+)
+        target_label: __scheme__
       - source_labels: [__meta_dockerswarm_service_label_prometheus_path]
         regex: (.+)
         target_label: __metrics_path__
@@ -58,12 +77,9 @@ scrape_configs:
         target_label: service
       - source_labels: [__meta_dockerswarm_node_hostname]
         target_label: node
-      - source_labels: [__meta_dockerswarm_service_name, __meta_dockerswarm_task_slot]
-        separator: .
-        target_label: task
 
-  # Services by their virtual address: one target per published or exposed port. Any task may
-  # answer, so use this for probes, not for metrics of single tasks.
+  # Services by their virtual address: at prometheus.port, or else at each published port. Any
+  # task may answer, so use this for probes, not for metrics of single tasks.
   - job_name: services
     dockerswarm_sd_configs:
       - host: unix:///var/run/docker.sock
@@ -74,3 +90,12 @@ scrape_configs:
         action: keep
       - source_labels: [__meta_dockerswarm_service_name]
         target_label: service
+      - source_labels:
+          - __meta_dockerswarm_service_name
+          - __meta_dockerswarm_service_label_prometheus_port
+        regex: (.+);(\d+)
+        target_label: __address__
+        replacement: $1:$2
+      - source_labels: [__meta_dockerswarm_service_label_prometheus_path]
+        regex: (.+)
+        target_label: __metrics_path__

@@ -5,6 +5,7 @@ import { hostPort, META, node, service, task } from "../../test/lib/objects.ts";
 import { clusterForTest } from "../gateway/testing/gateway.ts";
 import { storeForTest } from "../store/testing.ts";
 import { prometheusTargets } from "./prometheus-targets.ts";
+import { scrapeWarnings } from "./scrape-labels.ts";
 
 const network = (id: string, Ingress: boolean): Network => ({
   id: id as NetworkId,
@@ -40,7 +41,9 @@ test("lists nodes with metrics and running tasks of services with scrape labels"
       "service",
       service("app", labels({ "prometheus.path": "/m", "prometheus.job": "j" })),
     );
-    tx.create("service", service("pinned", labels({ "prometheus.network": "name-of-net2" })));
+    const pinned = labels({ "prometheus.network": "name-of-net2" });
+    const TaskTemplate = { Networks: [{ Target: "net" }, { Target: "net2" }] };
+    tx.create("service", service("pinned", { ...pinned, TaskTemplate }));
     const running = { state: "running", nodeId: "n1" } as const;
     tx.create("task", task("t0", "silent", running));
     tx.create("task", task("t1", "wrong", running));
@@ -69,6 +72,77 @@ test("lists nodes with metrics and running tasks of services with scrape labels"
     node: "host-n1",
     __meta_skep_task_id: "t2",
   });
+});
+
+const LABELS = { "prometheus.scrape": "true", "prometheus.port": "9100" };
+
+/** The networks `back`, which is internal, and `default` belong to the stack `shop`. */
+async function shopWith(labels: object, networks: readonly string[], more = {}, ports = []) {
+  const { store } = storeForTest();
+  const Labels = { "com.docker.stack.namespace": "shop", ...labels };
+  const Networks = networks.filter((id) => id !== "ing").map((Target) => ({ Target }));
+  const app = service("app", { Labels, TaskTemplate: { Networks }, ...more });
+  await store.update((tx) => {
+    tx.create("node", node("n1", { addr: "192.0.2.1" }));
+    tx.create("network", network("ing", true));
+    for (const id of ["back", "default"])
+      tx.create("network", {
+        ...network(id),
+        spec: { Name: `shop_${id}`, Internal: id === "back" },
+      });
+    tx.create("service", app);
+    const running = task("t1", "app", { state: "running", nodeId: "n1", ports });
+    tx.create("task", { ...running, networks: attached(...networks) });
+  });
+  return store.view((tx) => ({
+    targets: prometheusTargets(tx).flatMap(({ targets }) => targets),
+    warnings: scrapeWarnings(tx, app.spec),
+    repeated: scrapeWarnings(tx, app.spec, app.spec),
+  }));
+}
+
+const INGRESS_PORT = { EndpointSpec: { Ports: [{ TargetPort: 9100, PublishedPort: 8106 }] } };
+
+test.each([
+  ["a network's short name", { "prometheus.network": "back" }, ["default", "back"], "10.0.1.7"],
+  ["a network's full name", { "prometheus.network": "shop_back" }, ["default", "back"], "10.0.1.7"],
+  ["the network that is not internal", {}, ["ing", "back", "default"], "10.0.2.7"],
+  ["ingress, if it is the only network", {}, ["ing"], "10.0.0.7"],
+])("scrapes a task once, by %s", async (_, labels, networks, address) => {
+  const found = await shopWith({ ...LABELS, ...labels }, networks, INGRESS_PORT);
+  expect(found).toMatchObject({ targets: [`${address}:9100`], warnings: [] });
+});
+
+test("does not scrape a host-mode port for datagrams", async () => {
+  const udp = { ...published(9100, 31000), protocol: "udp" };
+  expect((await shopWith(LABELS, ["default"], {}, [udp])).targets).toEqual(["10.0.0.7:9100"]);
+});
+
+test.each([
+  [{ "prometheus.scrape": "yes" }, '"yes": expected true or false'],
+  [{ "prometheus.port": undefined }, "missing: expected the port of the metrics"],
+  [{ "prometheus.port": "70000" }, '"70000": expected the port of the metrics'],
+  [{ "prometheus.scheme": "tcp" }, '"tcp": expected http or https'],
+  [{ "prometheus.network": "front" }, "expected one of the service's networks: shop_default."],
+])("each deploy says why %j gives no target", async (labels, text) => {
+  const given = JSON.parse(JSON.stringify({ ...LABELS, ...labels }));
+  const warnings = [expect.stringContaining(text)];
+  expect(await shopWith(given, ["default"])).toEqual({ targets: [], warnings, repeated: warnings });
+});
+
+test.each([
+  [{ "prometheus.io/scrape": "true" }, "Did you mean prometheus.scrape?"],
+  [{ ...LABELS, "prometheus.pth": "/m" }, "Did you mean prometheus.path?"],
+  [{ "prometheus.port": "9100" }, "expected true beside prometheus.port"],
+])("only the first deploy names the unread label in %j", async (labels, text) => {
+  const warnings = [expect.stringContaining(text)];
+  expect(await shopWith(labels, ["default"])).toMatchObject({ warnings, repeated: [] });
+});
+
+test("warns of a container that has the label, and of a port that nothing reaches", async () => {
+  const misplaced = await shopWith({}, [], { TaskTemplate: { ContainerSpec: { Labels: LABELS } } });
+  expect(misplaced.warnings.join()).toContain("among the container's labels");
+  expect((await shopWith(LABELS, [])).warnings.join()).toContain("expected a published port");
 });
 
 test.each([

@@ -1,12 +1,8 @@
-/**
- * Answers Prometheus' HTTP discovery (http_sd) with nodes' metrics, and with tasks of services that
- * have these labels:
- *
- *     prometheus.scrape=true   prometheus.port=9090   prometheus.path=/metrics
- *     prometheus.job=NAME      prometheus.scheme=http prometheus.network=NAME
- */
+/** Answers Prometheus' HTTP discovery (http_sd) with the nodes, and the tasks of labelled services. */
 
 import type { TargetGroup } from "../../shared/contract/cluster.ts";
+import { isWildcard } from "../../shared/domain/network/bind-address.ts";
+import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
 import { parsePort } from "../../shared/domain/network/values.ts";
 import { DEFAULT_METRICS_ADDR, METRICS_PORT } from "../../shared/domain/nodes/default-ports.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
@@ -15,8 +11,7 @@ import type { NodeId } from "../../shared/util/ids.ts";
 import { isLoopback, parseIpAddress } from "../../shared/util/ip.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
-
-const LABEL_PORT = /^[1-9]\d{0,4}$/;
+import { readScrape, type Scrape } from "./scrape-labels.ts";
 
 export function followsMetricsPort(node: Node): boolean {
   return node.description?.metricsAddr === DEFAULT_METRICS_ADDR;
@@ -57,47 +52,53 @@ function nodeTargets(tx: ReadTx, node: Node, self: NodeId | undefined): readonly
   return [{ targets: [target], labels: { job: "skep", node: node_name, ...nodeLabels(node) } }];
 }
 
-/**
- * The node's address for a published port, or for a task without a network; otherwise the task's.
- */
-function addressOf(tx: ReadTx, task: Task, node: Node, port: number, network: string): string {
-  const bound = [...(task.status.ports ?? []), ...task.endpointPorts].find(
-    ({ publishMode, targetPort, publishedPort }) =>
-      publishMode === "host" && targetPort === port && publishedPort !== 0,
+/** Returns the task's port on its node, unless that is bound to one of the node's addresses. */
+function hostPortOf({ spec }: Service, task: Task, port: number): number | undefined {
+  const given = spec.EndpointSpec?.Ports?.find(
+    ({ PublishMode, TargetPort }) => PublishMode === "host" && TargetPort === port,
   );
-  if (bound !== undefined) return joinHostPort(node.status.addr, bound.publishedPort);
-  for (const attachment of task.networks) {
-    const spec = tx.get("network", attachment.networkId)?.spec;
-    const fits =
-      network === ""
-        ? spec?.Ingress !== true
-        : spec?.Name === network || attachment.networkId === network;
-    const [address] = attachment.addresses;
-    if (fits && address !== undefined) return joinHostPort(address.split("/")[0] ?? address, port);
-  }
-  return task.networks.length === 0 && network === "" ? joinHostPort(node.status.addr, port) : "";
+  if (boundAddresses(spec, given)?.some(isWildcard) === false) return undefined;
+  return [...(task.status.ports ?? []), ...task.endpointPorts].find(
+    ({ publishMode, protocol, targetPort, publishedPort }) =>
+      publishMode === "host" && protocol === "tcp" && targetPort === port && publishedPort !== 0,
+  )?.publishedPort;
+}
+
+/** The node's address for a host-mode port, or for a task without a network; otherwise the task's. */
+function addressOf(tx: ReadTx, service: Service, task: Task, node: Node, scrape: Scrape): string {
+  const hostPort = hostPortOf(service, task, scrape.port);
+  if (hostPort !== undefined || task.networks.length === 0)
+    return joinHostPort(node.status.addr, hostPort ?? scrape.port);
+  // A Prometheus on the host reaches no internal network, and one in a task is rarely on ingress.
+  const rank = ({ networkId }: Task["networks"][number]): number => {
+    const spec = tx.get("network", networkId)?.spec;
+    return spec?.Ingress ? 2 : Number(spec?.Internal === true);
+  };
+  const [address] = task.networks
+    .filter(({ networkId }) => (scrape.networkId ?? networkId) === networkId)
+    .toSorted((a, b) => rank(a) - rank(b))
+    .flatMap(({ addresses }) => addresses);
+  return address === undefined ? "" : joinHostPort(address.split("/")[0] ?? address, scrape.port);
 }
 
 function taskTargets(tx: ReadTx, service: Service): readonly TargetGroup[] {
-  const labels = service.spec.Labels ?? {};
-  const portLabel = labels["prometheus.port"] ?? "";
-  if (labels["prometheus.scrape"] !== "true" || !LABEL_PORT.test(portLabel)) return [];
+  const scrape = readScrape(tx, service.spec);
+  if (typeof scrape !== "object") return [];
   const name = service.spec.Name ?? service.id;
   return tx.by("task", "service", service.id).flatMap((task): TargetGroup[] => {
     if (task.status.state !== "running" || task.desiredState !== "running") return [];
     const node = tx.get("node", task.nodeId);
     if (node === undefined || node.status.state === "down") return [];
-    const network = labels["prometheus.network"] ?? "";
-    const target = addressOf(tx, task, node, Number(portLabel), network);
+    const target = addressOf(tx, service, task, node, scrape);
     if (target === "") return [];
     const slot = task.slot === 0 ? task.nodeId : String(task.slot);
     return [
       {
         targets: [target],
         labels: {
-          job: labels["prometheus.job"] ?? name,
-          __metrics_path__: labels["prometheus.path"] ?? "/metrics",
-          __scheme__: labels["prometheus.scheme"] ?? "http",
+          job: scrape.job,
+          __metrics_path__: scrape.path,
+          __scheme__: scrape.scheme,
           service: name,
           task: `${name}.${slot}`,
           node: node.description?.hostname ?? node.id,

@@ -1,4 +1,4 @@
-/** Tells the nodes to open their metrics port, and which addresses may read it. */
+/** Tells the nodes to open their metrics port, and which addresses may read it. Checks scrape labels. */
 import { BASE_LEVEL, levelOf } from "../../../shared/domain/feature-level.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
@@ -14,6 +14,7 @@ import { runDuty } from "../../store/duty.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { followsMetricsPort } from "../../telemetry/prometheus-targets.ts";
+import { scrapeWarnings } from "../../telemetry/scrape-labels.ts";
 
 /** A node that is too old gets no answers, because it passes on the requests of its containers. */
 function rowOf(node: Node | undefined): NodeAddress | undefined {
@@ -56,6 +57,8 @@ export function withoutMetricsFamily(tx: ReadTx): MetricFamily {
 }
 
 export const MONITORING: ManagerFeature = {
+  check: (tx, spec, stored) => scrapeWarnings(tx, spec, stored?.spec),
+  checkUnchanged: (tx, { spec }) => scrapeWarnings(tx, spec, spec),
   actingDuty: orderPorts,
   metrics: () => ({ families: (tx) => [withoutMetricsFamily(tx)] }),
 };
