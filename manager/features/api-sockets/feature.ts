@@ -3,12 +3,13 @@ import { API_LABEL } from "../../../shared/domain/labels/api-access.ts";
 import { withKeptLimit } from "../../../shared/domain/labels/read-only-socket.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
 import { checkApiAccess } from "./service-check.ts";
+import { traefikWarnings } from "./traefik.ts";
 
 export const API_SOCKETS: ManagerFeature = {
   labels: [API_LABEL],
   complete: withKeptLimit,
   check: (_tx, spec, stored) => {
     checkApiAccess(spec, stored?.spec);
-    return [];
+    return traefikWarnings(spec);
   },
 };
