@@ -1,4 +1,5 @@
-# docs/guides/runbook.md says what to do about each alert.
+# docs/guides/runbook.md says what to do about each alert. Those with the severity `info` are about
+# Skep's own load, which visitors need not notice: look at them, but don't send them to a person.
 groups:
   - name: skep-cluster
     rules:
@@ -12,10 +13,12 @@ groups:
             "node", "$1", "hostname", "(.*)"))
 
       # Counts are equal on every manager; max is right while one of them lags or restarts.
+      # A service that has ended as it should, such as a migration, lacks nothing.
       - record: skep:service_replicas_missing
         expr: >-
           max by (service) (skep_service_replicas_desired)
           - max by (service) (skep_service_replicas_running)
+          unless on (service) min by (service) (skep_service_ok) == 1
 
       # The leader's list counts where Prometheus reaches it: a manager that returns has an old one.
       - record: skep:problems
@@ -175,7 +178,7 @@ groups:
             sum by (le) (rate(swarm_dispatcher_scheduling_delay_seconds_bucket[10m]))) > 9
           unless on () max_over_time(skep:node_rebooting[10m])
         for: 10m
-        labels: { severity: warning }
+        labels: { severity: info }
         annotations:
           summary: Tasks are slow to start.
           description: One in twenty takes more than nine seconds from creation to running.
@@ -195,7 +198,7 @@ groups:
           histogram_quantile(0.99,
             sum by (instance, le) (rate(skep_raft_fsync_seconds_bucket[5m]))) > 0.1
         for: 5m
-        labels: { severity: warning }
+        labels: { severity: info }
         annotations:
           summary: "The log on {{ $labels.instance }} is slow to flush."
           description: One flush in a hundred takes longer than 100 ms; leaders may be lost.
@@ -212,7 +215,7 @@ groups:
           sum(increase(skep_raft_elections_total[15m])) > 3
           and sum(increase(skep_raft_elections_total[3m])) > 0
           unless on () max_over_time(skep:node_rebooting[15m])
-        labels: { severity: warning }
+        labels: { severity: info }
         annotations:
           summary: The leader changes often.
           description: '{{ $value | printf "%.0f" }} elections within 15 minutes.'
@@ -220,7 +223,7 @@ groups:
       - alert: SkepEventLoopBlocked
         expr: skep_event_loop_lag_max_seconds > 1
         for: 1m
-        labels: { severity: warning }
+        labels: { severity: info }
         annotations:
           summary: "The {{ $labels.process }} on {{ $labels.instance }} is overloaded."
           description: It was blocked for {{ $value }} seconds.

@@ -123,14 +123,14 @@ tests:
       - eval_time: 7m
         alertname: SkepElections
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: info }
             exp_annotations:
               summary: The leader changes often.
               description: 6 elections within 15 minutes.
       - eval_time: 7m
         alertname: SkepEventLoopBlocked
         exp_alerts:
-          - exp_labels: { severity: warning, instance: a, process: agent }
+          - exp_labels: { severity: info, instance: a, process: agent }
             exp_annotations:
               summary: The agent on a is overloaded.
               description: It was blocked for 2 seconds.
@@ -155,7 +155,7 @@ tests:
       - eval_time: 25m
         alertname: SkepDiskSlow
         exp_alerts:
-          - exp_labels: { severity: warning, instance: a }
+          - exp_labels: { severity: info, instance: a }
             exp_annotations:
               summary: The log on a is slow to flush.
               description: One flush in a hundred takes longer than 100 ms; leaders may be lost.
@@ -163,7 +163,7 @@ tests:
       - eval_time: 25m
         alertname: SkepSchedulingSlow
         exp_alerts:
-          - exp_labels: { severity: warning }
+          - exp_labels: { severity: info }
             exp_annotations:
               summary: Tasks are slow to start.
               description: One in twenty takes more than nine seconds from creation to running.

@@ -50,3 +50,21 @@ tests:
             exp_annotations:
               summary: Task web.1 on a is near its memory limit.
               description: It uses 98% of its limit.
+
+  - name: a migration has ended, and a web server has crashed
+    interval: 1m
+    input_series:
+      - { series: 'skep_service_replicas_desired{service="migrate"}', values: 1x10 }
+      - { series: 'skep_service_replicas_running{service="migrate"}', values: 0x10 }
+      - { series: 'skep_service_ok{service="migrate"}', values: 1x10 }
+      - { series: 'skep_service_replicas_desired{service="web"}', values: 1x10 }
+      - { series: 'skep_service_replicas_running{service="web"}', values: 0x10 }
+      - { series: 'skep_service_ok{service="web"}', values: 0x10 }
+    alert_rule_test:
+      - eval_time: 9m
+        alertname: SkepServiceShort
+        exp_alerts:
+          - exp_labels: { severity: warning, service: web }
+            exp_annotations:
+              summary: Service web is short of 1 replica(s).
+              description: Too few tasks have run for five minutes; see `docker service ps`.

@@ -8,6 +8,7 @@ route:
   repeat_interval: 4h
   routes:
     - { matchers: [alertname = SkepExplained], receiver: nobody }
+    - { matchers: ['alertname =~ "Skep.*"', severity = info], receiver: nobody }
 
 # A problem names the cause and what users notice, so its symptoms send no second message.
 inhibit_rules:
@@ -20,8 +21,6 @@ inhibit_rules:
   - source_matchers: [alertname = SkepExplained]
     target_matchers: [alertname = SkepTargetDown]
     equal: [node]
-  # These two alerts are about the whole cluster. Each further lost node gets a SkepProblem.
+  # This alert is about the whole cluster. Each further lost node gets a SkepProblem.
   - source_matchers: [alertname = SkepProblem, kind =~ "lost-node|quorum"]
     target_matchers: [alertname = SkepNodeDown]
-  - source_matchers: [alertname = SkepProblem, kind = quorum]
-    target_matchers: [alertname = SkepElections]

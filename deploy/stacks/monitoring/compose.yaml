@@ -1,7 +1,8 @@
 # Prometheus and Alertmanager on every manager, and Grafana. See docs/guides/monitoring.md.
 #
 #   skep settings set metrics-port on
-#   ALERT_RECEIVER=https://example.com/hook skep up
+#   echo ALERT_RECEIVER=https://example.com/hook >.env
+#   skep up
 #
 # Nothing here listens on a public address. `skep forward monitoring_grafana 3000` opens Grafana.
 
@@ -27,10 +28,12 @@ services:
       - { source: rules, target: /etc/prometheus/rules/skep.yml }
       - { source: explained_rules, target: /etc/prometheus/rules/explained.yml }
       - { source: postgres_rules, target: /etc/prometheus/rules/postgres-ha.yml }
-    volumes: ["prometheus:/prometheus"]
+    volumes: ["prometheus:/prometheus", "./rules:/etc/prometheus/own-rules:ro"]
     healthcheck:
       test: [CMD, wget, -qO-, "http://127.0.0.1:9090/-/healthy"]
       interval: 10s
+      # If a service publishes this port, it gets the check until skepd has noticed the listener.
+      start_period: 1m
     restart: always
     deploy:
       <<: *manager
@@ -84,7 +87,7 @@ configs:
   prometheus:
     content: |
       global: { scrape_interval: 10s, evaluation_interval: 10s }
-      rule_files: [rules/*.yml]
+      rule_files: [rules/*.yml, own-rules/*.yml, own-rules/*.yaml]
       scrape_configs:
         - job_name: skep
           http_sd_configs: &skep

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { eventually } from "../../lib/wait.ts";
-import { OF_LOAD } from "./webhook.ts";
 import { succeeded, WAIT_MS, type World } from "./world.ts";
 
 /** Longer than a scrape and an evaluation of the rules. */
@@ -14,7 +13,7 @@ async function quietly(world: World, act: () => Promise<unknown>): Promise<void>
   await act();
   await sleep(SEEN_MS);
   await eventually("no alert is pending or held back", WAIT_MS, async () => {
-    const open = `ALERTS{alertname!~"${OF_LOAD.join("|")}"} or skep:node_rebooting`;
+    const open = 'ALERTS{severity!="info"} or skep:node_rebooting';
     for (const one of world.managers) assert.deepEqual(await world.query(open, one), []);
     return true;
   });

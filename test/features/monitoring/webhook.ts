@@ -16,9 +16,6 @@ const SERVER = `http.createServer(async (request, response) => {
 export const SENDERS = ["alertmanager", "skep"] as const;
 export type Sender = (typeof SENDERS)[number];
 
-/** These alerts truly report a computer that runs a whole cluster. They are printed, and not judged. */
-export const OF_LOAD = ["SkepDiskSlow", "SkepEventLoopBlocked", "SkepSchedulingSlow"];
-
 /** What a message says of one alert or problem. */
 export interface Alarm {
   readonly sender: Sender;
@@ -66,7 +63,6 @@ export class Webhook {
       const text = `${labels.alertname} (${labels.severity}): ${annotations.summary} ${annotations.description}`;
       const isResolved = status === "resolved";
       this.#run.note(`  Alertmanager> [${status}] ${text}`);
-      if (OF_LOAD.includes(labels.alertname)) continue;
       this.alarms.push({ sender: "alertmanager", atMs, id, isResolved, text, groupKey });
     }
     if (ofGroup !== "resolved") return;
