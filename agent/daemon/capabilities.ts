@@ -78,7 +78,10 @@ export function listCapabilities(
     lossProbes,
     clusterBackups(images, managerSocket),
     backupDrills(managerSocket),
-    edge,
+    edge({
+      add: (site, request) => searches.node?.requests.add(site, request),
+      skip: () => searches.node?.requests.skip(),
+    }),
     floatingAddresses,
     takenOverPorts(migration),
     accessPort(proxy),

@@ -54,6 +54,27 @@ interface LogSearchQuery {
   readonly follow?: boolean;
 }
 
+interface RequestSearchQuery {
+  /** A service or a stack. Without any, the search covers all sites that the caller sees. */
+  readonly name?: readonly string[];
+  /** Only the requests with one of these statuses, such as `404` or `5xx`. */
+  readonly status?: readonly string[];
+  /** Only the requests that took longer, such as `500ms`. */
+  readonly slower?: string;
+  /** Only the lines that match this regular expression, in RE2's syntax. */
+  readonly grep?: string;
+  /** `grep` is plain text. */
+  readonly fixed?: boolean;
+  /** `grep` matches upper and lower case alike. */
+  readonly "ignore-case"?: boolean;
+  /** The earliest time, in seconds since the epoch or in RFC 3339. */
+  readonly since?: string;
+  /** The latest time, in seconds since the epoch or in RFC 3339. */
+  readonly until?: string;
+  /** How many of each edge's last matching lines are wanted. */
+  readonly last?: number;
+}
+
 interface StopRoute {
   query: GuardQuery;
   body: StopRequest;
@@ -83,6 +104,7 @@ export interface WorkloadRoutes {
   "POST /skep/v1/restart": StopRoute;
 
   "GET /skep/v1/logs": { query: LogSearchQuery; answer: JsonLines<LogEntry> };
+  "GET /skep/v1/http/logs": { query: RequestSearchQuery; answer: JsonLines<LogEntry> };
 
   "GET /skep/v1/scale": { answer: readonly ScaleReport[] };
   "GET /skep/v1/scale/:id": { answer: ScaleDetails };

@@ -1,4 +1,4 @@
-/** Keeps the logs of this node's ended tasks, and lets managers search them. */
+/** Keeps the logs of this node's ended tasks and of its edge's requests, and lets managers search them. */
 import { join } from "node:path";
 import type { TaskStatus } from "../../../shared/domain/objects.ts";
 import { isTerminal } from "../../../shared/domain/task-state.ts";
@@ -10,6 +10,7 @@ import type { Capability } from "../../capability/capability.ts";
 import type { KnownTask } from "../../task/worker-loop.ts";
 import { LogKeeper } from "./keeper-loop.ts";
 import { hasLog } from "./log-task.ts";
+import { RequestLog } from "./request-log-driver.ts";
 import type { SearchCalls } from "./search-server.ts";
 import { deleteCluster, deleteOtherClusters, LogStore } from "./store-driver.ts";
 
@@ -18,13 +19,19 @@ export function keptLogs(calls: SearchCalls): Capability {
     name: "logs",
     start({ config, membership, runtime, worker, clock, logger, signal }) {
       const { keptLogsSize: maxBytes, keptLogsLife: lifeMs } = config;
-      const folder = join(config.dataRoot, "logs", membership.clusterId);
-      const store = new LogStore({ folder, maxBytes, lifeMs, clock, logger });
-      // Tasks don't wait for this, and run even if it fails.
-      const loaded = deleteOtherClusters(folder).then(() => store.load());
-      loaded.catch((error: unknown) => {
-        logger.error({ folder, err: messageOf(error) }, "cannot read the kept logs");
-      });
+      const open = (name: string): readonly [LogStore, Promise<void>] => {
+        const folder = join(config.dataRoot, name, membership.clusterId);
+        const store = new LogStore({ folder, maxBytes, lifeMs, clock, logger });
+        // Tasks don't wait for this, and run even if it fails.
+        const loaded = deleteOtherClusters(folder).then(() => store.load());
+        loaded.catch((error: unknown) => {
+          logger.error({ folder, err: messageOf(error) }, "cannot read the kept logs");
+        });
+        return [store, loaded];
+      };
+      const [store, loaded] = open("logs");
+      // With a store of their own, a flood of requests pushes no task's log out.
+      const requests = new RequestLog(...open("request-logs"), membership.nodeId);
       const end = new AbortController();
       abortWith(end, [signal]);
       const keeper = new LogKeeper({ store, loaded, runtime, clock, logger, signal: end.signal });
@@ -37,7 +44,7 @@ export function keptLogs(calls: SearchCalls): Capability {
         if (known !== undefined) keeper.taskEnded(known);
       };
       const statuses = worker.onStatus(keepIfEnded);
-      calls.node = { store, keeper, loaded, runtime, worker, clock, signal };
+      calls.node = { store, keeper, loaded, requests, runtime, worker, clock, signal };
       return {
         // For tasks that ended under an older skepd, or whose copy a restart has cut.
         async run() {
@@ -58,8 +65,9 @@ export function keptLogs(calls: SearchCalls): Capability {
           calls.node = undefined;
           statuses.close();
           store.close();
-          await keeper.settled();
-          if (why === "leave") await deleteCluster(folder);
+          await Promise.all([keeper.settled(), requests.close()]);
+          if (why !== "leave") return;
+          for (const { options } of [store, requests.store]) await deleteCluster(options.folder);
         },
       };
     },

@@ -34,8 +34,10 @@ const SLACK_MS = 600_000;
 export function planSearch(search: LogSearch, node: NodeLogs, now: Instant): SearchPlan {
   const names = new Set<string>();
   const only = search.serviceIds && new Set(search.serviceIds);
+  const wantsAll = search.requests && search.services.length + search.stacks.length === 0;
   const isWanted = ({ id, service, serviceId, runOf, stack, slot }: LogTask): boolean => {
     if (only?.has(serviceId) === false) return false;
+    if (wantsAll) return true;
     const own = [
       ...search.tasks.filter((one) => one.length >= SHORT_ID_LENGTH && id.startsWith(one)),
       ...search.services.filter((one) => one === service || one === runOf),
@@ -51,7 +53,10 @@ export function planSearch(search: LogSearch, node: NodeLogs, now: Instant): Sea
   );
   const read = new Set(containers.map(({ id }) => id));
   const kept = all.filter(({ task }) => !read.has(task.id));
-  const limits = names.size > 0 ? limitsOf(search, node, now) : [];
+  const limits =
+    names.size > 0 || (wantsAll && all.length + containers.length > 0)
+      ? limitsOf(search, node, now)
+      : [];
   const damaged = [...node.damagedTasks]
     .filter(([id, { endedMs }]) => endedMs >= search.sinceMs && !read.has(id))
     .slice(0, only ? 1 : 3)
@@ -77,10 +82,15 @@ function isWhole({ droppedMs, failure }: KeptLog): boolean {
   return droppedMs === 0 && failure === "";
 }
 
-function limitsOf({ sinceMs }: LogSearch, node: NodeLogs, now: Instant): readonly string[] {
-  if (node.maxBytes === 0) return ["it keeps no logs of removed tasks (skepd --kept-logs-size 0)"];
+function limitsOf(search: LogSearch, node: NodeLogs, now: Instant): readonly string[] {
+  const { sinceMs, requests } = search;
+  if (node.maxBytes === 0) {
+    const logs = requests ? "requests of more than an hour ago" : "logs of removed tasks";
+    return [`it keeps no ${logs} (skepd --kept-logs-size 0)`];
+  }
   if (sinceMs === 0 || sinceMs >= now - node.lifeMs - SLACK_MS) return [];
-  return [`it keeps the log of an ended task for ${formatAge(node.lifeMs)}`];
+  const log = requests ? "its access log" : "the log of an ended task";
+  return [`it keeps ${log} for ${formatAge(node.lifeMs)}`];
 }
 
 /** Says each kind of loss once for a service, with its newest case. */

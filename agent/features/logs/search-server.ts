@@ -9,6 +9,7 @@ import type { Writable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
 import { gunzip } from "node:zlib";
+import { REQUEST_LOGS_PATH } from "../../../shared/features/logs/requests.ts";
 import {
   encodeEntries,
   LOG_SEARCH_PATH,
@@ -42,7 +43,9 @@ import {
   rotationText,
   type SearchPlan,
   taskText,
+  timeText,
 } from "./plan-search.ts";
+import type { RequestLog } from "./request-log-driver.ts";
 import type { SearchJob } from "./search/find-driver.ts";
 import type { LogStore } from "./store-driver.ts";
 
@@ -50,12 +53,25 @@ export interface SearchedNode {
   readonly store: LogStore;
   readonly keeper: Pick<LogKeeper, "hasCopied">;
   readonly loaded: Promise<void>;
+  readonly requests: RequestLog;
   readonly runtime: Pick<Runtime, "logs" | "logRotatedAt">;
   readonly worker: Pick<TaskWorker, "known" | "withContainers">;
   readonly clock: Clock;
   readonly signal: AbortSignal;
 }
 
+/** The logs that one search reads. */
+interface Sources extends SearchPlan {
+  readonly store: LogStore;
+  /** Yields the text of one of `containers`, and adds what it lacks to `remarks`. */
+  textOf(
+    task: LogTask,
+    remarks: LogRemark[],
+    signal: AbortSignal,
+  ): AsyncIterable<Buffer> | Iterable<Buffer>;
+}
+
+const PATHS: readonly (string | undefined)[] = [LOG_SEARCH_PATH, REQUEST_LOGS_PATH];
 const PROGRAM = "dist/agent/features/logs/search/main.js";
 const SEARCHES_AT_ONCE = 4;
 /** Then a search counts as slow, or as paused by its reader, and another one may begin. */
@@ -78,7 +94,7 @@ export class SearchCalls {
 
   /** Returns false for a request that is no search. */
   readonly answer = (request: IncomingMessage, response: ServerResponse): boolean => {
-    if (request.method !== "POST" || request.url !== LOG_SEARCH_PATH) return false;
+    if (request.method !== "POST" || !PATHS.includes(request.url)) return false;
     const gone = new AbortController();
     response.once("close", () => gone.abort());
     response.writeHead(200, { "Content-Type": "application/x-ndjson" }).flushHeaders();
@@ -104,30 +120,60 @@ export class SearchCalls {
     const { node } = this;
     if (node === undefined) throw new Error("its skepd is starting or stopping");
     if (this.#open > MAX_SEARCHES) throw new Error(`it runs ${MAX_SEARCHES} searches already`);
-    const unread = await node.loaded.then(
+    const unread = await (search.requests ? node.requests : node).loaded.then(
       (): LogRemark[] => [],
       (error: unknown) => [missing(`cannot read its kept logs: ${messageOf(error)}`)],
     );
-    const plan = planOf(node, search);
+    const sourcesOf = search.requests ? requestSources : taskSources;
+    const plan = sourcesOf(node, search);
     if (plan.containers.length + plan.kept.length === 0) return [...openingOf(plan), ...unread];
     return duringAll([gone, node.signal], (signal) =>
       this.#slots.run(async () => {
         // Tasks may have ended during the wait.
-        const remarks = await runSearch(node, search, planOf(node, search), response, signal);
+        const remarks = await runSearch(search, sourcesOf(node, search), response, signal);
         return [...unread, ...remarks];
       }, signal),
     );
   }
 }
 
-function planOf({ store, worker, clock }: SearchedNode, search: LogSearch): SearchPlan {
+function taskSources(node: SearchedNode, search: LogSearch): Sources {
+  const { store, worker, clock } = node;
   const containers = worker
     .withContainers()
     .flatMap((id) => worker.known(id) ?? [])
     .filter(hasLog)
     .map(logTaskOf);
   const { logs: kept, damagedTasks, options } = store;
-  return planSearch(search, { ...options, containers, kept, damagedTasks }, clock.now());
+  return {
+    ...planSearch(search, { ...options, containers, kept, damagedTasks }, clock.now()),
+    store,
+    textOf: (task, remarks, signal) => containerText(node, search, task, remarks, signal),
+  };
+}
+
+/** The segments in memory take the place of containers. */
+function requestSources({ requests, clock }: SearchedNode, search: LogSearch): Sources {
+  const { store } = requests;
+  const held = requests.held();
+  const containers = [...held.keys()];
+  const heldIds = new Set(containers.map(({ id }) => id));
+  const kept = store.logs.filter(({ task }) => !heldIds.has(task.id));
+  const logs = { ...store.options, containers, kept, damagedTasks: store.damagedTasks };
+  const plan = planSearch(search, logs, clock.now());
+  const gaps = requests.gaps
+    .filter((gap) => overlaps(search, gap))
+    .map(({ firstMs, lastMs }) =>
+      dropped(
+        `it left out some requests from ${timeText(firstMs)} to ${timeText(lastMs)}, because it could not log so many`,
+      ),
+    );
+  return {
+    ...plan,
+    remarks: [...plan.remarks, ...gaps],
+    store,
+    textOf: (task) => [Buffer.from(held.get(task)?.join("") ?? "")],
+  };
 }
 
 function openingOf({ names, containers, kept, remarks }: SearchPlan): NodeEntry[] {
@@ -141,9 +187,8 @@ function openingOf({ names, containers, kept, remarks }: SearchPlan): NodeEntry[
 
 /** Writes the child's entries to the response, and returns what the containers' logs lack. */
 async function runSearch(
-  node: SearchedNode,
   search: LogSearch,
-  plan: SearchPlan,
+  plan: Sources,
   response: ServerResponse,
   signal: AbortSignal,
 ): Promise<readonly LogRemark[]> {
@@ -155,7 +200,7 @@ async function runSearch(
       task: log.task,
       parts: log.parts
         .filter((part) => overlaps(search, part))
-        .map((part) => ({ ...part, path: node.store.pathOf(log, part) })),
+        .map((part) => ({ ...part, path: plan.store.pathOf(log, part) })),
     })),
   };
   const child = startProgram([process.execPath, packageFile(PROGRAM)], {
@@ -172,7 +217,7 @@ async function runSearch(
   const remarks: LogRemark[] = [];
   for (const [at, task] of plan.containers.entries()) {
     const pipe = child.stdio[3 + at] as Writable;
-    pipeline(containerText(node, search, task, remarks, signal), pipe).catch(() => {
+    pipeline(plan.textOf(task, remarks, signal), pipe).catch(() => {
       // The text never fails, so the child has gone.
     });
   }

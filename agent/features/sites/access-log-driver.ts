@@ -1,20 +1,21 @@
-/** Copies the access log from HAProxy's memory to skepd's log. HAProxy never waits for the copy. */
+/** Copies the access log from HAProxy's memory to skepd's log, and to the logs that searches read. HAProxy never waits for the copy. */
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
 import { connect } from "../../../shared/node/owned/net.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
-import { readAccessLine } from "./access-log.ts";
+import type { RequestSink } from "../logs/request-log-driver.ts";
+import { readAccessLine, routedService } from "./access-log.ts";
 import type { Instance } from "./instance-driver.ts";
-import { poolOf } from "./wanted.ts";
+import { poolOf, type Wanted } from "./wanted.ts";
 
 /** A flood of requests must leave skepd time for its tasks. */
 const MOST_LINES_A_TICK = 2_000;
 
 export interface AccessLogOptions {
   readonly adminSocket: string;
-  readonly nameOf: (id: ServiceId) => string | undefined;
+  readonly wanted: () => Wanted;
+  readonly requests?: RequestSink | undefined;
   readonly logger: Logger;
 }
 
@@ -29,16 +30,11 @@ export class AccessLog {
 
   /** @param instance is undefined while no log is wanted */
   follow(instance: Instance | undefined, isTick: boolean): void {
-    const { adminSocket, nameOf, logger } = this.#options;
     const copy = this.#followed?.copy;
     if (isTick) copy?.tick();
     if (this.#followed?.instance === instance && copy?.isOpen) return;
     copy?.close();
-    const serviceOf = (backend: string): string | undefined => {
-      const key = instance?.owners.get(backend);
-      return key && nameOf(poolOf(key).serviceId);
-    };
-    this.#followed = instance && { instance, copy: new Copy(adminSocket, serviceOf, logger) };
+    this.#followed = instance && { instance, copy: new Copy(this.#options, instance) };
   }
 
   close(): void {
@@ -51,16 +47,23 @@ class Copy {
   readonly #logger: Logger;
   #lines = 0;
 
-  constructor(path: string, serviceOf: (backend: string) => string | undefined, logger: Logger) {
+  constructor({ adminSocket, wanted, requests, logger }: AccessLogOptions, instance: Instance) {
     this.#logger = logger;
-    this.#socket = connect(path);
+    this.#socket = connect(adminSocket);
     this.#socket.write("show events access -w -n\n");
     createInterface({ input: this.#socket })
       .on("error", (error) => logger.debug({ err: messageOf(error) }, "the access log has ended"))
       .on("line", (line) => {
-        if (++this.#lines > MOST_LINES_A_TICK) return;
-        const entry = readAccessLine(line, serviceOf);
-        if (entry !== undefined) logger.info(entry, "request");
+        if (++this.#lines > MOST_LINES_A_TICK) return requests?.skip();
+        const entry = readAccessLine(line);
+        if (entry === undefined) return;
+        const { backend, ...request } = entry;
+        const { routes, sites } = wanted();
+        const key = instance.owners.get(backend);
+        const serviceId = key ? poolOf(key).serviceId : routedService(routes, entry);
+        const site = serviceId && sites.get(serviceId);
+        logger.info({ ...request, service: site?.name }, "request");
+        requests?.add(site, request);
       });
   }
 

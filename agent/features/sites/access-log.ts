@@ -1,19 +1,14 @@
 /** Reads HAProxy's line about a request. haproxy/frontends.ts has its format. */
+import type { LoggedRequest } from "../../../shared/features/logs/requests.ts";
+import type { ServiceId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { HEADER_LIMITS } from "./haproxy/global.ts";
 import { taskOf } from "./plan-servers.ts";
+import { poolOf, REDIRECT, type Wanted } from "./wanted.ts";
 
-export interface AccessEntry {
-  readonly client: string;
-  readonly method: string;
-  readonly host: string;
-  /** Lacks the query, which often holds tokens. */
-  readonly path: string;
-  readonly status: number;
-  readonly bytes: number;
-  readonly ms: number;
-  readonly service: string | undefined;
-  readonly task: string | undefined;
+/** Its path lacks the query, which often holds tokens. */
+export interface AccessEntry extends LoggedRequest {
+  readonly backend: string;
   readonly refused?: string;
 }
 
@@ -22,10 +17,7 @@ const UNREADABLE = `the request is malformed, or its headers are too large: expe
 const LINE = /^(\S+) (\S+) (\S+) (-?\d+) (\d+) (-?\d+) (\S+) (\S+) (.*)$/;
 
 /** Returns undefined for HAProxy's other messages, such as those about failed handshakes. */
-export function readAccessLine(
-  line: string,
-  serviceOf: (backend: string) => string | undefined,
-): AccessEntry | undefined {
+export function readAccessLine(line: string): AccessEntry | undefined {
   const match = LINE.exec(line);
   if (match === null) return undefined;
   const [, client = "", backend = "", server = "", status, bytes, ms, ...texts] = match;
@@ -38,8 +30,27 @@ export function readAccessLine(
     status: Number(status),
     bytes: Number(bytes),
     ms: Number(ms),
-    service: serviceOf(backend),
+    backend,
     task: server.includes(":") ? taskOf(server) : undefined,
     ...(method === "<BADREQ>" && { refused: UNREADABLE }),
   };
+}
+
+/**
+ * Finds the site of a request that has reached no backend, such as one with a wrong password. As in
+ * haproxy/route-entry.ts, the longest path wins, and a wildcard comes after the host's own routes.
+ */
+export function routedService(
+  routes: Wanted["routes"],
+  { host, path }: AccessEntry,
+): ServiceId | undefined {
+  if (!path.startsWith("/")) return undefined;
+  for (const name of [host, host.replace(/^[^.]+/, "*")]) {
+    const place = `${name}${path}/`;
+    for (let end = place.length - 1; end > 0; end = place.lastIndexOf("/", end - 1)) {
+      const key = routes.get(place.slice(0, end + 1))?.key;
+      if (key !== undefined) return key === REDIRECT ? undefined : poolOf(key).serviceId;
+    }
+  }
+  return undefined;
 }

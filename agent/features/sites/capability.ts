@@ -9,6 +9,7 @@ import type { Capability, CapabilityNode, RunningCapability } from "../../capabi
 import { openProbe } from "../../capability/probe.ts";
 import type { SkepdConfig } from "../../config/config-schema.ts";
 import { dialDirectly } from "../../sockets/dial/dial-driver.ts";
+import type { RequestSink } from "../logs/request-log-driver.ts";
 import { EdgeLoop } from "./edge-loop.ts";
 import { edgeFindings } from "./findings.ts";
 import { EdgeFirewall } from "./firewall-driver.ts";
@@ -19,7 +20,9 @@ import { Reports } from "./reports.ts";
 import { removeSavedOrders, SavedOrders } from "./saved-orders-loop.ts";
 import { edgeFamilies } from "./traffic.ts";
 
-export const edge: Capability = { name: "edge", start: (node) => startEdge(node) };
+export function edge(requests: RequestSink): Capability {
+  return { name: "edge", start: (node) => startEdge(node, {}, requests) };
+}
 
 const ROUTING = { name: "routing the sites" };
 
@@ -43,6 +46,7 @@ export type EdgeChoices = Partial<Pick<ProgramOptions, "ports" | "programFolders
 export async function startEdge(
   node: CapabilityNode,
   choices: EdgeChoices = {},
+  requests?: RequestSink,
 ): Promise<RunningCapability> {
   const { config, kernel, session, logger } = node;
   const skip = (key: string, err: string): void =>
@@ -89,6 +93,7 @@ export async function startEdge(
     ...node,
     program,
     reports,
+    requests,
     dial: kernel?.dial ?? dialDirectly,
     firewall,
     firewallMemory: saved,

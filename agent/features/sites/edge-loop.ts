@@ -12,6 +12,7 @@ import type { Probe } from "../../capability/probe.ts";
 import type { NetworkChange, NetworkModel } from "../../network/model.ts";
 import { isUp } from "../../network/own-service.ts";
 import type { Dial } from "../../sockets/dial/dial-driver.ts";
+import type { RequestSink } from "../logs/request-log-driver.ts";
 import { AccessLog } from "./access-log-driver.ts";
 import { EdgeStatus } from "./edge-status.ts";
 import type { EdgeFirewall } from "./firewall-driver.ts";
@@ -36,6 +37,7 @@ export interface EdgeLoopOptions {
   readonly program: Program;
   readonly model: NetworkModel;
   readonly reports: Reports;
+  readonly requests?: RequestSink | undefined;
   readonly probe: Probe;
   readonly dial: Dial;
   readonly firewall: EdgeFirewall;
@@ -99,8 +101,8 @@ export class EdgeLoop {
       traffic,
       reports,
     });
-    const nameOf = (id: ServiceId): string | undefined => orders.wanted.sites.get(id)?.name;
-    this.#accessLog = new AccessLog({ adminSocket: program.adminSocket, nameOf, logger });
+    const { adminSocket } = program;
+    this.#accessLog = new AccessLog({ ...options, adminSocket, wanted: () => orders.wanted });
     const pass = (): Promise<Instant | null> => {
       const next = this.#run();
       this.#pass = next;

@@ -122,7 +122,7 @@ function isGone(error: unknown): boolean {
   return error instanceof CliError && error.exitCode === EXIT.notFound;
 }
 
-function requireWhole(isWhole: boolean): void {
+export function requireWhole(isWhole: boolean): void {
   if (!isWhole)
     throw new CliError(EXIT.unavailable, "some lines are missing: see the warnings above");
 }
@@ -134,7 +134,9 @@ async function projectName(context: CliContext): Promise<string> {
 }
 
 /** Refuses a bad pattern before any node is asked. */
-async function matcherOf(options: LogsOptions): Promise<(text: string) => boolean> {
+export async function matcherOf(
+  options: Omit<LogsOptions, "tail">,
+): Promise<(text: string) => boolean> {
   const { grep, fixedStrings: isFixed = false, ignoreCase: ignoresCase = false } = options;
   if (grep === undefined) {
     if (isFixed || ignoresCase) throw new CliError(EXIT.usage, "-i and -F need --grep PATTERN");

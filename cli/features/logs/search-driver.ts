@@ -35,7 +35,7 @@ export async function openSearch(
 }
 
 /** Resolves a name as `namedServices` does, but it may name what is gone. */
-async function clusterName(context: CliContext, name: string): Promise<string> {
+export async function clusterName(context: CliContext, name: string): Promise<string> {
   const { whole, loosely } = await matchService(context, name);
   if (whole !== undefined) return name;
   if ((await listMembers(context, "service", name)).length > 0) return name;
@@ -44,24 +44,41 @@ async function clusterName(context: CliContext, name: string): Promise<string> {
 }
 
 /** Returns false if lines are missing. Before a follow, this prints only removed tasks. */
-export async function printSearch(
+export function printSearch(
   context: CliContext,
   answer: IncomingMessage,
   options: LogsOptions,
 ): Promise<boolean> {
+  const prefixes = new Prefixes(context.screen);
+  return printFound(context, answer, {
+    meet: (task) => prefixes.widenFor(nameOf(task), detailsOf(task, options)),
+    textOf(line, task) {
+      if (options.follow === true && !task.isRemoved) return "";
+      if (options.json === true) return jsonOf(line, task);
+      const prefix = prefixes.of(nameOf(task), detailsOf(task, options));
+      return shownLine(prefix, line, options, context.screen);
+    },
+  });
+}
+
+export interface FoundFormat {
+  /** Gets each task before its first line. */
+  meet(task: PlacedTask): void;
+  /** Includes the line break. */
+  textOf(line: FoundLine, task: PlacedTask): string;
+}
+
+/** Returns false if lines are missing. */
+export async function printFound(
+  context: CliContext,
+  answer: IncomingMessage,
+  format: FoundFormat,
+): Promise<boolean> {
   const parser = new EntryParser();
   const tasks = new Map<string, PlacedTask>();
-  const prefixes = new Prefixes(context.screen);
   const textOf = (line: FoundLine): string => {
     const task = tasks.get(line.task);
-    if (task === undefined || (options.follow === true && !task.isRemoved)) return "";
-    if (options.json === true) return jsonOf(line, task);
-    return shownLine(
-      prefixes.of(nameOf(task), detailsOf(task, options)),
-      line,
-      options,
-      context.screen,
-    );
+    return task === undefined ? "" : format.textOf(line, task);
   };
   let [isWhole, hasEnded] = [true, false];
   for await (const piece of answer.setEncoding("utf8")) {
@@ -72,7 +89,7 @@ export async function printSearch(
       else if (entry.kind === "end") hasEnded = true;
       else if (entry.kind === "task") {
         tasks.set(entry.id, entry);
-        prefixes.widenFor(nameOf(entry), detailsOf(entry, options));
+        format.meet(entry);
       } else if (entry.kind === "missing" || entry.kind === "dropped") warnings.push(entry.text);
       if (entry.kind === "missing") isWhole = false;
     }
@@ -111,6 +128,10 @@ function jsonOf({ time, stream, text }: FoundLine, task: PlacedTask): string {
     stream,
     text,
   };
+  return jsonLine(line);
+}
+
+export function jsonLine(line: object): string {
   // JSON leaves these control characters as they are, and a terminal would obey them.
   const escaped = (char: string): string => `\\u00${char.charCodeAt(0).toString(16)}`;
   return `${JSON.stringify(line).replace(/[\u007f-\u009f]/g, escaped)}\n`;

@@ -6,6 +6,7 @@ import type { HttpReport, RouteReport } from "../../../shared/features/sites/htt
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { type OutputOptions, renderRows } from "../../base/output.ts";
 import { advisedRows, type CliContext, warn, withOutput } from "../../context/context.ts";
+import { registerRequestLogs } from "../logs/requests.ts";
 import { registerCertificates } from "./certificates.ts";
 import { registerClaims } from "./claims.ts";
 import { registerAddresses } from "./floating/command.ts";
@@ -51,6 +52,7 @@ export function registerHttp(program: Command, context: CliContext): void {
       context.write(renderRows(rows, EDGE_COLUMNS, Edges, options));
     },
   );
+  registerRequestLogs(http, context);
   registerClaims(http, context);
   registerTrust(http, context);
   registerPassword(http, context);

@@ -1,6 +1,7 @@
 /** Runs a search on one node. A node that fails costs its own lines, and says so in a remark. */
 import type { Duplex } from "node:stream";
 import type { TimedLog } from "../../../shared/features/logs/merge.ts";
+import { REQUEST_LOGS_PATH } from "../../../shared/features/logs/requests.ts";
 import {
   type FoundLine,
   LOG_SEARCH_PATH,
@@ -69,10 +70,13 @@ export class NodeSearch {
     const stream = await this.#within(CONNECT_MS, this.#ports.reachNode(id, signal));
     signal.addEventListener("abort", () => stream.destroy(), { once: true });
     const client = new DockerClient({ address: { kind: "dial", dial: async () => stream } });
-    const request = { method: "POST", path: LOG_SEARCH_PATH, document: this.#search, signal };
+    const path = this.#search.requests ? REQUEST_LOGS_PATH : LOG_SEARCH_PATH;
+    const request = { method: "POST", path, document: this.#search, signal };
     const response = await this.#within(SILENCE_MS, client.send(request));
     if (response.statusCode === 200) return response.setEncoding("utf8")[Symbol.asyncIterator]();
     response.resume();
+    // For 0.6.0: it keeps no access log for searches.
+    if (response.statusCode === 404) throw new Error("its version of Skep can't do this search");
     throw new Error(`it answered with the status ${response.statusCode}`);
   }
 

@@ -11,18 +11,45 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
+import type { GatewayPorts } from "../../api/ports.ts";
 import { type HandlerOf, read } from "../../api/route.ts";
+import { theCluster } from "../../store/the-cluster.ts";
 import type { Store } from "../../store/types.ts";
 import { NodeSearch } from "./node-search-driver.ts";
-import { planSearch } from "./plan-search.ts";
+import { type ClusterSearch, planRequestSearch, planSearch } from "./plan-search.ts";
 
-/** The request's signal ends the search on all nodes, also after a refusal. */
+const LOG_IS_OFF =
+  "the edges log no requests. An admin turns that on with `skep settings set http-access-log on`";
+const OFF_REMARK: LogRemark = { kind: "dropped", text: LOG_IS_OFF };
+
 export const searchLogs: HandlerOf<"GET /skep/v1/logs"> = async ({ query, signal, now }, ports) => {
-  const { reachNode, store } = ports;
-  if (reachNode === undefined) refuse("", "a plan has no logs to search");
   const plan = await read(ports, signal, (tx) =>
     planSearch(tx, query, now, ports.searchedServices?.()),
   );
+  return search(ports, plan, now, signal);
+};
+
+export const searchRequests: HandlerOf<"GET /skep/v1/http/logs"> = async (request, ports) => {
+  const { query, signal, now } = request;
+  const plan = await read(ports, signal, (tx) => ({
+    ...planRequestSearch(tx, query, now, ports.searchedServices?.()),
+    isOff: theCluster(tx)?.httpAccessLog !== true,
+  }));
+  return search(ports, plan, now, signal);
+};
+
+/** The request's signal ends the search on all nodes, also after a refusal. */
+async function search(
+  { reachNode, store }: GatewayPorts,
+  plan: ClusterSearch & { readonly isOff?: boolean },
+  now: Instant,
+  signal: AbortSignal,
+): Promise<{
+  kind: "stream";
+  contentType: "application/x-ndjson";
+  chunks: AsyncIterable<Uint8Array>;
+}> {
+  if (reachNode === undefined) refuse("", "a plan has no logs to search");
   const nodes = plan.targets.map(
     (target) => new NodeSearch({ reachNode, store }, plan, target, signal),
   );
@@ -36,6 +63,9 @@ export const searchLogs: HandlerOf<"GET /skep/v1/logs"> = async ({ query, signal
     if (!isSearching) refuse("", answer.refusal ?? "");
     answer.remark("missing", `it refuses the search: ${answer.refusal}`);
   }
+  // What was logged before the setting went off can still be read.
+  if (plan.isOff && nodes.every(({ answer }) => answer.tasks.size === 0))
+    refuse("", LOG_IS_OFF, "FAILED_PRECONDITION");
   const unknown = plan.goneNames.find((name) =>
     nodes.every(({ answer }) => answer.names?.includes(name) !== true),
   );
@@ -45,15 +75,16 @@ export const searchLogs: HandlerOf<"GET /skep/v1/logs"> = async ({ query, signal
     const text = `there is no service or stack ${plainLine(unknown, 100)}, and no log of one was found`;
     refuse("", text + but.join(""), gaps.length > 0 ? "UNAVAILABLE" : "NOT_FOUND");
   }
-  const entries = entriesOf(store, nodes, started, now);
+  const entries = entriesOf(store, nodes, started, now, plan.isOff ? [OFF_REMARK] : []);
   return { kind: "stream", contentType: "application/x-ndjson", chunks: encoded(entries) };
-};
+}
 
 async function* entriesOf(
   store: Store,
   nodes: readonly NodeSearch[],
   started: readonly (readonly TimedLog<FoundLine>[])[],
   nowMs: Instant,
+  remarks: readonly LogRemark[],
 ): AsyncGenerator<readonly LogEntry[]> {
   const told = new Set<string>();
   const fresh: LogEntry[] = [];
@@ -84,7 +115,7 @@ async function* entriesOf(
     (started[at] ?? []).map(({ from, batches }) => ({ from, batches: introduced(node, batches) })),
   );
   for await (const lines of mergeLogs(logs)) yield [...fresh.splice(0), ...lines];
-  yield [...nodes.flatMap(remarksOf), { kind: "end" }];
+  yield [...nodes.flatMap(remarksOf), ...remarks, { kind: "end" }];
 }
 
 async function* encoded(batches: AsyncIterable<readonly LogEntry[]>): AsyncGenerator<Uint8Array> {

@@ -30,6 +30,13 @@ export interface LogPattern {
   readonly ignoresCase: boolean;
 }
 
+export interface RequestFilter {
+  /** Such as `404` or `5xx`. The empty list admits all. */
+  readonly statuses: readonly string[];
+  /** 0 admits all. */
+  readonly slowerMs: number;
+}
+
 /** A task is searched if its service, its stack, its id or the id's first 12 characters are listed. */
 export interface LogSearch extends LogPattern {
   readonly services: readonly string[];
@@ -48,6 +55,8 @@ export interface LogSearch extends LogPattern {
   readonly tail: number;
   /** The same for each node. */
   readonly last: number;
+  /** Set for a search of the edges' access logs. Without any name, that one covers all sites. */
+  readonly requests?: RequestFilter;
 }
 
 export interface LogTask {
@@ -136,10 +145,13 @@ const SEARCH = object({
   grep: string,
   isFixed: boolean,
   ignoresCase: boolean,
+  requests: object({ statuses: list(string), slowerMs: uint64 }),
 });
 
 export function parseLogSearch(document: unknown): LogSearch {
-  return { ...WHOLE_LOGS, ...conform(document, SEARCH, "") };
+  const { requests, ...given } = conform(document, SEARCH, "");
+  const filter = requests && { requests: { statuses: [], slowerMs: 0, ...requests } };
+  return { ...WHOLE_LOGS, ...given, ...filter };
 }
 
 const TASK = object({

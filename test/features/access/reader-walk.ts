@@ -82,6 +82,7 @@ function queriesFor(path: string, { stacks, services, tasks, timesMs }: Subjects
     "/skep/v1/live/timeline": [range],
     "/skep/v1/live/usage": [`by=service&${range}`],
     "/skep/v1/live/activity": services.map((id) => `service=${id}&${range}`),
+    "/skep/v1/http/logs": ["", ...stacks.map((name) => `name=${name}`)],
     "/skep/v1/logs": stacks.map((name) => `name=${name}`),
     "/skep/v1/problems": ["", "indispensable=1"],
     "/skep/v1/stacks/:id/difference": [1, 2, 3, 4].map((from) => `from=${from}&to=${from + 1}`),

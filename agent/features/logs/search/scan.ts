@@ -1,5 +1,6 @@
 /** Finds the wanted lines in a block of a log's text, without looking at most lines. */
 import { compilePattern } from "../../../../shared/features/logs/pattern.ts";
+import { admitsRequest } from "../../../../shared/features/logs/requests.ts";
 import {
   type FoundLine,
   type LogSearch,
@@ -33,6 +34,7 @@ export function createScan(search: LogSearch): Scan {
       if (end < 0) break;
       hit = seek(end + 1);
       const text = block.toString("utf8", start + HEAD_BYTES, end);
+      if (search.requests && !admitsRequest(search.requests, text)) continue;
       if (!matches(text)) continue;
       const time = block.toString("latin1", start, start + TIME_BYTES);
       if (time < since || time > until) continue;

@@ -5,6 +5,7 @@
 
 import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import type { UsageHistory } from "../../../../shared/domain/api/usage-report.ts";
+import { REQUEST_LOGS_PATH } from "../../../../shared/features/logs/requests.ts";
 import { LOG_SEARCH_PATH } from "../../../../shared/features/logs/search.ts";
 import { EXTRACT_PATH } from "../../../../shared/features/volume-backups/extract.ts";
 import { parseJson } from "../../../../shared/util/document.ts";
@@ -62,7 +63,9 @@ export function limitedPorts(ports: GatewayPorts, admitted: Admitted): GatewayPo
     plans: ports.plans,
     // The search keeps to `searchedServices`, and an extraction to what the leader has allowed.
     // No other handler knows how to ask a node for less.
-    reachNode: [LOG_SEARCH_PATH, EXTRACT_PATH].includes(route.path) ? ports.reachNode : undefined,
+    reachNode: [LOG_SEARCH_PATH, REQUEST_LOGS_PATH, EXTRACT_PATH].includes(route.path)
+      ? ports.reachNode
+      : undefined,
     searchedServices: () => (rights().seesAll ? undefined : serviceIds()),
     // On the whole store, because a service that the caller does not see may share a volume.
     requireEntry: (task) => ports.store.view((tx) => requireEntry(tx, rightsIn(tx), task)),
