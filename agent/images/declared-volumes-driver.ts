@@ -8,6 +8,7 @@ import { parseJson } from "../../shared/util/document.ts";
 import type { Digest } from "../../shared/util/ids.ts";
 import type { EngineClient } from "../engine/client-driver.ts";
 import { imagePath, parseImageReference } from "../engine/image-reference.ts";
+import { type InspectedImage, lacksConfig } from "../engine/partial-images.ts";
 import type { EngineWrites } from "../engine/writes/engine-writes-driver.ts";
 import { type ClusterImageSource, ImagePuller } from "../runtime/docker/pull-driver.ts";
 import { TaskRejected } from "../runtime/runtime.ts";
@@ -42,7 +43,7 @@ export class DeclaredVolumes {
     this.#engine = { client, puller: new ImagePuller(client, now, this.#images, writes) };
   }
 
-  /** @returns undefined if the node lacks the image */
+  /** @returns undefined if the node lacks the image, or its engine can't describe it */
   async read(
     image: string,
     pull: Pull | undefined,
@@ -95,13 +96,10 @@ export class DeclaredVolumes {
   }
 
   async #inEngine(image: string, signal: AbortSignal): Promise<readonly string[] | undefined> {
-    const found = await this.#engine?.client.call<{ readonly Config?: unknown } | undefined>(
-      "GET",
-      `${imagePath(image)}/json`,
-      { expected: [404, 400] },
-      signal,
-    );
-    return found && volumesIn(found.Config);
+    const found = await this.#engine?.client.call<
+      (InspectedImage & { readonly Config?: unknown }) | undefined
+    >("GET", `${imagePath(image)}/json`, { expected: [404, 400] }, signal);
+    return found === undefined || lacksConfig(found) ? undefined : volumesIn(found.Config);
   }
 
   /** Of an index, the first platform that is here speaks for all. */

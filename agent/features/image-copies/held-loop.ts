@@ -17,6 +17,7 @@ import type { TaskId } from "../../../shared/util/ids.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import { imagePath, isImageId } from "../../engine/image-reference.ts";
+import { type InspectedImage, lacksLayers } from "../../engine/partial-images.ts";
 import { keyOf } from "../../images/brought.ts";
 import { removeNames } from "../../images/brought-driver.ts";
 import { isCopyName } from "../../images/image-names.ts";
@@ -98,8 +99,10 @@ export class HeldImages {
     this.#loop.wake();
   }
 
-  inspect(name: string): Promise<(EngineImage & { readonly Size?: number }) | undefined> {
-    const request = { expected: [400, 404] };
+  inspect(
+    name: string,
+  ): Promise<(EngineImage & InspectedImage & { readonly Size?: number }) | undefined> {
+    const request = { query: { manifests: true }, expected: [400, 404] };
     return this.#engine.call("GET", `${imagePath(name)}/json`, request, this.#node.signal);
   }
 
@@ -112,7 +115,13 @@ export class HeldImages {
     if (this.isKeptByManagers(image)) return undefined;
     const found = await this.inspect(image);
     if (found === undefined) return undefined;
-    const pulled = { id: found.Id, bytes: Math.max(0, found.Size ?? 0), via: [], services: [] };
+    const pulled = {
+      id: found.Id,
+      bytes: Math.max(0, found.Size ?? 0),
+      via: [],
+      services: [],
+      ...(lacksLayers(found) && { isPartial: true as const }),
+    };
     if (image.includes("@")) return { ...pulled, digests: [], namedMs: 0, isLocal: false };
     const { record, details } = await this.#images.report(image, this.#node.signal);
     const { origin, atMs: namedMs = 0 } = record.image ?? {};

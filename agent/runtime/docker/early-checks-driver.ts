@@ -6,6 +6,7 @@ import { MISSING } from "../../../shared/domain/volumes/volume-identity.ts";
 import { speaks } from "../../engine/address.ts";
 import type { EngineClient } from "../../engine/client-driver.ts";
 import { imagePath } from "../../engine/image-reference.ts";
+import { type InspectedImage, lacksConfig } from "../../engine/partial-images.ts";
 import { earlyProbes } from "../../health/health.ts";
 import type { RunnableTask } from "../runtime.ts";
 import type { EngineVolumes } from "./volumes-driver.ts";
@@ -38,7 +39,7 @@ export async function withEarlyCheck(
   return { ...runnable, spec: { ...spec, TaskTemplate: { ...spec.TaskTemplate, ContainerSpec } } };
 }
 
-/** Returns undefined for an engine that has no start interval, and for an image that is gone. */
+/** Returns undefined for an engine that has no start interval, and for an image that it can't describe. */
 async function inspectImage(
   { client }: Engine,
   image: string,
@@ -46,10 +47,10 @@ async function inspectImage(
 ): Promise<ImageConfig | undefined> {
   const hasStartInterval = speaks(await client.version(signal), START_INTERVAL_SINCE);
   if (!hasStartInterval || (await client.isPodman(signal))) return undefined;
-  type Inspected = { readonly Config?: ImageConfig | null } | undefined;
+  type Inspected = (InspectedImage & { readonly Config?: ImageConfig | null }) | undefined;
   const path = `${imagePath(image)}/json`;
   const found = await client.call<Inspected>("GET", path, { expected: [404] }, signal);
-  return found && (found.Config ?? {});
+  return found === undefined || lacksConfig(found) ? undefined : (found.Config ?? {});
 }
 
 /** The managers compare only the specs' mounts, and don't know which volumes the engine will make. */

@@ -76,10 +76,13 @@ function pullerWith(refusal, { isPresent = false, fallback = { kind: "none" } } 
   return { state, ensure };
 }
 
-test("pulls less and less often at a rate limit, but at once with a new login", async () => {
-  const { state, ensure } = pullerWith((login) => (login ? undefined : "toomanyrequests: later"));
+test.each([
+  "toomanyrequests: later",
+  "error from registry: You have reached your unauthenticated pull rate limit.",
+])("pulls less and less often after %j, but at once with a new login", async (refusal) => {
+  const { state, ensure } = pullerWith((login) => (login ? undefined : refusal));
   for (; state.nowMs < 120_000; state.nowMs += 1_000)
-    await expect(ensure()).rejects.toThrow("toomanyrequests");
+    await expect(ensure()).rejects.toThrow(refusal);
   expect(state.pulledMs).toEqual([0, 15_000, 45_000, 105_000]);
   expect(await ensure("new")).toBe("shop:7");
 });

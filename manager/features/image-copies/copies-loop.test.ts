@@ -85,6 +85,15 @@ test("one other node gets a copy, and a third one when that node is drained", as
   expect(await copies()).toMatchObject([{ on: "c" }]);
 });
 
+test("a node whose engine lacks a layer is a source only for itself", async () => {
+  const { hold, copies, ask } = await open();
+  await copies();
+  expect((await ask("b")).source).toMatchObject({ nodeId: "a" });
+  hold("a", { isPartial: true });
+  expect((await ask("b")).source).toBeUndefined();
+  expect((await ask("a")).source).toMatchObject({ nodeId: "a" });
+});
+
 test("an excluded node gets no copy", async () => {
   const { copies } = await open({ Constraints: ["node.id!=b", "node.id!=c"] });
   expect(await copies()).toEqual([]);

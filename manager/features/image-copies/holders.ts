@@ -100,6 +100,7 @@ export function vouchersOf(
   { user, holder, target, isLastResort }: Supply,
 ): readonly NodeId[] | undefined {
   if (!isReachable(holder.node)) return undefined;
+  if (holder.held.isPartial && holder.node.id !== target.id) return undefined;
   if (architectureOf(holder.node) !== architectureOf(target)) return undefined;
   const image = keyOfUser(user);
   if (image.endsWith(`@${holder.held.id}`)) return [];

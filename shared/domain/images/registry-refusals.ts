@@ -1,7 +1,8 @@
 /** Tells a registry's refusals apart. Engines report most of them as 500, so the text decides. */
 
+/** With the containerd store, Docker passes on only the registry's sentence, without its code. */
 export function isRateLimited(message: string): boolean {
-  return /too ?many ?requests|\b(?:status|code|HTTP):? 429\b/i.test(message);
+  return /too ?many ?requests|\brate limit|\b(?:status|code|HTTP):? 429\b/i.test(message);
 }
 
 export function isLoginRefused(message: string): boolean {

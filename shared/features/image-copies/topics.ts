@@ -32,6 +32,8 @@ export interface HeldImage {
   readonly namedMs: Instant;
   /** True if the tag's image is not from a registry. No other node gets it. */
   readonly isLocal: boolean;
+  /** The holder can run the image, but its engine lacks a layer to send it. */
+  readonly isPartial?: true;
 }
 
 /** A node's pull has failed. */
@@ -88,6 +90,7 @@ const HELD = object({
   digests: list(string),
   namedMs: number,
   isLocal: boolean,
+  isPartial: boolean,
 });
 const MAX_ITEM_LENGTH = 80;
 
@@ -111,6 +114,7 @@ export const HELD_IMAGES: Topic<object, HeldImage> = {
       digests: shortList("digests", given.digests),
       namedMs: given.namedMs ?? 0,
       isLocal: given.isLocal ?? false,
+      ...(given.isPartial && { isPartial: true }),
     };
   },
 };
