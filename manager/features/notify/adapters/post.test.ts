@@ -35,6 +35,15 @@ test.each([
   expect(requests.length).toBe(1);
 });
 
+test.each([
+  ["OK", true],
+  ["OK (not found)", false],
+  ["OK (rate limited)", false],
+])("takes the answer %j with the status 200 as delivered: %s", async (body, isDelivered) => {
+  const { origin } = await receiverForTest((to) => to.end(body));
+  expect(await send(origin)).toMatchObject({ isDelivered });
+});
+
 test("shows the answer as one line, without the parts of the URL", async () => {
   const { origin } = await receiverForTest((to, { url, headers }) =>
     to

@@ -42,6 +42,12 @@ const REASONS: readonly (readonly [RegExp, string])[] = [
   [/^HPE_/, "the answer is not HTTP"],
 ];
 
+/** healthchecks.io answers a call that it has not counted with the status 200, and one of these. */
+const IGNORED_CALLS: ReadonlyMap<string, string> = new Map([
+  ["OK (not found)", "the service has no check with this URL"],
+  ["OK (rate limited)", "the service has ignored the call because of its rate limit"],
+]);
+
 export function post(
   receiver: Pick<Receiver, "url" | "format" | "secret" | "caPem">,
   message: Message,
@@ -107,6 +113,9 @@ async function startOfBody(response: IncomingMessage, clock: Clock): Promise<str
 function outcomeOf(response: IncomingMessage, answer: string, clock: Clock): Outcome {
   const { statusCode: status = 0, headers } = response;
   const said = `HTTP ${status} ${STATUS_CODES[status] ?? ""}`.trimEnd();
+  const ignored = IGNORED_CALLS.get(answer);
+  if (ignored !== undefined)
+    return { isDelivered: false, reason: `${said}, but ${ignored}`, answer };
   if (status >= 200 && status < 300) return { isDelivered: true, reason: said, answer };
   return {
     isDelivered: false,
