@@ -10,8 +10,11 @@ import type { Logger } from "../../../shared/util/logger.ts";
 import { runSync, unlessHidden } from "../storage-driver.ts";
 import { optionFilesOf, type WriteNote } from "./write-note.ts";
 
-/** Podman has no such file, and a skepd without root can't see Docker's. */
-const SYNC_IF_ANY = '[ ! -r "$1" ] || sync -- "$@"';
+/**
+ * Podman has no such file, and a skepd without root can't see Docker's. Without `-d`, the `sync` of
+ * Ubuntu 26.04 syncs all file systems, and so waits for a dead NFS server.
+ */
+const SYNC_IF_ANY = '[ ! -r "$1" ] || sync -d -- "$@"';
 
 /** systemd gives up on Docker after three failed starts. */
 const START_FAILED_DOCKER = `

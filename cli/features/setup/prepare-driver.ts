@@ -24,9 +24,9 @@ folder=/var/lib/docker
 limit=$(($(stat -f -c '%b * %S' $folder) / 10 / 1024 / 1024))
 mkdir -p /etc/docker
 echo '{ "builder": { "gc": { "enabled": true, "defaultKeepStorage": "'$limit'MB" } } }' > $file.skep
-sync $file.skep
+sync -d $file.skep
 mv $file.skep $file
-sync /etc/docker`;
+sync -d /etc/docker`;
 
 /**
  * Settings go into the unit's environment, which leaves the administrator's file as it is. skepd
@@ -39,7 +39,7 @@ setting() {
   mkdir -p /etc/systemd/system/${INSTALLED.unit}.d
   local file="/etc/systemd/system/${INSTALLED.unit}.d/$1.conf"
   printf '[Service]\\nEnvironment=%s=%s\\n' "$2" "$3" > "$file.part"
-  sync "$file.part"
+  sync -d "$file.part"
   mv "$file.part" "$file"
   systemctl daemon-reload
 }

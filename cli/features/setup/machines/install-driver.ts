@@ -21,7 +21,7 @@ trap 'rm -f "$part"' EXIT HUP PIPE
 cat > "$part"
 [ "$(sha256sum < "$part")" = "$sum  -" ] || { echo "the file arrived damaged" >&2; exit 1; }
 chmod 644 "$part"
-sync "$part"
+sync -d "$part"
 mv "$part" "$path"`;
 
 /**

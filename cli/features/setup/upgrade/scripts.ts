@@ -51,7 +51,7 @@ repack() (
   install -D -m 644 ${INSTALLED.root}/deploy/systemd/skepd.json $root${INSTALLED.config}
   echo ${INSTALLED.config} > $root/DEBIAN/conffiles
   dpkg-deb -Znone --build $root previous.part
-  sync previous.part
+  sync -d previous.part
   mv previous.part ${PREVIOUS_PACKAGE}
 )`;
 
