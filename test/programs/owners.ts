@@ -85,7 +85,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["problems"],
     tests: [...e2e("live", "web-page"), ...security("web-page")],
   },
-  logs: { onHosts: '"logs"', scenarios: ["logs"], tests: [...e2e("logs"), ...page("logs")] },
+  logs: {
+    onHosts: '"logs"',
+    scenarios: ["logs"],
+    tests: [...e2e("logs", "observing"), ...page("logs")],
+  },
   machines: {
     onHosts: "rebootCleanly",
     scenarios: ["machine-sequences"],
@@ -100,7 +104,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   monitoring: {
     onHosts: '"metrics-port"',
     scenarios: ["monitoring"],
-    tests: [...e2e("monitoring"), ...conformance("prometheus/deploy")],
+    tests: [...e2e("monitoring", "observing"), ...conformance("prometheus/deploy")],
     paths: ["deploy/prometheus/", "deploy/grafana/", "deploy/stacks/monitoring"],
   },
   notify: { onHosts: '"notify", "add"', scenarios: ["problems"] },
