@@ -6,7 +6,7 @@ import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
-import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
 import type { Probe } from "../../capability/probe.ts";
 import type { NetworkChange, NetworkModel } from "../../network/model.ts";

@@ -81,6 +81,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "DELETE", path: "/skep/v1/http/addresses/:id", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/http/ca", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/http/claims/drop", answeredBy: "manager", access: "deploy" },
+  { method: "GET", path: "/skep/v1/http/logs", answeredBy: "manager", access: "read" },
   { method: "POST", path: "/skep/v1/http/trust", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/images", answeredBy: "node", access: "admin" },
   { method: "GET", path: "/skep/v1/images/builds", answeredBy: "node", access: "admin" },

@@ -43,7 +43,7 @@ function tell(status: AddressStatus): Told | undefined {
       severity: "critical",
       title: `${namesOf(holders)} hold the floating address ${address} at once`,
       cause: "These edges don't hear each other, so visitors' connections may break.",
-      step: "Let VRRP (IP protocol 112) pass between the edges, in every firewall. Azure's networks don't carry it, and Hetzner's firewall lets it pass only on a private network.",
+      step: "Let VRRP (IP protocol 112) pass between the edges, in every firewall. Azure's networks don't carry it, Hetzner's firewall lets it pass only on a private network, and DigitalOcean's never.",
     };
   }
   if (holders.length === 0) {
