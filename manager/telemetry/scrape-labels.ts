@@ -6,7 +6,6 @@ import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { show } from "../../shared/util/document.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
 import { nearestTo } from "../../shared/util/spelling.ts";
-import { fieldOf } from "../control/respell-labels.ts";
 import type { ReadTx } from "../store/types.ts";
 
 export interface Scrape {
@@ -22,6 +21,8 @@ const PREFIX = "prometheus.";
 /** Only prometheus-dockerswarm.yml reads `probe`. */
 const NAMES = ["scrape", "port", "path", "scheme", "job", "network", "probe"] as const;
 const MAX_UNKNOWN = 3;
+
+const fieldOf = (label: string): string => `Labels[${show(label)}]`;
 
 function networksOf(tx: ReadTx, spec: ServiceSpec): readonly { id: string; name: string }[] {
   return (spec.TaskTemplate?.Networks ?? spec.Networks ?? []).map(({ Target: id = "" }) => ({

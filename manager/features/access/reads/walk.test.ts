@@ -49,6 +49,7 @@ const REQUESTS = {
   "/skep/v1/live/timeline": () => [`?${RANGE}`],
   "/skep/v1/live/usage": ({ web }) =>
     ["by=service", `service=${web}`, `tasks=${web}`, "tasks="].map((of) => `?${of}&${RANGE}`),
+  "/skep/v1/http/logs": ({ stack, web }) => ["", `?name=${stack}`, `?name=${web}`],
   "/skep/v1/logs": ({ stack, web }) => [`?name=${stack}`, `?name=${stack}_web`, `?name=${web}`],
   "/skep/v1/nodes/:id/evidence": () => [NODE_ID],
   "/skep/v1/nodes/:id/loss": () => [NODE_ID],
