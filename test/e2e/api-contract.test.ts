@@ -235,7 +235,7 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/http/access-log", { Enabled: true });
     await post("/http/trust", { Networks: ["192.0.2.0/24"] });
     await post("/http/ca");
-    for (const path of ["/http", "/http/addresses", "/http/acme"]) await get(path);
+    for (const path of ["/http", "/http/addresses", "/http/acme", "/http/logs"]) await get(path);
     // No service has a site, so nothing asks this CA.
     await post("/http/acme", {
       Email: "ops@example.com",

@@ -82,7 +82,7 @@ function queriesFor(path: string, { stacks, services, tasks, timesMs }: Subjects
     "/skep/v1/live/timeline": [range],
     "/skep/v1/live/usage": [`by=service&${range}`],
     "/skep/v1/live/activity": services.map((id) => `service=${id}&${range}`),
-    "/skep/v1/http/logs": ["", ...stacks.map((name) => `name=${name}`)],
+    "/skep/v1/http/logs": ["status=2xx", ...stacks.map((name) => `status=2xx&name=${name}`)],
     "/skep/v1/logs": stacks.map((name) => `name=${name}`),
     "/skep/v1/problems": ["", "indispensable=1"],
     "/skep/v1/stacks/:id/difference": [1, 2, 3, 4].map((from) => `from=${from}&to=${from + 1}`),
@@ -119,7 +119,9 @@ export async function walkAsReader(ask: AskAsReader, subjects: Subjects): Promis
     for (const name of names) {
       for (const query of queriesFor(path, subjects)) {
         const filled = path.replace(/\*$/, "*/unknown").replaceAll(/:\w+|\*/g, name);
-        const target = `${filled}?${[query, EVERYTHING].filter(Boolean).join("&")}`;
+        const own = new URLSearchParams(query);
+        const others = EVERYTHING.split("&").filter((pair) => !own.has(pair.split("=")[0]));
+        const target = `${filled}?${[query, ...others].filter(Boolean).join("&")}`;
         const { status, text } = await ask(method === "*" ? "GET" : method, target);
         answers.push({ route: `${method} ${path}`, target, isForReaders, status, text });
       }

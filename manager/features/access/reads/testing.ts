@@ -161,11 +161,12 @@ function problemsOf(services) {
 /** A node that keeps one line of every task that it has ever had, and reads any snapshot. */
 async function nodeWithLogs(tasks) {
   const server = createServer(async (request, response) => {
-    const { services, stacks, serviceIds, access } = await json(request);
+    const { services, stacks, serviceIds, access, requests } = await json(request);
     if (access !== undefined) return response.end(`a file of ${access.location}`);
+    const wantsAll = requests !== undefined && services.length + stacks.length === 0;
     const found = tasks.filter(
       ({ service, stack, serviceId }) =>
-        (services.includes(service) || stacks.includes(stack)) &&
+        (services.includes(service) || stacks.includes(stack) || wantsAll) &&
         (serviceIds?.includes(serviceId) ?? true),
     );
     const entries = found.flatMap((one) => [

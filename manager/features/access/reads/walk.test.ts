@@ -139,7 +139,14 @@ test("no answer tells a team of another stack", { timeout: 120_000 }, async () =
     for (const other of others) expect.soft(await answersAbout(path, other), path).toEqual(missing);
   }
   // The same requests do show the other stacks to an admin.
-  const lists = ["/events", "/tasks", "/skep/v1/disks", "/skep/v1/http", "/skep/v1/volume-copies"];
+  const lists = [
+    "/events",
+    "/tasks",
+    "/skep/v1/disks",
+    "/skep/v1/http",
+    "/skep/v1/http/logs",
+    "/skep/v1/volume-copies",
+  ];
   const live = ["", "/at", "/timeline", "/usage"].map((path) => `/skep/v1/live${path}`);
   expect(telling).toEqual(
     expect.arrayContaining([...lists, ...live, "/skep/v1/problems", "/skep/v1/nodes/:id/loss"]),
