@@ -40,6 +40,7 @@ import { registerUpgrade } from "../features/setup/upgrade/command.ts";
 import { registerHttp } from "../features/sites/command.ts";
 import { registerStack } from "../features/stacks/command.ts";
 import { registerDown } from "../features/stacks/down/command.ts";
+import { registerEnv } from "../features/stacks/env/command.ts";
 import { registerStop } from "../features/stop/command.ts";
 import { registerVolume } from "../features/volumes/command.ts";
 import { registerLocal } from "../local/command.ts";
@@ -56,6 +57,7 @@ const COMMANDS: readonly Register[] = [
   registerRebalance,
   registerStack,
   registerDown,
+  registerEnv,
   registerStop,
   registerPs,
   registerLogs,

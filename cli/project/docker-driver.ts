@@ -33,6 +33,8 @@ export interface Run {
   readonly failure?: string;
   /** Follows what docker says of a failure. */
   readonly nextStep?: string;
+  /** Takes what docker says, in the context's place. */
+  readonly note?: CliContext["note"];
 }
 
 /** Returns its output. Ends docker with this process, so that no later step follows. */
@@ -98,7 +100,8 @@ export async function runDocker(
     throw new CliError(EXIT.failed, MISSING, { kind: "docker-missing" });
   const stopped = reads && !signal.aborted ? whyStopped(code, errors) : undefined;
   if (stopped !== undefined) throw new CliError(EXIT.failed, stopped, { kind: "too-large" });
-  if (failure === undefined && errors !== "") context.note(withoutQuotedInput(errors));
+  if (failure === undefined && errors !== "")
+    (run.note ?? context.note)(withoutQuotedInput(errors));
   // Without a failure of ours, docker has said why.
   if (code !== 0) throw new CliError(EXIT.failed, failure ?? nextStep, { kind: "docker-failed" });
   return printed;

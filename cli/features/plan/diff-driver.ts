@@ -10,6 +10,11 @@ import {
   type ResolvedProject,
   resolveProject,
 } from "../../project/read/project-driver.ts";
+import {
+  parseSetOption,
+  readValues,
+  type SetOption,
+} from "../../project/variables/values-driver.ts";
 import { clusterFacts } from "../stacks/compose/cluster-driver.ts";
 import { deployProject, unbuiltNote } from "../stacks/compose/deploy-driver.ts";
 import { builtServices, type ImageOptions } from "../stacks/compose/images/images-driver.ts";
@@ -17,7 +22,7 @@ import { planOf, planOfCommand } from "./plan-driver.ts";
 import type { PlanSocket } from "./plan-socket-server.ts";
 import { diffText } from "./words.ts";
 
-export interface DiffOptions extends ProjectOptions, ImageOptions, ValuesOption {}
+export interface DiffOptions extends ProjectOptions, SetOption, ImageOptions, ValuesOption {}
 
 const DOCKERS_WAY =
   "This compares the file as `docker stack deploy` reads it. `skep stack deploy` would change:";
@@ -39,8 +44,10 @@ export async function diffOf(
   options: DiffOptions,
 ): Promise<PlanReport> {
   let built: readonly string[] = [];
+  const set = parseSetOption(options);
+  const values = (name: string) => readValues(context, name, set);
   let best = await attempt(context, async (quiet) => {
-    const resolved = await resolveProject(quiet, stack, options);
+    const resolved = await resolveProject(quiet, stack, { ...options, values });
     built = builtServices(resolved, options);
     return planOfSkep(quiet, resolved, { ...options, isNamed: stack !== undefined });
   });

@@ -75,7 +75,8 @@ async function run(
     parseEnvFile(readInputFile(path), path, process.env),
   );
   context.api().logInEarly();
-  const { project, config } = (await readWholeProject(context, options)) ?? {};
+  const { project, config } =
+    (await readWholeProject(context, { ...options, needsValues: true })) ?? {};
   const choice = { ...options, config };
   const request = requestOf(words, options, {
     project,

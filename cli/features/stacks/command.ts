@@ -7,6 +7,12 @@ import { type CliContext, gather, parsed } from "../../context/context.ts";
 import { DEFAULT_TIMEOUT_MS } from "../../project/convert/lifecycle.ts";
 import { PULL_CHOICES } from "../../project/pull-policy.ts";
 import { type ProjectOptions, resolveProject } from "../../project/read/project-driver.ts";
+import {
+  mayHaveVariables,
+  parseSetOption,
+  readValues,
+  type SetOption,
+} from "../../project/variables/values-driver.ts";
 import { awaitStack, NotUp } from "../../waiting/await-stack.ts";
 import { END_STEPS, registerStackCommands } from "./commands.ts";
 import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
@@ -14,7 +20,7 @@ import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driv
 import { withStart } from "./order-driver.ts";
 import { undoDeploy } from "./undo-driver.ts";
 
-interface CommandOptions extends ProjectOptions, ImageOptions, GuardOptions {
+interface CommandOptions extends ProjectOptions, SetOption, ImageOptions, GuardOptions {
   readonly dryRun?: boolean;
   readonly prune?: boolean;
   readonly endSteps?: boolean;
@@ -87,6 +93,11 @@ export function withProjectOptions(command: Command): Command {
     .option("--no-build", "Build nothing, and use the images that exist")
     .option("-c, --compose-file <file>", "Default: as docker compose; can be repeated", gather)
     .option("--env-file <file>", "Default: .env; can be repeated", gather)
+    .option(
+      "--set <name=value>",
+      "Store one of the stack's variables with this deploy. A bare name takes the shell's value; can be repeated",
+      gather,
+    )
     .option("--profile <name>", "Enable a profile; can be repeated", gather)
     .addOption(pulling.choices(PULL_CHOICES))
     .addOption(resolving.choices(RESOLVE_CHOICES));
@@ -118,8 +129,17 @@ async function deploy(
   if (options.cache === false && options.build === false) {
     throw new CliError(EXIT.usage, "--no-cache and --no-build exclude each other");
   }
-  const read = () => resolveProject(context, stack, options);
-  if (options.dryRun) return printStackFile(context, await read(), options.strict === true);
+  const set = parseSetOption(options);
+  const read = (mayHave: (stack: string) => Promise<boolean> = async () => true) =>
+    resolveProject(context, stack, {
+      ...options,
+      values: async (name) =>
+        set.size > 0 || (await mayHave(name)) ? readValues(context, name, set) : undefined,
+    });
+  if (options.dryRun) {
+    const resolved = await read((name) => mayHaveVariables(context, name));
+    return printStackFile(context, resolved, options.strict === true);
+  }
   // `skep plan` sets this variable. In a plan the end is reached at once, or never.
   const isPlan = process.env["SKEP_PLAN"] !== undefined;
   const [resolved, began] = isPlan ? [await read()] : await withStart(context, read);
@@ -131,6 +151,7 @@ async function deploy(
     isPlan,
     isNamed: stack !== undefined,
     began,
+    reread: read,
     rerunsJobs: isLikeDocker,
   });
   const changes = result.Changes.filter(({ Action }) => isLikeDocker || Action !== "none");

@@ -161,10 +161,14 @@ async function rollBack(
   await awaitStack(output, name, { ...result, Specs }, timeoutMsOf(options));
 }
 
-export function describeRollback(name: string, { To, Version, Changes }: StackRollback): string {
+export function describeRollback(
+  name: string,
+  { To, Version, Changes, Variables = [] }: StackRollback,
+): string {
   const lines = Changes.filter(({ Action }) => Action !== "none").map(
     ({ Action, Kind, Name }) => `${capital(Action)}d ${Kind} ${Name}\n`,
   );
   if (lines.length === 0) return `${name} has the specs of version ${To} already.\n`;
+  if (Variables.length > 0) lines.push(`Restored the variables ${Variables.join(", ")}\n`);
   return `${name} goes back to version ${To}, as version ${Version}.\n${lines.join("")}`;
 }

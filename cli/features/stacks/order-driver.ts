@@ -1,6 +1,10 @@
 /** Takes a command's place in the order of deploys, which the leader keeps. */
 
-import { type CommandStart, START_PATH } from "../../../shared/domain/api/stack.ts";
+import {
+  type CommandStart,
+  START_PATH,
+  type StartReport,
+} from "../../../shared/domain/api/stack.ts";
 import { SELF_PATH } from "../../../shared/features/access/api.ts";
 import { duringAll } from "../../../shared/node/abort-with.ts";
 import { stackPath } from "../../api/stack-api.ts";
@@ -8,23 +12,39 @@ import { withoutRoute } from "../../connection/api-client.ts";
 import type { CliContext } from "../../context/context.ts";
 
 /** Undefined if the server is no skepd, or one that is too old. The deploy says so later. */
-export function askStart(context: CliContext): Promise<CommandStart | undefined> {
+function readStart(context: CliContext): Promise<StartReport | undefined> {
   return context.api().call(START_PATH, { signal: context.signal }).catch(withoutRoute);
 }
 
-/** Asks while Compose reads the project, which takes longer. A project's fault is reported at once. */
+function startIn(report: StartReport | undefined): CommandStart | undefined {
+  return report && { Index: report.Index, Count: report.Count };
+}
+
+export async function askStart(context: CliContext): Promise<CommandStart | undefined> {
+  return startIn(await readStart(context));
+}
+
+/**
+ * Asks while Compose reads the project, which takes longer. A project's fault is reported at once.
+ * @param read gets a function that says whether a stack keeps variables, without another request
+ */
 export function withStart<Read>(
   context: CliContext,
-  read: () => Promise<Read>,
+  read: (hasVariables: (stack: string) => Promise<boolean>) => Promise<Read>,
 ): Promise<readonly [Read, CommandStart | undefined]> {
   const { tunnel } = context.api().target;
-  const reading = read();
-  // An early login over ssh does not keep the process alive, and the request reports its failure.
-  const loggedIn = tunnel?.("early").catch(() => reading);
   return duringAll([context.signal], async (signal) => {
-    const asking = Promise.race([loggedIn, reading]).then(() => askStart({ ...context, signal }));
+    let asked: Promise<StartReport | undefined> | undefined;
+    const ask = (): Promise<StartReport | undefined> => {
+      asked ??= readStart({ ...context, signal });
+      return asked;
+    };
+    const reading = read(async (stack) => (await ask())?.WithVariables?.includes(stack) === true);
+    // An early login over ssh does not keep the process alive, and the request reports its failure.
+    const loggedIn = tunnel?.("early").catch(() => reading);
+    const asking = Promise.race([loggedIn, reading]).then(ask);
     await Promise.all([reading, Promise.allSettled([asking])]);
-    return [await reading, await asking];
+    return [await reading, startIn(await asking)];
   });
 }
 

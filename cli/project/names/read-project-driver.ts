@@ -11,24 +11,35 @@ import { runDocker } from "../docker-driver.ts";
 import { checkLimits } from "../read/limits-driver.ts";
 import type { Project } from "../read/model.ts";
 import { parsePrinted } from "../read/printed.ts";
-import { type Config, likelyFiles, nearestFiles } from "../read/project-driver.ts";
+import { likelyFiles, nearestFiles, resolveProject } from "../read/project-driver.ts";
+import { type Config, readTemplates } from "../read/reader-driver.ts";
+import { mayHaveVariables, readValues } from "../variables/values-driver.ts";
 
 export interface ProjectChoice {
   readonly file?: readonly string[];
   readonly projectName?: string;
   readonly envFile?: readonly string[];
+  /** The command acts on values too, such as a volume's name. Those must be the stack's own. */
+  readonly needsValues?: boolean;
 }
 
 /** Adds the flags with which `docker compose` chooses a project. */
 export function withProjectChoice(command: Command): Command {
+  return withStackChoice(command).option(
+    "--env-file <file>",
+    "Default: .env; can be repeated",
+    gather,
+  );
+}
+
+export function withStackChoice(command: Command): Command {
   return command
     .option("-f, --file <file>", "Compose file; can be repeated", gather)
     .option(
       "-p, --project-name <stack>",
       "Default: the project's name, as for docker compose",
       parseName,
-    )
-    .option("--env-file <file>", "Default: .env; can be repeated", gather);
+    );
 }
 
 /** Compose takes an empty name for none, and the command would act on this folder's stack. */
@@ -59,14 +70,16 @@ export async function readProject(
 
 export interface WholeProject {
   readonly project: Project;
-  readonly config: Config;
+  /** Absent if the stack keeps its variables. */
+  readonly config?: Config;
 }
 
 /** Like `readProject`, for a command that may go on to deploy a part of the project. */
 export async function readWholeProject(
   context: CliContext,
-  { file = [], projectName, envFile = [] }: ProjectChoice,
+  choice: ProjectChoice,
 ): Promise<WholeProject | undefined> {
+  const { file = [], projectName, envFile = [] } = choice;
   if (file.length + envFile.length === 0 && !mayHaveProject()) return undefined;
   const flags = [
     ...(projectName === undefined ? [] : ["--project-name", projectName]),
@@ -89,18 +102,58 @@ export async function readWholeProject(
       "--format=json",
     ]);
   };
+  let printed: string;
   try {
-    // A service under a profile may name an `env_file` that this machine lacks.
-    const printed = await config("--profile", "*").catch((error: unknown) => {
-      if (!isBecause(error, "docker-failed")) throw error;
-      return config();
-    });
-    return { project: parsePrinted(printed), config: { printed, warnings: said } };
+    printed = await withAllProfiles((profile) =>
+      config(...profile.flatMap((one) => ["--profile", one])),
+    );
   } catch (error) {
     if (!(error instanceof CliError) || context.signal.aborted) throw error;
     if (file.length === 0 && !hasFile()) return undefined;
+    // The project may only lack the variables that its stack keeps.
+    const templates = isBecause(error, "docker-failed") && (await readTemplates(context, flags));
+    const project = templates && (await readWithVariables(context, templates, choice));
+    if (project) return { project };
     const why = said.trim() || error.message;
     throw new CliError(EXIT.failed, `Compose cannot read the project: ${why}`);
+  }
+  const local = parsePrinted(printed);
+  const project = choice.needsValues && (await readWithVariables(context, local, choice));
+  return project ? { project } : { project: local, config: { printed, warnings: said } };
+}
+
+/** A service under a profile may name an `env_file` that this machine lacks. */
+function withAllProfiles<Read>(read: (profile: readonly string[]) => Promise<Read>): Promise<Read> {
+  return read(["*"]).catch((error: unknown) => {
+    if (!isBecause(error, "docker-failed")) throw error;
+    return read([]);
+  });
+}
+
+/**
+ * Returns undefined unless the project's stack keeps variables.
+ * @param plain is enough for names, also for a login that may read no values
+ */
+async function readWithVariables(
+  context: CliContext,
+  plain: Project,
+  { file: composeFile = [], needsValues = false }: ProjectChoice,
+): Promise<Project | undefined> {
+  const { name } = plain;
+  if (!(await mayHaveVariables(context, name))) return undefined;
+  if (!needsValues) return plain;
+  const values = await readValues(context, name);
+  let said = "";
+  const quiet = { ...context, note: (text: string) => void (said = text) };
+  try {
+    const options = { composeFile, values: async () => values };
+    const read = await withAllProfiles((profile) =>
+      resolveProject(quiet, name, { ...options, profile }),
+    );
+    return parsePrinted(read.printed);
+  } catch (error) {
+    context.note(said);
+    throw error;
   }
 }
 

@@ -3,7 +3,7 @@
 import { PastLimit, YAML_LIMITS } from "./yaml-limits.ts";
 
 /** A value in quotes may span lines, and one in single quotes is taken as it is. */
-const ASSIGNMENT =
+export const ASSIGNMENT: RegExp =
   /^[ \t]*(?:export[ \t]+)?([\w.-]+)[ \t]*[=:][ \t]*(?:('[^']*')|("[\s\S]*?(?<!\\)"|.*))/gm;
 const VARIABLE = /\\\$|\$\$|\$\{?(\w+)/g;
 

@@ -1,6 +1,6 @@
 /** Asks git which commit and which repository a project's folder belongs to. */
 import { existsSync, realpathSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import type { Checkout, GitRepository } from "../../../shared/domain/api/stack.ts";
 import { runProgram } from "../../../shared/node/programs/run.ts";
 import { differByAlias, remotesIn } from "./git-remotes.ts";
@@ -45,6 +45,18 @@ export async function readCheckout(folder: string): Promise<Checkout | undefined
 export function isInCheckout(folder: string): boolean {
   const above = dirname(folder);
   return existsSync(join(folder, ".git")) || (above !== folder && isInCheckout(above));
+}
+
+/** False outside a checkout, and without git. */
+export async function isTracked(path: string): Promise<boolean> {
+  if (!isInCheckout(realpathSync(dirname(path)))) return false;
+  const listed = await git(dirname(path), [
+    "--literal-pathspecs",
+    "ls-files",
+    "--",
+    basename(path),
+  ]);
+  return listed !== undefined && listed.length > 0;
 }
 
 /** A shallow clone does not know its root commit. */

@@ -59,6 +59,11 @@ export async function withIncludedVariables(
   return { project, variables };
 }
 
+export function includedEnvFiles(sources: readonly Source[], folder: string): readonly string[] {
+  const included = sources.flatMap(({ text }) => includedBy(parse(text), folder, []));
+  return [...new Set(included.flatMap(({ envFiles }) => envFiles))];
+}
+
 function parse(text: string): Written {
   return parseDocument(text, { merge: true }).toJS({ maxAliasCount: -1 }) ?? {};
 }

@@ -6,6 +6,12 @@ export function parsePrinted<Document = Project>(printed: string): Document {
   return JSON.parse(printed.replaceAll("$$", () => "$")) as Document;
 }
 
+/** Lists the variables of which Compose has warned, because they have neither a value nor a default. */
+export function unsetIn(warnings: string): readonly string[] {
+  const warned = [...warnings.matchAll(/The \\?"(\w+)\\?" variable is not set/g)];
+  return warned.map(([, name = ""]) => name);
+}
+
 /**
  * A project whose printed form shows how Compose writes a bind that makes its folder, and the
  * values that Compose has for these variables.

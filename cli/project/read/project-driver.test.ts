@@ -16,7 +16,7 @@ function resolveWith(script: string, env = "") {
   vi.stubEnv("PATH", `${folder}${delimiter}${process.env["PATH"]}`);
   const notes: string[] = [];
   const context = { signal: new AbortController().signal, note: (text) => notes.push(text) };
-  const resolved = resolveProject(context, "shop", { envFile: [envFile] });
+  const resolved = resolveProject(context, "shop", { envFile: [envFile], values: async () => {} });
   return { resolved, notes, calls: () => readFileSync(calls, "utf8").length };
 }
 

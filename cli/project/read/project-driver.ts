@@ -11,19 +11,27 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import type { CliContext } from "../../context/context.ts";
 import { filesOf, variablesOf } from "../convert/convert.ts";
 import type { FileFact, Input } from "../convert/scope.ts";
-import { MISSING, type Run, runDocker } from "../docker-driver.ts";
+import { runDocker } from "../docker-driver.ts";
+import { type StackReader, type StoredVariables, stackReader } from "../variables/reader-driver.ts";
+import { withLiteralValues } from "../variables/uses.ts";
+import { readValues, type ValuesSource } from "../variables/values-driver.ts";
 import { withIncludedVariables } from "./includes-driver.ts";
 import { labelSecretsIn, withLabelSecrets, withoutBuildSecrets } from "./label-secrets.ts";
 import { checkLimits } from "./limits-driver.ts";
 import type { Source } from "./lines.ts";
+import { dependsOnVersion, evenedOut, type Probed, parsePrinted, probeFor } from "./printed.ts";
 import {
-  dependsOnVersion,
-  evenedOut,
-  type Probed,
-  parsePrinted,
-  parseProbe,
-  probeFor,
-} from "./printed.ts";
+  CONFIG,
+  type Config,
+  envFlags,
+  type Files,
+  localReader,
+  probeWith,
+  type Reader,
+  readConfig,
+  readTemplates,
+  STDIN,
+} from "./reader-driver.ts";
 
 export interface ProjectOptions {
   readonly composeFile?: readonly string[];
@@ -31,15 +39,13 @@ export interface ProjectOptions {
   readonly profile?: readonly string[];
   /** What Compose has said for these same options, earlier in this command. */
   readonly config?: Config | undefined;
+  /** By default, the cluster is asked for the stack's variables. */
+  readonly values?: ValuesSource;
 }
 
-/** The output of `docker compose config`. */
-export interface Config {
-  readonly printed: string;
-  readonly warnings: string;
-}
-
-export interface ResolvedProject extends Pick<Input, "project" | "folder" | "files" | "variables"> {
+export interface ResolvedProject
+  extends Pick<Input, "project" | "folder" | "files" | "variables">,
+    Pick<Reader, "compose"> {
   /** What `docker compose config` has printed. */
   readonly printed: string;
   /** What Compose has said beside that. */
@@ -49,8 +55,8 @@ export interface ResolvedProject extends Pick<Input, "project" | "folder" | "fil
   readonly sources: readonly Source[];
   /** False if a file is a pipe or a URL. */
   readonly hasAllSources: boolean;
-  /** Runs a command of `docker compose` on this project, with `override` as one more file. */
-  readonly compose: (args: readonly string[], run?: Run, override?: string) => Promise<string>;
+  /** Absent if the project has this machine's variables. */
+  readonly stored?: StoredVariables;
 }
 
 export const DEFAULT_FILES: readonly string[] = [
@@ -62,8 +68,6 @@ export const DEFAULT_FILES: readonly string[] = [
 const OVERRIDE_FILES = ["compose", "docker-compose"].flatMap((name) =>
   ["yml", "yaml"].map((ending) => `${name}.override.${ending}`),
 );
-const CONFIG = ["config", "--format", "json"];
-const STDIN = "-";
 const UNREADABLE =
   "Compose cannot read the project. Fix what it names above, or name a file with --compose-file.";
 const TOO_LARGE =
@@ -77,43 +81,12 @@ const TOO_LARGE =
 export async function resolveProject(
   context: CliContext,
   stack: string | undefined,
-  { composeFile = [], envFile = [], profile = [], config }: ProjectOptions,
+  options: ProjectOptions,
 ): Promise<ResolvedProject> {
-  const input = composeFile.includes(STDIN) ? await readInputText(STDIN) : undefined;
-  const envFlags = (files: readonly string[]): readonly string[] =>
-    files.flatMap((file) => ["--env-file", file]);
-  const flags = [
-    ...(stack === undefined ? [] : ["--project-name", stack]),
-    ...composeFile.flatMap((file) => ["--file", file]),
-    ...envFlags(envFile),
-    ...profile.flatMap((name) => ["--profile", name]),
-  ];
-  const likely = likelyFiles(composeFile, envFile);
-  if (config === undefined) checkLimits(likely, envFile, input);
-  const { printed, warnings } = config ?? (await readConfig(context, flags, input));
-  if (warnings !== "") context.note(warnings);
-  const probe = async (
-    folder: string,
-    variables: readonly string[],
-    envFiles = envFile,
-  ): Promise<Probed> => {
-    const where = ["--project-name", "probe", "--project-directory", folder, "--file", STDIN];
-    const args = ["compose", ...where, ...envFlags(envFiles), ...CONFIG];
-    return parseProbe(await runDocker(context, args, { input: probeFor(variables) }));
-  };
-  const paths = composeFile.length > 0 ? composeFile : await defaultFiles(envFile, probe);
-  if (!isSame(paths, likely)) checkLimits(paths, envFile, input);
-  const compose: ResolvedProject["compose"] = (args, run, override) => {
-    const start = (files: readonly string[], more: Run): Promise<string> =>
-      runDocker(context, ["compose", ...flags, ...files, ...args], { ...run, ...more });
-    if (override === undefined) return start([], { input });
-    if (input !== undefined) return start([], { input: `${input}\n---\n${override}` });
-    if (composeFile.length > 0) return start(["--file", STDIN], { input: override });
-    // With a flag, Compose would no longer read the `.env` of the current folder.
-    const named = { COMPOSE_FILE: [...paths, STDIN].join("\n"), COMPOSE_PATH_SEPARATOR: "\n" };
-    return start([], { input: override, env: { ...(run?.env ?? process.env), ...named } });
-  };
-  const folder = resolve(dirname(paths.find((path) => path !== STDIN) ?? STDIN));
+  const { files, reader } = await openProject(context, stack, options);
+  const { paths, folder, sources } = files;
+  const { compose, probe } = reader;
+  const { printed, warnings } = reader.config;
   let given = withoutBuildSecrets(parsePrinted(printed));
   if (labelSecretsIn(given).length > 0) {
     const failure =
@@ -124,17 +97,19 @@ export async function resolveProject(
   const asked = variablesOf(given).filter((name) => /^[a-z_]\w*$/i.test(name));
   const probed =
     asked.length > 0 || dependsOnVersion(given)
-      ? await probe(folder, asked)
+      ? await probe(asked)
       : { variables: new Map(), createsUnlessSaid: false };
-  const sources = paths.flatMap((path) => sourceOf(path, input));
   const { project, variables } = await withIncludedVariables(
     { project: evenedOut(given, probed), variables: probed.variables },
     folder,
     sources,
-    async (envFiles, name) => (await probe(folder, [name], envFiles)).variables.get(name),
+    async (envFiles, name) => (await probe([name], envFiles)).variables.get(name),
   );
+  const stored = await reader.describe?.(given);
+  // With a stack's variables, a deploy refuses what Compose only warns of.
+  if (warnings !== "" && !stored?.faults.length) context.note(warnings);
   return {
-    project,
+    project: stored ? withLiteralValues(project, stored.uses, stored.values) : project,
     folder,
     files: new Map(filesOf(project, folder).map((path) => [path, fileFact(path)])),
     variables,
@@ -144,7 +119,7 @@ export async function resolveProject(
       const documents = sources.flatMap(({ text }) => [...parseAllDocuments(text)]);
       if (documents.some((one) => one.get("name"))) return true;
       // COMPOSE_PROJECT_NAME wins over a file's name, and may come from any env file.
-      const where = ["--project-directory", folder, "--file", STDIN, ...envFlags(envFile)];
+      const where = ["--project-directory", folder, "--file", STDIN, ...envFlags(files.envFiles)];
       const run = { input: probeFor([]), failure: UNREADABLE };
       const probed = await runDocker(context, ["compose", ...where, ...CONFIG], run);
       return parsePrinted(probed).name !== "probe";
@@ -152,29 +127,83 @@ export async function resolveProject(
     sources,
     hasAllSources: sources.length > 0 && sources.length === paths.length,
     compose,
+    ...(stored && { stored }),
   };
 }
 
-/** A docker without the plugin only complains of the flags, so a failure leads to a question for it. */
-async function readConfig(
+interface Opened {
+  readonly files: Files;
+  readonly reader: Reader & Partial<StackReader>;
+}
+
+/** Reads the project with this machine's variables first, because that tells the stack's name. */
+async function openProject(
   context: CliContext,
-  flags: readonly string[],
-  input: string | undefined,
-): Promise<Config> {
-  let warnings = "";
-  const note = (text: string): void => {
-    warnings += text;
+  stack: string | undefined,
+  options: ProjectOptions,
+): Promise<Opened> {
+  const { composeFile = [], envFile: envFiles = [], profile = [] } = options;
+  const { values = (name) => readValues(context, name) } = options;
+  const input = composeFile.includes(STDIN) ? await standardInput() : undefined;
+  const flags = [
+    ...(stack === undefined ? [] : ["--project-name", stack]),
+    ...composeFile.flatMap((file) => ["--file", file]),
+    ...envFlags(envFiles),
+    ...profile.flatMap((name) => ["--profile", name]),
+  ];
+  const likely = likelyFiles(composeFile, envFiles);
+  if (options.config === undefined) checkLimits(likely, envFiles, input);
+  const findFiles = async (): Promise<Files> => {
+    const probe = (folder: string, names: readonly string[]) =>
+      probeWith(context, folder, names, envFiles);
+    const paths = composeFile.length > 0 ? composeFile : await defaultFiles(envFiles, probe);
+    if (!isSame(paths, likely)) checkLimits(paths, envFiles, input);
+    return {
+      paths,
+      // nearestFiles() has found these.
+      override: composeFile.length === 0 && isSame(paths, nearestFiles()) ? paths[1] : undefined,
+      input,
+      folder: resolve(dirname(paths.find((path) => path !== STDIN) ?? STDIN)),
+      sources: paths.flatMap((path) => sourceOf(path, input)),
+      envFiles,
+      profile,
+    };
   };
+  const withValuesOf = async (name: string): Promise<Opened | undefined> => {
+    const stored = await values(name);
+    if (stored === undefined) return undefined;
+    const files = await findFiles();
+    return { files, reader: await stackReader(context, files, name, stored) };
+  };
+  let said = "";
+  const quiet = { ...context, note: (text: string) => void (said += text) };
+  let config: Config;
   try {
-    const args = ["compose", ...flags, ...CONFIG];
-    const printed = await runDocker({ ...context, note }, args, { input, nextStep: UNREADABLE });
-    return { printed, warnings };
+    const read = (note: CliContext["note"]) =>
+      runDocker(context, ["compose", ...flags, ...CONFIG], { input, note, nextStep: UNREADABLE });
+    config = options.config ?? (await readConfig(quiet, read));
   } catch (error) {
-    if (context.signal.aborted || isBecause(error, "too-large")) throw error;
-    await runDocker(context, ["compose", "version"], { failure: MISSING });
-    context.note(warnings);
+    // The project may only lack the variables that its stack keeps.
+    const mayLack = isBecause(error, "docker-failed") && !context.signal.aborted;
+    const templates = mayLack ? await readTemplates(context, flags, input) : undefined;
+    const opened = templates && (await withValuesOf(stack ?? templates.name));
+    if (opened) return opened;
+    if (said !== "") context.note(said);
     throw error;
   }
+  const opened = await withValuesOf(stack ?? parsePrinted(config.printed).name);
+  if (opened) return opened;
+  const files = await findFiles();
+  const namesFiles = composeFile.length > 0;
+  return { files, reader: localReader(context, files, { flags, namesFiles }, config) };
+}
+
+/** A deploy reads its project again if the stack's variables have changed meanwhile. */
+let piped: Promise<string> | undefined;
+
+function standardInput(): Promise<string> {
+  piped ??= readInputText(STDIN);
+  return piped;
 }
 
 /** Looks where Compose looks: at `COMPOSE_FILE`, then in this folder and those above it. */

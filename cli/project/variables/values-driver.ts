@@ -1,7 +1,9 @@
 /** The one place where the CLI gets the values that a stack's Compose file is resolved with. */
 
+import { isComposeSetting, isVariableName } from "../../../shared/domain/api/stack-variables.ts";
 import type { Values } from "../../../shared/domain/specs/interpolation.ts";
 import { sh } from "../../../shared/util/command-line.ts";
+import { isBecause } from "../../../shared/util/error-reason.ts";
 import { stackPath } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { withoutRoute } from "../../connection/api-client.ts";
@@ -20,6 +22,42 @@ export interface StackValues {
 
 /** Returns undefined if the stack gets this machine's variables. */
 export type ValuesSource = (stack: string) => Promise<StackValues | undefined>;
+
+export interface SetOption {
+  readonly set?: readonly string[];
+}
+
+/** A refusal quotes no argument, which may be a value that has lost its name. */
+export function splitAssignment(text: string): readonly [name: string, value: string | undefined] {
+  const [, name = "", value] = /^([^=]*)(?:=(.*))?$/s.exec(text) ?? [];
+  if (isVariableName(name)) return [name, value];
+  const expected = "a letter or _, then letters, digits, _, . and -";
+  throw new CliError(EXIT.usage, `expected NAME=VALUE, where a name has ${expected}`);
+}
+
+export function parseSetOption({ set = [] }: SetOption): Values {
+  const pairs = set.map(splitAssignment).map(([name, value = process.env[name]]) => {
+    if (isComposeSetting(name))
+      throw new CliError(EXIT.usage, `--set ${name}: Compose's own settings are not stored`);
+    if (typeof value === "string") return [name, value] as const;
+    throw new CliError(
+      EXIT.usage,
+      `--set ${name}: expected ${name}=VALUE, or a variable of this shell`,
+    );
+  });
+  return new Map(pairs);
+}
+
+/** For a command that works without a cluster too. */
+export async function mayHaveVariables(context: CliContext, stack: string): Promise<boolean> {
+  try {
+    return Boolean((await context.api().find(stackPath(stack, "variables")))?.Revision);
+  } catch (error) {
+    if (!(error instanceof CliError) || context.signal.aborted) throw error;
+    if (!isBecause(error, "not-sent", "no-swarm", "not-manager", "is-worker")) throw error;
+    return false;
+  }
+}
 
 /** @param set the values of `--set` */
 export async function readValues(

@@ -29,6 +29,7 @@ import { placesIn } from "../../../project/read/lines.ts";
 import type { Project } from "../../../project/read/model.ts";
 import type { ProjectOptions, ResolvedProject } from "../../../project/read/project-driver.ts";
 import type { Remark } from "../../../project/remark.ts";
+import { checkVariables } from "../../../project/variables/reader-driver.ts";
 import { askStart } from "../order-driver.ts";
 import { sendStack } from "../send-stack.ts";
 import { clusterFacts, externalNetworkRemarks, findVolumes } from "./cluster-driver.ts";
@@ -45,6 +46,7 @@ import {
   yieldNames,
 } from "./images/images-driver.ts";
 import { settleRebuilds } from "./images/rebuilds-driver.ts";
+import { loginValueRemarks } from "./login-values-driver.ts";
 import { type EarlierDeploys, mistakenStackDoubts, sourceOf } from "./mistaken-stack-driver.ts";
 import { filesIn, type Pruning, planPruning } from "./orphans-driver.ts";
 import { withoutRefusedLabels } from "./refused-labels.ts";
@@ -67,6 +69,8 @@ export interface DeployOptions extends ProjectOptions, ImageOptions, GuardOption
   /** The requests go to a plan, so no image is built. */
   readonly isPlan: boolean;
   readonly began?: CommandStart | undefined;
+  /** Resolves the project again, if the stack's variables have changed meanwhile. */
+  readonly reread?: () => Promise<ResolvedProject>;
   /** For a part of a project: takes the request in place of the stack's deploy. */
   readonly send?: (deploy: StackDeploy) => Promise<StackResult>;
 }
@@ -85,7 +89,7 @@ interface Prepared {
   readonly lastImages: StackResult["LastImages"];
   /** What does not depend on the images. */
   readonly request: Pruning &
-    Pick<StackDeploy, "Checkout" | "Source" | "FoundVolumes" | "SharesVolumes">;
+    Pick<StackDeploy, "Checkout" | "Source" | "FoundVolumes" | "SharesVolumes" | "Variables">;
 }
 
 /** Nodes report their devices every 20 s. */
@@ -94,13 +98,23 @@ const LOOK_AGAIN_MS = 1_000;
 /** The last try counts in any case, so that other writers can't hold a deploy off. */
 const MAX_RETRIES = 3;
 
-export function deployProject(
+export async function deployProject(
   context: CliContext,
   resolved: ResolvedProject,
   options: DeployOptions,
+  retriesLeft: number = MAX_RETRIES,
 ): Promise<StackResult> {
+  const { project, stored } = resolved;
+  if (stored) checkVariables(context, project.name, stored);
   const pulling = withPullFlag(resolved, options);
-  return withHolds(context, (holds) => buildAndDeploy(context, pulling, options, holds));
+  try {
+    return await withHolds(context, (holds) => buildAndDeploy(context, pulling, options, holds));
+  } catch (error) {
+    if (!isBecause(error, "stale-variables") || !options.reread || retriesLeft === 0) throw error;
+    // A new value may be an argument of a build, so the images are built again too.
+    context.note(`The variables of ${project.name} have changed, so the file is read again.\n`);
+    return deployProject(context, await options.reread(), options, retriesLeft - 1);
+  }
 }
 
 /** Converts the project, has the manager check it, and asks the guards. Changes no service. */
@@ -115,6 +129,8 @@ async function prepare(
   const { prune = false, strict = false } = options;
   const { cluster, ...converted } = await convertForCluster(context, resolved, options);
   const { running, isLimited = false } = cluster;
+  // Before any file that such a value names is packed.
+  report(context, resolved, await loginValueRemarks(context, resolved, cluster), strict);
   const paths = await placePaths(context, {
     stack,
     folder,
@@ -127,6 +143,7 @@ async function prepare(
   const SharesVolumes = options.isLikeDocker !== true;
   const volumes = await findVolumes(context, project, paths.spec.Services, cluster, SharesVolumes);
   const storage = { SharesVolumes, ...(volumes.found && { FoundVolumes: volumes.found }) };
+  const variables = variablesIn(resolved);
   // A part of a project lacks most services. It asks for the orphans only if it could meet their data.
   const isPart = options.send !== undefined;
   const hasMounts = paths.spec.Services.some((one) => mountsOf(one).length > 0);
@@ -142,7 +159,7 @@ async function prepare(
   const isRefused = remarks.some(({ verdict }) => verdict === "refused");
   const checked = isRefused
     ? undefined
-    : await check(context, project, paths.spec, { ...pruning, ...storage });
+    : await check(context, project, paths.spec, { ...pruning, ...storage, ...variables });
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
   const Checkout = await reading;
   // A part changes no service that runs, so it may read other files than the stack's deploy.
@@ -161,8 +178,15 @@ async function prepare(
     ...(Checkout && { Checkout }),
     ...(!isPart && { Source: sourceOf(resolved, options) }),
     ...storage,
+    ...variables,
   };
   return { cluster, spec, request, lastImages: checked?.earlier.LastImages };
+}
+
+function variablesIn({ stored }: ResolvedProject): Pick<StackDeploy, "Variables"> {
+  if (stored === undefined) return {};
+  const set = [...stored.set].map(([Name, Value]) => ({ Name, Value }));
+  return { Variables: { Revision: stored.revision, Set: set, Uses: stored.uses } };
 }
 
 async function buildAndDeploy(
@@ -214,7 +238,7 @@ async function buildAndDeploy(
   const sent = options.send?.(deploy) ?? sendStack(context, stack, deploy, resolves, options);
   const result = await sent.catch(async (error: unknown) => {
     // After any other error, the services may have got the builds.
-    const refused = isBecause(error, "overtaken") ? builds : { built: [] };
+    const refused = isBecause(error, "overtaken", "stale-variables") ? builds : { built: [] };
     await yieldNames(context, project, cluster, refused).catch((failure: unknown) =>
       warn(context, `a refused build keeps its image's name: ${messageOf(failure)}`),
     );
@@ -286,6 +310,7 @@ export function printStackFile(
   resolved: ResolvedProject,
   isStrict: boolean,
 ): void {
+  if (resolved.stored) checkVariables(context, resolved.project.name, resolved.stored);
   const cluster = { level: FEATURE_LEVEL, nodes: undefined, running: [] };
   const { remarks } = convert({ ...resolved, cluster, startTimeoutMs: undefined });
   report(context, resolved, remarks, isStrict);

@@ -39,8 +39,8 @@ export async function emptiedValueDoubts(
   const next = valuesOf(spec);
 
   const tryMarks = async (marks: ReadonlyMap<string, string>) => {
-    const marked = Object.fromEntries([...marks].map(([mark, name]) => [name, mark]));
-    const run = { env: { ...process.env, ...marked }, failure: "Compose refuses the marks" };
+    const variables = new Map([...marks].map(([mark, name]) => [name, mark]));
+    const run = { variables, failure: "Compose refuses the marks" };
     const printed = await resolved.compose(["config", "--format", "json"], run).catch((error) => {
       if (!isBecause(error, "docker-failed") || context.signal.aborted) throw error;
     });
@@ -75,10 +75,10 @@ export async function emptiedValueDoubts(
     .flatMap(([, { environment = {} }]) => Object.entries(environment))
     .flatMap(([name, value]) => (value === null ? name : []));
   const unset = suspects(warnings, running, next, passedOn).filter(
-    (name) => !(name in process.env),
+    (name) => !(resolved.stored?.values.has(name) ?? name in process.env),
   );
   const doubts = await search(unset.sort());
-  return doubts.length > 0 ? doubts : missingFileDoubts(resolved, running, next);
+  return doubts.length > 0 || resolved.stored ? doubts : missingFileDoubts(resolved, running, next);
 }
 
 /** Compose skips an `env_file` with `required: false` without a word, and prints no trace of it. */

@@ -33,9 +33,11 @@ async function doubts(
   const running = before ? convertProject(read(before, variables, content).project).spec : none;
   const { project, warnings } = read(after, kept, content);
   let readings = 0;
-  const compose = async (_args, { env }) => {
+  const compose = async (_args, run) => {
     readings++;
-    return JSON.stringify(read(after, { ...kept, ...env }, content).project);
+    return JSON.stringify(
+      read(after, { ...kept, ...Object.fromEntries(run.variables) }, content).project,
+    );
   };
   const sources = [{ name: "compose.yaml", text: JSON.stringify({ services: { web: file } }) }];
   const onDisk = { folder: import.meta.dirname, sources, files: new Map(), variables: new Map() };

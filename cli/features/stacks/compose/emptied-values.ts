@@ -8,6 +8,7 @@ import {
   namesCredential,
   precedesCredential,
 } from "../../../../shared/domain/specs/credentials.ts";
+import { unsetIn } from "../../../project/read/printed.ts";
 
 interface Value {
   readonly text: string;
@@ -81,11 +82,9 @@ export function suspects(
   );
   const hasNew = [...next].some(([place, { mayVanish }]) => mayVanish && !running.has(place));
   if (changed.length === 0 && !hasNew) return [];
-  const warned = [...warnings.matchAll(/The \\?"(\w+)\\?" variable is not set/g)];
   // Compose says nothing of a `KEY` without a value, which passes the shell's variable on.
   const passed = changed.flatMap(([place, { variable = [] }]) => (next.has(place) ? [] : variable));
-  const names = warned.map(([, name = ""]) => name);
-  return [...new Set([...names, ...passed, ...passedOn.filter(namesCredential)])];
+  return [...new Set([...unsetIn(warnings), ...passed, ...passedOn.filter(namesCredential)])];
 }
 
 /** Returns the running credentials whose variables are gone, and not moved into a file. */

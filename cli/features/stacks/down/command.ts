@@ -1,12 +1,12 @@
 /** `skep down` removes a stack, and says what becomes of each of its volumes. */
 import type { Command } from "commander";
 import type { ApiService } from "../../../../shared/domain/api/api-types.ts";
-import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
+import type { StackVolume, StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { guard, withGuards } from "../../../api/guard-driver.ts";
-import { listMembers } from "../../../api/stack-api.ts";
+import { listMembers, stackPath } from "../../../api/stack-api.ts";
 import { runsOfStack } from "../../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { usageError } from "../../../base/units.ts";
@@ -58,12 +58,16 @@ export function registerDown(program: Command, context: CliContext): void {
   withGuards(withProjectChoice(program.command("down")), "Do not ask; needed without a terminal")
     .description("Remove a stack, and list the volumes that stay. It asks first")
     .argument("[stack]", "Default: the project's name, as for docker compose")
-    .option("-v, --volumes", "Also delete the volumes that it created and nothing else mounts")
+    .option(
+      "-v, --volumes",
+      "Also delete the volumes that it created and nothing else mounts, and its variables",
+    )
     .option("--remove-orphans", "Also remove services that the file lacks, which it always does")
     .addOption(discardOption())
     .addOption(parsed("--timeout <duration>", "Wait at most this long for tasks. Default: 10m"))
     .action(async (name: string | undefined, options: DownOptions) => {
-      await down(context, await chooseStack(context, name, options), options);
+      const choice = { ...options, needsValues: options.volumes === true };
+      await down(context, await chooseStack(context, name, choice), options);
     });
 }
 
@@ -169,6 +173,24 @@ async function down(
   say(context, keptText(kept, deletes));
   if (deletes) refuseLeftovers({ ...listed, Volumes: kept });
   refuseUnseen(unseen);
+  await settleVariables(context, stack, deletes, kept);
+}
+
+/** A database that stays still needs its password. */
+async function settleVariables(
+  context: CliContext,
+  stack: string,
+  deletes: boolean,
+  kept: readonly StackVolume[],
+): Promise<void> {
+  const path = stackPath(stack, "variables");
+  if (!(await context.api().find(path))?.Revision) return;
+  if (deletes && kept.length === 0) {
+    await context.api().call(path, { method: "DELETE" });
+    return say(context, `Removed the variables of ${stack}.\n`);
+  }
+  const remove = sh`skep env rm --all -p ${stack}`;
+  say(context, `The variables of ${stack} stay for its next deploy. \`${remove}\` removes them.\n`);
 }
 
 function countMounts(services: readonly ApiService[]): number {

@@ -19,7 +19,8 @@ test("another repository's stack keeps its volumes, also those without a record"
   const Volumes = [{ Repository: own }, { Repository: other }, {}, { Kept: "it is external" }];
   const reasons = async (choice, Repository) => {
     const address = (line) => line.replace("skep", "skep -H ssh://b");
-    const context = { address, signal: new AbortController().signal };
+    const api = () => ({ call: async () => ({ Revision: 0 }) });
+    const context = { address, api, signal: new AbortController().signal };
     const listed = await spareForeign(context, "app", choice, { Repository, Volumes });
     return listed.Volumes.map(({ Kept }) => Kept);
   };
