@@ -1,15 +1,25 @@
 /** The causes in an edge's evidence about a site. A result's `about` has the tasks concerned. */
 
-/** Visitors get no answer from the application. The worst comes first. */
+/** The application itself fails, and the edge's own request has confirmed it. */
+export const APPLICATION_FAILURES = ["all-errors", "all-waiting"] as const;
+/** Visitors get no answer from the application, or only errors. The worst comes first. */
 export const SITE_FAILURES = [
   "no-task",
   "no-connection",
   "frozen",
   "broken",
   "unanswered",
+  ...APPLICATION_FAILURES,
 ] as const;
 /** The site works, or the edge cannot tell that it does not. */
-export const SITE_NOTICES = ["busy", "bypassed", "bad-gateway", "errors", "abandoned"] as const;
+export const SITE_NOTICES = [
+  "maintenance",
+  "busy",
+  "bypassed",
+  "bad-gateway",
+  "errors",
+  "abandoned",
+] as const;
 
 export type SiteCause = (typeof SITE_FAILURES)[number] | (typeof SITE_NOTICES)[number];
 
@@ -19,10 +29,13 @@ export const SITE_CAUSE_TEXTS: Readonly<Record<SiteCause, string>> = {
   frozen: "a task accepts connections, but never reads from them",
   broken: "a task gives no valid answer to any request, so visitors get 502 or 504",
   unanswered: "one task answers no request before its visitors give up, while other tasks do",
+  "all-errors": "the application answers nearly all requests with a status of 500 or above",
+  "all-waiting": "the application takes requests, and answers nearly none of them",
+  maintenance: "the application is in maintenance: it answers with 503 and Retry-After",
   busy: "a task is busy or hangs, so its visitors wait",
   bypassed: "a task accepts no connections, so it gets no requests",
   "bad-gateway": "some requests get no valid answer from their task, so visitors get 502 or 504",
-  errors: "the application answers some requests with a status of 500 or above",
+  errors: "the application answers requests with a status of 500 or above",
   abandoned: "visitors give up before the application answers",
 };
 

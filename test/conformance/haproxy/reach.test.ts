@@ -108,6 +108,28 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (version, release) => {
     },
   );
 
+  test("confirms with its own request that an application is down", slow, async () => {
+    const edge = await TestEdge.start(release, fastClock);
+    const faults = {
+      errors: (response) => response.writeHead(500).end(),
+      hangs: () => {},
+      closed: (response) => response.writeHead(503, { "retry-after": "60" }).end(),
+      page: (response) => response.writeHead(response.req.url === "/" ? 200 : 500).end(),
+    };
+    const ids = Object.keys(faults);
+    const tasks = [];
+    for (const id of ids)
+      tasks.push(Object.assign(await edge.serve(id, `${id}.test`), { fault: faults[id] }));
+    const stop = keepAsking(() => Promise.all(ids.map((id) => glance(edge, `${id}.test/cart`))));
+    await shows(edge, "errors", { state: "failing", cause: "all-errors", about: [tasks[0].id] });
+    await shows(edge, "hangs", { state: "failing", cause: "all-waiting" });
+    await shows(edge, "closed", { state: "not-checked", cause: "maintenance" });
+    await shows(edge, "page", { state: "not-checked", cause: "errors" });
+    stop();
+    for (const task of tasks) task.fault = undefined;
+    for (const id of ids) await shows(edge, id, { cause: undefined });
+  });
+
   test(
     "sees no failure in waiting, impatient or refused visitors, deploys and reloads",
     LONG,
@@ -162,7 +184,8 @@ describe.each(VERSIONS)("HAProxy %s", needing("root"), (version, release) => {
       await deployUntil(resultOf(edge, "*").round + 5);
       expect([...failures]).toEqual([]);
       expect(resultOf(edge, "deploy")).toEqual({ state: "ok" });
-      expect(polled.requests).toBe(1);
+      // The edge may have sent a request of its own, because the poll has had no answer.
+      expect(polled.waiting).toHaveLength(1);
       polled.finish();
       expect([(await poll).status, await say("still here")]).toEqual([200, "still here"]);
     },

@@ -9,6 +9,8 @@ const ROUNDS = {
   b: { sent: 1, broken: 1 },
   m: { sent: 9, answered: 1, broken: 8 },
   e: { sent: 1, answered: 1, errors: 1 },
+  E: { sent: 9, answered: 9, errors: 9 },
+  o: { sent: 9, answered: 9, errors: 6 },
   g: { sent: 2, abandoned: 2 },
   h: { sent: 8, answered: 4, abandoned: 4 },
   f: { sent: 40, answered: 37, abandoned: 3 },
@@ -50,7 +52,8 @@ test.each([
   ["failures whose visitors have gone", ["bbb...."], "not-checked"],
   ["an answer after failures", ["bbba"], "ok bad-gateway"],
   ["bad requests among good ones", ["mmmm"], "ok bad-gateway"],
-  ["the application's own errors", ["eee"], "ok errors"],
+  ["the application's own errors", ["aeee"], "ok errors"],
+  ["nothing but errors, so far", ["eee"], "not-checked errors"],
   ["one task that is down", ["ddd", "aaa"], "ok bypassed t0"],
   ["all tasks down for a moment", ["arr"], "ok"],
   ["all tasks down without visitors", ["dddd"], "not-checked bypassed t0"],
@@ -122,4 +125,55 @@ test.each([
   ["its task has gone down", "d".repeat(20), false],
 ])("knows whether a pool needs watching long after %s", (_what, task, isAtRest) => {
   expect(play([task]).isAtRest).toBe(isAtRest);
+});
+
+/** Plays the rounds, and gives each of the edge's own requests this reply. */
+function playAsking(tasks: string[], reply, pool = new PoolReach()) {
+  let asked = 0;
+  for (let round = 0; round < tasks[0].length; round++) {
+    play(
+      tasks.map((letters) => letters[round]),
+      {},
+      pool,
+    );
+    const { toAsk } = pool.outage;
+    asked += toAsk.length;
+    if (toAsk.length > 0) pool.outage.noteReplies(new Map(toAsk.map((name) => [name, reply])));
+  }
+  return { pool, asked };
+}
+
+const MINUTE = 12;
+const minuteOf = (letter: string): string => letter.repeat(MINUTE);
+
+test.each([
+  ["errors for less than a minute", ["e".repeat(MINUTE - 1)], "error", "not-checked errors"],
+  ["errors for a minute", [minuteOf("e")], "error", "failing all-errors t0"],
+  ["one error on a quiet site", [`e${minuteOf(".")}`], "error", "failing all-errors t0"],
+  ["one broken URL on a quiet site", [minuteOf("e")], "works", "not-checked errors"],
+  ["a rare answer among errors", [`EEEEEoEEEEEE`], "error", "failing all-errors t0"],
+  ["a third of errors", [minuteOf("e"), minuteOf("a")], "error", "ok errors"],
+  ["requests that hang", [minuteOf("g")], "silent", "failing all-waiting t0"],
+  ["a visitor who still waits", [`w${minuteOf(".")}`], "silent", "failing all-waiting t0"],
+  ["a long poll", [`w${minuteOf(".")}`], "works", "not-checked"],
+  ["maintenance", [minuteOf("e")], "maintenance", "not-checked maintenance t0"],
+  ["an answer after an outage", [`${minuteOf("e")}a`], "error", "ok errors"],
+])("judges the application by %s", (_what, tasks, reply, result) => {
+  expect(told(playAsking(tasks, reply).pool)).toBe(result);
+});
+
+test("sends no request to a site that works, and about one a minute for a broken URL", () => {
+  expect(playAsking(["awa.".repeat(30)], "works").asked).toBe(0);
+  expect(playAsking(["e".repeat(10 * MINUTE)], "works").asked).toBe(12);
+});
+
+test("an outage lasts without visitors, until the edge's own request succeeds", () => {
+  const { pool } = playAsking([`e${".".repeat(100)}`], "error");
+  expect([told(pool), pool.isAtRest]).toEqual(["failing all-errors t0", false]);
+  expect(told(playAsking([".."], "works", pool).pool)).toBe("not-checked");
+});
+
+test("blames only the replicas that were seen to fail", () => {
+  const tasks = [minuteOf("."), minuteOf("."), minuteOf("."), minuteOf("."), minuteOf("e")];
+  expect(told(playAsking(tasks, "error").pool)).toBe("failing all-errors t0 t1 t2 t4");
 });

@@ -10,6 +10,7 @@ import {
 import type { SiteOrder } from "../../../../shared/features/sites/sites-topic.ts";
 import type { RequestCounts } from "../haproxy/answers.ts";
 import { taskOf } from "../plan-servers.ts";
+import { Outage } from "./outage.ts";
 import { MAX_QUIET_ROUNDS, Streak } from "./streak.ts";
 
 /** What has happened since the last round. */
@@ -24,7 +25,7 @@ export interface ServerRound extends RequestCounts {
   readonly isUp: boolean;
 }
 
-/** An answer is evidence for a minute. */
+/** An answer without an error is evidence for a minute. */
 const FRESH_ROUNDS = 12;
 const UNCONNECTED_ROUNDS = 3;
 /** Fewer abandoned requests in a row may have come to one task by chance. */
@@ -75,6 +76,7 @@ class ServerReach {
 }
 
 export class PoolReach {
+  readonly outage: Outage = new Outage();
   #servers = new Map<string, ServerReach>();
   readonly #errors = new Streak();
   readonly #badGateways = new Streak();
@@ -97,7 +99,8 @@ export class PoolReach {
     }
     this.#isSticky = site.sticky === true;
     this.#idleRounds = backend.sent + backend.answered > 0 ? 0 : this.#idleRounds + 1;
-    const hasAnswer = servers.some(({ answered }) => answered > 0);
+    this.outage.note(servers.filter(({ isUp }) => isUp));
+    const hasAnswer = servers.some(({ answered, errors }) => answered > errors);
     this.#roundsSinceAnswer = hasAnswer ? 0 : this.#roundsSinceAnswer + 1;
     this.#errors.note(servers.some(({ errors }) => errors > 0));
     this.#badGateways.note(backend.errors > 0 && servers.some((one) => one.broken > one.abandoned));
@@ -130,6 +133,7 @@ export class PoolReach {
   get isAtRest(): boolean {
     if (this.#idleRounds <= MAX_QUIET_ROUNDS || this.#lacksTask || this.hasFreshAnswer)
       return false;
+    if (this.outage.isSuspected) return false;
     return this.#named((one) => one.isInDoubt || one.downRounds > 0).length === 0;
   }
 
@@ -152,6 +156,10 @@ export class PoolReach {
         return ifAny(this.#upAnd((one) => one.broken.isLasting));
       case "unanswered":
         return ifAny(this.#upAnd((one) => this.#isOddOneOut(one)));
+      case "all-errors":
+      case "all-waiting":
+      case "maintenance":
+        return this.outage.serversWith(cause);
       case "busy":
         return ifAny(this.#upAnd((one) => one.silentKnocks >= SILENT_KNOCKS));
       case "bypassed":

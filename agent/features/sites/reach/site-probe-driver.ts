@@ -1,15 +1,19 @@
 /** Gathers the evidence that this edge reaches each site's tasks, and reports it to the leader. */
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
 import { CLOSED_FIREWALL } from "../../../../shared/features/sites/reach.ts";
+import { ROOT_PATH } from "../../../../shared/features/sites/route.ts";
+import type { SiteOrder } from "../../../../shared/features/sites/sites-topic.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import type { Probe } from "../../../capability/probe.ts";
 import type { ProxyCounts } from "../haproxy/answers.ts";
 import type { Instance } from "../instance-driver.ts";
 import { taskAt } from "../plan-servers.ts";
 import type { Followed } from "../processes-driver.ts";
-import type { PoolKey, Wanted } from "../wanted.ts";
+import { type PoolKey, poolOf, type Wanted } from "../wanted.ts";
 import { type KnockPorts, knock } from "./knock-driver.ts";
+import type { Outage, Reply } from "./outage.ts";
 import { PoolReach, siteResult } from "./pool-reach.ts";
+import { askTask } from "./request-driver.ts";
 import { Rounds } from "./rounds-driver.ts";
 
 export interface SiteProbeOptions extends KnockPorts {
@@ -27,6 +31,7 @@ export class SiteProbe {
   /** These outlast a reload, which resets HAProxy's counters and renumbers its backends. */
   readonly #pools = new Map<PoolKey, PoolReach>();
   readonly #knocking = new Set<string>();
+  readonly #asking = new Set<Outage>();
   #judged: readonly ProxyCounts[] | undefined;
 
   constructor(options: SiteProbeOptions) {
@@ -56,6 +61,7 @@ export class SiteProbe {
         const pool = cached(this.#pools, key, () => new PoolReach());
         pool.note(round, site);
         for (const server of pool.doubted) void this.#knock(pool, key, server);
+        if (pool.outage.toAsk.length > 0) void this.#ask(pool.outage, key, site);
         if (pool.isAtRest) this.#pools.delete(key);
         return pool;
       });
@@ -76,5 +82,19 @@ export class SiteProbe {
     this.#knocking.delete(id);
     // HAProxy's own checks find a task that accepts no connections.
     if (outcome !== "unconnected") pool.noteKnock(server, outcome === "reacted");
+  }
+
+  async #ask(outage: Outage, key: PoolKey, { routes, strips }: SiteOrder): Promise<void> {
+    const { port, protocol } = poolOf(key);
+    const route = routes.find((one) => one.port === port && one.protocol === protocol);
+    if (route === undefined || this.#asking.has(outage) || this.#asking.size >= MAX_KNOCKS) return;
+    this.#asking.add(outage);
+    const asked = strips ? { ...route, path: ROOT_PATH } : route;
+    const replies = outage.toAsk.map(async (server): Promise<readonly [string, Reply]> => {
+      const task = taskAt(server);
+      return [server, task ? await askTask(this.#options, task, asked) : "silent"];
+    });
+    outage.noteReplies(new Map(await Promise.all(replies)));
+    this.#asking.delete(outage);
   }
 }

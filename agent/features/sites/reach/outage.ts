@@ -1,0 +1,95 @@
+/**
+ * Decides whether a pool's application is down: nearly all requests have failed for a minute, and
+ * the edge's own request fails too. Counts alone can't tell that from one broken URL on a quiet site.
+ */
+
+import type { RequestCounts } from "../haproxy/answers.ts";
+
+/** How the edge's own request has ended. `maintenance` is a 503 with `Retry-After`. */
+export type Reply = "works" | "maintenance" | "error" | "silent";
+
+export type OutageCause = "maintenance" | "all-errors" | "all-waiting";
+
+type ServerCounts = RequestCounts & { readonly name: string };
+
+interface Tally {
+  readonly asked: number;
+  readonly good: number;
+}
+
+const MINUTE_ROUNDS = 12;
+/** The edge's request may take this long. */
+const ASKING_ROUNDS = 2;
+const MAX_GOOD_SHARE = 0.1;
+const MAX_ASKED = 3;
+
+export class Outage {
+  /** The last minute's rounds, from the first one in which nearly all requests failed. */
+  #rounds: Tally[] = [];
+  #servers: readonly string[] = [];
+  #failed = new Set<string>();
+  #cause: OutageCause | undefined;
+  #roundsToAsking = 0;
+
+  note(servers: readonly ServerCounts[]): void {
+    const round = sumOf(servers.map(tallyOf));
+    const rounds = [...this.#rounds.slice(1 - MINUTE_ROUNDS), round];
+    const works = round.good > round.asked / 2 || !hasNearlyAllFailed(sumOf(rounds));
+    if (works || servers.length === 0) return this.#end();
+    if (!this.isSuspected && round.asked === 0) return;
+    if (!this.isSuspected) this.#roundsToAsking = MINUTE_ROUNDS - ASKING_ROUNDS;
+    this.#roundsToAsking--;
+    this.#rounds = rounds;
+    this.#servers = servers.map(({ name }) => name);
+    const failed = servers.filter(
+      (one) => this.#failed.has(one.name) || tallyOf(one).asked > tallyOf(one).good,
+    );
+    this.#failed = new Set(failed.map(({ name }) => name));
+  }
+
+  get isSuspected(): boolean {
+    return this.#rounds.length > 0;
+  }
+
+  /** The servers that the edge should now send a request of its own. */
+  get toAsk(): readonly string[] {
+    return this.isSuspected && this.#roundsToAsking <= 0 ? this.#servers.slice(0, MAX_ASKED) : [];
+  }
+
+  noteReplies(replies: ReadonlyMap<string, Reply>): void {
+    const has = (reply: Reply): boolean => [...replies.values()].includes(reply);
+    if (has("works")) return this.#end();
+    if (!this.isSuspected) return;
+    for (const name of replies.keys()) this.#failed.add(name);
+    this.#cause = has("maintenance") ? "maintenance" : has("error") ? "all-errors" : "all-waiting";
+    this.#roundsToAsking = ASKING_ROUNDS;
+  }
+
+  /** Returns the servers that were seen to fail, or undefined if the cause does not apply. */
+  serversWith(cause: OutageCause): readonly string[] | undefined {
+    const applies = cause === this.#cause && this.#rounds.length >= MINUTE_ROUNDS;
+    return applies && this.#failed.size > 0 ? [...this.#failed] : undefined;
+  }
+
+  #end(): void {
+    this.#rounds = [];
+    this.#failed.clear();
+    this.#cause = undefined;
+  }
+}
+
+/** A request may be sent in one round, and answered in the next. */
+function tallyOf({ sent, answered, errors }: RequestCounts): Tally {
+  return { asked: Math.max(sent, answered), good: answered - errors };
+}
+
+function sumOf(tallies: readonly Tally[]): Tally {
+  return {
+    asked: tallies.reduce((sum, { asked }) => sum + asked, 0),
+    good: tallies.reduce((sum, { good }) => sum + good, 0),
+  };
+}
+
+function hasNearlyAllFailed({ asked, good }: Tally): boolean {
+  return good <= MAX_GOOD_SHARE * asked;
+}
