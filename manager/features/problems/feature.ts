@@ -43,6 +43,7 @@ import { certificateCheck } from "./nodes/validity-driver.ts";
 import { PROBLEMS_VIEW, type ProblemKeeper } from "./source.ts";
 import { CLOSED_PORTS } from "./tasks/closed-ports.ts";
 import { FROZEN_TASKS, frozenTaskFindings } from "./tasks/frozen-tasks.ts";
+import { FULL_MOUNTS, fullMountFindings } from "./tasks/full-mounts.ts";
 import { IPV4_ONLY, ipv4OnlyNotices } from "./tasks/ipv4-only.ts";
 import { OOM_KILLS, oomKillNotices } from "./tasks/oom-kills.ts";
 import { SILENT_MOUNTS } from "./tasks/silent-mounts.ts";
@@ -92,6 +93,7 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
   });
   keepReports(ports, ENGINE_FAULTS, signal, (nodeId) => examine(nodeId));
   keepReports(ports, SILENT_MOUNTS, signal);
+  keepReports(ports, FULL_MOUNTS, signal);
   keepReports(ports, CLOSED_PORTS, signal);
   keepReports(ports, IPV4_ONLY, signal);
   keepReports(ports, OOM_KILLS, signal);
@@ -169,6 +171,7 @@ function findingsFor(
 export const PROBLEMS: ManagerFeature = {
   problemChecks: [
     frozenTaskFindings,
+    fullMountFindings,
     oomKillNotices,
     ipv4OnlyNotices,
     differingStateFindings,

@@ -1,9 +1,9 @@
-/** Asks the servers behind the running tasks' mounts now and then. Without such mounts it has no timer. */
+/** Looks now and then for running tasks' mounts that are silent or full. Without mounts it has no timer. */
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import {
   MAX_MOUNT_PATH,
   MAX_MOUNT_TASKS,
-  type SilentMount,
+  type FaultyMount,
 } from "../../../../shared/features/problems/mounts-topic.ts";
 import type { Timer } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
@@ -11,15 +11,17 @@ import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
 import { awaitAnswer } from "../../../paths/look-driver.ts";
-import type { ServedMount } from "./served-mounts-driver.ts";
+import type { MountState, WatchedMount } from "./mounts-driver.ts";
 
 interface MountPorts extends Pick<CapabilityNode, "worker" | "clock" | "logger" | "signal"> {
-  servedMountsOf(pid: number, mounts: readonly Mount[]): Promise<readonly ServedMount[]>;
-  answers(entrance: string, signal: AbortSignal): Promise<boolean>;
-  report(device: string, mount: SilentMount | undefined): void;
+  watchedMountsOf(pid: number, mounts: readonly Mount[]): Promise<readonly WatchedMount[]>;
+  stateOf(mount: WatchedMount, signal: AbortSignal): Promise<MountState>;
+  report(fault: Fault, device: string, mount: FaultyMount | undefined): void;
 }
 
-type Use = ServedMount & { readonly task: TaskId };
+const FAULTS = ["silent", "full"] as const;
+type Fault = (typeof FAULTS)[number];
+type Use = WatchedMount & { readonly task: TaskId };
 
 const PERIOD_MS = 30_000;
 /** A skepd that has just started learns its tasks' processes in a moment. Each retry doubles this. */
@@ -27,11 +29,11 @@ const FIRST_RETRY_MS = 250;
 
 export class MountCheck {
   readonly #ports: MountPorts;
-  #ofTasks = new Map<TaskId, readonly ServedMount[]>();
+  #ofTasks = new Map<TaskId, readonly WatchedMount[]>();
   /** These three are by device. One look at a time, so a dead mount holds one thread. */
   #uses: ReadonlyMap<string, readonly Use[]> = new Map();
   readonly #asked = new Set<string>();
-  readonly #silent = new Set<string>();
+  readonly #faults = new Map<string, MountState>();
   #timer: Timer | undefined;
   #retryMs = FIRST_RETRY_MS;
 
@@ -61,7 +63,7 @@ export class MountCheck {
   }
 
   async #pass(): Promise<void> {
-    const ofTasks = new Map<TaskId, readonly ServedMount[]>();
+    const ofTasks = new Map<TaskId, readonly WatchedMount[]>();
     let lacksProcess = false;
     for (const [id, { state }] of [...this.#ports.worker.statuses()]) {
       if (state !== "running") continue;
@@ -75,7 +77,7 @@ export class MountCheck {
     const uses = [...ofTasks].flatMap(([task, all]) => all.map((one) => ({ ...one, task })));
     const before = this.#uses;
     this.#uses = groupBy(uses, ({ device }) => device);
-    for (const device of this.#silent) this.#tell(device, true);
+    for (const [device, state] of this.#faults) this.#tell(device, state);
     for (const [device, [use]] of this.#uses) {
       if (use !== undefined && !this.#asked.has(device)) void this.#ask(use, !before.has(device));
     }
@@ -90,34 +92,37 @@ export class MountCheck {
   }
 
   /** Undefined while the task's process is not known. */
-  async #find(id: TaskId): Promise<readonly ServedMount[] | undefined> {
-    const { worker, servedMountsOf } = this.#ports;
+  async #find(id: TaskId): Promise<readonly WatchedMount[] | undefined> {
+    const { worker, watchedMountsOf } = this.#ports;
     const mounts = worker.mountsOf(id);
     if (mounts.length === 0) return [];
     const pid = worker.pidOf(id);
-    return pid ? await servedMountsOf(pid, mounts).catch(this.#failed) : undefined;
+    return pid ? await watchedMountsOf(pid, mounts).catch(this.#failed) : undefined;
   }
 
-  async #ask({ device, path, entrance }: Use, isFirst: boolean): Promise<void> {
-    const { answers, clock, signal } = this.#ports;
+  async #ask(use: Use, isFirst: boolean): Promise<void> {
+    const { stateOf, clock, signal } = this.#ports;
+    const { device, path, isServed } = use;
     this.#asked.add(device);
     // A mount counts as silent until its first answer, or a restart of skepd would end its problem.
-    if (isFirst) this.#tell(device, true);
-    const look = answers(entrance, signal).catch(this.#failed);
-    await awaitAnswer(clock, path, look, (reason) => reason && this.#tell(device, true));
+    if (isFirst && isServed) this.#tell(device, "silent");
+    const look = stateOf(use, signal).catch(this.#failed);
+    await awaitAnswer(clock, path, look, (reason) => reason && this.#tell(device, "silent"));
     this.#asked.delete(device);
-    // A look that has failed, as when its task has just ended, says nothing of the server.
-    const isUp = await look;
-    if (isUp !== undefined || isFirst) this.#tell(device, isUp === false);
+    // A look that has failed, as when its task has just ended, says nothing of the mount.
+    const state = await look;
+    if (state !== undefined || isFirst) this.#tell(device, state ?? "sound");
   }
 
-  #tell(device: string, isSilent: boolean): void {
-    const uses = isSilent ? (this.#uses.get(device) ?? []) : [];
+  #tell(device: string, state: MountState): void {
+    const all = state === "sound" ? [] : (this.#uses.get(device) ?? []);
+    const uses = all.filter(({ isWritable }) => isWritable || state === "silent");
     const path = uses[0]?.path.slice(0, MAX_MOUNT_PATH);
     const tasks = [...new Set(uses.map(({ task }) => task))].slice(0, MAX_MOUNT_TASKS);
-    if (path === undefined) this.#silent.delete(device);
-    else this.#silent.add(device);
-    this.#ports.report(device, path === undefined ? undefined : { path, tasks });
+    if (path === undefined) this.#faults.delete(device);
+    else this.#faults.set(device, state);
+    for (const fault of FAULTS)
+      this.#ports.report(fault, device, path && fault === state ? { path, tasks } : undefined);
   }
 
   readonly #failed = (error: unknown): undefined => {

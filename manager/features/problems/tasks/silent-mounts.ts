@@ -5,7 +5,7 @@ import type { Task } from "../../../../shared/domain/objects.ts";
 import { isWanted } from "../../../../shared/domain/task-state.ts";
 import type { NextStep, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import { isAtOrIn } from "../../../../shared/domain/volumes/folders.ts";
-import type { SilentMount } from "../../../../shared/features/problems/mounts-topic.ts";
+import type { FaultyMount } from "../../../../shared/features/problems/mounts-topic.ts";
 import { SILENT_MOUNTS_TOPIC } from "../../../../shared/features/problems/mounts-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
@@ -22,7 +22,7 @@ import {
 import { type NodeReports, nodeReports } from "../../../checks/node-reports.ts";
 import { hashOf, namesOf } from "../../../checks/wording.ts";
 
-export const SILENT_MOUNTS: NodeReports<SilentMount> = nodeReports(SILENT_MOUNTS_TOPIC);
+export const SILENT_MOUNTS: NodeReports<FaultyMount> = nodeReports(SILENT_MOUNTS_TOPIC);
 
 const SILENT_MS = 15_000;
 
