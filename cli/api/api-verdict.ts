@@ -141,6 +141,7 @@ function nodeFacts(node: ApiNode): NodeFacts {
   return {
     name: Spec.Name || Description?.Hostname || ID,
     state: Status.State as NodeFacts["state"],
+    isAnswering: Status.SkepWitness !== undefined,
     availability: (Spec.Availability ?? "active") as NodeFacts["availability"],
     traits: nodeFrom(node),
   };

@@ -7,6 +7,7 @@
 
 import type { Advice } from "../../shared/domain/advice.ts";
 import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
+import { isAnswering } from "../../shared/domain/nodes/node-absence.ts";
 import type { VolumeCopy, VolumeHome } from "../../shared/domain/objects.ts";
 import { freeCopyAdvice } from "../../shared/domain/task-reasons/volumes.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
@@ -30,6 +31,7 @@ import {
   sourcesOf,
   unmeasuredCopies,
 } from "./recovery.ts";
+import { SILENCE_IT } from "./sole-writers.ts";
 
 export interface VolumeAdvice extends Advice {
   /** All of it as one paragraph, for a task's error and the API's `Advice`. */
@@ -42,7 +44,10 @@ export interface VolumeAdvice extends Advice {
   readonly first?: { readonly text: string; readonly command: CommandLine };
   /** The empty start, if other replicas have the data. */
   readonly refillCommand?: CommandLine;
-  /** True while data are on their way or being measured. That is no time to offer an empty start. */
+  /**
+   * True while data are on their way or being measured, or their machine still answers. That is no
+   * time to offer an empty start.
+   */
   readonly isPending?: true;
 }
 
@@ -142,6 +147,15 @@ function pending(text: string): VolumeAdvice {
   return { text, intro: text, alternatives: [], isPending: true };
 }
 
+/** The machine has the newest data, and may still write. No other way is offered while it answers. */
+function answeringAdvice(
+  records: VolumeRecords,
+  homes: readonly VolumeHome[],
+): VolumeAdvice | undefined {
+  const node = homes.map(({ nodeId }) => records.nodeOf(nodeId)).find(isAnswering);
+  return node && pending(`The data are on ${hostnameOf(node)}, which still answers. ${SILENCE_IT}.`);
+}
+
 /** A replica copies newer data from the others than an old copy or a backup has. */
 function refillAdvice(records: VolumeRecords, lost: readonly string[]): VolumeAdvice | undefined {
   const isFound = (name: string): boolean =>
@@ -186,7 +200,7 @@ export function recoveryAdvice(
     records,
     homes.map(({ id }) => id),
   );
-  const simple = arrival ?? refillAdvice(records, lost);
+  const simple = arrival ?? answeringAdvice(records, homes) ?? refillAdvice(records, lost);
   if (simple !== undefined) return simple;
   const choices = homes.map((home) => sourcesOf(records, home.id, home));
   const measuring = measuringAdvice(records, choices);

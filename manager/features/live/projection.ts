@@ -10,6 +10,7 @@ import {
   withoutHooks,
 } from "../../../shared/domain/labels/service-labels.ts";
 import { servicePortTexts } from "../../../shared/domain/network/port-bindings.ts";
+import { isAnswering } from "../../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
 import { HELD_REASON, isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
@@ -48,6 +49,7 @@ export function liveNode({ id, spec, role, status, description }: Node): LiveNod
     addr: bareAddress(status.addr),
     ...(status.message !== "" && { message: status.message }),
     ...(status.reason && { reason: status.reason }),
+    ...(isAnswering({ status }) && { isAnswering: true }),
     labels: spec.Labels ?? NO_LABELS,
     cpus: nanoCpus / SECOND_NS,
     engine: engineOf(description),

@@ -44,6 +44,7 @@ const MAX_OUTAGES = 20;
 const TAKEOVER_MS = 60_000;
 /** The titles of these kinds name nodes, and not the services that they take down. */
 const OF_NODES: readonly ProblemKind[] = ["lost-node", "reboot", "engine", "failing-disk", "disk"];
+const OF_SITES: readonly ProblemKind[] = ["unreachable-site", "failing-site"];
 const RESTARTED: readonly ProblemKind[] = ["crash-loop", "rejected-tasks"];
 const LASTING: readonly ProblemKind[] = [
   "second-cluster",
@@ -162,18 +163,20 @@ function impactOf(scene: ImpactScene, finding: Finding, more: readonly CheckedSe
   );
   const prospects = groupBy(down, (one) => prospectOf(scene, one, outages));
   const leaderless = down.filter(({ awaitsTakeover }) => awaitsTakeover);
-  const unreachable = services.filter(
-    ({ id }) =>
-      kind !== "unreachable-site" &&
-      !scene.out.has(id) &&
-      subjects.some((one) => one.id === id && one.isUnreachable),
+  const marked = (mark: "isDown" | "isUnreachable"): readonly Service[] =>
+    services.filter(
+      ({ id }) => !scene.out.has(id) && subjects.some((one) => one.id === id && one[mark]),
+    );
+  const failing = marked("isDown");
+  const unreachable = marked("isUnreachable").filter(
+    (one) => !failing.includes(one) && !OF_SITES.includes(kind),
   );
   const upSites = services.filter(
     (one) =>
       PROBLEMS_OF_TASKS.includes(kind) &&
       isSite(one) &&
       scene.standingOf(one).replicas.ready > 0 &&
-      !unreachable.includes(one) &&
+      !marked("isUnreachable").includes(one) &&
       !outages.some(({ service }) => service === one.id),
   );
   const downServices = down
@@ -181,7 +184,7 @@ function impactOf(scene: ImpactScene, finding: Finding, more: readonly CheckedSe
     .map(({ service }) => service);
   const summary = [
     // The sites come first, because a list of names shows only a few.
-    ...say(downServices.filter(isSite), "is down", "are down"),
+    ...say([...downServices.filter(isSite), ...failing], "is down", "are down"),
     ...say(
       downServices.filter((one) => !isSite(one)),
       "is down",
@@ -302,12 +305,18 @@ function lostNodeOutlook(prospects: ReadonlyMap<Prospect, readonly CheckedServic
     return "No service is down because of this now. Bring the machine back, or replace it.";
   const sentences = Object.entries(PROSPECTS).flatMap(([prospect, text]) => {
     const own = prospects.get(prospect as Prospect);
-    return own ? text(namesOf(own.map(({ service }) => serviceSubject(service).name))) : [];
+    return own ? text(namesIn(own)) : [];
   });
-  const isStuck = (["data", "place", "no-takeover"] as const).some((one) => prospects.has(one));
-  return [...sentences, isStuck ? "You need to act." : "You need to act only if that fails."].join(
-    " ",
+  const stuck = (["data", "place", "no-takeover"] as const).flatMap(
+    (one) => prospects.get(one) ?? [],
   );
+  const some = prospects.has("restore") ? ` for ${namesIn(stuck)}` : "";
+  const need = stuck.length > 0 ? `You need to act${some}.` : "You need to act only if that fails.";
+  return [...sentences, need].join(" ");
+}
+
+function namesIn(checked: readonly CheckedService[]): string {
+  return namesOf(checked.map(({ service }) => serviceSubject(service).name));
 }
 
 function isSite({ spec }: Service): boolean {

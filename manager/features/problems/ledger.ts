@@ -75,6 +75,7 @@ const ORDER: readonly ProblemKind[] = [
   "failing-check",
   "missing-replicas",
   "unreachable-site",
+  "failing-site",
   "closed-ports",
   "failing-loop",
   "no-evidence",

@@ -81,6 +81,8 @@ export interface TaskFacts {
 export interface NodeFacts {
   readonly name: string;
   readonly state: NodeState;
+  /** True if the node is down, but its machine still answers. */
+  readonly isAnswering?: boolean | undefined;
   readonly availability: "active" | "pause" | "drain";
   /** What constraints read. A node without it meets them all. */
   readonly traits?: ConstrainedNode | undefined;

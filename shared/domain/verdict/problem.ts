@@ -45,6 +45,7 @@ export const PROBLEM_KINDS = [
   "no-evidence",
   "frozen-tasks",
   "restore-on-loss",
+  "failing-site",
 ] as const;
 export type ProblemKind = (typeof PROBLEM_KINDS)[number];
 
@@ -123,6 +124,8 @@ export interface Subject {
   readonly owner?: string;
   /** Set on a service whose connections fail, also in the problem that explains the failures. */
   readonly isUnreachable?: boolean;
+  /** Set on such a service if it is a site that works at no edge. */
+  readonly isDown?: boolean;
 }
 
 export interface Evidence {

@@ -39,6 +39,8 @@ export interface Gap {
   readonly task: TaskFacts;
   /** The slot's task that still stops, or that has failed just before. */
   readonly before?: TaskFacts | undefined;
+  /** The slot's task that served when its node went down, and that nobody has given up. */
+  readonly away?: TaskFacts | undefined;
 }
 
 export interface Replicas {
@@ -97,7 +99,8 @@ export function countSlot(
   const isAway = (task: TaskFacts): boolean => isOnDownNode(task, nodeOf);
   const isOut = (task: TaskFacts): boolean => fails(task) && (mustPass || !!task.check?.isUnfit);
   if (!own.some((task) => isUp(task, nodeOf) && !isOut(task))) {
-    const gap = own.length > 0 ? gapOf(service, slot, own, isAway) : undefined;
+    const away = own.find((task) => isWanted(task) && runsWell(task) && !fails(task));
+    const gap = own.length > 0 && { ...gapOf(service, slot, own, isAway), ...(away && { away }) };
     return { isReady: false, gap: gap && isOwed(service, gap, nodeOf(slot)) ? gap : undefined };
   }
   const task = own.findLast(
@@ -220,7 +223,9 @@ function waitOf({ waitsFor, heldBy }: ServiceFacts, task: TaskFacts): GapKind {
 }
 
 /** Like "its task waits for a node". */
-export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string {
+export function describeGap({ kind, task, before, away }: Gap, nodeOf: NodeOf): string {
+  if (isUnseen({ away }, nodeOf))
+    return `skepd on ${nodeOf(away?.node ?? "")?.name} does not answer, and its task may still run`;
   const node = nodeOf(task.node);
   const hostname = node?.name ?? task.node;
   if (kind === "abandoned" || kind === "ended")
@@ -247,6 +252,11 @@ export function describeGap({ kind, task, before }: Gap, nodeOf: NodeOf): string
 
 function fails({ state, check }: TaskFacts): boolean {
   return state === "running" && check?.passes === false;
+}
+
+/** True if the slot's task may still serve, because the machine of its node answers. */
+export function isUnseen({ away }: Pick<Gap, "away">, nodeOf: NodeOf): boolean {
+  return away !== undefined && nodeOf(away.node)?.isAnswering === true;
 }
 
 /** True if the slot's task is healthy, and only its traffic check fails. */

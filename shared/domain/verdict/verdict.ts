@@ -12,7 +12,7 @@ import { HELD_REASON } from "../specs/migration-stage.ts";
 import { isTerminal } from "../task-state.ts";
 import type { ServiceFacts } from "./facts.ts";
 import type { Problem, ProblemKind } from "./problem.ts";
-import { describeGap, isHeldByCheck, type NodeOf, type Replicas } from "./replicas.ts";
+import { describeGap, isHeldByCheck, isUnseen, type NodeOf, type Replicas } from "./replicas.ts";
 
 /** From the worst to the best. */
 export const SERVICE_STATES = [
@@ -86,8 +86,11 @@ export function verdictOf(
   const sinceMs = problem?.kind === "crash-loop" ? problem.startedMs : Number.POSITIVE_INFINITY;
   const ready = Math.max(0, replicas.ready - failedMs.filter((ms) => ms >= sinceMs).length);
   const own = byTasks(service, replicas, nodeOf);
+  const isDown =
+    problem?.services.some((one) => one.id === id && one.isDown) ||
+    (ready === 0 && !replicas.gaps.some((gap) => isUnseen(gap, nodeOf)));
   const [state, reason, isOk = false] =
-    problem === undefined ? own : byProblem(problem, own, ready, isShort(replicas));
+    problem === undefined ? own : byProblem(problem, own, isDown, isShort(replicas));
   const line = abridgedLine(reason, MAX_REASON).replace(/\.$/, "");
   return {
     id,
@@ -113,6 +116,7 @@ function problemOf(
   return problems.find(({ kind, severity, services }) => {
     const named = services.find((one) => one.id === id);
     if (named === undefined) return false;
+    if (named.isDown) return true;
     if ((named.isUnreachable || kind === "frozen-tasks") && replicas.ready > 0) return true;
     if (kind === "edge") return severity === "critical" && replicas.ready > 0;
     // The problem of an update that has rolled itself back only tells that the deploy has failed.
@@ -125,12 +129,12 @@ function problemOf(
 function byProblem(
   { kind, title }: Problem,
   [state, reason]: Judgement,
-  ready: number,
+  isDown: boolean,
   isShort: boolean,
 ): Judgement {
   if (state === "ended" && kind === "missing-replicas") return [state, reason];
   if (kind === "edge") return ["down", title];
-  return [ready > 0 ? "degraded" : "down", isShort && kind !== "crash-loop" ? reason : title];
+  return [isDown ? "down" : "degraded", isShort && kind !== "crash-loop" ? reason : title];
 }
 
 function byTasks(service: ServiceFacts, replicas: Replicas, nodeOf: NodeOf): Judgement {
@@ -154,7 +158,8 @@ function byTasks(service: ServiceFacts, replicas: Replicas, nodeOf: NodeOf): Jud
     return [update === undefined ? "starting" : "updating", text];
   }
   // A standby may be about to take over. The managers time that.
-  if (ready > 0 || gaps.some(isHeldByCheck)) return ["degraded", reason ?? ""];
+  const mayServe = gaps.some((one) => isHeldByCheck(one) || isUnseen(one, nodeOf));
+  if (ready > 0 || mayServe) return ["degraded", reason ?? ""];
   return [gaps.every(({ kind }) => kind === "ended") ? "ended" : "down", reason ?? ""];
 }
 

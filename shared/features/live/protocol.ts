@@ -17,6 +17,8 @@ export interface LiveNode {
   readonly name: string;
   readonly role: NodeRole;
   readonly state: NodeState;
+  /** Set if the node is down, but its machine still answers. */
+  readonly isAnswering?: true;
   readonly availability: "active" | "pause" | "drain";
   /** Only of managers. */
   readonly reachability?: "leader" | "reachable" | "unreachable";

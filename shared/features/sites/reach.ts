@@ -1,7 +1,9 @@
 /** The causes in an edge's evidence about a site. A result's `about` has the tasks concerned. */
 
 /** The application itself fails, and the edge's own request has confirmed it. */
-export const APPLICATION_FAILURES = ["all-errors", "all-waiting"] as const;
+const APPLICATION_FAILURES = ["all-errors", "all-waiting"] as const;
+/** Nearly all requests must have failed for this long. */
+export const OUTAGE_MS = 60_000;
 /** Visitors get no answer from the application, or only errors. The worst comes first. */
 export const SITE_FAILURES = [
   "no-task",
@@ -22,6 +24,10 @@ export const SITE_NOTICES = [
 ] as const;
 
 export type SiteCause = (typeof SITE_FAILURES)[number] | (typeof SITE_NOTICES)[number];
+
+export function isOfApplication(cause: string | undefined): boolean {
+  return APPLICATION_FAILURES.some((one) => one === cause);
+}
 
 export const SITE_CAUSE_TEXTS: Readonly<Record<SiteCause, string>> = {
   "no-task": "the edge has no task to send requests to, and answers with 503",

@@ -153,3 +153,27 @@ test("a service of the docker CLI that writes only logs fails over too", async (
   await cluster.run(19);
   expect(runners("app")).toEqual(["b", "c"]);
 });
+
+test("the status names skepd, and offers to give data up only once the machine is off", async () => {
+  await startOnB("--mount type=volume,src=notes,dst=/d");
+  await killSkepd();
+  await cluster.run(60);
+  const [problem] = cluster.problems.list().problems;
+  expect(problem).toMatchObject({
+    title: "skepd on host-b does not answer",
+    severity: "warning",
+    next: { command: "systemctl restart skepd" },
+  });
+  expect([problem.impact.summary, problem.next.alternatives.length]).toEqual([undefined, 1]);
+  expect(cluster.problems.verdicts().find(({ name }) => name === "app").state).toBe("degraded");
+  const advice = async () =>
+    [await skep("volume ls"), await skep("service ps --no-trunc app")].join("\n");
+  expect(await advice()).not.toContain("volume forget");
+
+  await b.powerOff();
+  await cluster.run(25);
+  expect(cluster.problems.list().problems).toMatchObject([
+    { id: problem.id, title: "The node host-b is down", severity: "critical" },
+  ]);
+  expect(await advice()).toContain("volume forget");
+});

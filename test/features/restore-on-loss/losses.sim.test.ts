@@ -86,6 +86,20 @@ describe("a home that is lost", () => {
     expect(status()).toMatch(/up to 1 minute of writes were lost.*There is no fencing/);
   });
 
+  test("needs a person only for the volumes that are not restored", async () => {
+    await cluster.setAvailability(c.nodeId, "pause");
+    await cluster.create("wiki", mounting(["pages"]));
+    await cluster.run(8);
+    await cluster.setAvailability(c.nodeId, "active");
+    await cluster.run(8);
+    await b.loseDisk();
+    await cluster.run(11);
+    const [{ impact, next }] = cluster.problems.list().problems;
+    expect(impact.outlook).toContain("You need to act for wiki.");
+    expect(next.text).toContain("restore volume pages from a backup");
+    expect(JSON.stringify(next)).not.toMatch(/volume (forget|restore) (data|logs)/);
+  });
+
   test("gets its volumes restored for all replicas that share them", async () => {
     cluster.ledger.allowsWriters = true;
     await update("--label-add skep.volume=shared --replicas 2");

@@ -3,6 +3,7 @@
  * the edge's own request fails too. Counts alone can't tell that from one broken URL on a quiet site.
  */
 
+import { OUTAGE_MS } from "../../../../shared/features/sites/reach.ts";
 import type { RequestCounts } from "../haproxy/answers.ts";
 
 /** How the edge's own request has ended. `maintenance` is a 503 with `Retry-After`. */
@@ -17,7 +18,8 @@ interface Tally {
   readonly good: number;
 }
 
-const MINUTE_ROUNDS = 12;
+const ROUND_MS = 5_000;
+const MINUTE_ROUNDS = OUTAGE_MS / ROUND_MS;
 /** The edge's request may take this long. */
 const ASKING_ROUNDS = 2;
 const MAX_GOOD_SHARE = 0.1;

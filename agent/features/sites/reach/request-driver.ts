@@ -19,6 +19,8 @@ export async function askTask(
 ): Promise<Reply> {
   const socket = await dial(to);
   if (socket === undefined) return "silent";
+  // HTTP/2 learns that the task has hung up only when the socket closes.
+  socket.allowHalfOpen = false;
   const replied = bounded(clock, REQUEST_MS, signal, (limit) => replyOn(socket, route, limit));
   return replied.finally(() => socket.destroy());
 }

@@ -2,7 +2,7 @@
 
 import type { ApiNode } from "../../../../shared/domain/api/api-types.ts";
 import { SICKNESSES } from "../../../../shared/domain/nodes/node-sickness.ts";
-import type { Problem } from "../../../../shared/domain/verdict/problem.ts";
+import { headingOf, type Problem } from "../../../../shared/domain/verdict/problem.ts";
 import { describeVerdict } from "../../../../shared/domain/verdict/verdict.ts";
 import { isJob } from "../../../api/api-verdict.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
@@ -60,7 +60,8 @@ export function unwellnessOf(
   const sickness = node.Status.SkepSickness;
   const edge = http.Edges.find(({ NodeID, State }) => NodeID === node.ID && State !== "running");
   const problem = problems.find(
-    (one) => one.severity === "critical" && one.nodes.some(({ id }) => id === node.ID),
+    ({ kind, severity, nodes }) =>
+      severity === "critical" && kind !== "failing-site" && nodes.some(({ id }) => id === node.ID),
   );
   if (!isReady(node)) return `it is ${node.Status.State}`;
   return (
@@ -145,4 +146,23 @@ export function newProblems(before: Cluster, now: Cluster): readonly Problem[] {
     `${kind} ${(services[0] ?? nodes[0])?.id}`;
   const known = new Set(before.problems.flatMap((problem) => [problem.id, keyOf(problem)]));
   return now.problems.filter((problem) => !known.has(problem.id) && !known.has(keyOf(problem)));
+}
+
+export type SitesView = Pick<Cluster, "problems" | "atMs">;
+
+/**
+ * Names a site whose application has begun to fail since the command's start. The edges take a
+ * minute to be sure, so the cause may be an earlier node's turn.
+ */
+export function newOutage(first: SitesView, now: SitesView): string | undefined {
+  const downIn = ({ services }: Problem): readonly string[] =>
+    services.flatMap(({ id, isDown }) => (isDown ? id : []));
+  const known = first.problems.flatMap(downIn);
+  const outage = now.problems.find(
+    (one) =>
+      one.kind === "failing-site" &&
+      one.startedMs >= first.atMs &&
+      downIn(one).some((id) => !known.includes(id)),
+  );
+  return outage && headingOf(outage);
 }

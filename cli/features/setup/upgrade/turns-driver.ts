@@ -6,6 +6,7 @@ import { CliError, EXIT } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { MachineProgress } from "../machines/progress.ts";
 import { nameOf } from "../nodes.ts";
+import { newOutage, type SitesView } from "./health.ts";
 
 export type Show = (text: string | undefined) => void;
 
@@ -26,7 +27,7 @@ export interface Turn<Cluster> {
  * Stops at the first node that fails. Resolves with the cluster as it is in the end.
  * @param pending is asked again after each node, because the lead may move
  */
-export async function oneAtATime<Cluster>(
+export async function oneAtATime<Cluster extends SitesView>(
   context: CliContext,
   what: string,
   first: Cluster,
@@ -43,6 +44,8 @@ export async function oneAtATime<Cluster>(
     }
     const name = nameOf(turn.node);
     try {
+      const outage = newOutage(first, cluster);
+      if (outage !== undefined) throw new CliError(EXIT.notConverged, escapedLine(outage));
       const taken = await turn.take((text) => text !== undefined && progress.set(name, text));
       progress.set(name, taken.result, "done");
       cluster = taken.cluster;

@@ -32,6 +32,7 @@ const TOLD: Readonly<Record<ProblemKind, "words" | "title" | "effect">> = {
   "no-evidence": "words",
   network: "effect",
   "unreachable-site": "effect",
+  "failing-site": "effect",
   "frozen-tasks": "effect",
   "failing-loop": "effect",
   "second-cluster": "title",

@@ -7,6 +7,7 @@ import {
   type ProbeRow,
   WHOLE_PROBE,
 } from "../../../../shared/domain/verdict/probe-topic.ts";
+import { isOfApplication } from "../../../../shared/features/sites/reach.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import type { Instant } from "../../../../shared/util/clock.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
@@ -18,6 +19,9 @@ export const EVIDENCE: DutyView<EvidenceBoard> = { name: "evidence" };
 
 /** Probes report at least every 15 s, so this is over two missed rounds. */
 export const OVERDUE_MS = 40_000;
+
+/** A restarted edge needs these rounds to confirm again that an application is down. */
+const CONFIRMING_ROUNDS = 15;
 
 export interface NodeResult extends ProbeResult {
   /** The node that has looked. */
@@ -68,11 +72,15 @@ export class EvidenceBoard {
 
   #dated(nodeId: NodeId, rows: Rows<ProbeRow>, before?: NodeProbe): Map<string, NodeResult> {
     const results = new Map<string, NodeResult>();
+    const isRestarted =
+      (rows.get(WHOLE_PROBE)?.round ?? Number.POSITIVE_INFINITY) <= CONFIRMING_ROUNDS;
     for (const [key, row] of rows) {
       if (key === WHOLE_PROBE) continue;
       const subject = plainLine(key);
-      const okAt = row.state === "ok" ? this.#time : before?.results.get(subject)?.okAt;
-      results.set(subject, { ...row, nodeId, subject, okAt });
+      const last = before?.results.get(subject);
+      const stands = isRestarted && row.state === "not-checked" && isOfApplication(last?.cause);
+      const okAt = row.state === "ok" ? this.#time : last?.okAt;
+      results.set(subject, last && stands ? last : { ...row, nodeId, subject, okAt });
     }
     return results;
   }

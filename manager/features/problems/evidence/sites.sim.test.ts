@@ -2,6 +2,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { networkFor } from "../../../allocator/testing.ts";
 import { FROZEN_TASKS } from "../tasks/frozen-tasks.ts";
+import { FULL_MOUNTS } from "../tasks/full-mounts.ts";
 import { EVIDENCE, EvidenceBoard } from "./board.ts";
 
 /** The node a is the edge, and the sites' tasks run on d. */
@@ -18,12 +19,15 @@ async function start() {
     await cluster.create(name, on("d", { Labels: { "skep.http": `${name}.test:80` } }));
   await cluster.run(12);
   const taskOf = (name) => cluster.tasks(name)[0].id;
-  const report = (cause, { names = ["shop"], edge = "a", about = undefined } = {}) => {
+  const report = (
+    cause,
+    { names = ["shop"], edge = "a", about = undefined, state = "failing", round = undefined } = {},
+  ) => {
     const rows = names.map((name) => [
       cluster.tasks(name)[0].serviceId,
-      { state: "failing", cause, about: about ?? [taskOf(name)] },
+      { state, cause, about: about ?? [taskOf(name)] },
     ]);
-    board.note("site", edge, new Map([["*", { state: "ok" }], ...rows]));
+    board.note("site", edge, new Map([["*", { state: "ok", round }], ...rows]));
   };
   const freeze = (name, row, node = "d") => frozen.set(node, new Map([[taskOf(name), row]]));
   const after = async (seconds) => {
@@ -54,7 +58,7 @@ test("names the site, the service, the edge and the task's node, until the edge 
       .manager()
       .verdicts()
       .filter(({ isOk }) => !isOk),
-  ).toMatchObject([{ name: "shop", state: "degraded" }]);
+  ).toMatchObject([{ name: "shop", state: "down" }]);
   report(undefined);
   expect(await after(6)).toEqual([]);
 });
@@ -77,6 +81,7 @@ test("gives an edge time to learn of a task", async () => {
 
 test.each([
   ["errors", "site-errors"],
+  ["maintenance", "site-maintenance"],
   ["bad-gateway", "site-bad-gateway"],
   ["bypassed", "site-bypassed"],
   ["abandoned", "site-abandoned"],
@@ -167,5 +172,66 @@ test("makes one notice of an edge whose firewall looks closed", async () => {
   expect(await after(3)).toEqual([]);
   expect(cluster.manager().list().notices).toMatchObject([
     { kind: "site-firewall", nodes: [{ id: "a" }] },
+  ]);
+});
+
+const stateOf = (cluster, name) =>
+  cluster
+    .manager()
+    .verdicts()
+    .find((one) => one.name === name).state;
+
+test.each(["all-errors", "all-waiting"])("a site with %s is down, and notifies", async (cause) => {
+  const { cluster, report, after } = await start();
+  report(cause);
+  expect(await after(3)).toMatchObject([
+    {
+      kind: "failing-site",
+      severity: "critical",
+      impact: { summary: "shop.test is down" },
+      nodes: [{ id: "d" }],
+    },
+  ]);
+  expect([stateOf(cluster, "shop"), cluster.news.length]).toEqual(["down", 1]);
+  report(undefined, { state: "ok" });
+  expect(await after(6)).toEqual([]);
+});
+
+test.each([
+  ["all-errors", [], "well"],
+  ["all-waiting", ["failing-site"], "degraded"],
+  ["no-connection", ["unreachable-site"], "degraded"],
+])("a site that another edge sees working is not down: %s", async (cause, kinds, state) => {
+  const { cluster, report, after } = await start();
+  await cluster.changeNode("b", { spec: { Labels: { "skep.edge": "on" } } });
+  report(cause);
+  report(undefined, { edge: "b", state: "ok" });
+  const problems = await after(3);
+  expect(problems.map(({ kind, impact }) => impact.summary ?? kind)).toEqual(kinds);
+  expect(stateOf(cluster, "shop")).toBe(state);
+});
+
+test("an application's outage outlasts a restart of the edge's skepd", async () => {
+  const { cluster, report, after } = await start();
+  report("all-errors");
+  await after(3);
+  for (let round = 0; round < 13; round++) {
+    report(undefined, { state: "not-checked", round });
+    await after(5);
+  }
+  expect(cluster.news).toHaveLength(1);
+  report(undefined, { state: "not-checked", round: 16 });
+  expect(await after(6)).toEqual([]);
+});
+
+test("the full disk of a bind mount is named, and explains its site's outage", async () => {
+  const { cluster, taskOf, report, after } = await start();
+  const mounts = new Map([["8:1", { path: "/srv", tasks: [taskOf("shop"), "unknown"] }]]);
+  cluster.views.publish(FULL_MOUNTS, new Map([["d", mounts]]), new AbortController().signal);
+  expect(await after(30)).toEqual([]);
+  await after(10);
+  report("all-errors");
+  expect(await after(3)).toMatchObject([
+    { title: "The disk of /srv on host-d is full", impact: { summary: "shop.test is down" } },
   ]);
 });

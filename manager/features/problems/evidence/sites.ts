@@ -1,13 +1,16 @@
-/** Finds the sites whose tasks an edge does not reach, and notes those that only fail now and then. */
+/** Finds the sites whose requests fail at an edge, and notes those that only fail now and then. */
 
 import { onSkepd } from "../../../../shared/domain/advice.ts";
 import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
+import { isAnswering } from "../../../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
 import type { Notice, ProblemKind } from "../../../../shared/domain/verdict/problem.ts";
 import { routesOf } from "../../../../shared/features/sites/labels.ts";
 import {
   CLOSED_FIREWALL,
+  isOfApplication,
+  OUTAGE_MS,
   SITE_CAUSE_TEXTS,
   SITE_FAILURES,
   SITE_NOTICES,
@@ -37,6 +40,8 @@ interface Complaint {
   readonly cause: SiteCause;
   readonly edges: readonly Node[];
   readonly tasks: readonly Task[];
+  /** True if all tasks fail, and no edge sees the site work. */
+  readonly isDown: boolean;
 }
 
 /** An edge needs a round to see a new task. It has waited for the other causes itself. */
@@ -45,10 +50,17 @@ const CAUSES: readonly SiteCause[] = [...SITE_FAILURES, ...SITE_NOTICES];
 /** These lie between the edge and the tasks, so they may hit many sites at once. */
 const OF_THE_PATH: readonly SiteCause[] = ["no-task", "no-connection"];
 /** A paused task causes these. It takes no more connections once its backlog is full. */
-const OF_A_PAUSE: readonly SiteCause[] = ["frozen", "unanswered", "busy", "no-connection"];
+const OF_A_PAUSE: readonly SiteCause[] = [
+  "frozen",
+  "unanswered",
+  "all-waiting",
+  "busy",
+  "no-connection",
+];
 const OF_NODES: readonly ProblemKind[] = [
   "lost-node",
   "failing-disk",
+  "disk",
   "network",
   "lost-rules",
   "engine",
@@ -62,7 +74,7 @@ export function checkSites(scene: Scene, board: EvidenceBoard): readonly (Findin
     cached(withCause, probe, () => [...probe.results.values()].filter(({ cause }) => cause)),
   );
   const complaints = [...groupBy(results, ({ subject }) => subject)].flatMap(
-    ([id, own]) => worstComplaint(scene, id as ServiceId, own) ?? [],
+    ([id, own]) => worstComplaint(scene, board, id as ServiceId, own) ?? [],
   );
   const isFailure = ({ cause }: Complaint): boolean => SITE_FAILURES.some((one) => one === cause);
   const failures = groupBy(complaints.filter(isFailure), (one) => keyOf(scene, one));
@@ -75,6 +87,7 @@ export function checkSites(scene: Scene, board: EvidenceBoard): readonly (Findin
 
 function worstComplaint(
   scene: Scene,
+  board: EvidenceBoard,
   id: ServiceId,
   results: readonly NodeResult[],
 ): Complaint | undefined {
@@ -93,7 +106,15 @@ function worstComplaint(
     if (told.length === 0) continue;
     if (cause === "no-task" && !scene.hasLasted("unreachable-site", id, NO_TASK_MS)) continue;
     const tasks = [...new Set(told.flatMap((one) => one.tasks))];
-    return { service, cause, edges: told.map(({ edge }) => edge), tasks };
+    const complaint = { service, edges: told.map(({ edge }) => edge), tasks };
+    const works = [...board.probesOf("site")].some(
+      ([nodeId, probe]) =>
+        probe.results.get(id)?.state === "ok" && isPresent(scene, tx.get("node", nodeId)),
+    );
+    // The same tasks answer another edge's visitors, so only some paths fail.
+    if (works && cause === "all-errors") return { ...complaint, cause: "errors", isDown: false };
+    const areAll = isOfApplication(cause) || tasksIn(scene, id, {}).length === tasks.length;
+    return { ...complaint, cause, isDown: areAll && !works };
   }
   return undefined;
 }
@@ -102,12 +123,17 @@ function worstComplaint(
  * Returns the result's tasks that should serve. A result that names none is about all. The lack of
  * such tasks is the service's own problem, or that of a lost node, or is expected during a reboot.
  */
-function tasksIn(scene: Scene, id: ServiceId, { about = [] }: NodeResult): readonly Task[] {
+function tasksIn(
+  scene: Scene,
+  id: ServiceId,
+  { about = [] }: Pick<NodeResult, "about">,
+): readonly Task[] {
   const { tx } = scene;
   const named = about.flatMap((taskId) => tx.get("task", taskId as TaskId) ?? []);
+  // Only the edges can tell whether the tasks of a dead skepd still serve.
+  const mayServe = (node: Node | undefined): boolean => isPresent(scene, node) || isAnswering(node);
   return (about.length > 0 ? named : tx.by("task", "service", id)).filter(
-    (task) =>
-      task.serviceId === id && serves(task) && isPresent(scene, tx.get("node", task.nodeId)),
+    (task) => task.serviceId === id && serves(task) && mayServe(tx.get("node", task.nodeId)),
   );
 }
 
@@ -122,21 +148,27 @@ function findingOf(scene: Scene, key: string, alike: readonly Complaint[]): Find
   const [first] = alike;
   if (first === undefined) return undefined;
   const { service, cause, edges } = first;
-  const services = alike.map((one) => ({ ...serviceSubject(one.service), isUnreachable: true }));
+  const services = alike.map((one) => ({
+    ...serviceSubject(one.service),
+    isUnreachable: true,
+    ...(one.isDown && { isDown: true }),
+  }));
   const tasks = alike.flatMap((one) => one.tasks);
   const nodes = nodesOf(scene, tasks);
   const names = namesOf(services.map(({ name }) => name));
+  const told = isOfApplication(cause)
+    ? ({ kind: "failing-site", startedMs: scene.now - OUTAGE_MS, nodes } as const)
+    : ({ kind: "unreachable-site", startedMs: scene.now, nodes: [...nodes, ...edges] } as const);
   return newFinding({
     key,
-    kind: "unreachable-site",
+    ...told,
     explainedBy: [...ownProblemsOf(scene, service), ...OF_NODES],
     severity: "critical",
     title: `Requests for ${hostsOf(alike)} fail at ${edgesText(edges)}`,
     cause: `${sentence(SITE_CAUSE_TEXTS[cause])} This concerns ${counted(tasks.length, "task")} of ${names} on ${namesOf(nodes.map(hostnameOf))}.`,
-    startedMs: scene.now,
     next: adviceFor(first),
     services,
-    nodes: [...new Set([...nodes, ...edges])].map(nodeSubject),
+    nodes: [...new Set(told.nodes)].map(nodeSubject),
     ...ownedBy([service.owner]),
   });
 }
@@ -144,7 +176,7 @@ function findingOf(scene: Scene, key: string, alike: readonly Complaint[]): Find
 function adviceFor({ service, cause, edges }: Complaint): Finding["next"] {
   const { name } = serviceSubject(service);
   const logs = {
-    text: `See in the log of ${name} why it does not answer.`,
+    text: `See in the log of ${name} why it ${cause === "all-errors" ? "fails" : "does not answer"}.`,
     command: sh`skep service logs --tail 100 ${name}`,
   };
   const doctor = {
@@ -156,6 +188,7 @@ function adviceFor({ service, cause, edges }: Complaint): Finding["next"] {
     command: sh`skep service restart ${name}`,
   };
   if (cause === "no-task") return doctor;
+  if (cause === "all-errors") return logs;
   return { ...logs, alternatives: [logs, cause === "no-connection" ? doctor : restart] };
 }
 

@@ -1,5 +1,6 @@
 /** Finds nodes that are down. Those that went down together are one finding, with what they cause. */
 
+import { onSystem } from "../../../../shared/domain/advice.ts";
 import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import {
@@ -33,7 +34,7 @@ import { REPLICATED_LABEL } from "../../../volumes/labels.ts";
 import type { VolumeRecords } from "../../../volumes/records.ts";
 import { rejoinedAs } from "../../../volumes/recovery.ts";
 import { answeringText } from "../../../volumes/sole-writers.ts";
-import { withRestoreOutlooks } from "../../restore-on-loss/problems.ts";
+import { willRestore, withRestoreOutlooks } from "../../restore-on-loss/problems.ts";
 import { isOldManager, willStop } from "../../succession/problems.ts";
 import type { CheckedService } from "../services/service-check.ts";
 import { waitersOf, waitOf } from "../services/service-findings.ts";
@@ -126,7 +127,7 @@ function downMs({ downSinceMs, meta }: Node): number {
 }
 
 function findingOf(
-  { volumes: records, tx, now }: Scene,
+  scene: Scene,
   nodes: readonly Node[],
   harmed: readonly CheckedService[],
   members: readonly RaftMember[],
@@ -134,14 +135,69 @@ function findingOf(
   const first = nodes[0] as Node;
   const ids = new Set(nodes.map(({ id }) => id));
   const missed = members.filter(({ nodeId, reachable }) => !reachable && ids.has(nodeId));
-  const names = namesOf(nodes.map(hostnameOf));
-  const role = nodes.every(({ manager }) => manager !== undefined) ? "manager" : "node";
   const worstFirst = harmed.toSorted((a, b) => Number(b.isOut) - Number(a.isOut));
-  const ofServices = worstFirst.flatMap((verdict) => consequenceOf(verdict, ids));
-  const withData = worstFirst.filter((verdict) => volumesOf(verdict, ids).length > 0);
+  const isAwaited = theCluster(scene.tx)?.awaitedVolumes?.some(({ nodeIds }) =>
+    nodeIds.some((id) => ids.has(id)),
+  );
+  const lacksSkepd = nodes.every((node) => isAnswering(node) && !isOldManager(scene.tx, node));
+  return newFinding({
+    key: `lost-node ${first.id}`,
+    aliases: [...ids],
+    kind: "lost-node",
+    severity: harmed.some(({ isOut }) => isOut) ? "critical" : "warning",
+    title: titleFor(nodes, lacksSkepd),
+    cause: causeOf(first, nodes.length === 1 ? "it" : "them"),
+    startedMs: downMs(first),
+    consequences: worstFirst.flatMap((verdict) => consequenceOf(verdict, ids, !lacksSkepd)),
+    ...(missed.length > 0 && { lostManagers: missed.map(({ nodeId }) => nodeId) }),
+    ...(isAwaited ? { next: GO_ON_RECOVERING } : adviceFor(scene, nodes, worstFirst, lacksSkepd)),
+    services: worstFirst.map(({ service }) => serviceSubject(service)),
+    nodes: nodes.map(nodeSubject),
+  });
+}
+
+function titleFor(nodes: readonly Node[], lacksSkepd: boolean): string {
+  const names = namesOf(nodes.map(hostnameOf));
+  if (lacksSkepd) return `skepd on ${names} does not answer`;
+  const role = nodes.every(({ manager }) => manager !== undefined) ? "manager" : "node";
+  return nodes.length === 1 ? `The ${role} ${names} is down` : `The ${role}s ${names} are down`;
+}
+
+type Advised = Pick<Finding, "next" | "outlook"> & Partial<Pick<Finding, "cause">>;
+
+/** While a machine answers, the gentle way is open, and no other is offered. */
+function adviceFor(
+  scene: Scene,
+  nodes: readonly Node[],
+  harmed: readonly CheckedService[],
+  lacksSkepd: boolean,
+): Advised {
+  const { tx, now } = scene;
+  const first = nodes[0] as Node;
+  if (!lacksSkepd) {
+    // Nobody needs to choose the data of a service that Skep restores by itself.
+    const stuck = harmed.filter(({ service }) => !willRestore(scene, service));
+    return dataAdvice(scene, nodes, stuck);
+  }
+  const restart = onSystem(nodeSubject(first), sh`systemctl restart skepd`);
+  return {
+    next: { text: startAdvice(tx, first), ...restart },
+    outlook: "Its containers may run on, but Skep can't see or restart them. You need to act.",
+    ...expiryOf(nodes, now, startAdvice(tx, first)),
+  };
+}
+
+function dataAdvice(
+  { volumes: records, tx, now }: Scene,
+  nodes: readonly Node[],
+  harmed: readonly CheckedService[],
+): Advised {
+  const first = nodes[0] as Node;
+  const ids = new Set(nodes.map(({ id }) => id));
+  const withData = harmed.filter((verdict) => volumesOf(verdict, ids).length > 0);
   // No copy or backup is offered while a standby, which has newer data, is about to take over.
   const stranded = withData.filter((one) => !hasNewerStandby(one));
-  const copied = worstFirst
+  const copied = harmed
     .filter((one) => !hasNewerStandby(one))
     .map(({ homes }) => homes)
     .find((homes) =>
@@ -151,9 +207,6 @@ function findingOf(
           (copiesOf(records, home.id).length > 0 || rejoinedAs(records, home)),
       ),
     );
-  const isAwaited = theCluster(tx)?.awaitedVolumes?.some(({ nodeIds }) =>
-    nodeIds.some((id) => ids.has(id)),
-  );
   // One command serves all replicas that only need an empty volume.
   const all = stranded.flatMap(({ homes }) => homes.filter(({ nodeId }) => ids.has(nodeId)));
   const mayRefill =
@@ -169,21 +222,7 @@ function findingOf(
   const step = nextStepOf(first, start, restoreAdvice(records, withData, ids), advice);
   // A safe command brings the data back from a machine that is in the cluster.
   const text = paragraphOf([step.text, !advice?.safeCommand && replacement]);
-  return newFinding({
-    key: `lost-node ${first.id}`,
-    aliases: [...ids],
-    kind: "lost-node",
-    severity: harmed.some(({ isOut }) => isOut) ? "critical" : "warning",
-    title: nodes.length === 1 ? `The ${role} ${names} is down` : `The ${role}s ${names} are down`,
-    cause: causeOf(first, nodes.length === 1 ? "it" : "them"),
-    startedMs: downMs(first),
-    consequences: ofServices,
-    ...(missed.length > 0 && { lostManagers: missed.map(({ nodeId }) => nodeId) }),
-    next: isAwaited ? GO_ON_RECOVERING : { ...step, text, ...choice },
-    ...(!isAwaited && expiryOf(nodes, now, advice)),
-    services: worstFirst.map(({ service }) => serviceSubject(service)),
-    nodes: nodes.map(nodeSubject),
-  });
+  return { next: { ...step, text, ...choice }, ...expiryOf(nodes, now, advice?.text) };
 }
 
 /** Offers the data for one task's volumes, if there are any. An empty start alone is no first step. */
@@ -206,7 +245,7 @@ function choiceFor(
 function expiryOf(
   nodes: readonly Node[],
   now: Instant,
-  advice: VolumeAdvice | undefined,
+  orElse = "If it is gone for good, see `skep volume ls`.",
 ): Pick<Finding, "cause" | "next"> | undefined {
   const workers = nodes.filter(({ role }) => role === "worker").slice(0, MAX_CERTIFICATES);
   const expired = workers.flatMap((node) => {
@@ -216,7 +255,6 @@ function expiryOf(
   const [first] = expired;
   if (first === undefined) return undefined;
   const names = namesOf(expired.map(({ name }) => name));
-  const orElse = advice?.text ?? "If it is gone for good, see `skep volume ls`.";
   const join = {
     text: `On ${names}, run the join command that this prints. A node returns as the same node, with its volumes.`,
     command: sh`skep join-token worker`,
@@ -245,9 +283,13 @@ function volumesOf({ homes }: CheckedService, ids: ReadonlySet<NodeId>): readonl
   return [...new Set(lost.map(({ id }) => titleOf(id)))];
 }
 
-function consequenceOf(verdict: CheckedService, ids: ReadonlySet<NodeId>): readonly Consequence[] {
+function consequenceOf(
+  verdict: CheckedService,
+  ids: ReadonlySet<NodeId>,
+  isWaiting: boolean,
+): readonly Consequence[] {
   const { service, shortage } = verdict;
-  const volumes = volumesOf(verdict, ids);
+  const volumes = isWaiting ? volumesOf(verdict, ids) : [];
   if (volumes.length === 0) return shortage ? [{ text: shortage, service: service.id }] : [];
   const subject = shortage ? `${shortage} and` : serviceSubject(service).name;
   const text = plainLine(`${subject} waits for ${namesOf(volumes)}`, MAX_TEXT);
@@ -296,11 +338,10 @@ function restoreAdvice(
     (name) => ofPrimaries.includes(name) || records.isReplicated(name),
   );
   const others = names.filter((name) => !replicated.includes(name));
-  if (replicated.length === 0)
-    return "If it is gone for good, restore its volumes from their backups.";
+  const restore = `If it is gone for good, restore ${namesOf(others.map(titleOf))} from a backup.`;
+  if (replicated.length === 0) return restore;
   const never = `Restore no backup of ${namesOf(replicated)}: the other replicas have the data.`;
-  if (others.length === 0) return never;
-  return `If it is gone for good, restore ${namesOf(others.map(titleOf))} from a backup. ${never}`;
+  return others.length === 0 ? never : `${restore} ${never}`;
 }
 
 /** No command here removes a node, because somebody may paste it while the machine still runs. */

@@ -2,12 +2,13 @@
 
 import type { Service, VolumeHome } from "../../../../shared/domain/objects.ts";
 import { isStopped } from "../../../../shared/domain/specs/stopped.ts";
-import { isHeldByCheck } from "../../../../shared/domain/verdict/replicas.ts";
+import { isHeldByCheck, isUnseen } from "../../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import { isJob } from "../../../orchestrator/policy.ts";
 import { homedVolumesOf } from "../../../volumes/policy.ts";
 import { tiedFoldersOf, tieFactsOf } from "../../../volumes/ties.ts";
+import { nodesIn } from "../verdicts/verdicts.ts";
 import {
   endedTrouble,
   failedWakeTrouble,
@@ -29,7 +30,7 @@ export interface CheckedService {
   readonly homes: readonly VolumeHome[];
   /** Like "shop_db runs 0 of 1 replicas". Undefined if no replica is missing. */
   readonly shortage: string | undefined;
-  /** True if the service should run, and no task does so for long. */
+  /** True if the service should run, and no task does so for long. One that Skep can't see may. */
   readonly isOut: boolean;
   /** True if no task serves since a member has gone, and another one could take over. */
   readonly awaitsTakeover: boolean;
@@ -106,6 +107,9 @@ function shortageOf(scene: ServiceScene): Pick<CheckedService, "shortage" | "isO
   const doomed = loops.flatMap(({ slot }) => tasks.successors.get(slot) ?? []);
   const sound = Math.max(0, ready - doomed.filter((task) => tally.runs(task)).length);
   if (sound >= wanted) return { shortage: undefined, isOut: false };
+  const unseen = scene.replicas.gaps.filter((gap) => isUnseen(gap, nodesIn(scene.tx))).length;
+  if (unseen > 0)
+    return { shortage: `Skep can't see ${unseen} of ${wanted} replicas of ${name}`, isOut: false };
   const shortage = loops.some(({ longestMs }) => longestMs !== undefined)
     ? `${name} has ${sound} of ${wanted} replicas that stay up`
     : scene.replicas.gaps.some(isHeldByCheck)

@@ -2,6 +2,7 @@
 
 import { serveOf } from "../../../../shared/domain/labels/check-labels.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
+import { isAnswering } from "../../../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service, Task } from "../../../../shared/domain/objects.ts";
 import { isHeldForMigration } from "../../../../shared/domain/specs/migration-stage.ts";
 import { isHeld, servedSpec } from "../../../../shared/domain/specs/served-spec.ts";
@@ -62,5 +63,6 @@ export function taskFacts(task: Task): TaskFacts {
 export function nodeFacts(node: Node): NodeFacts {
   const { spec, status } = node;
   const name = spec.Name || hostnameOf(node);
-  return { name, state: status.state, availability: spec.Availability ?? "active", traits: node };
+  const availability = spec.Availability ?? "active";
+  return { name, state: status.state, isAnswering: isAnswering(node), availability, traits: node };
 }
