@@ -20,8 +20,10 @@ export interface Kind {
   /** The drawn victim by default. `pair` adds its peer. */
   readonly hits?: "pair" | "database" | "all";
   readonly isHarmless?: true;
-  /** The cluster works, and the application answers with errors of its own. */
+  /** The cluster works, and the application answers some requests with errors of its own. */
   readonly isOfApplication?: true;
+  /** The application fails all requests, which the edges confirm after a minute. */
+  readonly isConfirmed?: true;
   /** The service whose tasks a harmless load may replace. */
   readonly deploys?: string;
   cause(target: Target): Promise<Repair> | Repair;

@@ -57,7 +57,7 @@ function createConfig(target: Target, name: string): Promise<string> {
 
 const SEND: Record<Check, (target: Target, id: string) => Promise<unknown>> = {
   page: (target) => visit(target, "/", "shop"),
-  download: (target) => visit(target, "/large", LARGE),
+  download: (target) => visit(target, "/large/", LARGE),
   write: (target, id) => visit(target, `/cgi-bin/write?${id}`, id, LARGE),
   read: (target) => visit(target, "/cgi-bin/read", LARGE),
   api: createConfig,

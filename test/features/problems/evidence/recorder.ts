@@ -58,9 +58,9 @@ export class Recorder {
     while (this.#end === undefined) {
       const startMs = Date.now();
       const { code: exitCode, stdout } = await host.skep("status", "--json");
-      const { problems = [], notices = [] } = JSON.parse(stdout || "{}");
+      const { problems = [], notices = [], services = [] } = JSON.parse(stdout || "{}");
       const endMs = Date.now();
-      this.#readings.push({ host: host.name, startMs, endMs, exitCode, problems, notices });
+      this.#readings.push({ host: host.name, startMs, endMs, exitCode, problems, notices, services });
       await pause(STATUS_PAUSE_MS);
     }
   }

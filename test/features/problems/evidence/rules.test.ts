@@ -3,6 +3,7 @@ import {
   acknowledged,
   CHECKS,
   disturbances,
+  falseOutages,
   judgeFault,
   judgeLoad,
   judgeRepair,
@@ -55,6 +56,16 @@ test.each([
   const notices = [{ kind, nodes: [], services: [{ name: "web" }] }];
   const trace = traceOf(60, always, () => ({ ...GREEN, notices }));
   expect(judgeFault(trace, 0, { ...BLAME, isNoticeEnough }).kind).toBe(expected);
+});
+
+test.each([
+  ["a service whose check succeeds is not called down", never, 1],
+  ["a service whose check fails may be called down", always, 0],
+  ["so may one that has just come back", (second) => second < 25, 0],
+])("%s", (_, fails, count) => {
+  const services = [{ name: "db", state: "down" }];
+  const trace = { ...traceOf(40, fails, () => ({ ...NAMED, services })), hosts: ["a"] };
+  expect(falseOutages(trace, { db: "write" })).toHaveLength(count);
 });
 
 describe("during a fault", () => {

@@ -1,5 +1,6 @@
 /** Judges what `skep status` has said by what the observer has seen. README.md has the rules. */
 import type { Notice, Problem } from "../../../../shared/domain/verdict/problem.ts";
+import type { Verdict } from "../../../../shared/domain/verdict/verdict.ts";
 
 export const SITE_CHECKS = ["page", "write", "download", "read"] as const;
 export const CHECKS = [...SITE_CHECKS, "api"] as const;
@@ -24,6 +25,7 @@ export interface Reading {
   readonly exitCode: number;
   readonly problems: readonly Problem[];
   readonly notices: readonly Notice[];
+  readonly services: readonly Verdict[];
 }
 
 /** All that was seen since a draw began, in the order in which it ended. */
@@ -41,6 +43,8 @@ export interface Blame {
   readonly witnesses: readonly string[];
   /** The fault lies within the application, so a notice may name it instead of a problem. */
   readonly isNoticeEnough?: boolean;
+  /** The status names the fault only after a minute of failures, so it gets more time. */
+  readonly isConfirmed?: boolean;
 }
 
 export type Ruling =
@@ -50,6 +54,7 @@ export type Ruling =
   | { readonly kind: "violated"; readonly reason: string };
 
 const LIMIT_MS = 60_000;
+const CONFIRMED_LIMIT_MS = 80_000;
 /** Failures that lie closer together belong to one outage. */
 const QUIET_MS = 20_000;
 /** Harm may begin only with the next pass of a loop, which takes up to 30 s. */
@@ -66,7 +71,8 @@ export function judgeFault(trace: Trace, causedMs: number, blame: Blame): Ruling
     isGreen(reading)
       ? blame.isNoticeEnough === true && names(errorNotices(reading), blame)
       : !blame.witnesses.includes(reading.host) || names(reading.problems, blame);
-  const wrong = readingsInLongOutage(trace).find((reading) => !isRight(reading));
+  const limitMs = blame.isConfirmed ? CONFIRMED_LIMIT_MS : LIMIT_MS;
+  const wrong = readingsInLongOutage(trace, limitMs).find((reading) => !isRight(reading));
   if (wrong !== undefined) return missedOutage(wrong);
 
   const sinceMs = steadySince(trace.readings, blame.witnesses, isRight);
@@ -103,6 +109,37 @@ export function judgeLoad({ readings, hosts }: Trace): Ruling {
   return steadySince(readings, hosts, isGreen) === undefined ? OPEN : { kind: "passed" };
 }
 
+/**
+ * Finds the services that a status calls down, while their check has succeeded at one host for the
+ * 20 s before it, and once more after it.
+ */
+export function falseOutages(
+  { outcomes, readings, hosts }: Trace,
+  checks: Readonly<Record<string, Check>>,
+): readonly string[] {
+  const worksAround = ({ startMs, endMs }: Reading, check: Check, host: string): boolean => {
+    const own = outcomes.filter((one) => one.check === check && one.host === host);
+    const first = own.findLast((one) => one.endMs <= startMs - QUIET_MS);
+    const last = own.find((one) => one.startMs >= endMs);
+    if (first === undefined || last === undefined) return false;
+    const between = own.filter((one) => one.endMs >= first.endMs && one.startMs <= last.startMs);
+    return !between.some(isFailure);
+  };
+  return Object.entries(checks).flatMap(([name, check]) => {
+    const wrong = readings.find(
+      (one) => callsDown(one, name) && hosts.some((host) => worksAround(one, check, host)),
+    );
+    return wrong ? `${name} works, but is called down: ${describeReading(wrong)}` : [];
+  });
+}
+
+function callsDown({ services, problems }: Reading, name: string): boolean {
+  const verdict = services.find((one) => one.name === name);
+  const outages = problems.flatMap(({ impact }) => impact?.outages ?? []);
+  const isOut = outages.some((one) => one.service === verdict?.id && one.endedMs === undefined);
+  return isOut || verdict?.state === "down";
+}
+
 /** What harmless load must leave as it is. */
 export interface Census {
   readonly term: number;
@@ -126,8 +163,8 @@ export function acknowledged(outcomes: readonly Outcome[], check: Check): readon
   return outcomes.filter((one) => one.check === check && !isFailure(one)).map(({ id }) => id);
 }
 
-/** Returns the readings that began 60 s or more into an outage, and that the outage outlasted. */
-function readingsInLongOutage({ outcomes, readings }: Trace): readonly Reading[] {
+/** Returns the readings that began this long into an outage, and that the outage outlasted. */
+function readingsInLongOutage({ outcomes, readings }: Trace, limitMs = LIMIT_MS): readonly Reading[] {
   const outages: Outcome[][] = [];
   for (const failure of outcomes.filter(isFailure)) {
     const outage = outages.at(-1);
@@ -137,7 +174,7 @@ function readingsInLongOutage({ outcomes, readings }: Trace): readonly Reading[]
   return outages.flatMap((outage) =>
     readings.filter(
       ({ startMs, endMs }) =>
-        startMs >= outage[0].endMs + LIMIT_MS && outage.some((one) => one.startMs >= endMs),
+        startMs >= outage[0].endMs + limitMs && outage.some((one) => one.startMs >= endMs),
     ),
   );
 }

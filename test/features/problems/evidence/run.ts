@@ -2,6 +2,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { Host, Hosts } from "../../../lib/hosts.ts";
 import { ACCIDENTS } from "./accidents.ts";
+import { APPLICATIONS } from "./applications.ts";
 import type { Draw } from "./draws.ts";
 import { FAULTS } from "./faults.ts";
 import type { Kind, Kinds, Target } from "./kind.ts";
@@ -13,6 +14,7 @@ import {
   acknowledged,
   type Blame,
   disturbances,
+  falseOutages,
   judgeFault,
   judgeLoad,
   judgeRepair,
@@ -33,6 +35,7 @@ export const GROUPS: Readonly<Record<string, Kinds>> = {
   faults: FAULTS,
   mishaps: MISHAPS,
   accidents: ACCIDENTS,
+  applications: APPLICATIONS,
   loads: LOADS,
 };
 export const KINDS: Kinds = Object.assign({}, ...Object.values(GROUPS));
@@ -114,6 +117,7 @@ async function playDraw(stage: Stage, draw: Draw, number: number): Promise<boole
     describeRuling("green", after, repairedMs),
   ];
   note(columns.join(" | "));
+  await report(falseOutages(trace, { [WEB]: "page", [DATABASE]: "write" }));
 
   if (after.kind === "violated") {
     if (!stage.keepGoing) return false;
@@ -171,6 +175,7 @@ function blameFor(kind: Kind, target: Target): Blame {
     names: [...victims, WEB, DATABASE],
     witnesses: spared.length > 0 ? spared : victims,
     isNoticeEnough: kind.isOfApplication,
+    isConfirmed: kind.isConfirmed,
   };
 }
 

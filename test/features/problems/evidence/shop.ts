@@ -8,10 +8,10 @@ export const LARGE_BYTES = 16_000;
 
 const SERVE_SITE = `#!/bin/sh
 set -e
-mkdir -p /tmp/www/cgi-bin
+mkdir -p /tmp/www/cgi-bin /tmp/www/large
 cd /tmp/www
-echo shop >index.html
-head -c ${LARGE_BYTES} /dev/zero | tr '\\0' x >large
+echo shop | tee healthy >index.html
+head -c ${LARGE_BYTES} /dev/zero | tr '\\0' x >large/index.html
 cp /bin/query cgi-bin/read
 cp /bin/query cgi-bin/write
 exec httpd -f -p 8000
@@ -49,7 +49,7 @@ export const STACK = {
       command: ["serve-site"],
       init: true,
       stop_signal: "SIGTERM",
-      healthcheck: healthcheck("wget", "-qO", "/dev/null", "http://127.0.0.1:8000/"),
+      healthcheck: healthcheck("wget", "-qO", "/dev/null", "http://127.0.0.1:8000/healthy"),
       deploy: { replicas: 3, labels: { "skep.http": `${SITE}:8000` } },
     },
   },
