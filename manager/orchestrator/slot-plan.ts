@@ -19,6 +19,7 @@ import { succeeds } from "../../shared/domain/tasks/successor.ts";
 import { PORT_WAIT_MS, takenPortOf } from "../../shared/domain/tasks/taken-port.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { isLostRun } from "../features/cron/scheduled-job.ts";
+import { hasLeftRoom, keepsRoom } from "../scheduler/places.ts";
 import { serviceForTask } from "./canary-plan.ts";
 import type { Goal, Plan } from "./context.ts";
 import { AT_ONCE, NEVER } from "./failover.ts";
@@ -200,7 +201,10 @@ export function planReaping(plan: Plan, slot: Slot): void {
   const past = kept.slice(0, -1).filter((task) => isPast(task) && isOver(task));
   const working = past.length === 0 ? undefined : lastWorking(plan, slot.key);
   const proof = working && lastProven(plan, service, slot.tasks);
-  const ended = past.filter((task) => task !== working && task !== proof && !task.runsAgain);
+  // It tells the scheduler which room the slot keeps.
+  const isBetween = past.length > 0 && keepsRoom(service.spec) && !kept.some(isOnNode);
+  const left = isBetween ? past.findLast(hasLeftRoom) : undefined;
+  const ended = past.filter((task) => ![working, proof, left].includes(task) && !task.runsAgain);
   const limit = historyLimitOf(service.spec, plan.context.historyLimit);
   for (const task of ended.slice(0, Math.max(0, ended.length + 1 - limit))) remove(task);
 }

@@ -67,7 +67,7 @@ test("three tasks on two GPUs: the third gets a card only when a task has ended"
   const first = scheduling.tasks.get("t0") ?? expect.unreachable();
   for (const state of ["running", "shutdown"] as const) {
     expect(scheduling.nodeOf("t2")).toBe("");
-    scheduling.put({ ...first, desiredState: "shutdown", status: { ...first.status, state } });
+    scheduling.put({ ...first, desiredState: "remove", status: { ...first.status, state } });
     scheduling.run();
     expect(cardsInUse()[2]).toBe(state === "shutdown" ? cards[0] : undefined);
   }

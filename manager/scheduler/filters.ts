@@ -234,7 +234,7 @@ function missingResources({ nanoCpus, memoryBytes, generic }: Room, node: Schedu
   }
   if (memoryBytes > 0 && memoryBytes > node.freeMemoryBytes) {
     missing.push(
-      `${formatBytesRoundedDown(memoryBytes)} needed, ${formatBytesRoundedDown(node.freeMemoryBytes)} free`,
+      `${formatBytesRoundedDown(memoryBytes)} of memory needed, ${formatBytesRoundedDown(node.freeMemoryBytes)} free`,
     );
   }
   const isMet = (need: GenericNeed): boolean => {

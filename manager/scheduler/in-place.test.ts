@@ -66,7 +66,7 @@ test("a new task starts first where another node is free", () => {
 });
 
 test("a new task waits for the node that a stopping task leaves", () => {
-  const stopping = { slot: 2, nodeId: "b", desired: "shutdown", ports: [hostPort(80)] } as const;
+  const stopping = { slot: 2, nodeId: "b", desired: "remove", ports: [hostPort(80)] } as const;
   const others = [task("stops", "web", { ...stopping, state: "running" })];
   const s = updated(PORT, { nodes: [node("a"), node("b")], others });
   expect(s.nodeOf("next")).toBe("");

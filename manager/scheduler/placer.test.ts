@@ -322,7 +322,7 @@ describe("ResourceConstraint", () => {
     expect(s.errOf("t3")).toBe("no suitable node (insufficient resources on 2 nodes)");
     const holder = [...s.tasks.values()].find((t) => t.assignedGeneric[0]?.value === "u2");
     if (holder === undefined) throw new Error("no task got u2");
-    s.put({ ...holder, status: { ...holder.status, state: "complete" } });
+    s.put({ ...holder, desiredState: "remove", status: { ...holder.status, state: "shutdown" } });
     s.run();
     expect(s.tasks.get("t3")?.assignedGeneric).toEqual([{ kind: "gpu", value: "u2", count: 1 }]);
   });

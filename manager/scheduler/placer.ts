@@ -119,6 +119,7 @@ export class Placer {
     this.#explanations.clear();
     this.#vacancies = undefined;
     this.#view.journal.trim(1024 + 2 * this.#view.nodeCount);
+    this.#view.kept.refresh();
     const { volumes } = this.#view;
     volumes.touched.clear();
     if (volumes.revision !== this.#volumesRevision) this.#view.retryAll();
@@ -139,7 +140,7 @@ export class Placer {
     const placements = [...result.placements];
     for (const { task } of [...group.tasks.values()]) {
       if (placements.length === limit) return { placements, exhausted: false };
-      const placement = this.#placeInPlace(task, now, orSick);
+      const placement = this.#view.kept.without(task, () => this.#placeInPlace(task, now, orSick));
       if (placement !== undefined) placements.push(placement);
     }
     return { ...result, placements, exhausted: group.tasks.size > 0 };
@@ -180,7 +181,8 @@ export class Placer {
     // Tried again when the spec arrives.
     if (requirements === undefined) return { placements: [], exhausted: false };
     const batch = { group, requirements, records: group.tasks.values(), limit, now, orSick };
-    return group.hasSuccessors ? this.#placeSuccessors(batch) : this.#placeBatch(batch);
+    const hasSuccessors = group.hasSuccessors || this.#view.kept.mayServe(group.service.id);
+    return hasSuccessors ? this.#placeSuccessors(batch) : this.#placeBatch(batch);
   }
 
   /** Decides for each successor as if its predecessor had ended, and then for the other tasks. */
@@ -194,7 +196,7 @@ export class Placer {
       if (left === 0) break;
       const before = record.reason?.err;
       record.reason = undefined;
-      if (view.successors.predecessorOf(record.task) !== undefined) {
+      if (view.hasPredecessor(record.task)) {
         view.withoutPredecessor(record.task, () => {
           const result = this.#placeBatch({ ...batch, records: [record] });
           if (result.placements.length === 0) record.reason ??= this.#refusals(group, requirements);

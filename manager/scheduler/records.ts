@@ -3,7 +3,7 @@
  * services are most of a placement's cost.
  */
 
-import type { Task } from "../../shared/domain/objects.ts";
+import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskError } from "../../shared/domain/task-reasons/words.ts";
 import type { ServiceId, TaskId } from "../../shared/util/ids.ts";
@@ -30,7 +30,7 @@ export class ServiceRecord {
   readonly specs: SmallMap<number, SpecRecord> = new SmallMap();
   groups = 0;
   /** Undefined while only the service's tasks are known. */
-  current: number | undefined = undefined;
+  current: Service | undefined = undefined;
   /** Why none of its tasks may be placed yet. */
   waitsFor: TaskError | undefined = undefined;
   /** True while an update or rollback may start new tasks before old ones stop. */

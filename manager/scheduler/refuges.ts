@@ -4,7 +4,6 @@ import type { Task } from "../../shared/domain/objects.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { needsOf } from "../volumes/claim.ts";
 import { rejectionOf } from "./filters.ts";
-import { choose } from "./generic-resources.ts";
 import type { Requirements } from "./requirements.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
@@ -49,10 +48,7 @@ export class Refuges {
     const copy = guests.length === 0 ? node : node.copy();
     let ours = this.#view.tasksOn(task.serviceId, node.slot);
     for (const guest of guests) {
-      const { room } = guest.requirements.class;
-      copy.reserve(room.nanoCpus, room.memoryBytes);
-      copy.occupyHostPorts(room.hostPorts);
-      copy.claimGeneric(guest.task.id, choose(copy.freeGeneric, room.generic));
+      copy.take(guest.task.id, guest.requirements.class.room);
       if (guest.task.serviceId === task.serviceId) ours++;
     }
     return rejectionOf(requirements.class, copy, ours, requirements.maxReplicas) === undefined;

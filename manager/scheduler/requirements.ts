@@ -39,6 +39,12 @@ export function hostPortsOf(ports: readonly Port[]): readonly string[] {
     .map((port) => `${port.protocol}/${port.publishedPort}`);
 }
 
+/** @param hostPorts as hostPortsOf gives them */
+export function roomOf(spec: TaskSpec, hostPorts: readonly string[]): Room {
+  const { NanoCPUs = 0, MemoryBytes = 0 } = spec.Resources?.Reservations ?? {};
+  return { nanoCpus: NanoCPUs, memoryBytes: MemoryBytes, generic: genericOf(spec), hostPorts };
+}
+
 /** Equal requirements are one object: most services of many are alike. */
 const known: Map<string, Requirements> = new Map();
 const MOST_KNOWN = 10_000;
@@ -49,16 +55,10 @@ export function parseRequirements(
   hostPorts: readonly string[],
   context: Omit<Context, "room">,
 ): Requirements {
-  const { Resources, Placement } = spec;
-  const room = {
-    nanoCpus: Resources?.Reservations?.NanoCPUs ?? 0,
-    memoryBytes: Resources?.Reservations?.MemoryBytes ?? 0,
-    generic: genericOf(spec),
-    hostPorts,
-  };
+  const room = roomOf(spec, hostPorts);
   const demands = demandsOf(spec, { ...context, room });
   const key = keyOf(demands);
-  const maxReplicas = Placement?.MaxReplicas ?? 0;
+  const maxReplicas = spec.Placement?.MaxReplicas ?? 0;
   const spreads = spreadsOf(spec);
   const own = maxReplicas > 0 || spreads.length > 0;
   const name = own ? `${key} ${JSON.stringify([maxReplicas, spreads])}` : key;
@@ -80,7 +80,7 @@ function keyOf(demands: Demands): string {
   return key;
 }
 
-function spreadsOf({ Placement }: TaskSpec): readonly string[] {
+export function spreadsOf({ Placement }: TaskSpec): readonly string[] {
   if (!Placement?.Preferences) return NONE;
   const labels = Placement.Preferences.map(({ Spread }) => Spread?.SpreadDescriptor ?? "");
   return labels.filter((label) => /^(node|engine)\.labels\../i.test(label));

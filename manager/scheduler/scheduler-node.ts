@@ -2,12 +2,14 @@
 import { sicknessOf } from "../../shared/domain/nodes/node-sickness.ts";
 import type { GenericResource, Node } from "../../shared/domain/objects.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
+import type { Room } from "./filters.ts";
 import type { GenericStock } from "./generic-resources.ts";
-import { release, withdraw } from "./generic-resources.ts";
+import { choose, release, withdraw } from "./generic-resources.ts";
 
 /**
  * INVARIANT: free amounts are the node's total less the reservations of its tasks from assigned to
- * running, including tasks that should stop. They are negative if the node has shrunk.
+ * running, including tasks that should stop, and less its kept places (kept-room.ts). They are
+ * negative if the node has shrunk.
  */
 export class SchedulerNode {
   /** Reused after the node's removal. */
@@ -56,6 +58,19 @@ export class SchedulerNode {
     for (const [taskId, claim] of this.#claims ?? []) copy.claimGeneric(taskId, claim);
     copy.#hostPorts = new Map(this.#hostPorts);
     return copy;
+  }
+
+  /** For room that no task has been assigned. The caller has checked that it is free. */
+  take(id: TaskId, room: Room): void {
+    this.reserve(room.nanoCpus, room.memoryBytes);
+    this.occupyHostPorts(room.hostPorts);
+    this.claimGeneric(id, choose(this.freeGeneric, room.generic));
+  }
+
+  giveBack(id: TaskId, room: Room): void {
+    this.reserve(-room.nanoCpus, -room.memoryBytes);
+    this.freeHostPorts(room.hostPorts);
+    this.releaseGeneric(id);
   }
 
   reserve(nanoCpus: number, memoryBytes: number): void {

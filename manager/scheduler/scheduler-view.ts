@@ -18,7 +18,9 @@ import type { Change, ReadTx } from "../store/types.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
 import { GroupQueue } from "./group-queue.ts";
 import { Journal } from "./journal.ts";
+import { KeptRoom } from "./kept-room.ts";
 import { KnownServices } from "./known-services.ts";
+import { keepsRoom } from "./places.ts";
 import {
   newRecord,
   type PendingGroup,
@@ -41,6 +43,7 @@ export class SchedulerView {
   readonly freshPreassigned: Set<TaskId> = new Set();
   readonly failures: FailureHistory = new FailureHistory();
   readonly volumes: VolumeView = new VolumeView();
+  readonly kept: KeptRoom = new KeptRoom(this);
   readonly sickNodes: Set<NodeId> = new Set();
   /** Rises with each change of a node. */
   topology = 0;
@@ -63,6 +66,7 @@ export class SchedulerView {
     tx.each("specRevision", (revision) => view.putSpecRevision(revision));
     for (const node of tx.all("node")) view.putNode(node);
     tx.each("task", (task) => view.putTask(task, now));
+    view.kept.refresh();
     return view;
   }
 
@@ -86,6 +90,10 @@ export class SchedulerView {
 
   node(id: NodeId): SchedulerNode | undefined {
     return this.#byId.get(id);
+  }
+
+  service(id: ServiceId): Service | undefined {
+    return this.#services.get(id)?.current;
   }
 
   tasksOn(serviceId: ServiceId, slot: number): number {
@@ -122,7 +130,10 @@ export class SchedulerView {
         break;
       case "task":
         if (change.after !== undefined) this.putTask(change.after, now);
-        else this.removeTask(change.before.id);
+        else {
+          this.kept.removeTask(change.before);
+          this.removeTask(change.before.id);
+        }
         break;
       default:
         break;
@@ -133,7 +144,9 @@ export class SchedulerView {
     this.#services.putNetwork(network);
   }
 
-  putService({ id, specVersion, spec, waitsFor, unmet = [], updateStatus, hold }: Service): void {
+  putService(service: Service): void {
+    const { id, specVersion, spec, waitsFor, unmet = [], updateStatus, hold } = service;
+    this.kept.putService(service);
     const record = this.#services.ensure(id);
     const isUpdating = updateStatus?.state.endsWith("completed") === false;
     // A global service's update completes without paused nodes, and reaches them later.
@@ -145,18 +158,19 @@ export class SchedulerView {
       record.waitsFor = waitsFor === undefined ? undefined : { err: waitsFor, reason };
       this.#retry(record);
     }
-    const previous = record.current;
+    const previous = record.current?.specVersion;
     if (previous !== undefined && previous !== specVersion) {
       this.failures.forgetSpec(specRevisionId(id, previous));
     }
-    record.current = specVersion;
+    record.current = service;
     this.#putSpec(record, specVersion, spec);
   }
 
   removeService({ id }: Service): void {
     const record = this.#services.get(id);
     if (record?.current === undefined) return;
-    const version = record.current;
+    this.kept.removeService(id);
+    const version = record.current.specVersion;
     record.current = undefined;
     this.#services.forgetSpec(record, version);
   }
@@ -167,7 +181,8 @@ export class SchedulerView {
 
   #removeSpecRevision({ id, serviceId, specVersion }: SpecRevision): void {
     const record = this.#services.get(serviceId);
-    if (record?.current === specVersion) return;
+    if (record?.current?.specVersion === specVersion) return;
+    if (record?.current === undefined) this.kept.removeService(serviceId);
     if (record !== undefined) this.#services.forgetSpec(record, specVersion);
     this.failures.forgetSpec(id);
   }
@@ -176,9 +191,16 @@ export class SchedulerView {
     const known = service.ensureSpec(version);
     if (known.spec !== undefined) return;
     known.spec = spec;
+    if (keepsRoom(spec)) this.#keepRoomOf(service);
     if (known.group !== undefined) this.fresh.add(known.group);
     for (const id of this.preassigned.keys()) this.freshPreassigned.add(id);
     if (this.#unresolved > 0) this.#resolveHoldings();
+  }
+
+  #keepRoomOf({ id, tasks, groups }: ServiceRecord): void {
+    if (!this.kept.follow(id) || tasks.size + groups === 0) return;
+    for (const { task } of this.#records.values())
+      if (task.serviceId === id) this.kept.putTask(task);
   }
 
   putNode(node: Node): void {
@@ -222,6 +244,7 @@ export class SchedulerView {
   /** Takes a stored task, or a new decision. */
   putTask(task: Task, now: Instant): void {
     this.volumes.putTask(task);
+    this.kept.putTask(task);
     const record = this.#records.get(task.id);
     const replaced = task.replaces ?? record?.task.replaces;
     this.#put(task, record, now);
@@ -264,6 +287,7 @@ export class SchedulerView {
     record.counted = true;
     this.#occupy(record, group?.service);
     this.#services.leaveGroup(record);
+    this.kept.putTask(task);
     if (task.replaces !== undefined) this.#recount(task.replaces, task.id);
   }
 
@@ -271,12 +295,24 @@ export class SchedulerView {
     const record = this.#records.get(id);
     if (record === undefined) return;
     this.volumes.removeTask(record.task);
+    this.kept.removeTask(record.task);
     this.#drop(id, record);
     if (record.task.replaces !== undefined) this.#recount(record.task.replaces, id);
   }
 
-  /** Calls `decide` while all that the task's predecessor holds counts as free. */
+  /** True if a task that stops for this one holds room, or one that has ended has left some. */
+  hasPredecessor(task: Task): boolean {
+    return (
+      this.successors.predecessorOf(task) !== undefined || this.kept.placesFor(task).length > 0
+    );
+  }
+
+  /** Calls `decide` while all that the task's predecessor holds or has left counts as free. */
   withoutPredecessor<R>(task: Task, decide: () => R): R {
+    return this.kept.without(task, () => this.#withoutHolder(task, decide));
+  }
+
+  #withoutHolder<R>(task: Task, decide: () => R): R {
     const old = this.successors.predecessorOf(task);
     if (old === undefined) return decide();
     this.#drop(old.task.id, old);

@@ -7,7 +7,7 @@ import { isAnswering } from "../../shared/domain/nodes/node-absence.ts";
 import { removalOf } from "../../shared/domain/nodes/node-removal.ts";
 import type { Service, Task, VolumeHome } from "../../shared/domain/objects.ts";
 import { isPerNode } from "../../shared/domain/specs/service-mode.ts";
-import type { TaskReason } from "../../shared/domain/task-reasons/reason.ts";
+import { lacksRoomAtHome, type TaskReason } from "../../shared/domain/task-reasons/reason.ts";
 import { otherError, type TaskError, taskError } from "../../shared/domain/task-reasons/words.ts";
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
@@ -211,7 +211,7 @@ function refusingNode(input: VolumeTask, one: SchedulerNode) {
   };
 }
 
-/** The advice begins with what keeps the newest data, and ends with an empty start. */
+/** The advice begins with what keeps the newest data. A lack of room is no reason to give them up. */
 function waitFor(
   input: VolumeTask,
   homes: readonly VolumeHome[],
@@ -228,8 +228,10 @@ function waitFor(
   const isKept = isKeeper(volumes, input.task);
   const lost = areUp || isKept ? undefined : recoveryAdvice(volumes, homes, now);
   const ways = isKept ? [scaleUp(input)] : areUp ? waysWhileUp(input, homes, keepers) : [];
-  const last = lost?.isPending ? undefined : emptyStart(volumes, names);
+  const isFull = areUp && lacksRoomAtHome(cause);
+  const last = lost?.isPending || isFull ? undefined : emptyStart(volumes, names);
   const sentences = [
+    isFull && "It starts when that node has room.",
     lost?.text,
     ...ways.map(({ aim, command }) => `${aim}: \`${command}\`.`),
     last &&

@@ -91,7 +91,9 @@ describe.each(KINDS)("a service with %s", (_, spec) => {
     await cluster.update("s", reserving(5));
     await cluster.run(25);
     expect(status().state).toBe("paused");
-    expect(status().message).toMatch(/insufficient resources on \d node|5 GiB needed, 4 GiB free/);
+    expect(status().message).toMatch(
+      /insufficient resources on \d node|5 GiB of memory needed, 4 GiB free/,
+    );
     await cluster.store.update((tx) => {
       const back = rolledBackService(service(), undefined, cluster.clock.now());
       tx.update("service", back.service);
@@ -245,7 +247,7 @@ describe("a successor", () => {
 const NO_PATH = mounting([{ Type: "bind", Source: "/no", Target: "/no" }]).TaskTemplate;
 const HOPELESS = [
   ["a bad mount", { TaskTemplate: NO_PATH }, /bind source path does not exist/],
-  ["no room", reserving(5), /insufficient resources|5 GiB needed/],
+  ["no room", reserving(5), /insufficient resources|5 GiB of memory needed/],
 ];
 const GLOBAL = { Mode: { Global: {} } };
 

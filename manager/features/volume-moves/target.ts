@@ -4,7 +4,6 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node, VolumeMove } from "../../../shared/domain/objects.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { countBranches } from "../../scheduler/explain-nodes.ts";
-import { choose } from "../../scheduler/generic-resources.ts";
 import type { SchedulerNode } from "../../scheduler/scheduler-node.ts";
 import type { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import { refusalOf } from "../../scheduler/volume-choice.ts";
@@ -50,10 +49,7 @@ export function arrivalsOf(
 function occupy(view: SchedulerView, node: SchedulerNode, sharer: Sharer): void {
   const task = standInFor(sharer, sharer.keptVersion);
   const room = sharer.isActive ? view.requirementsOf(task)?.class.room : undefined;
-  if (room === undefined) return;
-  node.reserve(room.nanoCpus, room.memoryBytes);
-  node.occupyHostPorts(room.hostPorts);
-  node.claimGeneric(task.id, choose(node.freeGeneric, room.generic));
+  if (room !== undefined) node.take(task.id, room);
 }
 
 /** Says why the sharers can't all run on the node. */
@@ -68,6 +64,9 @@ export function targetObstacle(
   if (copy === undefined) return `${hostname} was removed`;
   const { Availability = "active" } = node.spec;
   if (Availability !== "active") return `the availability of ${hostname} is ${Availability}`;
+  for (const place of new Set(sharers.flatMap((one) => view.kept.placesFor(standInFor(one))))) {
+    if (place.node.node.id === node.id) copy.giveBack(place.ended.id, place.room);
+  }
   for (const sharer of arrivals) occupy(view, copy, sharer);
   // A sharer that is stopped needs room only when its turn comes, so those are tried first.
   for (const sharer of sharers.toSorted((a, b) => Number(a.isActive) - Number(b.isActive))) {

@@ -65,11 +65,16 @@ export function isRefusedBy(
   return reason.refusals.some(({ filter }) => filters.includes(filter));
 }
 
+const ROOM_FILTERS: readonly FilterName[] = ["resources", "hostPort", "maxReplicas"];
+
+/** True if the task's data are within reach, but their node has no room for it. */
+export function lacksRoomAtHome(reason: TaskReason | undefined): boolean {
+  return isKind(reason, "home") && ROOM_FILTERS.some((filter) => filter === reason.filter);
+}
+
 /** True if the task lacks resources, a port, a place or an address that other tasks have. */
 export function lacksRoom(reason: TaskReason | undefined): boolean {
-  return (
-    isRefusedBy(reason, "resources", "hostPort", "maxReplicas") || isKind(reason, "no-address")
-  );
+  return isRefusedBy(reason, ...ROOM_FILTERS) || isKind(reason, "no-address");
 }
 
 /** True if the task's node has stopped it, because its health check failed. */

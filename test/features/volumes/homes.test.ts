@@ -174,18 +174,6 @@ describe("a task waits for its home", () => {
     ["it was removed", (cluster, home) => cluster.removeNode(home)],
     ["its availability is drain", (cluster, home) => cluster.setAvailability(home, "drain")],
     [
-      "4 GiB needed, 2 GiB free",
-      async (cluster, home) => {
-        await cluster.changeNode(
-          home,
-          described({ resources: { nanoCpus: 1e9, memoryBytes: 2 * GIB, generic: [] } }),
-        );
-        cluster.machine(home).endAll(255);
-        await cluster.run(1);
-        await cluster.update("db", reserving(4));
-      },
-    ],
-    [
       "node.id==d is not true of it",
       async (cluster, home) => {
         cluster.machine(home).endAll(255);
@@ -217,6 +205,22 @@ describe("a task waits for its home", () => {
       `host-${home}`,
       `db.1 started on host-${next} with a new volume data; the earlier data are on host-${home}`,
     ]);
+  });
+
+  test("when that has too little memory, and is offered only a move", async () => {
+    const { cluster, home } = await withDb();
+    await cluster.addNode("d");
+    const resources = { nanoCpus: 1e9, memoryBytes: 2 * GIB, generic: [] };
+    await cluster.changeNode(home, described({ resources }));
+    cluster.machine(home).endAll(255);
+    await cluster.run(1);
+    await cluster.update("db", reserving(4));
+    await cluster.run(40);
+    expect(cluster.reasonOf("db")).toBe(
+      `waits for volume data on host-${home} (4 GiB of memory needed, 2 GiB free). ` +
+        "It starts when that node has room. " +
+        "To take the data to another node: `skep volume move data host-d`.",
+    );
   });
 
   test("and starts there when the node has rebooted", async () => {

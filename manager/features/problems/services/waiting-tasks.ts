@@ -28,6 +28,7 @@ import type { NodeId } from "../../../../shared/util/ids.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import { subjectOfNode } from "../../../checks/finding.ts";
 import { gistOf, reasonText, sentence } from "../../../checks/wording.ts";
+import { describeHolders } from "../../../scheduler/room-holders.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../../volumes/advice.ts";
 import { dataChoice } from "../../../volumes/alternatives.ts";
 import { binds, isTiedVolume } from "../../../volumes/home.ts";
@@ -136,8 +137,26 @@ export function waitingTrouble(scene: ServiceScene, task: Task): Trouble | undef
   // The check of stalled starts finds a handover that does not end.
   if (mayPass) return undefined;
   if (!scene.hasLasted(kind, scene.service.id, NO_PLACE_MS, task.id)) return undefined;
-  if (homes.length > 0) return volumeTrouble(scene, task, homes);
-  return { ...noPlace(scene, error), kind, sinceMs: task.meta.createdMs };
+  const trouble: Trouble =
+    homes.length > 0
+      ? volumeTrouble(scene, task, homes)
+      : { ...noPlace(scene, error), kind, sinceMs: task.meta.createdMs };
+  return withHolders(scene, task, trouble);
+}
+
+/** For a task that lacks room on the only node that can run it. */
+function withHolders({ tx, service, name }: ServiceScene, task: Task, trouble: Trouble): Trouble {
+  const holders = describeHolders(tx, service, task);
+  if (holders === undefined) return trouble;
+  const text =
+    "Make room on that node: scale those services down, move them, or let them reserve less.";
+  const { sharedKey } = trouble;
+  return {
+    ...trouble,
+    ...(sharedKey !== undefined && { sharedKey: `${sharedKey} ${holders}` }),
+    cause: `${trouble.cause} ${holders}`,
+    next: { text, command: sh`skep why ${name}` },
+  };
 }
 
 /** Few services have the record, and a view of all volumes is costly. */
