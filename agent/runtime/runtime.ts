@@ -146,7 +146,10 @@ export type RuntimeEvent =
 export interface UsageSample {
   readonly taskId: TaskId;
   readonly cpuSeconds: number;
+  /** As `docker stats` shows it: with the cache of files that were read more than once. */
   readonly memoryBytes: number;
+  /** Without all that the kernel can reclaim. Absent if the kernel does not tell. */
+  readonly ownMemoryBytes?: number | undefined;
   readonly memoryLimitBytes: number;
   readonly networkRxBytes: number;
   readonly networkTxBytes: number;

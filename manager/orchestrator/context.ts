@@ -56,6 +56,8 @@ export interface PlanContext extends FailoverContext {
   readonly hasRefuge?: (task: Task) => boolean;
   /** See `LACKS_VOLUMES`. */
   readonly lacksVolumes?: ((task: Task) => boolean | undefined) | undefined;
+  /** See `RECENT_LOADS`. */
+  readonly recentLoadOf?: ((task: Task) => number | undefined) | undefined;
 }
 
 /** Checks one slot again, or the whole service without a key. */

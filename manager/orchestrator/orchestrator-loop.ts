@@ -18,7 +18,7 @@ import { planEnforcement, specToKeep, withoutPlacement } from "./enforcer.ts";
 import { type ActionGroup, executeGroup, onlyNewTasks } from "./orchestrator-actions.ts";
 import { OrchestratorView } from "./orchestrator-view.ts";
 import { reconcileService } from "./reconcile.ts";
-import { NEW_TASKS_A_WRITE } from "./replicated.ts";
+import { NEW_TASKS_A_WRITE, RECENT_LOADS } from "./replicated.ts";
 import { LACKS_VOLUMES } from "./slot-rescue.ts";
 import { Wakeups } from "./wakeups.ts";
 
@@ -39,7 +39,7 @@ export interface OrchestratorLoopOptions extends DutyOptions {
   readonly rng: Rng;
   /** Without it, every task is created without a node, and none leaves a sick node. */
   readonly scheduler?: NewTaskPlacer & { refuges(): Refuges };
-  /** Without it, no running task leaves a failing disk. */
+  /** Without it, no running task leaves a failing disk, and a scale-down ignores the load. */
   readonly views?: ViewReader;
 }
 
@@ -202,6 +202,7 @@ export class OrchestratorLoop {
         return this.#refuges?.admit(task) === true;
       },
       lacksVolumes: this.#options.views?.read(LACKS_VOLUMES),
+      recentLoadOf: this.#options.views?.read(RECENT_LOADS),
       maxSlots: this.#shares.get(id),
       now: clock.now(),
       leadingSince: this.#leadingSince,

@@ -1,6 +1,7 @@
 /** Replicas follow real load, down to zero. See test/features/autoscale/README.md. */
 import { afterAll, afterEach, beforeAll, describe } from "vitest";
 import { requests } from "../features/autoscale/requests.ts";
+import { room } from "../features/autoscale/room.ts";
 import { servers } from "../features/autoscale/servers.ts";
 import { usage } from "../features/autoscale/usage.ts";
 import { type ScaleWorld, startWorld } from "../features/autoscale/world.ts";
@@ -21,7 +22,7 @@ describe.skipIf(unavailable(...HOSTS_NEED, "redis", "prometheus", "wrk", "haprox
     });
     afterAll(() => world?.stop());
 
-    for (const [name, trials] of Object.entries({ requests, usage, servers })) {
+    for (const [name, trials] of Object.entries({ requests, usage, room, servers })) {
       describe(`${name}:`, () => trials(() => world));
     }
   },

@@ -18,6 +18,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
+import type { UsageSample } from "../../runtime/runtime.ts";
 
 type SignalsNode = Pick<
   CapabilityNode,
@@ -34,7 +35,7 @@ export class SignalsLoop {
   readonly #questions: QuestionsLoop<QuestionOrder>;
   readonly #sampler: Reconciler;
   #measured: ReadonlySet<ServiceId> = new Set();
-  #previous: { readonly atMs: Instant; readonly cpuSeconds: Map<TaskId, number> } | undefined;
+  #previous: { readonly atMs: Instant; readonly samples: Map<TaskId, UsageSample> } | undefined;
   #round = 0;
 
   constructor(node: SignalsNode, report: Report) {
@@ -87,14 +88,15 @@ export class SignalsLoop {
     const [atMs, previous] = [clock.now(), this.#previous];
     const seconds = (atMs - (previous?.atMs ?? atMs)) / 1_000;
     const rows = new Map([...this.#measured].map((id) => [id, [] as [TaskId, TaskUsage][]]));
-    for (const { taskId, cpuSeconds, memoryBytes } of samples) {
-      const used = cpuSeconds - (previous?.cpuSeconds.get(taskId) ?? Number.NaN);
+    for (const { taskId, cpuSeconds, memoryBytes, ownMemoryBytes, networkRxBytes } of samples) {
+      const before = previous?.samples.get(taskId);
       // A task's first sample gives no rate, and must not pass for an idle task.
-      if (!(used >= 0 && seconds > 0)) continue;
-      const cores = Math.round((used / seconds) * 1_000) / 1_000;
-      rows.get(serviceOf(taskId))?.push([taskId, [cores, memoryBytes]]);
+      if (before === undefined || cpuSeconds < before.cpuSeconds || seconds <= 0) continue;
+      const cores = Math.round(((cpuSeconds - before.cpuSeconds) / seconds) * 1_000) / 1_000;
+      const received = Math.max(0, networkRxBytes - before.networkRxBytes);
+      rows.get(serviceOf(taskId))?.push([taskId, [cores, ownMemoryBytes ?? memoryBytes, received]]);
     }
-    this.#previous = { atMs, cpuSeconds: new Map(samples.map((s) => [s.taskId, s.cpuSeconds])) };
+    this.#previous = { atMs, samples: new Map(samples.map((one) => [one.taskId, one])) };
     for (const [id, row] of rows) {
       const tasks = Object.fromEntries(row.slice(0, MAX_MEASURED_TASKS));
       this.#report(usageKey(id), { kind: "usage", round: ++this.#round, tasks });

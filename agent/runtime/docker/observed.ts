@@ -16,6 +16,7 @@ import type {
 } from "../../engine/engine-types.ts";
 import { firstProbeMs } from "../../health/health.ts";
 import type { HealthStatus, Observed, Runtime, UsageSample } from "../runtime.ts";
+import { ownMemoryOf } from "../usage/cgroup.ts";
 import { TASK_LABEL } from "./container-plan.ts";
 import { lacksNetwork } from "./rejection.ts";
 
@@ -220,6 +221,7 @@ export function usageFrom(taskId: TaskId, stats: EngineStats): UsageSample {
     taskId,
     cpuSeconds: (stats.cpu_stats?.cpu_usage?.total_usage ?? 0) / 1e9,
     memoryBytes: Math.max(0, (memory?.usage ?? 0) - cache),
+    ownMemoryBytes: ownMemoryOf((name) => memory?.stats?.[name]),
     memoryLimitBytes: memory?.limit ?? 0,
     networkRxBytes: networks.reduce((sum, network) => sum + (network.rx_bytes ?? 0), 0),
     networkTxBytes: networks.reduce((sum, network) => sum + (network.tx_bytes ?? 0), 0),

@@ -5,6 +5,7 @@ import {
   type CgroupPaths,
   containerFiles,
   number,
+  ownMemoryOf,
   parseCpuSeconds,
   parseIo,
   parseMemoryBytes,
@@ -16,6 +17,7 @@ import {
   usageFiles,
 } from "./cgroup.ts";
 import { readKernelCounter, readKernelFile } from "./kernel-file-driver.ts";
+import { field } from "./proc.ts";
 
 const CGROUP_ROOT = "/sys/fs/cgroup";
 /** For these files the kernel takes a lock that all cgroups share. */
@@ -67,6 +69,7 @@ async function readFiles(
     taskId,
     cpuSeconds: parseCpuSeconds(cpu ?? ""),
     memoryBytes: parseMemoryBytes(memory ?? "", stat ?? ""),
+    ownMemoryBytes: ownMemoryOf((name) => field(stat ?? "", name)),
     memoryLimitBytes: parseMemoryLimit(limit ?? ""),
     networkRxBytes: rx,
     networkTxBytes: tx,

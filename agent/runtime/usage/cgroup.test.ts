@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import {
   containerFiles,
   containerPaths,
+  ownMemoryOf,
   parseCpuSeconds,
   parseIo,
   parseMemoryBytes,
@@ -61,6 +62,18 @@ test.each([
 test("memory usage excludes the inactive file cache", () => {
   expect(parseMemoryBytes("100\n", "inactive_file 1\ntotal_inactive_file 30\n")).toBe(70);
   expect(parseMemoryBytes("100\n", "inactive_file 25\n")).toBe(75);
+});
+
+test.each([
+  [
+    "version 1",
+    { active_anon: 1, total_active_anon: 3, total_inactive_anon: 4, total_active_file: 60 },
+    7,
+  ],
+  ["version 2", { inactive_anon: 4, sock: 1, active_file: 60, slab_reclaimable: 20 }, 5],
+  ["a kernel without the entries", {}, undefined],
+])("a task's own memory has no cache in %s", (_name, stat, bytes) => {
+  expect(ownMemoryOf((name) => stat[name])).toBe(bytes);
 });
 
 test.each([

@@ -87,7 +87,28 @@ export function parseCpuSeconds(text: string): number {
   return micros === undefined ? number(text) / 1e9 : micros / 1e6;
 }
 
-/** Returns the memory in use without the reclaimable part, as the docker CLI does. */
+/** The entries of `memory.stat` that the kernel can't drop. The first two include tmpfs. */
+const OWN_MEMORY = [
+  "active_anon",
+  "inactive_anon",
+  "unevictable",
+  "kernel_stack",
+  "pagetables",
+  "slab_unreclaimable",
+  "sock",
+];
+
+/**
+ * Returns the memory without the caches of files and of folder entries, which grow up to the limit
+ * whatever the load is.
+ * @param entry returns a value of `memory.stat`. In version 1, the totals include cgroups below.
+ */
+export function ownMemoryOf(entry: (name: string) => number | undefined): number | undefined {
+  const parts = OWN_MEMORY.flatMap((name) => entry(`total_${name}`) ?? entry(name) ?? []);
+  return parts.length === 0 ? undefined : parts.reduce((sum, bytes) => sum + bytes);
+}
+
+/** Returns the memory in use without the inactive file cache, as the docker CLI does. */
 export function parseMemoryBytes(usage: string, stat: string): number {
   const inactive = field(stat, "total_inactive_file") ?? field(stat, "inactive_file") ?? 0;
   return Math.max(0, number(usage) - inactive);

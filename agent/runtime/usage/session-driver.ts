@@ -12,7 +12,7 @@ export async function readSessionUsage(
   session: number,
 ): Promise<UsageSample | null> {
   const entries = (await readdir("/proc")).filter((name) => /^\d+$/.test(name));
-  let [pids, ticks, pages] = [0, 0, 0];
+  let [pids, ticks, pages, ownKibibytes] = [0, 0, 0, 0];
   for (const entry of entries) {
     const stat = await readFile(`/proc/${entry}/stat`, "utf8").catch(() => "");
     // The list starts at the third field, because the second may hold spaces and brackets.
@@ -22,12 +22,17 @@ export async function readSessionUsage(
     // The last two fields count the time of children that have ended.
     for (const index of [11, 12, 13, 14]) ticks += Number(fields[index] ?? 0);
     pages += Number(fields[21] ?? 0);
+    const status = await readFile(`/proc/${entry}/status`, "utf8").catch(() => "");
+    for (const [, size] of status.matchAll(/^Rss(?:Anon|Shmem):\s+(\d+)/gm)) {
+      ownKibibytes += Number(size);
+    }
   }
   if (pids === 0) return null;
   return {
     taskId,
     cpuSeconds: ticks / TICKS_PER_SECOND,
     memoryBytes: pages * PAGE_BYTES,
+    ownMemoryBytes: ownKibibytes > 0 ? ownKibibytes * 1024 : undefined,
     memoryLimitBytes: 0,
     networkRxBytes: 0,
     networkTxBytes: 0,

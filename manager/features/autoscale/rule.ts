@@ -25,7 +25,7 @@ export interface Reading {
   readonly target: number;
   /** This is the known load of all tasks together. It is absent if nothing is known. */
   readonly total?: number;
-  /** So many running tasks are not in `total`, because they warm up or have sent no sample. */
+  /** So many running tasks are not wholly in `total`, because they start or have sent no sample. */
   readonly uncounted?: number;
   /** True if there is work that `total` does not show, such as a request between two samples. */
   readonly isActive?: boolean;

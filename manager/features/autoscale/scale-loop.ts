@@ -9,6 +9,7 @@ import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
+import { RECENT_LOADS } from "../../orchestrator/replicated.ts";
 import { runDuty } from "../../store/duty.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
@@ -49,6 +50,11 @@ export class ScaleLoop {
 
   start(): void {
     this.#ports.views.publish(SCALED_SERVICES, this.#services, this.#signal);
+    this.#ports.views.publish(
+      RECENT_LOADS,
+      (task) => this.#services.get(task.serviceId as ServiceId)?.usage.recentLoadOf(task),
+      this.#signal,
+    );
     this.#wake = runDuty(this.#ports, this.#signal, {
       load: (tx) => {
         this.#services.clear();

@@ -11,9 +11,10 @@ import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import type { ReadTx } from "../../store/types.ts";
 import type { DutyView } from "../../topics/duty-views.ts";
 import type { Policy, Query } from "./policy.ts";
-import { RequestMeter, UsageMeter } from "./readings.ts";
 import { runningTasks } from "./reporter.ts";
+import { RequestMeter } from "./request-meter.ts";
 import { type Decision, decide, freshMemory, type Reading, type Situation } from "./rule.ts";
+import { UsageMeter } from "./usage-meter.ts";
 
 export const SCALED_SERVICES: DutyView<ReadonlyMap<ServiceId, ScaledService>> = {
   name: "scaled services",
@@ -37,14 +38,14 @@ export class ScaledService {
   readonly points: ScalePoint[] = [];
   /** The last decision, and what it was made on. */
   last: { readonly situation: Situation; readonly decision: Decision } | undefined;
-  readonly #usage = new UsageMeter();
+  readonly usage: UsageMeter = new UsageMeter();
   readonly #requests = new RequestMeter();
 
   decide(tx: ReadTx, service: Service, policy: Policy, reports: Reports, now: Instant): Decision {
     const replicas = wantedReplicas(service);
     const running = runningTasks(tx, service);
     const { range, windowMs, requests, queries } = policy;
-    const readings = [...this.#usage.read(policy, running, (task) => reports.usageOf(task), now)];
+    const readings = [...this.usage.read(policy, running, (task) => reports.usageOf(task), now)];
     if (requests !== undefined) {
       const loads = reports.requestsOf(service.id);
       readings.push(this.#requests.read(requests, loads, replicas, reports.edgeProblem()));

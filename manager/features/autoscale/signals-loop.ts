@@ -81,7 +81,9 @@ export class LeaderSignals implements Reports {
     const askingNodes = new Set<NodeId>();
     for (const service of services) {
       const { usage = [], queries = [] } = policyOf(service.spec) ?? {};
-      for (const task of usage.length > 0 ? runningTasks(tx, service) : []) {
+      const running = runningTasks(tx, service);
+      // Whatever the signal, the usage tells which task to remove.
+      for (const task of usage.length > 0 || running.length > 1 ? running : []) {
         rowsOf(task).set(usageKey(service.id), { kind: "usage", serviceId: service.id });
       }
       for (const query of queries) {

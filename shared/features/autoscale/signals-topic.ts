@@ -55,8 +55,8 @@ export interface QuestionOrder {
 
 export type SignalOrder = UsageOrder | QuestionOrder;
 
-/** The cores that a task used in the last second, and its memory. */
-export type TaskUsage = readonly [cores: number, bytes: number];
+/** The cores that a task used in the last second, its own memory, and the bytes that it received. */
+export type TaskUsage = readonly [cores: number, bytes: number, receivedBytes: number];
 
 /** `round` counts up, so that an unchanged value arrives again and shows that it still holds. */
 export type SignalReport = { readonly round: number } & (
@@ -86,13 +86,15 @@ function parseValue(field: string, value: number | undefined): number {
   refuse(field, `${show(value)}: expected a number from 0 to ${MAX_VALUE}`);
 }
 
+/** For 0.6.0: its nodes report no traffic, so their tasks may have clients. */
+function parseUsage([cores, bytes, received = 1]: readonly number[]): TaskUsage {
+  return [parseValue("cores", cores), parseValue("bytes", bytes), parseValue("received", received)];
+}
+
 function parseReport(document: unknown, key: string): SignalReport {
   if (key.startsWith("usage/")) {
     const { round = 0, tasks = {} } = conform(document, USAGE, "usage");
-    const entries = Object.entries(tasks).map(([id, [cores, bytes]]): [string, TaskUsage] => [
-      id,
-      [parseValue("cores", cores), parseValue("bytes", bytes)],
-    ]);
+    const entries = Object.entries(tasks).map(([id, usage]) => [id, parseUsage(usage)] as const);
     if (entries.length > MAX_MEASURED_TASKS) {
       refuse("usage.tasks", `${entries.length} tasks: expected at most ${MAX_MEASURED_TASKS}`);
     }

@@ -1,10 +1,11 @@
 /**
  * Measures the time from a step in load to enough replicas, and a wake-up beside the engine's own
- * start of the same container.
+ * start of the same container. A simulation adds what each kind of program costs under each load.
  */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
+import { costOf, playDemand } from "../../features/autoscale/demand.ts";
 import { type ScaleWorld, scaling, startWorld } from "../../features/autoscale/world.ts";
 import { flag, type Values, whole } from "../../lib/options.ts";
 import { SITE_PORT } from "../../lib/site/app/echo.ts";
@@ -17,6 +18,7 @@ const OPTIONS = {
   rounds: whole("steps in load for each signal", 3, 0),
   wakes: whole("wake-ups from zero", 9, 0),
   replicas: whole("how many replicas a step needs", 4, 2),
+  seeds: whole("simulations of programs and loads", 5, 0),
   trace: flag("prints each wake-up's trace"),
 };
 type Settings = Values<typeof OPTIONS>;
@@ -133,10 +135,27 @@ async function wakeUps(
   );
 }
 
+/** Prints the means of the seeds. */
+async function simulations({ seeds }: Settings): Promise<void> {
+  const rows: Record<string, object> = {};
+  const outcomes = [];
+  for (let seed = 1; seed <= seeds; seed++) outcomes.push(...(await playDemand(seed)).outcomes);
+  for (const [name, alike] of Map.groupBy(outcomes, (one) => `${one.program}, load: ${one.load}`)) {
+    const cost = costOf({ seconds: alike.flatMap(({ seconds }) => seconds) });
+    rows[name] = {
+      "replica-seconds beyond the need": Math.round(cost.replicaSecondsBeyond / seeds),
+      "seconds below it": Math.round(cost.secondsBelow / seeds),
+    };
+  }
+  console.table(rows);
+}
+
 export const program = declare({
   needs: "debian",
   options: OPTIONS,
   async run(settings, run) {
+    if (settings.seeds > 0) await simulations(settings);
+    if (settings.wakes + settings.rounds === 0) return;
     const world = await startWorld(1);
     run.atEnd(() => world.stop());
     const visitor = new Visitor(world.manager.station);

@@ -8,7 +8,7 @@ import { AUTOSCALE } from "../../../manager/features/autoscale/feature.ts";
 import { SCALED_SERVICES } from "../../../manager/features/autoscale/scaled-service.ts";
 import { rangeIn } from "../../../manager/features/autoscale/writes.ts";
 import { EDGE_REPORTS } from "../../../manager/features/sites/edge-reports.ts";
-import { DutyViews } from "../../../manager/topics/duty-views.ts";
+import type { Task } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import type { Rows } from "../../../shared/domain/topic.ts";
@@ -29,20 +29,22 @@ export class ScaleCluster extends OrderCluster {
   readonly counts: number[] = [];
   /** These nodes keep their session, and report nothing new. */
   readonly silent = new Set<string>();
-  coresOf: (ageMs: number) => number = () => 0.01;
+  coresOf: (ageMs: number, task: Task) => number = () => 0.01;
+  /** The bytes that each task receives in a second. */
+  traffic = 9_000;
   answer: Answer = { value: 0 };
   /** The node `a` adds these to its usage. */
   forgedTasks: object = {};
   /** Each node that has no question gives this answer to the others' questions. */
   forgedAnswer: Answer | undefined;
-  readonly #views = new DutyViews();
   #topics = new HandTopics();
   #load = { open: 0, held: 0, total: 0 };
   #onEdge = (): void => {};
 
   static override async start(...specs: readonly ServiceSpec[]): Promise<ScaleCluster> {
     const cluster = new ScaleCluster();
-    const labelsOf = (id: string) => (id === "a" ? { "skep.edge": "on" } : {});
+    const labelsOf = (id: string) =>
+      id === "a" ? { "skep.edge": "on", zone: "x" } : { zone: "y" };
     await cluster.found(NODES.map((id) => node(id, { labels: labelsOf(id) })));
     const ingress = parseNetworkSpec({ Name: "ingress", Driver: "overlay", Ingress: true });
     await cluster.store.update((tx) => createNetwork(tx, "ingress" as NetworkId, ingress, []));
@@ -69,9 +71,9 @@ export class ScaleCluster extends OrderCluster {
         this.#onEdge = listener;
       },
     };
-    this.#views.publish(EDGE_REPORTS, edges, signal);
+    this.views.publish(EDGE_REPORTS, edges, signal);
     this.#topics = new HandTopics();
-    AUTOSCALE.actingDuty?.({ ...ports, views: this.#views, topics: this.#topics.leader }, signal);
+    AUTOSCALE.actingDuty?.({ ...ports, views: this.views, topics: this.#topics.leader }, signal);
   }
 
   get #orders(): ReadonlyMap<string, Rows<SignalOrder>> {
@@ -98,9 +100,9 @@ export class ScaleCluster extends OrderCluster {
           if (answer !== undefined) send(key, { id: order.id, answer });
         } else if (owner === nodeId) {
           const own = this.running("web").filter((task) => task.nodeId === nodeId);
-          const usage = own.map(({ id, status }) => [
-            id,
-            [this.coresOf(this.clock.now() - status.timestampMs), 0],
+          const usage = own.map((task) => [
+            task.id,
+            [this.coresOf(this.clock.now() - task.status.timestampMs, task), 0, this.traffic],
           ]);
           send(key, {
             tasks: { ...Object.fromEntries(usage), ...(nodeId === "a" && this.forgedTasks) },
@@ -124,7 +126,7 @@ export class ScaleCluster extends OrderCluster {
 
   report() {
     const service = this.service("web");
-    const scaled = this.#views.read(SCALED_SERVICES)?.get(service.id);
+    const scaled = this.views.read(SCALED_SERVICES)?.get(service.id);
     return this.store.view((tx) => describeScale(tx, service, rangeIn(service), scaled));
   }
 }

@@ -23,6 +23,44 @@ describe("CPU", () => {
     expect(cluster.counts).toEqual([2]);
   });
 
+  test.each([
+    [50, [1]],
+    [110, [1]],
+    // After two minutes, nothing tells the first task's start from load.
+    [200, [1, 2, 1]],
+  ])("of a new task's start of %i s asks for no other task", async (seconds, counts) => {
+    const cluster = await ScaleCluster.start(scaled("1..6", CPU));
+    cluster.traffic = 0;
+    cluster.coresOf = (ageMs) => (ageMs < seconds * 1_000 ? 1 : 0);
+    await cluster.run(2 * seconds + 30);
+    expect(cluster.counts).toEqual(counts);
+  });
+
+  test("of a start that pauses for a moment asks for no other task", async () => {
+    const cluster = await ScaleCluster.start(scaled("1..6", CPU));
+    cluster.traffic = 0;
+    cluster.coresOf = (ageMs) => (ageMs < 50_000 && ageMs % 10_000 < 8_000 ? 1 : 0);
+    await cluster.run(70);
+    expect(cluster.counts).toEqual([1]);
+  });
+
+  test("of a first task that has clients counts after half a minute", async () => {
+    const cluster = await ScaleCluster.start(scaled("1..6", CPU));
+    cluster.coresOf = () => 1;
+    await cluster.run(36);
+    expect(cluster.counts).toEqual([1, 2]);
+  });
+
+  test("of a new task whose start pauses counts as no more than that of an old one", async () => {
+    const cluster = await ScaleCluster.start(scaled("1..6", CPU));
+    await cluster.run(130);
+    cluster.coresOf = (ageMs) => (ageMs > 130_000 ? 1 / cluster.running("web").length : 0);
+    await cluster.run(8);
+    cluster.coresOf = (ageMs) => (ageMs > 130_000 ? 0.5 : ageMs > 10_000 ? 2 : 0);
+    await cluster.run(90);
+    expect(cluster.counts).toEqual([1, 2]);
+  });
+
   test("counts soon for a task that has been calm, and not before an explicit warm-up", async () => {
     for (const [more, counts] of [
       [{}, [2, 8]],
@@ -85,6 +123,43 @@ describe("CPU", () => {
     cluster.silent.clear();
     await cluster.run(30);
     expect(cluster.counts).toEqual([6, 1]);
+  });
+});
+
+describe("a scale-down", () => {
+  /** The workers follow a queue that becomes empty. Returns those that stay. */
+  async function survivors(range: string, Replicas: number, isBusy, TaskTemplate = {}) {
+    const { Labels } = scaled(range, REDIS);
+    const web = member("web", 1, "serve", {
+      Labels,
+      TaskTemplate,
+      Mode: { Replicated: { Replicas } },
+    });
+    const cluster = await ScaleCluster.start(member("queue", 1), web);
+    cluster.coresOf = (_ageMs, task) => (isBusy(task) ? 0.2 : 0.001);
+    await cluster.run(40);
+    return cluster.running("web");
+  }
+  const isThird = ({ slot }) => slot === 3;
+
+  test("keeps the busy replica, whatever the signal", async () => {
+    expect(await survivors("1..3", 3, isThird)).toMatchObject([{ slot: 3 }]);
+  });
+
+  test.each([
+    ["have data", { Mounts: [{ Type: "volume", Source: "v{{.Task.Slot}}", Target: "/v" }] }],
+    ["know their slots", { Env: ["SHARD={{.Task.Slot}}"] }],
+  ])("keeps the first of replicas that %s", async (_name, ContainerSpec) => {
+    expect(await survivors("1..3", 3, isThird, { ContainerSpec })).toMatchObject([{ slot: 1 }]);
+  });
+
+  test("keeps the nodes and the zones even", async () => {
+    const nodesOf = (tasks) => tasks.map(({ nodeId }) => nodeId).sort();
+    const onB = await survivors("3..6", 6, ({ nodeId }) => nodeId === "b");
+    expect(nodesOf(onB)).toEqual(["a", "b", "c"]);
+    const Placement = { Preferences: [{ Spread: { SpreadDescriptor: "node.labels.zone" } }] };
+    const inY = await survivors("2..6", 4, ({ nodeId }) => nodeId !== "a", { Placement });
+    expect(nodesOf(inY)[0]).toBe("a");
   });
 });
 

@@ -1,0 +1,189 @@
+/**
+ * Adds up the CPU and memory that demand causes in a service's tasks, without the work of their
+ * starts. One task's usage can't tell the two apart, but the tasks share the demand. So the best
+ * tasks of this table are the yardstick, and count fully. Another busy task counts as at most
+ * their mean.
+ *
+ * | stage    | the task                                                               |
+ * |----------|------------------------------------------------------------------------|
+ * | proven   | has run for two minutes after a calm or quick start, or else for ten   |
+ * | calm     | has been calm once; a start that pauses looks like this too            |
+ * | serving  | has always been busy, but for longer than its start is likely to take  |
+ * | starting | any other; it is never the yardstick                                   |
+ */
+
+import type { Task } from "../../../shared/domain/objects.ts";
+import type { TaskUsage } from "../../../shared/features/autoscale/signals-topic.ts";
+import type { Instant } from "../../../shared/util/clock.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import type { Policy } from "./policy.ts";
+import type { Reading } from "./rule.ts";
+
+/** An earlier sample may be from before the start's work. */
+const FIRST_SAMPLE_MS = 3_000;
+const START_MS = { short: 30_000, long: 120_000, longest: 600_000 };
+/** A start that waits for a file or a server is calm for a moment too. */
+const CALM_SECONDS = 3;
+/** What counts as calm without a target for CPU. */
+const CALM_CORES = 0.25;
+/** A task has clients after this many more seconds with traffic than without. A scrape is none. */
+const TRAFFIC_SECONDS = 10;
+/** The weight of a new sample in a task's recent load, so that a health check makes no task busy. */
+const RECENT_WEIGHT = 0.2;
+
+const YARDSTICKS = ["proven", "calm", "serving"] as const;
+type Stage = (typeof YARDSTICKS)[number] | "starting";
+
+/** What a task has done so far. The meter is read once a second. */
+interface Past {
+  readonly wasCalm: boolean;
+  /** Since its last busy second. */
+  readonly calmSeconds: number;
+  /** Before it was calm. */
+  readonly busySeconds: number;
+  readonly trafficSeconds: number;
+  /** Comparable only within the service. */
+  readonly recentLoad: number;
+}
+
+interface Measured {
+  readonly usage: TaskUsage;
+  readonly stage: Stage;
+  /** False if the task may be busy without having any share of the demand. */
+  readonly hasShare: boolean;
+}
+
+export class UsageMeter {
+  #past: ReadonlyMap<TaskId, Past> = new Map();
+  /** How the tasks of the newest spec start. One quick start shows that a slow one was load. */
+  #start: { readonly specVersion: number; readonly isQuick: boolean } | undefined;
+
+  /** Undefined for a task that has sent no usage. One that is busy with a slow start has none. */
+  recentLoadOf(task: Task): number | undefined {
+    const past = this.#past.get(task.id);
+    const isStarting = past && this.#startsQuickly(task) === false && !past.wasCalm;
+    return isStarting && past.trafficSeconds < TRAFFIC_SECONDS ? 0 : past?.recentLoad;
+  }
+
+  #startsQuickly({ specVersion }: Task): boolean | undefined {
+    return this.#start?.specVersion === specVersion ? this.#start.isQuick : undefined;
+  }
+
+  /** @param usageOf returns the task's fresh sample from its own node */
+  read(
+    policy: Policy,
+    running: readonly Task[],
+    usageOf: (task: Task) => TaskUsage | undefined,
+    now: Instant,
+  ): readonly Reading[] {
+    const pasts = new Map<TaskId, Past>();
+    const measured: Measured[] = [];
+    let silent = 0;
+    for (const task of running) {
+      const usage = usageOf(task);
+      // The task's node wrote the time, and its clock may be ahead.
+      const ageMs = Math.abs(now - task.status.timestampMs);
+      const before = this.#past.get(task.id);
+      if (usage === undefined) {
+        if (before !== undefined) pasts.set(task.id, before);
+        if (before?.wasCalm || ageMs >= (policy.warmupMs ?? START_MS.short)) silent++;
+        continue;
+      }
+      const past = pastAfter(before, usage, ageMs, policy);
+      pasts.set(task.id, past);
+      if (past.wasCalm && !before?.wasCalm) this.#noteStart(task, past, ageMs);
+      const isQuick = this.#startsQuickly(task) === true;
+      measured.push({ usage, ...judge(policy, usage, past, ageMs, isQuick) });
+    }
+    this.#past = pasts;
+    const problem = `${silent} of ${running.length} tasks have sent no usage`;
+    return policy.usage.map(({ signal, target }) => {
+      const { total, whole } = addUp(measured, signal === "cpu" ? 0 : 1, target);
+      return {
+        signal,
+        target,
+        ...(running.length > 0 && { total, uncounted: running.length - whole }),
+        ...(silent > 0 && { problem }),
+      };
+    });
+  }
+
+  #noteStart(task: Task, { busySeconds }: Past, ageMs: number): void {
+    const isQuick = ageMs < START_MS.short;
+    const isSlow = busySeconds * 1_000 >= START_MS.short && !this.#startsQuickly(task);
+    if (isQuick || isSlow) this.#start = { specVersion: task.specVersion, isQuick };
+  }
+}
+
+function targetsOf({ usage }: Policy): { readonly cores: number; readonly bytes: number } {
+  const of = (name: string) => usage.find(({ signal }) => signal === name)?.target;
+  return { cores: of("cpu") ?? CALM_CORES, bytes: of("memory") ?? Infinity };
+}
+
+function pastAfter(
+  before: Past | undefined,
+  usage: TaskUsage,
+  ageMs: number,
+  policy: Policy,
+): Past {
+  const [cores, bytes, receivedBytes] = usage;
+  const targets = targetsOf(policy);
+  const load = cores / targets.cores + bytes / targets.bytes;
+  const past = before ?? {
+    // A new leader has not seen the task's start.
+    wasCalm: ageMs >= START_MS.long,
+    calmSeconds: 0,
+    busySeconds: 0,
+    trafficSeconds: 0,
+    recentLoad: load,
+  };
+  const calmSeconds = cores <= targets.cores ? past.calmSeconds + 1 : 0;
+  const trafficSeconds = past.trafficSeconds + (receivedBytes > 0 ? 1 : -1);
+  return {
+    wasCalm: past.wasCalm || calmSeconds >= CALM_SECONDS,
+    calmSeconds,
+    busySeconds: past.busySeconds + Number(!past.wasCalm && calmSeconds === 0),
+    trafficSeconds: Math.max(0, Math.min(trafficSeconds, 2 * TRAFFIC_SECONDS)),
+    recentLoad: past.recentLoad + (load - past.recentLoad) * RECENT_WEIGHT,
+  };
+}
+
+/** @param isQuick true if the task's spec is known to start quickly */
+function judge(
+  policy: Policy,
+  [cores]: TaskUsage,
+  { wasCalm, trafficSeconds }: Past,
+  ageMs: number,
+  isQuick: boolean,
+): Omit<Measured, "usage"> {
+  const { warmupMs, checksReadiness } = policy;
+  const provenMs = warmupMs ?? (wasCalm || isQuick ? START_MS.long : START_MS.longest);
+  if (ageMs >= provenMs) return { stage: "proven", hasShare: true };
+  if (warmupMs !== undefined) return { stage: "starting", hasShare: false };
+  const startMs = isQuick || trafficSeconds >= TRAFFIC_SECONDS ? START_MS.short : START_MS.long;
+  const isServing = ageMs >= startMs;
+  const isReady = checksReadiness || cores <= targetsOf(policy).cores;
+  return {
+    stage: wasCalm ? "calm" : isServing ? "serving" : "starting",
+    hasShare: isServing || (isReady && ageMs >= FIRST_SAMPLE_MS),
+  };
+}
+
+/** @returns the sum, and how many tasks are in it with all of their usage */
+function addUp(measured: readonly Measured[], field: 0 | 1, target: number) {
+  const best = YARDSTICKS.find((stage) => measured.some((one) => one.stage === stage));
+  const own = measured.filter(({ stage }) => stage === best).map(({ usage }) => usage[field]);
+  let total = own.reduce((sum, amount) => sum + amount, 0);
+  let whole = own.length;
+  // A serving task may still be starting, and its successors would each double that error.
+  if (best === undefined || best === "serving") return { total, whole };
+  const mean = total / own.length;
+  for (const { usage, stage, hasShare } of measured) {
+    if (stage === best || !hasShare) continue;
+    // Up to the target, a task asks for no other one whatever it does.
+    const isWhole = usage[field] <= Math.max(mean, target);
+    total += isWhole ? usage[field] : mean;
+    if (isWhole) whole++;
+  }
+  return { total, whole };
+}
