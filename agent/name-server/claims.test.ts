@@ -32,6 +32,10 @@ function ask(question: string, rows: Record<number, Row>, checkedNames: string[]
       })),
       services: [
         { id: "db", name: "db", networkIds: ["b"] },
+        ...[90, 91].map((n) => ({
+          ...{ id: `s${n}`, name: `s${n}`, hostname: "shop", networkIds: ["b"] },
+          virtualIps: [{ networkId: "b", addr: `10.0.1.${n}/24` }],
+        })),
         ...["prod", "test"].map((stack) => ({
           ...{ id: stack, name: `${stack}_api`, stack, networkIds: ["a", "b"] },
           aliases: ["a", "b"].map((networkId) => ({ networkId, names: ["api"] })),
@@ -54,6 +58,7 @@ function ask(question: string, rows: Record<number, Row>, checkedNames: string[]
 }
 
 const P = { hostname: "p" };
+const SHOP = { serviceId: "s90", hostname: "shop" };
 const DB = { serviceId: "db" };
 const [PROD, TEST] = [{ serviceId: "prod" }, { serviceId: "test" }];
 /** Task 1 belongs to the stack `test`, and is not ready, so that no answer has it. */
@@ -73,6 +78,11 @@ test.each<[string, string, Record<number, Row>, string]>([
   ["the old task until the new one is ready", "p", { 2: P, 3: { ...P, ...STARTING } }, "2"],
   ["the new task to itself", "p", { 2: P, 1: { ...P, ...STARTING } }, "1"],
   ["no task that is about to stop", "p", { 2: { ...P, ...LEAVING } }, "no-data"],
+  ["a service's host name with its virtual address", "shop", { 2: SHOP }, "90"],
+  ["the same before its task is healthy", "shop.b", { 2: { ...SHOP, ...STARTING } }, "90"],
+  ["the same without any task", "shop", {}, "90 91"],
+  ["the same beside another task's", "shop", { 2: SHOP, 3: { hostname: "shop" } }, "90 3"],
+  ["the same with its tasks to its own tasks", "shop", { 1: SHOP, 2: SHOP }, "1 2"],
   ["a container's id", ID, { 2: { containerId: ID } }, "2"],
   [
     "no id that two nodes report",

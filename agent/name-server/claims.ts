@@ -45,7 +45,10 @@ export function strongest<One extends Claim>(claims: readonly One[]): readonly O
 }
 
 /** The part of the index in which a name is looked up. */
-export type Names = Pick<NameIndex, "model" | "servicesNamed" | "membersNamed">;
+export type Names = Pick<
+  NameIndex,
+  "model" | "servicesNamed" | "servicesWithHostname" | "membersNamed"
+>;
 
 /** Returns the names that the operator has given to one stack's services and their tasks. */
 export function namesOfStack(index: NameIndex, stack: string): Names {
@@ -54,6 +57,8 @@ export function namesOfStack(index: NameIndex, stack: string): Names {
     model,
     servicesNamed: (networkId, name) =>
       index.servicesNamed(networkId, name).filter((service) => service.stack === stack),
+    servicesWithHostname: (networkId, name) =>
+      index.servicesWithHostname(networkId, name).filter((service) => service.stack === stack),
     membersNamed: (networkId, name) =>
       index
         .membersNamed(networkId, name)
@@ -69,7 +74,39 @@ export function claimOn(
   name: string,
   self: Self,
 ): Claim | undefined {
-  return serviceClaim(index, networkId, name, self) ?? memberClaim(index, networkId, name, self);
+  const ofService = serviceClaim(index, networkId, name, self);
+  if (ofService !== undefined) return ofService;
+  const ofMembers = memberClaim(index, networkId, name, self);
+  if (ofMembers?.kind === "task") return ofMembers;
+  return hostnameClaim(index, networkId, name, self, ofMembers) ?? ofMembers;
+}
+
+/**
+ * A host name without a template is a name of its service, as in Compose. A client that resolves it
+ * once must outlast the task, so it gets the virtual address. The service's own tasks don't.
+ */
+function hostnameClaim(
+  index: Names,
+  networkId: NetworkId,
+  name: string,
+  { taskId }: Self,
+  ofMembers: Claim | undefined,
+): Claim | undefined {
+  const all = index.servicesWithHostname(networkId, name);
+  const hasName = ({ serviceId }: NetworkMember): boolean => all.some(({ id }) => id === serviceId);
+  if (all.length === 0 || (taskId !== "" && [...index.model.membersOf(taskId)].some(hasName))) {
+    return undefined;
+  }
+  const holders = ofMembers?.kind === "host name" ? (ofMembers.members ?? []) : [];
+  // Services may share a host name with a job that has ended.
+  const services = all.filter(
+    ({ id }) => holders.length === 0 || holders.some(({ serviceId }) => serviceId === id),
+  );
+  return {
+    kind: "host name",
+    virtualIps: services.flatMap((service) => virtualIpsOf(service, networkId)),
+    members: holders.filter((member) => !hasName(member)),
+  };
 }
 
 function serviceClaim(

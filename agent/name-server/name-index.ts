@@ -25,6 +25,9 @@ export class NameIndex {
       return [name, ...further.flatMap(({ names }) => names)].map((one) => keyOf(networkId, one));
     }),
   );
+  readonly #servicesHosted = new Index<NetworkService>(({ hostname, virtualIps }) =>
+    hostname === undefined ? [] : virtualIps.map(({ networkId }) => keyOf(networkId, hostname)),
+  );
 
   apply(update: NetworkUpdate): void {
     const { members, services } = this.model.apply(update);
@@ -32,6 +35,7 @@ export class NameIndex {
     this.#membersNamed.note(members);
     this.#servicesAt.note(services);
     this.#servicesNamed.note(services);
+    this.#servicesHosted.note(services);
   }
 
   /** Returns a list, because two networks may use the same address. */
@@ -49,6 +53,10 @@ export class NameIndex {
 
   servicesNamed(networkId: string, name: string): readonly NetworkService[] {
     return sorted(this.#servicesNamed.get(keyOf(networkId, name)));
+  }
+
+  servicesWithHostname(networkId: string, name: string): readonly NetworkService[] {
+    return sorted(this.#servicesHosted.get(keyOf(networkId, name)));
   }
 }
 

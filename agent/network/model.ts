@@ -86,6 +86,8 @@ export interface NetworkMember {
   readonly ready: boolean;
   /** Not ready only because it fails its traffic check. Its own names and `tasks.NAME` have it. */
   readonly standby?: boolean;
+  /** Started, but not healthy yet. Its virtual address leads to it while no task is ready. */
+  readonly standsIn?: boolean;
   readonly nodeDown?: boolean;
   /** Its node has been down for longer than the task waits for it. */
   readonly overdue?: boolean;
@@ -101,6 +103,8 @@ export interface NetworkService {
   readonly name: string;
   /** Absent outside a stack. */
   readonly stack?: string;
+  /** The host name of all its tasks, if other services get the virtual address for it. */
+  readonly hostname?: string;
   /** Empty for dnsrr services. */
   readonly virtualIps: readonly { readonly networkId: NetworkId; readonly addr: IpAddress }[];
   /** These ports have no entry in the label `skep.publish.bind`. */

@@ -241,6 +241,7 @@ function parseMember(row: Unchecked<NetworkMember>, networkOf: Known): NetworkMe
     leaving: row.leaving ?? false,
     ready: row.ready ?? false,
     ...(row.standby && { standby: true }),
+    ...(row.standsIn && { standsIn: true }),
     ...(row.nodeDown && { nodeDown: true }),
     ...(row.overdue && { overdue: true }),
     hostAddr,
@@ -256,6 +257,7 @@ function parseService(row: Unchecked<NetworkService>): NetworkService {
     id: id as ServiceId,
     name: plainLine(row.name ?? "", MOST_NAME),
     ...(row.stack && { stack: plainLine(row.stack, MOST_NAME) }),
+    ...(row.hostname && { hostname: plainLine(row.hostname, MOST_NAME) }),
     virtualIps: (row.virtualIps ?? []).map(({ networkId, addr }) => ({
       networkId: (networkId ?? "") as NetworkId,
       addr: parseBare(addr) ?? refuse("virtual address", addr, "an IP address"),

@@ -85,6 +85,11 @@ export class AddressBook {
     found?.pool.hold(found.address);
   }
 
+  spare(id: NetworkId, text: string): void {
+    const found = this.#find(id, text);
+    found?.pool.spare(found.address);
+  }
+
   /** Returns whether the address is free now. */
   release(id: NetworkId, text: string): boolean {
     const found = this.#find(id, text);

@@ -23,6 +23,8 @@ export class AddressPool {
   readonly #first: bigint;
   readonly #last: bigint;
   readonly #held: Map<bigint, number> = new Map();
+  /** Free addresses that the rotation skips, the oldest first. */
+  readonly #spared: Set<bigint> = new Set();
   #free: bigint;
   #next: bigint;
 
@@ -50,7 +52,13 @@ export class AddressPool {
     return this.#held.has(address.bits);
   }
 
+  /** Keeps a free address for its last holder, until that would take half of the free ones. */
+  spare({ bits }: IpNumber): void {
+    if (!this.#held.has(bits)) this.#spared.add(bits);
+  }
+
   hold({ bits }: IpNumber): void {
+    this.#spared.delete(bits);
     if (tally(this.#held, bits, 1) === 1 && this.#inRange(bits)) this.#free -= 1n;
   }
 
@@ -63,8 +71,12 @@ export class AddressPool {
 
   next(): IpNumber | undefined {
     if (this.#free <= 0n) return undefined;
+    for (const oldest of this.#spared) {
+      if (2n * BigInt(this.#spared.size) <= this.#free) break;
+      this.#spared.delete(oldest);
+    }
     let bits = this.#next;
-    while (this.#held.has(bits)) bits = this.#after(bits);
+    while (this.#held.has(bits) || this.#spared.has(bits)) bits = this.#after(bits);
     this.#next = this.#after(bits);
     return { bits, width: this.subnet.width };
   }

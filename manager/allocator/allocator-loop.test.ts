@@ -5,6 +5,7 @@ import { HandClock } from "../../test/lib/hand-clock.ts";
 import { storeForTest } from "../store/testing.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import { AllocatorLoop } from "./allocator-loop.ts";
+import { FormerAddresses } from "./former-addresses.ts";
 import { addTask, holders, networkFor, nodeFor, putService } from "./testing.ts";
 
 function refusing(tx: WriteTx, id: string): WriteTx {
@@ -135,4 +136,34 @@ describe("while a large write is under way", () => {
     await release();
     expect([stateOf("small-0"), stateOf("large-7")]).toEqual(["new", "pending"]);
   });
+});
+
+test("a service that comes back gets its virtual address again, also from the next leader", async () => {
+  const clock = new HandClock();
+  const { store } = storeForTest({ clock });
+  const formerAddresses = new FormerAddresses();
+  formerAddresses.follow(store);
+  let term = new AbortController();
+  onTestFinished(() => term.abort());
+  const elect = () => {
+    term.abort();
+    term = new AbortController();
+    new AllocatorLoop({ store, clock, logger: silentLogger, formerAddresses }).start(term.signal);
+  };
+  const create = async (id: string, Name = id) => {
+    await store.update((tx) => putService(tx, id, { Name, Networks: [{ Target: "n1" }] }));
+    await clock.advance(1_000);
+    return store.view((tx) => tx.get("service", id).endpoint.virtualIps.map(({ addr }) => addr));
+  };
+  const IPAM = { Config: [{ Subnet: "10.9.0.0/29" }] };
+  await store.update((tx) => tx.create("network", networkFor(tx, "n1", { IPAM })));
+  elect();
+  const first = await create("api1", "api");
+  await store.update((tx) => tx.remove("service", "api1"));
+  elect();
+  expect(await create("other")).not.toEqual(first);
+  expect(await create("api2", "api")).toEqual(first);
+  await store.update((tx) => tx.remove("service", "api2"));
+  // The subnet has five addresses, and none is kept from a service that needs it.
+  for (const id of ["a", "b", "c", "d"]) expect(await create(id)).toHaveLength(1);
 });

@@ -4,15 +4,21 @@ import { CHANGES_A_WRITE, SMALL_WRITE, type WriteTx } from "../store/types.ts";
 import { updateEach } from "../store/update-each.ts";
 import { executeAction } from "./allocator-actions.ts";
 import { AllocatorView } from "./allocator-view.ts";
+import type { FormerAddresses } from "./former-addresses.ts";
 import { type AllocatorAction, planAllocations, planSmallest } from "./plan.ts";
 
+export interface AllocatorOptions extends DutyOptions {
+  /** Without it, the loop knows only the services that are removed while it runs. */
+  readonly formerAddresses?: FormerAddresses;
+}
+
 export class AllocatorLoop {
-  readonly #options: DutyOptions;
+  readonly #options: AllocatorOptions;
   #view: AllocatorView = new AllocatorView();
   /** The objects of the large plan that is being written, while a small one may overtake it. */
   #decided: ReadonlySet<string> | undefined;
 
-  constructor(options: DutyOptions) {
+  constructor(options: AllocatorOptions) {
     this.#options = options;
   }
 
@@ -20,7 +26,7 @@ export class AllocatorLoop {
     const { clock } = this.#options;
     runDuty(this.#options, signal, {
       load: (tx) => {
-        this.#view = new AllocatorView();
+        this.#view = new AllocatorView(this.#options.formerAddresses);
         this.#view.load(tx);
         this.#decided = undefined;
       },

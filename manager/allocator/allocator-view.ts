@@ -35,6 +35,7 @@ import type { IpAddress } from "../../shared/util/ip.ts";
 import type { Change, ReadTx } from "../store/types.ts";
 import { AddressBook } from "./address-book.ts";
 import { isAmong } from "./address-pool.ts";
+import { FormerAddresses } from "./former-addresses.ts";
 import { type Needs, needsOfSpec, overlaysOf, publishesIngress } from "./needs.ts";
 import { attachmentsOf, NetworkHosts } from "./network-hosts.ts";
 import type { AllocatorAction } from "./plan.ts";
@@ -52,6 +53,7 @@ export class AllocatorView {
   /** Attachment tasks that have ended, to be deleted. */
   readonly abandoned: Map<TaskId, Task> = new Map();
   readonly addresses: AddressBook = new AddressBook();
+  readonly former: FormerAddresses;
   readonly ports: PortBook = new PortBook();
   readonly networkHosts: NetworkHosts = new NetworkHosts();
   readonly waitingServices: RetryQueue<ServiceId> = new RetryQueue();
@@ -73,6 +75,10 @@ export class AllocatorView {
   readonly #placed: Map<TaskId, { nodeId: NodeId; networks: readonly Held[] }> = new Map();
   #publishing = 0;
   #sites = 0;
+
+  constructor(former: FormerAddresses = new FormerAddresses()) {
+    this.former = former;
+  }
 
   load(tx: ReadTx): void {
     for (const network of tx.all("network")) this.putNetwork(network);
@@ -100,6 +106,7 @@ export class AllocatorView {
     }
     waiting.sort((a, b) => a.meta.createdMs - b.meta.createdMs || (a.id < b.id ? -1 : 1));
     for (const task of waiting) this.putTask(task);
+    for (const { networkId, addr } of this.former.all) this.addresses.spare(networkId, addr);
     this.networkHosts.touchAll();
   }
 
@@ -190,6 +197,10 @@ export class AllocatorView {
     this.#reserve(before, undefined);
     this.#hold(`service ${id}`, NONE);
     this.waitingServices.leave(id);
+    this.former.note(before);
+    for (const { networkId, addr } of before.endpoint?.virtualIps ?? []) {
+      this.addresses.spare(networkId, addr);
+    }
   }
 
   putTask(task: Task): void {

@@ -151,7 +151,10 @@ function planService(view: AllocatorView, service: Service, actions: AllocatorAc
   const virtualIps = [...kept];
   for (const networkId of wanted) {
     if (kept.some((vip) => vip.networkId === networkId)) continue;
-    const addresses = view.addresses.next(networkId, () => 0n);
+    const former = view.former.of(service, networkId);
+    const isFree = (text: string): boolean => view.addresses.judge(networkId, text).kind === "free";
+    const addresses =
+      former.length > 0 && former.every(isFree) ? former : view.addresses.next(networkId, () => 0n);
     if (addresses === undefined) {
       shortage ??= { resource: networkId, error: noAddress(view, networkId) };
     } else {

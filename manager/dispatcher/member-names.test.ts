@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import type { Node, SpecRevision, Task } from "../../shared/domain/objects.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
 import { MemberNames } from "./member-names.ts";
+import { sharedHostnameOf } from "./network-wire.ts";
 
 const SERVICE = "s" as ServiceId;
 const CONTAINER = "0123456789abcdef";
@@ -29,6 +30,17 @@ test.each<[string, string, object]>([
   ["{{.Missing", "a", {}],
 ])("the host name %j on node %s", (template, nodeName, expected) => {
   expect(namesOf(template, nodeName)).toEqual(expected);
+});
+
+test.each<[string, object, string | undefined]>([
+  ["Api", {}, "api"],
+  ["api{{.Task.Slot}}", {}, undefined],
+  ["localhost", {}, undefined],
+  ["web", {}, undefined],
+  ["api", { EndpointSpec: { Mode: "dnsrr" } }, undefined],
+])("the host name %s with %j is the service's name %s", (Hostname, more, expected) => {
+  const TaskTemplate = { ContainerSpec: { Hostname }, Networks: [{ Aliases: ["web"] }] };
+  expect(sharedHostnameOf({ Name: "shop_web", TaskTemplate, ...more })).toBe(expected);
 });
 
 test("a task has the host name of its own spec version", () => {

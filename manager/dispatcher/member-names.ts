@@ -8,11 +8,11 @@ import { TemplateError } from "../../shared/domain/specs/template.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { type SpecRevisionId, specRevisionId } from "../../shared/util/ids.ts";
 import { publishesIngress } from "../allocator/needs.ts";
-import { isUnwanted, type MemberRow } from "./network-wire.ts";
+import { isUnwanted, type MemberRow, sharedHostnameOf } from "./network-wire.ts";
 
 type Names = Pick<
   MemberRow,
-  "hostname" | "hostnameFromNode" | "containerId" | "leaving" | "routedPorts"
+  "hostname" | "hostnameFromNode" | "containerId" | "leaving" | "routedPorts" | "standsIn"
 >;
 
 const SHORT_ID = /^[0-9a-f]{12}/;
@@ -42,7 +42,10 @@ export class MemberNames {
     const [containerId] =
       (state === "running" && SHORT_ID.exec(container?.containerId ?? "")) || [];
     const spec = this.#specs.get(specRevisionId(task.serviceId, task.specVersion));
+    // Members of a clustered program must reach each other by their host names to become healthy.
+    const standsIn = state === "starting" && !isUnwanted(task) && spec && sharedHostnameOf(spec);
     return {
+      ...(standsIn && { standsIn: true }),
       ...(spec !== undefined && hostnameOf(spec, task, node)),
       ...(spec !== undefined && hasRoutes(spec) && { routedPorts: [...taskPortsOf(spec)] }),
       ...(containerId !== undefined && { containerId }),

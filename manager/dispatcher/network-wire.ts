@@ -5,11 +5,13 @@
 
 import type { skep } from "../../proto/messages.ts";
 import { encodeNetworkAttachment, encodePort } from "../../shared/domain/gen/objects.ts";
+import { serveOf } from "../../shared/domain/labels/check-labels.ts";
 import { stackOrRunsStack } from "../../shared/domain/labels/run-label.ts";
 import { isEncrypted } from "../../shared/domain/network/encrypted.ts";
 import { NETWORK_LABELS } from "../../shared/domain/network/labels.ts";
 import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
 import { isWithin } from "../../shared/domain/network/segments.ts";
+import { parseDnsName } from "../../shared/domain/network/values.ts";
 import type {
   Network,
   NetworkAttachment,
@@ -18,6 +20,7 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import {
   leavesPortsToSwarm,
   TAKES_PORTS_LABEL,
@@ -28,7 +31,7 @@ import { taskName } from "../../shared/domain/tasks/task-name.ts";
 import { hasRoutes, taskPortsOf } from "../../shared/features/sites/labels.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { NetworkId, TaskId } from "../../shared/util/ids.ts";
-import { networksOf, overlaysOf } from "../allocator/needs.ts";
+import { hasVirtualIp, networksOf, overlaysOf } from "../allocator/needs.ts";
 
 export type MemberRow = skep.v1.NetworkMember.$Properties;
 export type ServiceRow = skep.v1.NetworkService.$Properties;
@@ -104,17 +107,33 @@ export function networksOfService(
   return [...ids].sort();
 }
 
+/**
+ * Returns the host name that all tasks have, if other services reach them by it through the virtual
+ * address. A task that fails its traffic check must stay reachable by its host name, so such a
+ * service has none.
+ */
+export function sharedHostnameOf(spec: ServiceSpec): string | undefined {
+  const text = spec.TaskTemplate?.ContainerSpec?.Hostname ?? "";
+  if (text === "" || text.includes("{{") || !hasVirtualIp(spec) || serveOf(spec)) return undefined;
+  const hostname = parseDnsName(text.replace(/\.$/, ""));
+  const isOwnName = (name = ""): boolean => name.toLowerCase() === hostname;
+  const isKnown =
+    isOwnName(spec.Name) || networksOf(spec).every(({ Aliases = [] }) => Aliases.some(isOwnName));
+  return isKnown || hostname === "localhost" ? undefined : hostname;
+}
+
 export function serviceRow(service: Service, networkIds: readonly NetworkId[]): ServiceRow {
   const [spec, { endpoint }] = [servedSpec(service), service];
   const labels = Object.entries(spec.Labels ?? {}).filter(([key]) =>
     NETWORK_LABELS.some(({ name }) => name === key),
   );
-  const stack = stackOrRunsStack(spec);
+  const [stack, hostname] = [stackOrRunsStack(spec), sharedHostnameOf(spec)];
   if (service.migration?.stage === "serving") labels.push([TAKES_PORTS_LABEL, "on"]);
   return {
     id: service.id,
     name: spec.Name ?? "",
     ...(stack && { stack }),
+    ...(hostname && { hostname }),
     virtualIps: (endpoint?.virtualIps ?? NONE).map((one) => ({ ...one })),
     ...portsOfRow(service),
     ...(hasRoutes(spec) && { routedPorts: [...taskPortsOf(spec)] }),

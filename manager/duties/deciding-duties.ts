@@ -2,7 +2,7 @@
  * Starts the leader's duties that need nothing but the store. A manager, a plan and the simulator
  * all start them here.
  */
-import { AllocatorLoop } from "../allocator/allocator-loop.ts";
+import { AllocatorLoop, type AllocatorOptions } from "../allocator/allocator-loop.ts";
 import type { DutyPorts, ManagerFeature } from "../api/feature.ts";
 import { startOrphaning } from "../control/removed-nodes.ts";
 import { OrchestratorLoop } from "../orchestrator/orchestrator-loop.ts";
@@ -11,7 +11,10 @@ import type { MemoryOption } from "../task-limit/limit.ts";
 import { startTaskLimit } from "../task-limit/limit-loop.ts";
 import type { ViewReader } from "../topics/duty-views.ts";
 
-export interface DecidingOptions extends DutyPorts, MemoryOption {
+export interface DecidingOptions
+  extends DutyPorts,
+    MemoryOption,
+    Pick<AllocatorOptions, "formerAddresses"> {
   readonly features: readonly ManagerFeature[];
   /** What the nodes report. A plan has none. */
   readonly views?: ViewReader;

@@ -3,6 +3,7 @@
 import { hostNetworks } from "../../shared/node/host-networks.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import { type NetworkId, newId } from "../../shared/util/ids.ts";
+import { FormerAddresses } from "../allocator/former-addresses.ts";
 import { startActing } from "../api/feature.ts";
 import { writeFirstCluster } from "../ca/bootstrap.ts";
 import { startRoleLoop } from "../ca/role-loop.ts";
@@ -19,6 +20,9 @@ export function runDutiesWhileLeading(base: ManagerBase, services: ManagerServic
   const { common, telemetry, dispatcher } = services;
   const { first } = identity;
   const ingressId = newId<NetworkId>(base.rng);
+  const formerAddresses = new FormerAddresses();
+  const removals = formerAddresses.follow(store);
+  base.onStop(() => removals.close());
   const { close } = followLeadership({
     consensus,
     clock,
@@ -39,7 +43,8 @@ export function runDutiesWhileLeading(base: ManagerBase, services: ManagerServic
       (signal) => startRoleLoop(common, signal),
       (signal) => startRotationLoop(common, signal),
       (signal) => {
-        services.scheduler = startDeciding({ ...common, usage: telemetry.recent }, signal);
+        const options = { ...common, usage: telemetry.recent, formerAddresses };
+        services.scheduler = startDeciding(options, signal);
         signal.addEventListener("abort", () => {
           services.scheduler = undefined;
         });

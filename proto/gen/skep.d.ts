@@ -9096,6 +9096,8 @@ export namespace skep {
 
             overdue: boolean;
 
+            standsIn: boolean;
+
             static encode(message: skep.v1.NetworkMember.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkMember & skep.v1.NetworkMember.$Shape;
@@ -9145,6 +9147,8 @@ export namespace skep {
 
                 overdue?: (boolean|null);
 
+                standsIn?: (boolean|null);
+
                 $unknowns?: Uint8Array[];
             }
 
@@ -9180,6 +9184,8 @@ export namespace skep {
 
             stack: string;
 
+            hostname: string;
+
             static encode(message: skep.v1.NetworkService.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.NetworkService & skep.v1.NetworkService.$Shape;
@@ -9208,6 +9214,8 @@ export namespace skep {
                 routedPorts?: (number[]|null);
 
                 stack?: (string|null);
+
+                hostname?: (string|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -27283,6 +27283,8 @@ export const skep = $root.skep = (() => {
 
             NetworkMember.prototype.overdue = false;
 
+            NetworkMember.prototype.standsIn = false;
+
             NetworkMember.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -27333,6 +27335,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 41, wireType 0 =*/328).bool(message.nodeDown);
                 if (message.overdue != null && $Object.hasOwnProperty.call(message, "overdue") && message.overdue !== false)
                     writer.uint32(/* id 42, wireType 0 =*/336).bool(message.overdue);
+                if (message.standsIn != null && $Object.hasOwnProperty.call(message, "standsIn") && message.standsIn !== false)
+                    writer.uint32(/* id 43, wireType 0 =*/344).bool(message.standsIn);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27548,6 +27552,15 @@ export const skep = $root.skep = (() => {
                                 delete message.overdue;
                             continue;
                         }
+                    case 43: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.standsIn = value;
+                            else
+                                delete message.standsIn;
+                            continue;
+                        }
                     }
                     reader.skipType(wireType, _depth, tag);
                     if (!reader.discardUnknown) {
@@ -27604,6 +27617,8 @@ export const skep = $root.skep = (() => {
 
             NetworkService.prototype.stack = "";
 
+            NetworkService.prototype.hostname = "";
+
             NetworkService.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -27637,6 +27652,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 9, wireType 2 =*/74).uint32s(message.routedPorts);
                 if (message.stack != null && $Object.hasOwnProperty.call(message, "stack") && message.stack !== "")
                     writer.uint32(/* id 10, wireType 2 =*/82).string(message.stack);
+                if (message.hostname != null && $Object.hasOwnProperty.call(message, "hostname") && message.hostname !== "")
+                    writer.uint32(/* id 11, wireType 2 =*/90).string(message.hostname);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -27785,6 +27802,15 @@ export const skep = $root.skep = (() => {
                                 message.stack = value;
                             else
                                 delete message.stack;
+                            continue;
+                        }
+                    case 11: {
+                            if (wireType !== 2)
+                                break;
+                            if ((value = reader.stringVerify()).length)
+                                message.hostname = value;
+                            else
+                                delete message.hostname;
                             continue;
                         }
                     }

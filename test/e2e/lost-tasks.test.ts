@@ -90,7 +90,16 @@ describe.skipIf(unavailable(...HOSTS_NEED))("lost tasks", { ...LONG, timeout: 5 
     const on = ({ name }: Host) => ["--constraint", `node.hostname==${name}`];
     const networks = ["--network", "plain", "--network", "secret"];
     await near.dockerOk(
-      ...[...CREATE, "--name", "db", "--hostname", "db1", "-p", "8000:7", ...on(far), ...networks],
+      ...[
+        ...CREATE,
+        "--name",
+        "db",
+        "--hostname=db{{.Task.Slot}}",
+        "-p",
+        "8000:7",
+        ...on(far),
+        ...networks,
+      ],
       ...["--mount", "type=volume,source=data,target=/data", ...ECHO],
     );
     await near.dockerOk(

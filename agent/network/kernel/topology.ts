@@ -31,7 +31,7 @@ type Ids = "taskId" | "networkId" | "overlayId" | "serviceId" | "nodeId";
 
 export interface TopologyMember
   extends Pick<NetworkMember, "id" | "networkHost" | "addresses" | "ready" | "hostAddr">,
-    Partial<Pick<NetworkMember, "leaving" | "standby" | "nodeDown" | "routedPorts">>,
+    Partial<Pick<NetworkMember, "leaving" | "standby" | "standsIn" | "nodeDown" | "routedPorts">>,
     Readonly<Record<Ids, string>> {
   readonly hostPorts: readonly PublishedPort[];
 }

@@ -6,6 +6,7 @@ import { eventually } from "../../lib/wait.ts";
 import type { Cases } from "./compare.ts";
 import { outputsOf } from "./containers.ts";
 import { WAIT_MS } from "./project.ts";
+import { RESOLVED_ONCE } from "./resolved-once.ts";
 
 const OPEN = { fromHost: true, fromLan: true, onAnyHost: true };
 const LOOPBACK_ONLY = { fromHost: false, fromLan: false, onAnyHost: false };
@@ -27,6 +28,7 @@ export const NETWORKS: Cases = {
     see: outputsOf("app"),
     right: { app: ["db ok", "shop-db ok", "dbhost ok", "database ok"] },
   },
+  "resolved-once": RESOLVED_ONCE,
   "several-networks": {
     long: true,
     see: outputsOf("front", "back", "offline"),

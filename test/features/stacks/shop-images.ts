@@ -8,7 +8,7 @@ const PATH = "ENV PATH=/usr/sbin:/usr/bin:/bin";
 /** As in the common images of nginx and PHP, this signal lets open requests end. */
 const GRACEFUL = "STOPSIGNAL SIGQUIT";
 
-const NGINX: DebianImage = {
+export const NGINX: DebianImage = {
   programs: ["/usr/sbin/nginx"],
   folders: { "/var/lib/nginx": 0, "/var/log/nginx": 0 },
   changes: [PATH, GRACEFUL, 'CMD ["nginx"]'],

@@ -41,6 +41,12 @@ test.each([
   expect(textsOf(change)).not.toEqual(textsOf());
 });
 
+test("a task that stands in gets connections only while no task is ready", () => {
+  const starting = { ...member("web", "shop", "10.0.1.6", false), standsIn: true };
+  expect(textsOf({ members: [WEB, starting] })).toEqual(textsOf());
+  expect(textsOf({ members: [starting] }).join()).toContain("10.0.1.6");
+});
+
 test("a container balances the ingress network while that is open", () => {
   expect(textsOf({ ...WITH_BLOG, closed: false })).not.toEqual(textsOf({ closed: false }));
 });

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../../shared/util/group-by.ts";
 import { cachedByObject } from "../mesh/mesh-ports.ts";
-import { type Topology, virtualIpsOn } from "../topology.ts";
+import { type Topology, type TopologyMember, virtualIpsOn } from "../topology.ts";
 
 /** All that a network's virtual addresses depend on. */
 export interface BalancedNetwork extends Pick<Topology, "members" | "services"> {
@@ -19,11 +19,17 @@ export function balancedNetworks(
   return [...networkIds].flatMap((id) => byNetwork(topology).get(id) ?? []);
 }
 
-const byNetwork = cachedByObject((topology: Topology): ReadonlyMap<string, BalancedNetwork> => {
-  const ready = groupBy(
-    topology.members.filter((one) => one.ready),
-    ({ networkId }) => networkId,
+function backendsOf(members: readonly TopologyMember[]): readonly TopologyMember[] {
+  const ready = members.filter((one) => one.ready);
+  const served = new Set(ready.map(({ serviceId }) => serviceId));
+  const standIns = members.filter(
+    (one) => one.standsIn && !one.nodeDown && !served.has(one.serviceId),
   );
+  return [...ready, ...standIns.map((one) => ({ ...one, ready: true }))];
+}
+
+const byNetwork = cachedByObject((topology: Topology): ReadonlyMap<string, BalancedNetwork> => {
+  const ready = groupBy(backendsOf(topology.members), ({ networkId }) => networkId);
   const virtual = groupBy(
     topology.services.flatMap((service) => service.virtualIps.map((ip) => ({ ...ip, service }))),
     ({ networkId }) => networkId,

@@ -105,7 +105,7 @@ export function tableOfNames(site: Site, askers: Askers): void {
       const { nodes } = site.hosts;
       for (const [name, hostname] of Object.entries({ twins: "twin", own: "{{.Node.Hostname}}" })) {
         const flags = ["--mode=global", "--network", NETWORK, "--hostname", hostname];
-        await site.create(name, ...flags, WEB_IMAGE);
+        await site.create(name, ...flags, "--endpoint-mode=dnsrr", WEB_IMAGE);
         await site.running(name, nodes.length);
       }
       const addresses = (service: string): Promise<string[]> =>
