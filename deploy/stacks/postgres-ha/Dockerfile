@@ -8,7 +8,7 @@ RUN groupadd --gid "$POSTGRES_GID" postgres \
  && echo 'create_main_cluster = false' >/etc/postgresql-common/createcluster.d/none.conf \
  && apt-get update \
  && DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends \
-      ca-certificates curl etcd-client etcd-server patroni pgbackrest postgresql-17 python3-etcd \
+      ca-certificates curl etcd-client etcd-server patroni pgbackrest postgresql-17 python3-etcd tzdata-legacy \
  && rm -rf /var/lib/apt/lists/* /etc/pgbackrest.conf \
  && install -d -o postgres -g postgres /data /run/postgresql
 COPY *.sh *.py *.awk /usr/local/lib/postgres-ha/

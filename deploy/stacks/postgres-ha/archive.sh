@@ -39,6 +39,9 @@ upload() {
     until is_stopping || ((SECONDS > 60)); do sleep 1; done
     sleep 3
     kill $uploader
+    # pgBackRest 2.55 can hang in its handler of that signal.
+    sleep 2
+    kill -KILL $uploader
   ) &
   wait $uploader || code=1
   kill $! 2>/dev/null || true
@@ -82,14 +85,31 @@ push() {
   upload "$1"
 }
 
+# pgBackRest 2.55 gives up when the server asks it to slow down.
+patiently() {
+  local seconds
+  for seconds in 2 10; do
+    if "$@"; then return; fi
+    sleep $seconds
+  done
+  "$@"
+}
+
+do_due_work() {
+  if [ "$1" = expire ]; then
+    echo "removing old backups"
+    pgbackrest expire
+  else
+    echo "starting a backup ($1)"
+    patiently pgbackrest stanza-create && pgbackrest backup --type="$1" && echo "the backup is complete"
+  fi
+}
+
 back_up_when_due() {
   local type
   while sleep 3; do
     if is_standby || ! pg_isready --quiet || ! type=$(ask_service due) || [ -z "$type" ]; then continue; fi
-    echo "starting a backup ($type)"
-    if pgbackrest stanza-create && pgbackrest backup --type="$type"; then
-      echo "the backup is complete"
-    fi
+    if do_due_work "$type"; then ask_service succeeded || true; else ask_service failed || true; fi
     # The service needs time to find the backup, or to report that it has failed.
     sleep 150
   done
@@ -108,14 +128,18 @@ fetch() {
   return 255
 }
 
+restore_files() {
+  rm -rf "$1"
+  pgbackrest --pg1-path="$1" restore "${@:2}"
+}
+
 # Recovers beside the data folder, with a server that takes no connections and archives nothing.
 # A restore that is interrupted leaves the member empty, and begins again.
 restore() {
   local source=$1 target=$2 folder=/data/restoring goal=()
   [[ $target = latest* ]] || goal=(--type=time --target="$target" --target-action=promote)
   echo "restoring the archive of $source to $target"
-  rm -rf $folder
-  pgbackrest --stanza="$source" --pg1-path=$folder restore "${goal[@]}" \
+  patiently restore_files $folder --stanza="$source" "${goal[@]}" \
     --recovery-option="restore_command=archive fetch $source %f %p"
   postgres -D $folder -c listen_addresses= -c archive_mode=off -c synchronous_standby_names= \
     -c hot_standby=off -c hba_file=$folder/pg_hba.conf -c ident_file=$folder/pg_ident.conf &

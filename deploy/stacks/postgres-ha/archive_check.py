@@ -1,7 +1,7 @@
 #!/usr/bin/python3
 """
 The service `archive`. It checks that the repository has the primary's commits, and tells the members
-which backup is due and what a new stack must restore.
+which backup is due, whether old ones must be removed, and what a new stack must restore.
 """
 import collections
 import datetime
@@ -20,6 +20,7 @@ GRACE_SECONDS = 120
 RELIST_SECONDS = 3600
 DAY_SECONDS = 86400
 BACKUP_HOUR_UTC = 1
+MAX_FAILURES = 3
 SEE_LOGS = f"`skep logs {STACK}_db` says why."
 
 Heartbeat = collections.namedtuple("Heartbeat", "at segment")
@@ -103,12 +104,18 @@ class Check:
         # None until the first result, and "" while the archive is in order.
         self.fault = None
         self.due = ""
+        # How often in a row the primary has failed at the work that was due.
+        self.failures = 0
         self.unarchived = []
         self.has_seen_commit = False
         self.timeline = self.backup_at = None
         self.since = {}
         self.full_folders = {}
         self.read_at = self.relisted_at = time.monotonic()
+
+    def note_outcome(self, has_failed):
+        self.failures = self.failures + 1 if has_failed else 0
+        return 200, ""
 
     def has_lasted(self, condition, holds):
         if not holds:
@@ -170,6 +177,11 @@ class Check:
             return f"The archive is stale: a commit has not arrived after {MAX_LAG_SECONDS} s. {SEE_LOGS}"
         if time.time() - self.backup_at > 2 * DAY_SECONDS:
             return f"The last backup is from {show_time(self.backup_at)}. {SEE_LOGS}"
+        # A backup ends with the removal of old ones. If it has failed and yet exists, that part has failed.
+        if self.failures > 0 and not self.due and not is_backing_up:
+            self.due = "expire"
+            if self.failures >= MAX_FAILURES:
+                return f"Old backups can't be removed, so the repository keeps growing. {SEE_LOGS}"
         return "" if self.has_seen_commit else self.fault
 
     def next_fault(self):
@@ -180,7 +192,7 @@ class Check:
             return self.without_primary(f"The primary's commits can't be checked: {failure}")
         self.has_lasted("no primary", False)
         # Storage providers charge for each request.
-        if self.fault == "" and not self.due and self.lag() < MAX_LAG_SECONDS - ROUND_SECONDS:
+        if self.fault == "" and not (self.due or self.failures) and self.lag() < MAX_LAG_SECONDS - ROUND_SECONDS:
             return ""
         if self.read_at - self.relisted_at > RELIST_SECONDS:
             self.full_folders, self.relisted_at = {}, self.read_at
@@ -226,6 +238,8 @@ def main():
         "/started": lambda: (503 if check.fault is None else 200, ""),
         "/current": lambda: (200 if check.fault == "" else 503, check.fault or ""),
         "/due": lambda: (200, check.due),
+        "/succeeded": lambda: check.note_outcome(False),
+        "/failed": lambda: check.note_outcome(True),
         "/restore": lambda: restore_page(restore),
         "/metrics": check.metrics,
     })

@@ -10,9 +10,13 @@ import re
 import subprocess
 import sys
 import tempfile
+import time
 
 SEGMENT_BYTES = 16 << 20
 SEGMENTS_PER_FOLDER = 256
+# pgBackRest 2.55 repeats no request after these answers. `info` prints them, and exits with 0.
+ASKS_FOR_PATIENCE = re.compile(rb"HTTP request failed with (408|429)")
+RETRY_SECONDS = (1, 2, 4, 8, 15)
 
 Backup = collections.namedtuple("Backup", "is_full began_at ended_at first_segment")
 # The WAL after a backup, as far as it is whole. `missing` names the next file, if later ones exist.
@@ -23,11 +27,20 @@ class Failure(Exception):
     pass
 
 
-def run(*command, is_text=True):
+def run_once(command):
     try:
-        done = subprocess.run(command, capture_output=True, timeout=60)
+        return subprocess.run(command, capture_output=True, timeout=60)
     except subprocess.TimeoutExpired:
         raise Failure(f"{command[0]} got no answer for 60 s") from None
+
+
+def run(*command, is_text=True):
+    done = run_once(command)
+    for seconds in RETRY_SECONDS:
+        if not ASKS_FOR_PATIENCE.search(done.stderr + done.stdout):
+            break
+        time.sleep(seconds)
+        done = run_once(command)
     if done.returncode != 0:
         raise Failure(summary((done.stderr or done.stdout).decode(errors="replace")))
     return done.stdout.decode(errors="replace") if is_text else done.stdout
@@ -36,6 +49,8 @@ def run(*command, is_text=True):
 def summary(error):
     if "\ufffd" in error or "CryptoError" in error:
         return "its files can't be decrypted with this repo1-cipher-pass"
+    if "RFC-2818" in error:
+        return "pgBackRest 2.55 takes no bucket with a dot in its name. Use another bucket"
     return error.strip().partition("\n")[0].rstrip(":")
 
 

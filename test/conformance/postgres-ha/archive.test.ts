@@ -101,6 +101,26 @@ describe.skipIf(skipBecause(findCommand("python3") ? undefined : "python3 is not
       expect(python(code, "1:4")).toMatch(said);
     });
 
+    test.each([
+      [
+        "on its error output",
+        "echo 'HTTP request failed with 429 (Too Many Requests):' >&2; exit 39",
+      ],
+      ["as the status of info", "echo '[ProtocolError] HTTP request failed with 429'; exit 0"],
+    ])("is read again if pgBackRest prints an answer 429 %s", (_where, answer) => {
+      const script = `[ -e $HOME/asked ] && exec echo read; : >$HOME/asked; ${answer}`;
+      const code = `time.sleep = lambda _: None; print(run("sh", "-c", ${JSON.stringify(script)}))`;
+      expect(python(code, "1:4")).toBe("read");
+    });
+
+    test("whose old backups stay is pruned again, and is a problem after three failures", () => {
+      const code = `check = Check(None); time.time = lambda: 300; check.has_seen_commit = True
+for has_failed in (True, True, True, False):
+    check.note_outcome(has_failed)
+    print(check.judge(archive, "7", False)[:28], check.due, sep="|", end=";")`;
+      expect(python(code, "1:4")).toBe("|expire;|expire;Old backups can't be removed|expire;|;");
+    });
+
     test("gets a backup each night, and a full one each week", () => {
       const code =
         "print([due_backup(archive.backups, hours * 3600) for hours in (0.5, 2, 144, 146)])";

@@ -46,6 +46,7 @@ export async function ensureShop(db: Database): Promise<void> {
   const insert = "INSERT INTO orders (note) VALUES ('moved') RETURNING id";
   const url = SHOP_URL.replace("@db", "@pg_db");
   assert.equal(await type(`skep exec web psql ${url} -qAtc "${insert}"`), "1001");
+  await type(`skep exec web env PGTZ=Asia/Calcutta psql ${url} -c "SET TIME ZONE 'US/Eastern'"`);
   const other = db.inApp("psql", APP_URL.replace(/app$/, "shop"), "-c", "");
   await assert.rejects(other, /permission denied for database/);
   await type("skep exec pg_db database export shop > back.sql");

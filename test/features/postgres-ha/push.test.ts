@@ -91,6 +91,15 @@ test.each([
   expect([member.run("push", "pg_wal/1"), member.hasUploaded()]).toEqual([code, false]);
 });
 
+test("an upload that hangs at SIGTERM does not keep a member from stopping", () => {
+  const files = {
+    "data/postgres/postmaster.pid": "stopping",
+    "bin/pgbackrest": "#!/bin/sh\ntrap '' TERM; exec /bin/sleep 600",
+    "bin/sleep": "#!/bin/sh\nexec /bin/sleep 0.2",
+  };
+  expect(memberWith({ files }).run("push", "pg_wal/1")).toBe(1);
+});
+
 test("a recovery does not take a failing repository for the archive's end", () => {
   const fetch = (exitCode: number) =>
     memberWith({ exitCode, files: { "bin/sleep": "#!/bin/sh" } }).run("fetch", "pg", "1", "to");
