@@ -3,7 +3,7 @@
 import { rebootOf } from "../../../shared/domain/nodes/node-reboot.ts";
 import type { MoveLoss, Service, VolumeMove } from "../../../shared/domain/objects.ts";
 import { adviceOf, type Notice } from "../../../shared/domain/verdict/problem.ts";
-import { formatSecond } from "../../../shared/util/clock.ts";
+import { formatSecond, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { paragraphOf } from "../../../shared/util/plain-text.ts";
 import { type Finding, ownedBy, type Scene, serviceSubject } from "../../checks/finding.ts";
@@ -148,20 +148,34 @@ function restoresIn({ tx }: Scene): readonly Restore[] {
   );
 }
 
-function lossSentences({ sourceHostname: from, loss }: Restore): string {
+/** A home that was only cut off has written on. Its old copies show until when, once it is back. */
+function lossEndOf({ volumes }: Scene, move: Restore): Instant {
+  const writes = copiesLeftBy(volumes, move).map(({ size }) => size?.lastWriteMs ?? 0);
+  return Math.max(lastSignOf(move.loss), ...writes);
+}
+
+function lossSentences({ sourceHostname: from, loss }: Restore, endMs: Instant): string {
+  const lacks = `The backup lacks what was written from ${formatSecond(loss.fromMs)} until`;
+  if (endMs > lastSignOf(loss)) {
+    return (
+      `${lacks} ${formatSecond(endMs)}. There is no fencing: ${from} took writes after it was lost at ${formatSecond(lastSignOf(loss))}, ` +
+      "and only its old copy has them."
+    );
+  }
   return (
-    `The backup lacks what was written from ${formatSecond(loss.fromMs)} until ${from} was lost at ${formatSecond(lastSignOf(loss))}. ` +
+    `${lacks} ${from} was lost at ${formatSecond(endMs)}. ` +
     `There is no fencing: if ${from} was only cut off, or only its skepd had failed, it may have taken later writes too, and only its old copy has them.`
   );
 }
 
 function newsFinding(scene: Scene, move: Restore): Finding {
   const names = volumesOf(move);
+  const endMs = lossEndOf(scene, move);
   return {
     ...about(scene, `restored ${move.id}`, names),
-    title: `Skep has restored ${volumesText(names)} on ${move.targetHostname}, and ${lostText(move.loss)} are lost`,
+    title: `Skep has restored ${volumesText(names)} on ${move.targetHostname}, and ${lostText(move.loss, endMs)} are lost`,
     outlook: "Skep goes on with the restored data. You need to act only if the lost writes matter.",
-    cause: lossSentences(move),
+    cause: lossSentences(move, endMs),
     startedMs: move.releasedMs ?? scene.now,
     consequences: [],
     next: {
@@ -180,13 +194,14 @@ export function restoreNotices(scene: Scene): readonly Notice[] {
     if (source !== undefined && move.hasRecordedCopies && copies.length === 0) return [];
     const names = volumesOf(move);
     const [copy] = copies;
-    const done = `At ${formatSecond(move.releasedMs ?? 0)} Skep restored ${volumesText(names)} on ${move.targetHostname}, and ${lostText(move.loss)} were lost.`;
+    const endMs = lossEndOf(scene, move);
+    const done = `At ${formatSecond(move.releasedMs ?? 0)} Skep restored ${volumesText(names)} on ${move.targetHostname}, and ${lostText(move.loss, endMs)} were lost.`;
     const kept =
       copy &&
       `\`${sh`skep volume discard ${copy.volume} --copy ${copy.id}`}\` deletes the old copy of ${copy.volume}.`;
     return {
       kind: "restored-volumes",
-      text: paragraphOf([done, lossSentences(move), kept]),
+      text: paragraphOf([done, lossSentences(move, endMs), kept]),
       services: [...new Set(names.flatMap((name) => records.servicesOf(name)))].map(serviceSubject),
       nodes: [{ id: move.sourceId, name: move.sourceHostname }],
       ...ownedBy(names.map((name) => ownerOfVolume(tx, name))),

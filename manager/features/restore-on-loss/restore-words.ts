@@ -11,7 +11,7 @@ import { formatSecond, type Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { formatGoDuration } from "../../../shared/util/duration.ts";
 import { MINUTE_MS } from "../../../shared/util/time-units.ts";
-import { counted, namesOf } from "../../checks/wording.ts";
+import { counted, namesOf, reasonText } from "../../checks/wording.ts";
 import { RESTORE_LABEL } from "../../volumes/labels.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import type { Fault, LossVerdict } from "./decide.ts";
@@ -29,8 +29,8 @@ export function lastSignOf({ untilMs, reachedMs = 0 }: MoveLoss): Instant {
 }
 
 /** Rounds up, because it is a bound. */
-export function lostText(loss: MoveLoss): string {
-  const lostMs = lastSignOf(loss) - loss.fromMs;
+export function lostText(loss: MoveLoss, untilMs: Instant = lastSignOf(loss)): string {
+  const lostMs = untilMs - loss.fromMs;
   return `up to ${counted(Math.max(1, Math.ceil(lostMs / MINUTE_MS)), "minute")} of writes`;
 }
 
@@ -72,7 +72,13 @@ export const REASONS: Readonly<Record<Obstacle, (one: Assessment) => string>> = 
 export function remedyFor(fault: Fault, one: Assessment): NextStep {
   const { group, facts } = one;
   const [first = ""] = [...facts.withoutBackup, ...facts.shrunk, ...namesIn(group)];
-  const backUp = (text: string): NextStep => ({ text, command: backupCommand(first) });
+  const error = group.volumes.map(({ record }) => record?.outcome?.error).find(Boolean);
+  const backUp = (text: string): NextStep => ({
+    text: error
+      ? `The last backup failed: ${reasonText(error)} Fix that, and make a backup.`
+      : text,
+    command: backupCommand(first),
+  });
   const inspect = (text: string): NextStep => ({
     text,
     command: sh`skep service inspect ${group.services.map(({ id, spec }) => spec.Name ?? id)}`,

@@ -220,6 +220,17 @@ describe("a home that was only cut off", () => {
     expect([runners(), notices()]).toEqual([["c"], []]);
   });
 
+  test("has lost the writes up to its old copy's last one", async () => {
+    b.isCutOff = true;
+    await cluster.run(140);
+    expect(notices()[0].text).toContain("up to 1 minute of writes were lost");
+    b.isCutOff = false;
+    await cluster.run(30);
+    expect(notices()[0].text).toMatch(
+      /up to 3 minutes of writes.*host-b took writes after it was lost/,
+    );
+  });
+
   test("is not restored while another node reaches it, and is waited for afterwards", async () => {
     await update("--label-add skep.backup.restore=5m");
     cluster.ledger.restoreOnLoss.maxAgeMs = 300_000;
