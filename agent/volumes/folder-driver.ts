@@ -53,6 +53,22 @@ export const fileSystemOf: PathJob<string, { readonly type: number; readonly fre
     return { type, freeBytes: bavail * bsize };
   });
 
+/** The copies that skepd deletes when their disk fills, such as the mirrors of backups. */
+export const SPARE_COPIES: Set<{ readonly device: number; readonly bytes: number }> = new Set();
+
+export const deviceOf: PathJob<string, number> = pathJob(
+  "device",
+  async (path: string) => (await stat(path)).dev,
+);
+
+/** Returns how many bytes fit on the path's disk, once the spare copies have given way. */
+export async function roomAt(path: string, signal?: AbortSignal): Promise<number> {
+  const own = await deviceOf(path, signal);
+  const { freeBytes } = await fileSystemOf(path, signal);
+  const spare = [...SPARE_COPIES].filter(({ device }) => device === own);
+  return spare.reduce((sum, { bytes }) => sum + bytes, freeBytes);
+}
+
 const measureFolder = pathJob("measure", ([path, maxFiles]: readonly [string, number], signal) =>
   measure(path, maxFiles, signal),
 );
@@ -68,7 +84,7 @@ const moveFolder = pathJob("move a folder", async ([from, to]: readonly [string,
 export const HOST_DISK: Disk = {
   reach,
   requireAccess: pathJob("access", (path: string) => access(path, constants.R_OK | constants.W_OK)),
-  freeBytes: async (path) => (await fileSystemOf(path)).freeBytes,
+  freeBytes: roomAt,
   folderIdOf,
   createdMsOf: pathJob("creation time", async (path: string) => {
     return (await stat(path).catch(unlessMissing))?.birthtimeMs;

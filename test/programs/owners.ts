@@ -184,7 +184,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   "volume-backups": {
     onHosts: "skep.backup",
     scenarios: ["volume-backups", "data-model", "survival"],
-    tests: conformance("volumes/restic"),
+    tests: conformance("volumes/restic", "volumes/mirror"),
   },
   "volume-copies": { onHosts: '"volume", "ls"', scenarios: ["sequences", "data-model"] },
   "volume-moves": {

@@ -2,34 +2,23 @@
 
 import type { SizeDrop } from "../../../shared/domain/objects.ts";
 import { hideValues } from "../../../shared/domain/specs/quoted-values.ts";
-import { folderName } from "../../../shared/domain/volumes/folders.ts";
 import type {
-  BackupOrder,
   BackupReport,
-  BackupStep,
   Snapshot,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
-import { flush } from "../../volumes/folder-driver.ts";
-import { markChangedFiles } from "./changed-files-driver.ts";
 import { imageVolumeWarnings } from "./image-volumes-driver.ts";
-import type { Pauser } from "./pause-driver.ts";
-import { type BackupHost, type Misses, VolumeBackup } from "./volume-backup-driver.ts";
+import { type CopyJob, copyLive, copyStill } from "./passes-driver.ts";
+import { type BackupHost, VolumeBackup } from "./volume-backup-driver.ts";
 
-export interface BackupJob {
+export interface BackupJob extends CopyJob {
   readonly host: BackupHost & Pick<CapabilityNode, "runtime" | "worker">;
-  readonly pauser: Pick<Pauser, "pause">;
-  readonly order: BackupOrder;
-  readonly onProgress: (report: BackupReport) => void;
 }
 
 const COMMAND_LIMIT_MS = 6 * 3_600_000;
-/** After a longer pass, so much may have changed that another pass shortens the pause. */
-const LONG_PASS_MS = 30_000;
-const MAX_EARLY_PASSES = 3;
 const NO_PIPEFAIL =
   "a part of the pipeline in skep.backup.command may have failed unnoticed, because the task has " +
   "neither bash nor an sh with pipefail. Write the dump to a file first, as in `pg_dump -f FILE && gzip -f FILE`";
@@ -52,8 +41,8 @@ export async function backUp(job: BackupJob, signal: AbortSignal): Promise<Backu
     return { state: "done", snapshots: current, drops: [], pausedMs: 0, ...messageFor(warnings) };
   }
   let pausedMs = 0;
-  if (order.pauseMs > 0) pausedMs = await copyWithPause(job, backups, signal);
-  else await copy(job, backups, "copying", "vanished", signal);
+  if (order.pauseMs > 0) pausedMs = await copyStill(job, backups, signal);
+  else await copyLive(job, backups, signal);
   onProgress({ state: "pruning" });
   const snapshots: Snapshot[] = [];
   const drops: SizeDrop[] = [];
@@ -121,51 +110,4 @@ async function runCommand(
     ? `exited with ${outcome.exitCode}: ${output.slice(-400) || "no output"}`
     : "can't run, because the task does not";
   throw new ClusterError("FAILED_PRECONDITION", `the command of skep.backup.command ${how}`);
-}
-
-async function copyWithPause(
-  job: BackupJob,
-  backups: readonly VolumeBackup[],
-  signal: AbortSignal,
-): Promise<number> {
-  const { host, order, pauser } = job;
-  const flushes: number[] = [];
-  do {
-    flushes.push(host.clock.now());
-    for (const { path } of backups) await flush(path, signal);
-    await copy(job, backups, "copying", "any", signal);
-  } while (
-    flushes.length < MAX_EARLY_PASSES &&
-    host.clock.now() - (flushes.at(-1) ?? 0) > LONG_PASS_MS
-  );
-  const work = async (paused: AbortSignal): Promise<void> => {
-    job.onProgress({ state: "paused" });
-    for (const { path } of backups) await markChangedFiles(path, flushes[0] ?? 0, paused);
-    await copy(job, backups, "paused", "none", paused);
-  };
-  // Other tasks may mount the folder that a volume binds.
-  const folders = backups.flatMap(({ boundPath: path }) =>
-    path === undefined ? [] : folderName({ service: "", path, writes: true }),
-  );
-  const volumes = [...order.volumes.map(({ name }) => name), ...folders];
-  return pauser.pause({ volumes, limitMs: order.pauseMs, work }, signal);
-}
-
-async function copy(
-  { onProgress }: BackupJob,
-  backups: readonly VolumeBackup[],
-  state: BackupStep,
-  misses: Misses,
-  signal: AbortSignal,
-): Promise<void> {
-  onProgress({ state });
-  let [doneBytes, totalBytes] = [0, 0];
-  for (const backup of backups) {
-    const before = totalBytes;
-    const onBytes = (done: number, total: number): void => {
-      [doneBytes, totalBytes] = [before + done, before + total];
-      onProgress({ state, doneBytes, totalBytes });
-    };
-    await backup.pass(misses, onBytes, signal);
-  }
 }

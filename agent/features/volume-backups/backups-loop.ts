@@ -16,6 +16,7 @@ import type { CapabilityNode } from "../../capability/capability.ts";
 import { carryOutOrders, type Work } from "../../session/orders-loop.ts";
 import { backUp } from "./back-up-driver.ts";
 import { listReport } from "./decisions.ts";
+import type { Mirrors } from "./mirror/mirrors-loop.ts";
 import type { Pauser } from "./pause-driver.ts";
 import { Restic, ResticError, type ResticHost } from "./restic-driver.ts";
 import { StallWatch, type WatchedOrder } from "./stall-driver.ts";
@@ -26,7 +27,11 @@ const ORDERS_AT_ONCE = 2;
 const MAX_MESSAGE_LENGTH = 2_000;
 
 /** Returns a function that resolves when all tasks run again and all programs have ended. */
-export function followBackups(host: CapabilityNode, pauser: Pauser): () => Promise<void> {
+export function followBackups(
+  host: CapabilityNode,
+  pauser: Pauser,
+  mirrors: Mirrors,
+): () => Promise<void> {
   const saved = new Map<string, SavedVolume>();
   const unpruned = new Set<string>();
   const carryOut = (
@@ -37,7 +42,7 @@ export function followBackups(host: CapabilityNode, pauser: Pauser): () => Promi
     const watched = { ...host, saved, unpruned, onActive, onWait };
     return order.action === "list"
       ? list(watched, order, signal)
-      : backUp({ host: watched, pauser, order, onProgress }, signal);
+      : backUp({ host: watched, pauser, mirrors, order, onProgress }, signal);
   };
   const work = watchedWork(host.clock, carryOut);
   return carryOutOrders(host.session.topics, BACKUPS, work, host.signal);

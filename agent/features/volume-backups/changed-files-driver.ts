@@ -17,8 +17,24 @@ export const COARSE_TIME_MS = 1_100;
 const FILES_AT_ONCE = 16;
 const DUMP_DEPTH = 3;
 
+/** The value of find's `-newerct` that selects all that has changed since then. */
+export function findTime(sinceMs: Instant): string {
+  return `@${((sinceMs - COARSE_TIME_MS) / 1000).toFixed(3)}`;
+}
+
 function changedSince(sinceMs: Instant): readonly string[] {
-  return ["-xdev", "-type", "f", "-newerct", `@${((sinceMs - COARSE_TIME_MS) / 1000).toFixed(3)}`];
+  return ["-xdev", "-type", "f", "-newerct", findTime(sinceMs)];
+}
+
+/** Returns the total size of the files that have changed since then. */
+export async function changedBytes(
+  folder: string,
+  sinceMs: Instant,
+  signal: AbortSignal,
+): Promise<number> {
+  const args = [folder, ...changedSince(sinceMs), "-printf", "%s\\n"];
+  const sizes = (await findWhileWritten(args, signal)).split("\n");
+  return sizes.reduce((sum, size) => sum + Number(size), 0);
 }
 
 /** Returns the paths, below the folder, of the files near its top that have changed since then. */

@@ -35,6 +35,7 @@ import {
   type ResticSnapshot,
   type Trouble,
   troubleIn,
+  withNotesApplied,
 } from "./restic-output.ts";
 import { SecretFiles } from "./secret-files-driver.ts";
 
@@ -61,6 +62,8 @@ export interface ResticCall {
   readonly onBytes?: (bytes: Buffer) => void;
   /** Gets standard output at its own pace, in place of `onLine`. The caller ends it. */
   readonly output?: Writable;
+  /** Hears every second that restic computes, reads or writes, and so does not wait for its storage. */
+  readonly onBusy?: (() => void) | undefined;
   /** True if the exit is no failure, although its code is not 0. */
   readonly accepts?: (code: number, complaints: readonly string[]) => boolean;
   /** restic would try an unreachable storage for a quarter of an hour. */
@@ -114,7 +117,9 @@ export class Restic {
 
   async snapshots(signal: AbortSignal): Promise<readonly ResticSnapshot[]> {
     const lines = await this.#linesOf(["snapshots", "--json"], signal);
-    return JSON.parse(lines.findLast((line) => line.startsWith("[")) ?? "null") ?? [];
+    return withNotesApplied(
+      JSON.parse(lines.findLast((line) => line.startsWith("[")) ?? "null") ?? [],
+    );
   }
 
   /**
@@ -186,6 +191,7 @@ export class Restic {
       onLine,
       onBytes,
       output,
+      onBusy,
       accepts,
       maxRetries = Infinity,
     }: ResticCall,
@@ -196,7 +202,7 @@ export class Restic {
     const child = startProgram(["setpriv", "--pdeathsig", "KILL", "restic", ...args], {
       cwd,
       detached: true,
-      env: { ...env, PATH: process.env["PATH"], PWD: cwd, RESTIC_PROGRESS_FPS: "2" },
+      env: { ...env, PATH: process.env["PATH"], PWD: cwd, TZ: "UTC", RESTIC_PROGRESS_FPS: "2" },
       stdio: ["pipe", "pipe", "pipe"],
       runsAs: "bulk",
       isOwned: true,
@@ -245,10 +251,9 @@ export class Restic {
     // An ssh that outlives restic would keep the pipes open.
     child.once("exit", () => killGroup(child.pid));
     signal.addEventListener("abort", end, { once: true });
-    const code = await watchActivity(
-      { clock, pidOf: async () => child.pid ?? 0, onActive },
-      closed,
-    );
+    const watch = { clock, pidOf: async () => child.pid ?? 0 };
+    const watched = watchActivity({ ...watch, onActive: onBusy, isClose: true }, closed);
+    const code = await watchActivity({ ...watch, onActive }, watched);
     signal.removeEventListener("abort", end);
     timer.cancel();
     signal.throwIfAborted();

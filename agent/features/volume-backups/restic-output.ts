@@ -18,6 +18,8 @@ const FILES_TAG = "skep-files=";
 const DUMP_TAG = /^skep-dump=(\d{1,15}):(.+)$/;
 const HOW_TAG = "skep-how=";
 const SOUND_TAG = "skep-sound";
+const NOTE_FOR_TAG = "skep-note-for=";
+const NOTED_TAG = "skep-noted:";
 
 export function seriesTag(series: string): string {
   return `${SERIES_TAG}${series}`;
@@ -36,6 +38,11 @@ export function finishedTags(snapshot: Omit<MeasuredSnapshot, "id" | "takenMs">)
   ].join(",");
 }
 
+/** The value of `--time`, for a restic whose time zone is UTC. */
+export function resticTime(ms: number): string {
+  return new Date(ms).toISOString().replace("T", " ").replace("Z", "");
+}
+
 export interface Listing {
   /** Oldest first. `original` is the id that the snapshot had before it got its tags. */
   readonly finished: readonly (MeasuredSnapshot & { readonly original: string })[];
@@ -47,6 +54,32 @@ export interface ResticSnapshot {
   readonly time: string;
   readonly original?: string;
   readonly tags?: readonly string[] | null;
+  /** The id of the note that holds these tags for the snapshot. */
+  readonly note?: string;
+}
+
+/**
+ * restic changes no tags while another machine has a lock, also a dead one. A note stands in for that
+ * change. It is an unfinished snapshot whose own tags say which tags another snapshot should have.
+ */
+export function noteTags(id: string, tags: string): string {
+  const noted = tags.split(",").map((tag) => `${NOTED_TAG}${tag}`);
+  return [UNFINISHED_TAG, `${NOTE_FOR_TAG}${id}`, ...noted].join(",");
+}
+
+/** Gives each snapshot the tags of its note, and leaves that note out. */
+export function withNotesApplied(all: readonly ResticSnapshot[]): readonly ResticSnapshot[] {
+  const notes = all.filter(({ tags }) => tagValue(tags, NOTE_FOR_TAG));
+  const applied = all.map((snapshot): ResticSnapshot => {
+    const note = notes.find(({ tags }) =>
+      snapshot.id.startsWith(`${tagValue(tags, NOTE_FOR_TAG)}`),
+    );
+    if (note === undefined) return snapshot;
+    const tags = (note.tags ?? []).flatMap((tag) => tagValue([tag], NOTED_TAG) ?? []);
+    return { ...snapshot, tags, note: note.id };
+  });
+  const used = new Set(applied.map(({ note }) => note));
+  return applied.filter(({ id }) => !used.has(id));
 }
 
 const MIB_PER_UNIT: Readonly<Record<string, number>> = { MiB: 1, GiB: 2 ** 10, TiB: 2 ** 20 };
@@ -109,6 +142,7 @@ export interface ResticMessage {
   readonly item?: string;
   readonly error?: { readonly message?: string; readonly Err?: unknown };
   readonly snapshot_id?: string;
+  readonly data_added?: number;
   readonly bytes_done?: number;
   readonly files_done?: number;
   readonly bytes_restored?: number;
@@ -168,13 +202,21 @@ export function troubleIn(complaints: readonly string[]): Trouble {
   return isMissing.test(text) || isMissingOnAzure.test(text) ? "no repository" : "other";
 }
 
-const ADVICE: Readonly<Record<Exclude<Trouble, "other">, string>> = {
+const ADVICE: Readonly<Record<Exclude<Trouble, "locked" | "other">, string>> = {
   "no repository": "the volume has no repository there",
   "wrong password":
     "wrong password: the secret of skep.backup.password does not open the repository",
-  locked:
-    "another restic has locked the repository. The lock of one that has died expires after 30 minutes",
 };
+
+function lockText(complaint: string): string {
+  const [, host] = /already locked.* by PID \d+ on (\S+)/.exec(complaint) ?? [];
+  const [, time] = /lock was created at (\d{4}-\S+ \d\d:\d\d)/.exec(complaint) ?? [];
+  const holder = host && time ? `, on ${host} at ${time}` : "";
+  return (
+    `another restic has locked the repository${holder}. If that one has died, its lock expires after 30 minutes, ` +
+    "or at once with `restic unlock --remove-all`"
+  );
+}
 
 /** `repositoryName` begins the names of a stack's repositories in the cluster's place so. */
 const TEAMS_REPOSITORY = /\/_[^/]+\.[^/]+$/;
@@ -195,6 +237,7 @@ export function isAboutUnreadableSnapshot(warning: string): boolean {
 export function explain(complaints: readonly string[], location = ""): string {
   const trouble = troubleIn(complaints);
   if (trouble === "wrong password" && TEAMS_REPOSITORY.test(location)) return TEAMS_PASSWORD;
+  if (trouble === "locked") return lockText(complaints.join("\n"));
   if (trouble !== "other") return ADVICE[trouble];
   if (location.startsWith("azure:") && complaints.join().includes("invalid backend"))
     return NEEDS_AZURE;

@@ -1,4 +1,5 @@
 /** Adds a snapshot to a series in its repository, and removes old ones: for a volume, or for the cluster. */
+import { Readable } from "node:stream";
 import type {
   BackupTarget,
   KeepRule,
@@ -16,6 +17,7 @@ import {
 import {
   type Listing,
   listingOf,
+  noteTags,
   parseMessage,
   parseRepackedMiB,
   type ResticSnapshot,
@@ -25,7 +27,7 @@ import { moveUnusedKeys } from "./unfinished-init-driver.ts";
 
 export type OnBytes = (doneBytes: number, totalBytes: number) => void;
 
-export interface Pass extends Pick<ResticCall, "cwd" | "input" | "accepts"> {
+export interface Pass extends Pick<ResticCall, "cwd" | "input" | "accepts" | "onBusy"> {
   /** These follow `restic backup --json`. */
   readonly args: readonly string[];
   readonly onBytes: OnBytes;
@@ -36,6 +38,8 @@ export interface MadeSnapshot {
   readonly id: string;
   readonly bytes: number;
   readonly files: number;
+  /** What the repository did not have yet. */
+  readonly addedBytes: number;
 }
 
 const STALLED_MS = 15 * 60_000;
@@ -47,6 +51,8 @@ export class Series {
   /** All snapshots of the repository, as `open`, `finish` or `relist` has last read them. */
   snapshots: readonly ResticSnapshot[] = [];
   readonly #target: BackupTarget;
+  /** The snapshot that `finish` has returned. */
+  #finishedId: string | undefined;
 
   private constructor(restic: Restic, target: BackupTarget) {
     this.restic = restic;
@@ -85,7 +91,7 @@ export class Series {
       const message = parseMessage(line);
       if (message?.message_type === "summary" && message.snapshot_id !== undefined) {
         const { total_bytes_processed: bytes = 0, total_files_processed: files = 0 } = message;
-        made = { id: message.snapshot_id, bytes, files };
+        made = { id: message.snapshot_id, bytes, files, addedBytes: message.data_added ?? 0 };
       }
       if (message?.message_type !== "status") return false;
       const { bytes_done = 0, files_done = 0, total_bytes = 0 } = message;
@@ -100,7 +106,7 @@ export class Series {
     return made;
   }
 
-  /** Gives a snapshot the tags that let a restore use it. It gets another id by that. */
+  /** Gives a snapshot the tags that let a restore use it. It may get another id by that. */
   async finish(
     id: string,
     tags: string,
@@ -109,14 +115,32 @@ export class Series {
     // restic writes a copy with the tags, and then removes the snapshot. A storage that refuses
     // the removal makes old versions fail, so the list decides.
     let failure: unknown = new ResticError("restic did not tag the new snapshot");
-    const args = ["tag", "--no-lock", "--set", tags, id];
-    await this.restic.run(args, SHORT_CALL, signal).catch((error: unknown) => {
+    await this.#tag(id, tags, signal).catch((error: unknown) => {
       failure = error;
     });
+    if (failure instanceof ResticError && failure.trouble === "locked") {
+      const args = ["--force", "--tag", noteTags(id, tags), "--stdin", "--stdin-filename", "note"];
+      await this.pass({ args, input: Readable.from([id]), onBytes: () => {} }, signal);
+    }
     const { finished } = await this.relist(signal);
     const found = finished.find(({ original }) => original.startsWith(id));
     if (found === undefined) throw failure;
+    this.#finishedId = found.id;
     return found;
+  }
+
+  #tag(id: string, tags: string, signal: AbortSignal): Promise<void> {
+    return this.restic.run(["tag", "--no-lock", "--set", tags, id], SHORT_CALL, signal);
+  }
+
+  /** The rule sees only real tags. The newest backup keeps its note, because the leader has its id. */
+  async #replaceNotes(signal: AbortSignal): Promise<void> {
+    const newest = this.#finishedId ?? listingOf(this.snapshots).finished.at(-1)?.id;
+    for (const { id, tags, note } of this.snapshots) {
+      if (note === undefined || id === newest) continue;
+      await this.#tag(id, (tags ?? []).join(","), signal);
+      await this.restic.run(["forget", note], SHORT_CALL, signal);
+    }
   }
 
   /**
@@ -129,6 +153,7 @@ export class Series {
     signal: AbortSignal,
     freesData = true,
   ): Promise<void> {
+    await this.#replaceNotes(signal);
     const rule = Object.entries(keep ?? {}).flatMap(([unit, n]) => [`--keep-${unit}`, `${n}`]);
     const byRule = ["--group-by", "", "--tag", seriesTag(this.#target.series), ...rule];
     const choices = [keep === undefined ? [] : byRule, ids].filter(({ length }) => length > 0);

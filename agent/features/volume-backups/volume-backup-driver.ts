@@ -31,9 +31,10 @@ import {
   isVanishedFile,
   listingOf,
   parseListedFile,
+  resticTime,
   UNFINISHED_TAG,
 } from "./restic-output.ts";
-import { type MadeSnapshot, type OnBytes, Series } from "./series-driver.ts";
+import { type MadeSnapshot, type Pass, Series } from "./series-driver.ts";
 
 export interface BackupHost extends ResticHost {
   readonly runtime: Pick<Runtime, "volumes" | "folderIdentity">;
@@ -53,9 +54,16 @@ export interface SavedVolume {
 /** Which files a pass may miss: any, those that vanish while it runs, or none. */
 export type Misses = "any" | "vanished" | "none";
 
+export interface VolumePass extends Pick<Pass, "onBytes" | "onBusy"> {
+  readonly misses: Misses;
+  /** The pass reads this folder in place of the volume. It has the volume's files of that time. */
+  readonly copy?: { readonly path: string; readonly takenMs: Instant };
+}
+
 const INCOMPLETE_EXIT = 3;
 
 export class VolumeBackup {
+  readonly name: string;
   /** The volume's folder, as skepd reaches it. */
   readonly path: string;
   readonly boundPath: string | undefined;
@@ -79,6 +87,7 @@ export class VolumeBackup {
     this.#series = series;
     this.#history = listingOf(series.snapshots).finished;
     this.#parent = this.#history.findLast((one) => one.series === volume.series)?.id;
+    this.name = volume.name;
     this.path = folder.path;
     this.boundPath = folder.boundPath;
   }
@@ -128,7 +137,10 @@ export class VolumeBackup {
   }
 
   /** Makes an unfinished snapshot. */
-  async pass(misses: Misses, onBytes: OnBytes, signal: AbortSignal): Promise<void> {
+  async pass(
+    { misses, copy, ...listeners }: VolumePass,
+    signal: AbortSignal,
+  ): Promise<MadeSnapshot> {
     const isExcused = (text: string): boolean =>
       misses === "any" ||
       (misses === "vanished" && (isVanishedFile(text) || isIncompleteNote(text)));
@@ -136,12 +148,15 @@ export class VolumeBackup {
       code === INCOMPLETE_EXIT && complaints.every(isExcused);
     // Without a parent, restic would choose one by the path, which may belong to other data.
     const parent = this.#parent === undefined ? ["--force"] : ["--parent", this.#parent];
-    const flags = ["--one-file-system", "--tag", UNFINISHED_TAG, ...parent];
+    const time = copy === undefined ? [] : ["--time", resticTime(copy.takenMs)];
+    const flags = ["--one-file-system", "--tag", UNFINISHED_TAG, ...parent, ...time];
+    const { path } = copy ?? this;
     // The snapshot holds the folder itself, so that it has the folder's owner and mode too.
-    const args = [...flags, "--", basename(this.path)];
-    const pass = { args, cwd: dirname(this.path), accepts, onBytes };
+    const args = [...flags, "--", basename(path)];
+    const pass = { args, cwd: dirname(path), accepts, ...listeners };
     this.#lastPass = await this.#series.pass(pass, signal);
     this.#parent = this.#lastPass.id;
+    return this.#lastPass;
   }
 
   /** Makes the last pass's snapshot one that a restore may use. */

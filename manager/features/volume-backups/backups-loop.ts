@@ -7,6 +7,7 @@ import {
   type BackupOrder,
   type ListOrder,
 } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { MIRRORS } from "../../../shared/features/volume-backups/mirrors-topic.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { type NodeId, newId, type ServiceId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
@@ -18,6 +19,7 @@ import { sleepUntil } from "./due.ts";
 import { newOutcome, warningOf } from "./event.ts";
 import { settingsOf } from "./labels.ts";
 import { BACKUPS_VIEW, type BackupsView, Listings } from "./listings.ts";
+import { MIRRORS_VIEW, mirrorOrders } from "./mirrors.ts";
 import { planBackups, type ReportOf, writeBackup } from "./plan-backups.ts";
 import { Relister } from "./relist.ts";
 
@@ -36,6 +38,7 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
     const reports = [...(topic.reportsOf(nodeId)?.values() ?? [])];
     if (reports.some(({ state }) => state === "done" || state === "failed")) wake();
   });
+  const mirrors = topics.open(MIRRORS, () => {});
   const view: BackupsView = {
     reportOf: (nodeId, key) => topic.reportsOf(nodeId)?.get(key),
     list(id, listing) {
@@ -66,9 +69,10 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
         clock.now(),
       );
       const reportOf: ReportOf = ({ nodeId, id }) => view.reportOf(nodeId, id);
-      return { ...planBackups(tx, [...services.values()], reportOf, clock.now()), relisting };
+      const plan = planBackups(tx, [...services.values()], reportOf, clock.now());
+      return { ...plan, relisting, mirrored: mirrorOrders(tx, plan.jobs) };
     },
-    execute: async ({ writes, orders, wakeAt, relisting }) => {
+    execute: async ({ writes, orders, wakeAt, relisting, mirrored }) => {
       // A node drops its report with the order, so the order stands until the outcome is stored.
       if (writes.length > 0) {
         await updateInParts(store, writes, signal, (tx, write) =>
@@ -88,12 +92,14 @@ export function startBackups(ports: ActingPorts, signal: AbortSignal): void {
       for (const [id, { nodeId, order }] of [...lists.open, ...relisting.orders])
         rowsOf(nodeId).set(id, order);
       topic.order(byNode);
+      mirrors.order(mirrored);
       return sleepUntil(Math.min(wakeAt, lists.wakeAt, relisting.wakeAt), clock.now());
     },
     failure: "cannot store the state of backups yet",
     neededBy: "cluster",
   });
   views.publish(BACKUPS_VIEW, view, signal);
+  views.publish(MIRRORS_VIEW, mirrors, signal);
 }
 
 function concerns(

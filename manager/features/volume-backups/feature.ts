@@ -9,13 +9,14 @@ import { backupEvent } from "./event.ts";
 import { planExtraction } from "./extract-driver.ts";
 import { BACKUP_LABELS } from "./labels.ts";
 import { backupMetrics } from "./metrics.ts";
+import { mirrorNotices } from "./mirrors.ts";
 import { folderRepositories } from "./place.ts";
 import { backupFindings } from "./problems.ts";
 import { restoreVolumes } from "./restore.ts";
 import { BACKUP_ROUTES } from "./routes.ts";
 
 export const VOLUME_BACKUPS: ManagerFeature = {
-  problemChecks: [seldom(backupFindings)],
+  problemChecks: [seldom(backupFindings), seldom(mirrorNotices)],
   labels: BACKUP_LABELS,
   check: checkBackups,
   checkUnchanged: accessWarnings,

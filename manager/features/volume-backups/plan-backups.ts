@@ -45,6 +45,7 @@ export type BackupWrite =
     };
 
 export interface BackupsPlan {
+  readonly jobs: readonly BackupJob[];
   readonly writes: readonly BackupWrite[];
   readonly orders: readonly { readonly run: BackupRun; readonly order: BackupOrder }[];
   readonly wakeAt: Instant;
@@ -96,7 +97,7 @@ export function planBackups(
       writes.push({ kind: "start", job, nodeId });
     }
   }
-  return { writes, orders, wakeAt };
+  return { jobs, writes, orders, wakeAt };
 }
 
 /** A dump's source does not change when its task gets a new volume on another node. */

@@ -19,6 +19,7 @@ import { afterEach, beforeEach, describe, expect, onTestFinished, test } from "v
 import { restoreFolder } from "../../../agent/features/cluster-backups/recover/folder-driver.ts";
 import { backUp } from "../../../agent/features/volume-backups/back-up-driver.ts";
 import { answerExtractions } from "../../../agent/features/volume-backups/extract-server.ts";
+import { NoMirror } from "../../../agent/features/volume-backups/mirror/mirror-driver.ts";
 import { Restic } from "../../../agent/features/volume-backups/restic-driver.ts";
 import { snapshotFiller } from "../../../agent/features/volume-backups/restore-driver.ts";
 import { ProcessVolumes } from "../../../agent/runtime/process/volumes-driver.ts";
@@ -31,6 +32,7 @@ import { silentLogger } from "../../../shared/util/logger.ts";
 import { condaProgram, lacksConda } from "../../lib/hosts/conda.ts";
 import { LONG } from "../../lib/later.ts";
 import { isRoot, unavailable } from "../../lib/machine.ts";
+import { MirrorNode } from "./mirror-node.ts";
 import { describeTree, shell } from "./node-pair.ts";
 
 const PASSWORD = "open sesame \n\n";
@@ -45,6 +47,11 @@ let saved: Map<string, object>;
 let unpruned: Set<string>;
 /** Added to the node's time, so that a test need not wait until its writes are old enough. */
 let aheadMs: number;
+let mirrors: object;
+let onProgress: (report: { state: string }) => void;
+let afterPause: () => void;
+
+const NO_ROOM = { use: () => Promise.reject(new NoMirror("its disk is full")) };
 
 const host = () => ({
   config: { dataRoot: root },
@@ -56,16 +63,17 @@ const host = () => ({
 const access = () => parseAccess({ repository, password: PASSWORD, credentials }, "data");
 
 /** Keeps one snapshot. `inPause` runs between the two passes. */
-function backUpData(more: object = {}, inPause?: () => void, settings: object = {}) {
+function backUpData(more: object = {}, inPause?: () => void, settings: object = {}, end = signal) {
   const own = { name: "data", identity: "", series: "s", hasBackup: false, deadHosts: [] };
   const volumes = [{ ...own, access: access(), ...more }];
   const order = { volumes, keep: { last: 1 }, pauseMs: inPause ? 60_000 : 0, ...settings };
-  const pause = async ({ work }) => {
+  const pause = async ({ work }, during) => {
     inPause?.();
-    await work(signal);
+    await work(during);
+    afterPause();
     return 1;
   };
-  return backUp({ host: host(), pauser: { pause }, order, onProgress: () => {} }, signal);
+  return backUp({ host: host(), pauser: { pause }, mirrors, order, onProgress }, end);
 }
 
 async function restore({ id }: { id: string }): Promise<string> {
@@ -88,6 +96,9 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     saved = new Map();
     unpruned = new Set();
     aheadMs = 0;
+    mirrors = NO_ROOM;
+    onProgress = () => {};
+    afterPause = () => {};
     mkdirSync(volume, { recursive: true });
     shell(root, `printf '${PASSWORD}' > password; echo first > ${volume}/file`);
   });
@@ -96,19 +107,108 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     rmSync(root, { recursive: true });
   });
 
-  test("keeps the files of its pause with all attributes, and outlives an empty volume", async () => {
-    shell(
-      volume,
-      `mkdir empty; echo odd > $'new\\nline\\xff'; ln file hard; ln -s /nowhere link; mkfifo pipe
+  test.each(["with", "without"])(
+    "%s a mirror keeps the files of its pause with all attributes, and outlives an empty volume",
+    async (how) => {
+      const node = new MirrorNode(root);
+      if (how === "with") mirrors = node.mirrors;
+      shell(
+        volume,
+        `mkdir empty; echo odd > $'new\\nline\\xff'; ln file hard; ln -s /nowhere link; mkfifo pipe
       setfattr -n user.color -v red file .; setfacl -m u:1234:r file; setfacl -d -m u:1234:rx .
       chmod 2750 .; touch -d @1700000000 .; [ "$UID" != 0 ] || chown -hR 999:998 .`,
+      );
+      const { snapshots, message } = await backUpData({}, () => shell(volume, "echo later > file"));
+      expect(message).toBeUndefined();
+      expect([...node.reports.values()]).toEqual([]);
+      const before = describeTree(volume);
+      shell(volume, "find . -mindepth 1 -delete");
+      await backUpData({ hasBackup: true });
+      expect(describeTree(await restore(snapshots[0]))).toEqual(before);
+    },
+  );
+
+  test("from a mirror has the time and the files of its pause, during which it needs no storage", async () => {
+    mirrors = new MirrorNode(root).mirrors;
+    let resumedMs = 0;
+    afterPause = () => {
+      resumedMs = Date.now();
+      shell(root, `mv away backups; echo later > ${volume}/file`);
+    };
+    const beganMs = Date.now();
+    const [snapshot] = (await backUpData({}, () => shell(root, "mv backups away"))).snapshots;
+    expect(snapshot.takenMs).toBeGreaterThan(beganMs);
+    expect(snapshot.takenMs).toBeLessThan(resumedMs);
+    expect(readFileSync(join(await restore(snapshot), "file"), "utf8")).toBe("first\n");
+  });
+
+  test("without a mirror uploads what has just arrived before its pause, which a stall ends", async () => {
+    let passes = 0;
+    onProgress = ({ state, ...bytes }) => {
+      if (state === "copying" && !("doneBytes" in bytes) && ++passes === 2)
+        shell(volume, "head -c 3000000 /dev/urandom > new");
+    };
+    // restic waits for ever when it opens a key that is a pipe.
+    const hang = () => shell(access().location, "for key in keys/*; do rm $key; mkfifo $key; done");
+    await expect(backUpData({}, hang)).rejects.toThrow(
+      "the storage stalled for 5 s during the pause, so Skep resumed the tasks. The volume has no local mirror, because its disk is full",
     );
-    const { snapshots, message } = await backUpData({}, () => shell(volume, "echo later > file"));
-    expect(message).toBeUndefined();
-    const before = describeTree(volume);
-    shell(volume, "find . -mindepth 1 -delete");
-    await backUpData({ hasBackup: true });
-    expect(describeTree(await restore(snapshots[0]))).toEqual(before);
+    expect(passes).toBe(3);
+  });
+
+  test("goes on without its mirror if that is damaged", LONG, async () => {
+    const node = new MirrorNode(root);
+    mirrors = node.mirrors;
+    afterPause = () => shell(root, "rm -f skep-mirrors/*/files/data/file");
+    const [snapshot] = (await backUpData({}, () => {})).snapshots;
+    expect(readFileSync(join(await restore(snapshot), "file"), "utf8")).toBe("first\n");
+    expect([node.folders(), [...node.reports.keys()]]).toEqual([[], ["data"]]);
+  });
+
+  test("leaves no torn snapshot and no mirror, at whichever step its node dies", {
+    ...LONG,
+    timeout: 600_000,
+  }, async () => {
+    let round = 0;
+    const write = () => shell(volume, `for name in a b; do echo ${++round} > $name; done`);
+    write();
+    for (let cutAt = 1, isCut = true; isCut; cutAt++) {
+      const node = new MirrorNode(root);
+      await expect.poll(() => node.folders()).toEqual([]);
+      mirrors = node.mirrors;
+      const power = new AbortController();
+      let [steps, state] = [0, ""];
+      const step = () => {
+        if (++steps !== cutAt) return;
+        node.crash();
+        power.abort(new Error("power cut"));
+        // The mirror was never synced, so its files may keep their sizes and times, and lose their data.
+        shell(
+          root,
+          "shopt -s nullglob; for f in skep-mirrors/*/files/data/a; do cp -p $f time; echo x > $f; touch -r time $f; done",
+        );
+      };
+      onProgress = (report) => {
+        if (JSON.stringify(report) !== state) step();
+        state = JSON.stringify(report);
+      };
+      afterPause = step;
+      // Outside the pause, the two files differ.
+      shell(volume, "echo torn > a");
+      const inPause = () => [write(), step()];
+      const done = backUpData({}, inPause, { keep: { last: 99 } }, power.signal);
+      isCut = await done.then(
+        () => false,
+        (error) => {
+          if (!power.signal.aborted) throw error;
+          return true;
+        },
+      );
+    }
+    const { finished } = await (await Restic.open(host(), access())).list(signal);
+    expect(round).toBeGreaterThan(4);
+    for (const snapshot of finished) shell(await restore(snapshot), "cmp a b");
+    expect(finished).not.toEqual([]);
   });
 
   test.runIf(isRoot())("warns of a file system inside the volume", async () => {
@@ -258,6 +358,26 @@ describe.skipIf(unavailable("restic"))("a backup", () => {
     expect(second.message).toBeUndefined();
     const left = JSON.parse(execFileSync("restic", [...byHand(), "snapshots", "--json"]));
     expect(left).toMatchObject([{ id: second.snapshots[0].id }]);
+  });
+
+  test("counts although another restic's lock keeps it from cleaning up, which a later one does", async () => {
+    await backUpData();
+    helper = spawn("restic", [...byHand(), "backup", "--stdin"]);
+    const locks = () => readdirSync(join(access().location, "locks"));
+    await expect
+      .poll(locks, { timeout: 60_000 })
+      .toEqual([expect.stringMatching(/^[0-9a-f]{64}$/)]);
+    shell(volume, "echo second > file");
+    const { snapshots, message } = await backUpData();
+    expect(message).toContain(
+      `not removed: another restic has locked the repository, on ${hostname()} at 2`,
+    );
+    const { finished } = await (await Restic.open(host(), access())).list(signal);
+    expect(finished.at(-1)).toMatchObject({ ...snapshots[0], how: "live" });
+    expect(readFileSync(join(await restore(snapshots[0]), "file"), "utf8")).toBe("second\n");
+    await backUpData({ deadHosts: [hostname()] }, undefined, { keep: { last: 2 } });
+    const left = JSON.parse(execFileSync("restic", [...byHand(), "snapshots", "--json"]));
+    expect(left.map(({ tags }) => tags[0])).toEqual(["skep-series=s", "skep-series=s"]);
   });
 
   test.skipIf(lacksConda("rclone"))("logs in to a storage that deletes nothing", async () => {

@@ -4,12 +4,14 @@ import { parseAction } from "../../../manager/api/action.ts";
 import { addVersion } from "../../../manager/control/file-versions.ts";
 import { VOLUME_BACKUPS } from "../../../manager/features/volume-backups/feature.ts";
 import { backupMetrics } from "../../../manager/features/volume-backups/metrics.ts";
+import { mirrorNotices } from "../../../manager/features/volume-backups/mirrors.ts";
 import { backupFindings } from "../../../manager/features/volume-backups/problems.ts";
 import { lapsedBackupFindings } from "../../../manager/features/volume-copies/lapsed-backups.ts";
 import { newMeta } from "../../../manager/store/new-meta.ts";
 import { DutyViews, NO_VIEWS } from "../../../manager/topics/duty-views.ts";
 import { utf8Bytes } from "../../../shared/domain/api/json-bytes.ts";
 import { BACKUPS } from "../../../shared/features/volume-backups/backups-topic.ts";
+import { MIRRORS } from "../../../shared/features/volume-backups/mirrors-topic.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
@@ -32,12 +34,23 @@ let reports: Map<string, Map<string, object>>;
 let onReport: (nodeId: string) => void;
 const rng = seededRng(3);
 
+/** The rows of the mirrors' topic, by node. */
+export const mirrors = { orders: new Map(), reports: new Map() };
+
+export const noticesOfMirrors = () => cluster.store.view((tx) => mirrorNotices({ tx, views }));
+
 export function elect(): void {
   lead?.abort();
   orders = new Map();
   lead = new AbortController();
   views = new DutyViews();
-  const open = (_topic, onChange) => {
+  const open = (topic, onChange) => {
+    if (topic === MIRRORS) {
+      const order = (byNode) => {
+        mirrors.orders = byNode;
+      };
+      return { order, reportsOf: (nodeId) => mirrors.reports.get(nodeId) };
+    }
     onReport = onChange;
     return {
       order: (byNode) => {

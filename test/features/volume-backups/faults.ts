@@ -19,6 +19,9 @@ const MAP_WRITER = `
   my $at = syscall($mmap, 0, 4096, 3, 1, fileno($file), 0);
   1 while syscall($read, fileno($pipe), $at, 4) > 0;`;
 
+/** Reads enough to count as busy. */
+const CRAWL = "while head -c 100000 /dev/zero >/dev/null; do sleep 0.5; done";
+
 export class BackupFaults {
   readonly #hosts: Hosts;
   readonly #manager: Host;
@@ -59,6 +62,34 @@ export class BackupFaults {
   }
 
   readonly cases: Readonly<Record<string, () => Promise<void>>> = {
+    "a repository that hangs pauses no task, and a killed skepd leaves no mirror": () =>
+      this.#keepsTasks(async () => {
+        const [hook, hangs] = [this.#hook("before-early"), this.#hook("hangs")];
+        writeFileSync(hook, `echo "$PWD" > ${hangs}; exec sleep 600`);
+        const ended = this.#manager.skep("volume", "backup", "data");
+        await eventually("restic hangs", SOON_MS, () => existsSync(hangs));
+        await this.#tasksWrite();
+        const mirror = readFileSync(hangs, "utf8").trim();
+        assert.match(mirror, /mirrors/);
+        for (const path of [hook, hangs]) rmSync(path);
+        await this.#home.crash();
+        // Without rsync, this and all later backups upload during their pause.
+        await this.#home.runOk("mv", "/usr/bin/rsync", "/usr/bin/rsync.away");
+        await this.#home.start();
+        await ended;
+        await this.#backUp();
+        assert.ok(!existsSync(this.#home.file(mirror)));
+        await eventually("a notice says why", SOON_MS, async () =>
+          /a\s+mirror\s+needs\s+rsync/.test((await this.#manager.skep("status")).stdout),
+        );
+      }),
+
+    "without a mirror, a repository that hangs ends the pause after 5 s": () =>
+      this.#keepsTasks(async () => {
+        const outcome = await this.#hangInPause("exec sleep 600");
+        assert.match((await outcome.ended).stderr, /the storage stalled for 5 s/);
+      }),
+
     "a write through mmap between the passes is in the snapshot, and a restore overwrites nothing":
       async () => {
         const [file, pipe] = [join(await this.#folder(), "mapped"), this.#hook("pipe")];
@@ -82,7 +113,7 @@ export class BackupFaults {
         assert.equal(await this.#read("mapped", OldCopies[0].Name), "later\n");
       },
 
-    "a repository that hangs ends the pause at its limit, and no health check counts": async () => {
+    "a slow repository ends the pause at its limit, and no health check counts": async () => {
       await this.#label("skep.backup.pause=8s");
       await this.#keepsTasks(async () => {
         const outcome = await this.#hangInPause();
@@ -120,7 +151,10 @@ export class BackupFaults {
     "a backup ends its pause without the leader, and the next leader stores it": () =>
       this.#keepsTasks(async () => {
         const [hook, waits] = [this.#hook("before-paused"), this.#hook("waits")];
-        writeFileSync(hook, `touch ${waits}; while [ -e ${waits} ]; do sleep 0.1; done`);
+        writeFileSync(
+          hook,
+          `touch ${waits}; ${CRAWL.replace("while", `while [ -e ${waits} ] &&`)}`,
+        );
         const ended = this.#manager.skep("volume", "backup", "data");
         await eventually("the tasks are paused", SOON_MS, () => existsSync(waits));
         await this.#manager.crash();
@@ -262,10 +296,10 @@ export class BackupFaults {
     return pid;
   }
 
-  /** Resolves when both services are paused, and restic hangs. */
-  async #hangInPause(): Promise<{ readonly ended: ReturnType<Host["skep"]> }> {
+  /** Resolves when both services are paused, and restic does not end. */
+  async #hangInPause(script = CRAWL): Promise<{ readonly ended: ReturnType<Host["skep"]> }> {
     const [hook, hangs] = [this.#hook("before-paused"), this.#hook("hangs")];
-    writeFileSync(hook, `touch ${hangs}; exec sleep 600`);
+    writeFileSync(hook, `touch ${hangs}; ${script}`);
     const ended = this.#manager.skep("volume", "backup", "data");
     await eventually("restic hangs", SOON_MS, () => existsSync(hangs));
     for (const path of [hook, hangs]) rmSync(path);

@@ -28,7 +28,7 @@ import { formatBytes } from "../../../../shared/util/size.ts";
 import { Arrivals } from "../../../images/arrivals-driver.ts";
 import { ImageContents } from "../../../images/image-contents-driver.ts";
 import { reach } from "../../../paths/look-driver.ts";
-import { fileSystemOf } from "../../../volumes/folder-driver.ts";
+import { roomAt } from "../../../volumes/folder-driver.ts";
 import { refusal } from "../../../volumes/volume-store-driver.ts";
 import { Restic, type ResticHost } from "../../volume-backups/restic-driver.ts";
 import { restoreSnapshot } from "../../volume-backups/restore-driver.ts";
@@ -133,7 +133,7 @@ class Drill {
   }
 
   async #requireRoom(bytes: number): Promise<void> {
-    const { freeBytes } = await fileSystemOf(this.#host.config.dataRoot, this.#signal);
+    const freeBytes = await roomAt(this.#host.config.dataRoot, this.#signal);
     if (freeBytes >= bytes + RESERVE_BYTES) return;
     const needed = `the largest part has ${formatBytes(bytes)}, and ${formatBytes(RESERVE_BYTES)} must stay free`;
     const remedy = "Name a folder on another disk with --scratch";

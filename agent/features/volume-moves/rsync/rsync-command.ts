@@ -127,7 +127,7 @@ export type Verdict =
 const CHILD_KILLED = 16;
 const PARTIAL = 23;
 const VANISHED = 24;
-const SUMMARY = /^rsync (error|warning): /;
+export const SUMMARY: RegExp = /^rsync (error|warning): /;
 const DISK_FULL = /No space left on device|Disk quota exceeded/;
 
 export const RSYNC_KILLED: string = explainKill("rsync", "SIGKILL");

@@ -7,13 +7,29 @@
 /** The volume's place in the sandbox, and the program's working folder. */
 export const VOLUME = "/volume";
 
-/** These run in the sandbox. */
-export const INNER_PROGRAMS = ["rsync", "find", "xargs", "touch", "cat", "sh", "setpriv"] as const;
+/** Holds the folder that a mirror copies, read-only and under its own name. */
+export const SOURCE = "/source";
+
+/** What a sandbox is for. */
+export interface Purpose {
+  /** Names it in a message. */
+  readonly title: string;
+  /** These run in the sandbox. */
+  readonly programs: readonly string[];
+}
+
+export const MOVE: Purpose = {
+  title: "a move",
+  programs: ["rsync", "find", "xargs", "touch", "cat", "sh", "setpriv"],
+};
 /** These build the sandbox. */
 export const OUTER_PROGRAMS = ["unshare", "mount", "chroot", "ldd", "cp"] as const;
 
-/** `inspect` also reads `trusted.*` attributes. A program with it must not talk to another node. */
-export type Access = "read" | "write" | "inspect";
+/**
+ * `inspect` also reads `trusted.*` attributes, and `mirror` also writes those and device files. A
+ * program with one of these must not talk to another node.
+ */
+export type Access = "read" | "write" | "inspect" | "mirror";
 
 /**
  * Root's other capabilities would open ways out: `sys_chroot`, `sys_admin`, `mknod`, and
@@ -23,6 +39,7 @@ const CAPABILITIES: Readonly<Record<Access, string>> = {
   read: "-all,+dac_override",
   write: "-all,+dac_override,+chown,+fowner,+fsetid,+setfcap",
   inspect: "-all,+dac_override,+sys_admin",
+  mirror: "-all,+dac_override,+chown,+fowner,+fsetid,+setfcap,+sys_admin,+mknod",
 };
 
 export interface SandboxHost {
@@ -35,6 +52,8 @@ export interface SandboxPlan extends SandboxHost {
   /** The paths of the inner programs and of their libraries. */
   readonly files: readonly string[];
   readonly hostPath: string;
+  /** The host's folder for `SOURCE`, with what is mounted inside it. */
+  readonly sourcePath?: string | undefined;
   readonly access: Access;
 }
 
@@ -45,14 +64,20 @@ export interface SandboxPlan extends SandboxHost {
  * on that their child was killed.
  */
 const SET_UP = `set -euf
-folder=$1 flags=$2 files=$3 programs=$4 capabilities=$5
-shift 5
+folder=$1 flags=$2 files=$3 programs=$4 capabilities=$5 source=$6
+shift 6
 mount -t tmpfs -o mode=755,nosuid,nodev skep /sys
 mkdir /sys${VOLUME} /sys/dev
 : >/sys/dev/null
 cp -L --parents $files /sys
 mount --bind "$folder" /sys${VOLUME}
 mount -o "remount,bind,nosuid,nodev,noexec,$flags" /sys${VOLUME}
+if [ -n "$source" ]; then
+  inner="/sys${SOURCE}/\${source##*/}"
+  mkdir -p "$inner"
+  mount --rbind "$source" "$inner"
+  mount -o remount,bind,ro,nosuid,nodev,noexec "$inner"
+fi
 mount -o remount,bind,ro,nosuid,nodev /sys
 chroot=$(command -v chroot)
 export PATH="$programs" LD_LIBRARY_PATH="$programs"
@@ -63,7 +88,7 @@ exec "$chroot" /sys setpriv --no-new-privs --inh-caps=-all --bounding-set="$capa
 const LIST_FILES = `for name in ${OUTER_PROGRAMS.join(" ")}; do
   command -v "$name" >/dev/null || echo "missing $name"
 done
-for name in ${INNER_PROGRAMS.join(" ")}; do
+for name in "$@"; do
   if path=$(command -v "$name"); then echo "$path"; ldd "$path" 2>&1; else echo "missing $name"; fi
 done
 exit 0`;
@@ -72,8 +97,8 @@ function onHost({ isInContainer }: SandboxHost, command: readonly string[]): rea
   return isInContainer ? ["nsenter", "--target=1", "--mount", "--", ...command] : command;
 }
 
-export function listFilesCommand(host: SandboxHost): readonly string[] {
-  return onHost(host, ["sh", "-c", LIST_FILES]);
+export function listFilesCommand(host: SandboxHost, { programs }: Purpose): readonly string[] {
+  return onHost(host, ["sh", "-c", LIST_FILES, "sh", ...programs]);
 }
 
 export function parseFiles(output: string): { files: string[]; missing: string[] } {
@@ -87,12 +112,13 @@ export function parseFiles(output: string): { files: string[]; missing: string[]
  * sandbox. So no rsync goes on writing beside the next skepd's.
  */
 export function sandboxCommand(plan: SandboxPlan, command: readonly string[]): readonly string[] {
-  const { files, access } = plan;
+  const { files, access, sourcePath = "" } = plan;
+  const flags = access === "write" || access === "mirror" ? "rw" : "ro";
   const folders = new Set(files.map((file) => file.slice(0, file.lastIndexOf("/"))));
   return onHost(plan, [
     ...["setpriv", "--pdeathsig=KILL", "unshare", ...(plan.isRoot ? [] : ["--map-root-user"])],
     ...["--mount", "--net", "--ipc", "--pid", "--fork", "--kill-child"],
-    ...["sh", "-c", SET_UP, "skep-sandbox", plan.hostPath, access === "write" ? "rw" : "ro"],
-    ...[files.join(" "), [...folders].join(":"), CAPABILITIES[access], ...command],
+    ...["sh", "-c", SET_UP, "skep-sandbox", plan.hostPath, flags],
+    ...[files.join(" "), [...folders].join(":"), CAPABILITIES[access], sourcePath, ...command],
   ]);
 }

@@ -9,12 +9,16 @@ import { OLDEST_RSYNC, type Outcome, parseVersion } from "./rsync-command.ts";
 import {
   type Access,
   listFilesCommand,
+  MOVE,
+  type Purpose,
   parseFiles,
   type SandboxHost,
+  type SandboxPlan,
   sandboxCommand,
 } from "./sandbox-command.ts";
 
 export interface Confined {
+  readonly pid: number | undefined;
   readonly stdin: Writable;
   readonly stdout: Readable;
   /** The program's descriptor 3. */
@@ -51,13 +55,20 @@ export class Sandbox {
    *
    * @param hostPath any folder of the host, which the trial does not read
    */
-  static async open(host: SandboxHost, hostPath: string, signal: AbortSignal): Promise<Sandbox> {
-    const stdout = await outputOf(listFilesCommand(host), { env: environment(), signal });
+  static async open(
+    host: SandboxHost,
+    hostPath: string,
+    signal: AbortSignal,
+    purpose: Purpose = MOVE,
+  ): Promise<Sandbox> {
+    const stdout = await outputOf(listFilesCommand(host, purpose), { env: environment(), signal });
     const { files, missing } = parseFiles(stdout);
     const where = host.isInContainer ? " on the host, outside skepd's container" : "";
     if (missing.length > 0) {
       const names = missing.join(", ");
-      throw refusal(`a move needs ${names}, which this node lacks. Install ${names}${where}`);
+      throw refusal(
+        `${purpose.title} needs ${names}, which this node lacks. Install ${names}${where}`,
+      );
     }
     const trial = new Sandbox(host, files, 0).run(hostPath, "read", ["rsync", "--version"], signal);
     const [version, { code, errors }] = await Promise.all([text(trial.stdout), trial.ended]);
@@ -68,20 +79,21 @@ export class Sandbox {
     }
     if (parseVersion(version) < OLDEST_RSYNC) {
       const [found] = version.split("\n");
-      throw refusal(`a move needs rsync 3.2 or later${where}, and found "${found}"`);
+      throw refusal(`${purpose.title} needs rsync 3.2 or later${where}, and found "${found}"`);
     }
     return new Sandbox(host, files, parseVersion(version));
   }
 
   /** @param isHarmless picks the lines of the error output that the outcome only counts */
   run(
-    hostPath: string,
+    place: string | Pick<SandboxPlan, "hostPath" | "sourcePath">,
     access: Access,
     command: readonly string[],
     signal: AbortSignal,
     isHarmless: (line: string) => boolean = () => false,
   ): Confined {
-    const plan = { ...this.host, files: this.#files, hostPath, access };
+    const folders = typeof place === "string" ? { hostPath: place } : place;
+    const plan = { ...this.host, ...folders, files: this.#files, access };
     const child = startProgram(sandboxCommand(plan, command), {
       env: environment(),
       cwd: "/",
@@ -117,7 +129,7 @@ export class Sandbox {
     );
     if (signal.aborted) kill();
     signal.addEventListener("abort", kill, { once: true });
-    return { stdin: child.stdin, stdout: child.stdout, socket, ended, kill };
+    return { pid: child.pid, stdin: child.stdin, stdout: child.stdout, socket, ended, kill };
   }
 }
 
