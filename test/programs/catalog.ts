@@ -117,7 +117,7 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
     ],
     "volume-backups": [
       "features/volume-backups/scenario.ts",
-      "backs a database up to S3, loses its home and restores it, and breaks backups midway",
+      "backs a database up to S3, loses its home and restores it, breaks backups midway, and measures pauses",
     ],
     recover: [
       "features/cluster-backups/scenario.ts",

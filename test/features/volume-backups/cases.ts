@@ -3,6 +3,7 @@ import type { EngineName } from "../../lib/hosts/engines.ts";
 import { type Hosts, startHosts } from "../../lib/hosts.ts";
 import { bringOldHomeBack, restoreAfterDeath, restoreOnNewCluster } from "./dead-home.ts";
 import { BackupFaults } from "./faults.ts";
+import { measurePauses } from "./pauses.ts";
 import { type Storage, startStorage } from "./storage.ts";
 
 type Note = (what: string) => void;
@@ -10,11 +11,12 @@ type Note = (what: string) => void;
 async function onHosts(
   engine: EngineName,
   work: (hosts: Hosts, storage: Storage) => Promise<void>,
+  storageFlags?: readonly string[],
 ): Promise<void> {
   const hosts = await startHosts({ count: 2, engine });
   let storage: Storage | undefined;
   try {
-    storage = await startStorage(hosts);
+    storage = await startStorage(hosts, storageFlags);
     await hosts.init();
     await work(hosts, storage);
   } catch (error) {
@@ -34,6 +36,11 @@ export function runDeadHome(engine: EngineName, note: Note): Promise<void> {
     await restoreOnNewCluster(hosts, storage, rows);
     note(`a new cluster has all ${rows} rows`);
   });
+}
+
+export function runPauses(engine: EngineName, note: Note): Promise<void> {
+  const work = (hosts: Hosts, storage: Storage) => measurePauses(hosts, storage, note);
+  return onHosts(engine, work, ["--bwlimit", "1M"]);
 }
 
 export function runBackupFaults(engine: EngineName, note: Note): Promise<void> {

@@ -2,6 +2,7 @@
 import { spawn } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { setTimeout as pause } from "node:timers/promises";
 import { condaProgram } from "../../lib/hosts/conda.ts";
 import type { Host, Hosts } from "../../lib/hosts.ts";
 import { eventually } from "../../lib/wait.ts";
@@ -21,10 +22,15 @@ export const LABELS = {
 export interface Storage {
   /** The files with the secrets' data, by the names in `LABELS`. */
   readonly secrets: Readonly<Record<string, string>>;
+  hang(ms: number): Promise<void>;
   stop(): void;
 }
 
-export async function startStorage({ client, folder }: Hosts): Promise<Storage> {
+/** @param flags those of rclone */
+export async function startStorage(
+  { client, folder }: Hosts,
+  flags: readonly string[] = [],
+): Promise<Storage> {
   const root = join(folder, "s3");
   mkdirSync(join(root, "bucket"), { recursive: true });
   const address = `${client.address}:${PORT}`;
@@ -39,7 +45,7 @@ export async function startStorage({ client, folder }: Hosts): Promise<Storage> 
     "--auth-key",
     `${KEY_ID},${KEY}`,
   ];
-  const server = spawn(nsenter, [...enter, condaProgram("rclone"), ...serve, root], {
+  const server = spawn(nsenter, [...enter, condaProgram("rclone"), ...serve, ...flags, root], {
     stdio: "ignore",
     env: { PATH: process.env["PATH"], HOME: root },
   });
@@ -55,7 +61,12 @@ export async function startStorage({ client, folder }: Hosts): Promise<Storage> 
     writeFileSync(join(folder, name), text);
     return [name, join(folder, name)];
   });
-  return { secrets: Object.fromEntries(secrets), stop: () => void server.kill("SIGKILL") };
+  const hang = async (ms: number): Promise<void> => {
+    server.kill("SIGSTOP");
+    await pause(ms);
+    server.kill("SIGCONT");
+  };
+  return { secrets: Object.fromEntries(secrets), hang, stop: () => void server.kill("SIGKILL") };
 }
 
 export async function createSecrets(manager: Host, { secrets }: Storage): Promise<void> {

@@ -98,6 +98,8 @@ interface Write {
 export class Writer {
   readonly application: Application;
   confirmed: Write[] = [];
+  /** The longest wait for an answer, of whatever kind. */
+  longestStallMs = 0;
   #error: unknown;
   #lastId = 0;
   #isOn = false;
@@ -118,6 +120,7 @@ export class Writer {
             this.#error = error;
           },
         );
+        this.longestStallMs = Math.max(this.longestStallMs, Date.now() - sentMs);
       }
     })();
   }

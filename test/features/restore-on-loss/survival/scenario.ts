@@ -2,6 +2,7 @@ import { choice, listOf, oneOf, value, whole } from "../../../lib/options.ts";
 import { declare } from "../../../programs/program.ts";
 import { gitea, mariadb, Writer } from "./clients.ts";
 import { STEPS } from "./steps.ts";
+import { setPace, throttle } from "./storage.ts";
 import { World } from "./world.ts";
 
 const NAMES = Object.keys(STEPS);
@@ -31,6 +32,8 @@ export const program = declare({
       run.note("the machines are up");
       await world.setUp();
       run.note("the cluster is set up");
+      throttle(world.storage);
+      setPace(world.storage, "slow");
       await world.deploy({ BOUND: `${bound}s`, WAIT: `${wait}s` });
       run.note("the application runs");
       const writers = [new Writer(await gitea(world)), new Writer(await mariadb(world))];

@@ -1,13 +1,14 @@
 /** Takes machines away under the writing clients, and checks what `skep.backup.restore` promises. */
 import assert from "node:assert/strict";
 import { createHmac } from "node:crypto";
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { setTimeout as pause } from "node:timers/promises";
 import type { Machine } from "../../../lib/hosts/machines.ts";
 import { eventually } from "../../../lib/wait.ts";
 import type { Run } from "../../../programs/program.ts";
 import { LOSSES } from "../../postgres-ha/plugs/losses.ts";
 import { inTask, type Writer } from "./clients.ts";
+import { setPace } from "./storage.ts";
 import { PASSWORD, STORAGE_KEY, WAIT_MS, type World } from "./world.ts";
 
 interface Stage {
@@ -23,6 +24,10 @@ interface Stage {
   /** Adds a line to the summary. */
   result(text: string): void;
 }
+
+const HANG_MS = 40_000;
+/** On a busy machine a write may take seconds. One that waited for the storage would take 40. */
+const MAX_STALL_MS = 10_000;
 
 const seconds = (ms: number): string => `${(ms / 1_000).toFixed(1)} s`;
 const homeOf = ({ world }: Stage, { application }: Writer): Promise<Machine> =>
@@ -47,7 +52,7 @@ async function lose(
   stage: Stage,
   kind: "power" | "cut",
   machine: Machine,
-  meanwhile?: () => Promise<void>,
+  { when, meanwhile }: { when?: () => Promise<unknown>; meanwhile?: () => Promise<void> } = {},
 ): Promise<number> {
   const { world, run, writers, boundMs, waitMs, result } = stage;
   const homes = await Promise.all(writers.map((writer) => homeOf(stage, writer)));
@@ -55,6 +60,7 @@ async function lose(
   world.up = world.up.filter((one) => one !== machine);
   const forecast = await world.up[0].run("skep", "status", "--without", machine.name);
   run.note(`${what} begins\n${forecast.stdout}`);
+  await when?.();
   const lostMs = Date.now();
   LOSSES[kind].lose(machine, world.servers.lan);
   const goneMs = Date.now();
@@ -138,6 +144,92 @@ async function awaitSkips({ world, writers, result }: Stage): Promise<void> {
   }
 }
 
+/** Looks often, because a step of a backup may be short. */
+async function catchMoment(what: string, holds: () => unknown): Promise<void> {
+  for (const endMs = Date.now() + WAIT_MS; !holds(); await pause(10))
+    assert.ok(Date.now() < endMs, `never: ${what}`);
+}
+
+const isPausing = (machine: Machine): boolean =>
+  existsSync(machine.file("/var/lib/skep/paused-tasks.json"));
+
+/** A file of 40 MB arrives during a backup, and later the storage hangs from a pause on. */
+async function storage(stage: Stage): Promise<void> {
+  const { world, run, writers, result } = stage;
+  await settle(stage);
+  const machine = await homeOf(stage, writers[0]);
+  const measure = async (what: string, disturb: () => Promise<unknown>): Promise<void> => {
+    for (const writer of writers) writer.longestStallMs = 0;
+    await disturb();
+    await settle(stage);
+    for (const { application, longestStallMs } of writers) {
+      result(`${what}: the longest stall of ${application.service} is ${seconds(longestStallMs)}`);
+      if (longestStallMs > MAX_STALL_MS) run.fault(`${what}: ${application.service} has stalled`);
+    }
+  };
+  await measure("40 MB at 1 MB/s", async () => {
+    await catchMoment("a backup runs", () => resticProcess(machine, "backup"));
+    const arrive = "head -c 40000000 /dev/urandom >/uploads/large";
+    await inTask(machine, writers[0].application.service, arrive);
+  });
+  await measure(`a hang of ${seconds(HANG_MS)}`, async () => {
+    await catchMoment("a pause begins", () => isPausing(machine));
+    setPace(world.storage, "hanging");
+    await pause(HANG_MS);
+    setPace(world.storage, "slow");
+  });
+}
+
+/** Gitea's machine loses its power while its task is frozen, and boots again after the restore. */
+async function frozen(stage: Stage): Promise<void> {
+  const { world, writers } = stage;
+  await settle(stage);
+  const machine = await homeOf(stage, writers[0]);
+  const mirrors = (): Promise<string> =>
+    machine.runOk("find", "/var/lib/docker", "-maxdepth", "1", "-name", "skep-mirrors*");
+  assert.notEqual(await mirrors(), "");
+  machine.realDisk.sync();
+  const slice = machine.file("/sys/fs/cgroup/system.slice");
+  const id = await machine.engine("ps", "-q", "--no-trunc", "--filter", "name=forge_gitea");
+  const isFrozen = (): boolean =>
+    readFileSync(`${slice}/docker-${id}.scope/cgroup.events`, "utf8").includes("frozen 1");
+  try {
+    await lose(stage, "power", machine, { when: () => catchMoment("Gitea is frozen", isFrozen) });
+  } finally {
+    await machine.powerOn();
+    world.up = [...world.up, machine];
+  }
+  await eventually("it has no mirror and no paused task", WAIT_MS, async () => {
+    const paused = await machine.engine("ps", "-q", "--filter", "status=paused");
+    return paused === "" && !isPausing(machine) && (await mirrors()) === "";
+  });
+  await expectNoLoss(stage, `the return of ${machine.name}`);
+}
+
+/** Gitea's machine loses its power during an upload. The new home's backups must count at once. */
+async function locked(stage: Stage): Promise<void> {
+  const { world, writers, result } = stage;
+  await settle(stage);
+  const machine = await homeOf(stage, writers[0]);
+  const locks = world.storage.file("/backups/_forge.forge_data/locks");
+  const hasLock = (): boolean => readdirSync(locks).some((name) => name.length === 64);
+  const when = async (): Promise<void> => {
+    await catchMoment("no backup runs", () => !hasLock());
+    await catchMoment("a pause begins", () => isPausing(machine) && !hasLock());
+    await catchMoment("an upload begins", () => hasLock() && resticProcess(machine, "backup"));
+  };
+  try {
+    await lose(stage, "power", machine, { when });
+    assert.ok(hasLock(), "the machine has left no lock");
+    const { Backup } = await world.backedUp("forge_data", Date.now());
+    result(`locked: the new home has a backup, and warns: ${Backup.Warning}`);
+  } finally {
+    await machine.powerOn();
+    world.up = [...world.up, machine];
+  }
+  await expectNoLoss(stage, `the return of ${machine.name}`);
+}
+
 async function drill(stage: Stage): Promise<void> {
   await settle(stage);
   await stage.world.skep("backup", "now");
@@ -170,11 +262,11 @@ async function cut(stage: Stage): Promise<void> {
   await expectNoLoss(stage, `the return of ${machine.name}`);
 }
 
-/** Returns the machine's id of a restic that restores. */
-function restoringProcess(machine: Machine): string | undefined {
+/** Returns the machine's id of a restic that runs this command. */
+function resticProcess(machine: Machine, command: "backup" | "restore"): string | undefined {
   return readdirSync(machine.file("/proc")).find((pid) => {
     try {
-      return /^restic\0.*\0restore\0/.test(
+      return new RegExp(`^restic\0.*\0${command}\0`).test(
         readFileSync(machine.file(`/proc/${pid}/cmdline`), "utf8"),
       );
     } catch {
@@ -191,7 +283,7 @@ async function changeLeader({ world, waitMs, result }: Stage): Promise<void> {
   for (let tries = 0; pid === undefined; await pause(100)) {
     assert.ok(Date.now() < endMs, "no restore begins");
     target = world.up[tries++ % world.up.length];
-    pid = restoringProcess(target);
+    pid = resticProcess(target, "restore");
   }
   await target.runOk("kill", "-STOP", pid);
   const before = await world.leader();
@@ -208,7 +300,7 @@ async function changeLeader({ world, waitMs, result }: Stage): Promise<void> {
 async function leader(stage: Stage): Promise<void> {
   await settle(stage);
   const machine = await homeOf(stage, stage.writers[0]);
-  await lose(stage, "power", machine, () => changeLeader(stage));
+  await lose(stage, "power", machine, { meanwhile: () => changeLeader(stage) });
   await replace(stage, machine);
 }
 
@@ -224,6 +316,7 @@ async function power(stage: Stage): Promise<void> {
 async function speed(stage: Stage): Promise<void> {
   const { world, writers, megabytes, waitMs, result } = stage;
   const [writer] = writers;
+  setPace(world.storage, "fast");
   const machine = await homeOf(stage, writer);
   const fill = `head -c ${megabytes * 1e6} /dev/urandom >/uploads/ballast; sync`;
   await inTask(machine, writer.application.service, fill);
@@ -262,4 +355,4 @@ async function speed(stage: Stage): Promise<void> {
 }
 
 /** No step can follow `speed`, which leaves a machine off. */
-export const STEPS = { unchanged, drill, cut, leader, power, speed };
+export const STEPS = { unchanged, storage, drill, cut, frozen, locked, leader, power, speed };

@@ -7,7 +7,7 @@ import { eventually } from "../../../lib/wait.ts";
 import { setupCommand, startServers } from "../../setup/operator.ts";
 import { loadImages } from "./images.ts";
 
-export const WAIT_MS = 90_000;
+export const WAIT_MS = 150_000;
 export const PASSWORD = "only-for-this-test";
 /** The laptop's key for the backups' machine. */
 export const STORAGE_KEY = "/root/backup_key";
