@@ -59,8 +59,8 @@ export interface ResticSnapshot {
 }
 
 /**
- * restic changes no tags while another machine has a lock, also a dead one. A note stands in for that
- * change. It is an unfinished snapshot whose own tags say which tags another snapshot should have.
+ * restic changes no tags while another machine has a lock, also a dead one. A note stands in for
+ * that change: an unfinished snapshot whose own tags say which tags another snapshot should have.
  */
 export function noteTags(id: string, tags: string): string {
   const noted = tags.split(",").map((tag) => `${NOTED_TAG}${tag}`);

@@ -48,7 +48,8 @@ export class Mirror {
   }
 
   /**
-   * Does all of an update that needs no pause, and returns the rest. The signal must abort in the end.
+   * Does all of an update that needs no pause, and returns the rest. The caller must abort
+   * the signal when it is done.
    *
    * @param flushedMs when the last flush of the volume's file system began
    */

@@ -1,8 +1,8 @@
 /**
  * Decides which volumes have a mirror, and deletes all others.
  *
- * INVARIANT: only this process knows of a mirror, and it deletes all else that it finds in its folders.
- * So what a crash or a power cut has left is neither used nor forgotten.
+ * INVARIANT: only this process knows of a mirror, and it deletes all else in the mirrors'
+ * folders. So what a crash or a power cut has left is neither used nor forgotten.
  */
 import { createHash } from "node:crypto";
 import { existsSync } from "node:fs";

@@ -1,6 +1,6 @@
 /**
- * The scripts that update and check a mirror in a sandbox. They compare sorted listings on the disk,
- * so they need little memory for any number of files, and rsync only hears of what has changed.
+ * The scripts that update and check a mirror in a sandbox. They compare sorted listings on the
+ * disk, so they need little memory, and rsync only hears of what has changed.
  *
  * A line of a listing is `INODE CTIME TYPE SIZE MTIME PATH`. CTIME is `?` if the entry has changed
  * since the last flush, because it may then change again and keep its times. The file `copied` has
