@@ -22,6 +22,7 @@ const starting = liveTask({ id: "t4", state: "ready" });
 const update = (state, canary) => ({ update: { state, canary, startedMs: 0, message: "" } });
 const job = { mode: "replicated-job" };
 const cron = { ...job, labels: { "skep.cron": "@daily" } };
+const steady = (steadyReplicas) => ({ services: [{ id: "s1", steadyReplicas }] });
 const crashOfAnother = problem("crash-loop", { services: [{ id: "db" }, { id: "s1" }] });
 const lostNode = problem("lost-node", { services: [], consequences: [{ service: "s1" }] });
 
@@ -29,12 +30,12 @@ const nodeOf = (id) => liveNode({ state: id === "lost" ? "down" : "ready" });
 
 test.each([
   ["Healthy good 1 of 1", {}, [failed, runs], []],
-  ["Down critical 0 of 1", {}, [failed, runs], [problem("crash-loop")]],
+  ["Down critical 0 of 1", {}, [failed, runs], [problem("crash-loop", steady(0))]],
   [
     "Degraded warning 1 of 2",
     { replicas: 2 },
     [failed, runs, { ...runs, slot: 2 }],
-    [problem("crash-loop", { severity: "warning" })],
+    [problem("crash-loop", { severity: "warning", ...steady(1) })],
   ],
   ["Healthy good 1 of 1", {}, [runs], [problem("crash-loop", { services: [{ id: "s2" }] })]],
   ["Healthy warning 1 of 1", {}, [runs], [problem("failed-backup")]],

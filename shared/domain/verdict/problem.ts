@@ -126,6 +126,8 @@ export interface Subject {
   readonly isUnreachable?: boolean;
   /** Set on such a service if it is a site that works at no edge. */
   readonly isDown?: boolean;
+  /** Set on a service whose tasks keep crashing: how many of its replicas stay up. */
+  readonly steadyReplicas?: number;
 }
 
 export interface Evidence {

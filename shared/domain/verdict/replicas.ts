@@ -1,6 +1,5 @@
 /** Counts a service's replicas by slot, and says of each one that is not ready what it does instead. */
 
-import type { Instant } from "../../util/clock.ts";
 import { groupBy } from "../../util/group-by.ts";
 import { nodeMeets } from "../specs/constraint.ts";
 import { awaitsMove, isHandover, isPredicate, isPull } from "../task-reasons/reason.ts";
@@ -53,8 +52,6 @@ export interface Replicas {
   readonly gaps: readonly Gap[];
   /** The tasks that start beside ready ones. */
   readonly incoming: readonly Gap[];
-  /** For each ready slot that has had a failure: when its last task failed. */
-  readonly failedMs: readonly Instant[];
 }
 
 export type NodeOf = (id: string) => NodeFacts | undefined;
@@ -69,7 +66,6 @@ export interface SlotCount {
   readonly isReady: boolean;
   readonly gap?: Gap | undefined;
   readonly incoming?: Gap | undefined;
-  readonly failedMs?: Instant | undefined;
 }
 
 /** @param tasks the service's own, in any order */
@@ -106,28 +102,23 @@ export function countSlot(
   const task = own.findLast(
     (one) => isWanted(one) && (!hasArrived(one) || isOut(one)) && !isAway(one),
   );
-  return {
-    isReady: true,
-    incoming: task && { kind: waitOf(service, task), slot, task },
-    failedMs: own.findLast(hasFailed)?.sinceMs,
-  };
+  return { isReady: true, incoming: task && { kind: waitOf(service, task), slot, task } };
 }
 
 /** @param ready how many more slots are ready, and have nothing else to tell */
 export function sumSlots(service: ServiceFacts, counts: Iterable<SlotCount>, ready = 0): Replicas {
-  const [gaps, idle, incoming, failedMs]: [Gap[], Gap[], Gap[], Instant[]] = [[], [], [], []];
+  const [gaps, idle, incoming]: [Gap[], Gap[], Gap[]] = [[], [], []];
   for (const count of counts) {
     const { gap } = count;
     if (count.isReady) ready += 1;
     if (gap) (gap.kind === "done" || gap.kind === "resting" ? idle : gaps).push(gap);
     if (count.incoming) incoming.push(count.incoming);
-    if (count.failedMs !== undefined) failedMs.push(count.failedMs);
   }
   const rank = ({ kind }: Gap): number => GAP_KINDS.indexOf(kind);
   const worstFirst = (a: Gap, b: Gap): number => rank(a) - rank(b) || byAge(a.task, b.task);
   for (const some of [gaps, idle, incoming]) some.sort(worstFirst);
   const wanted = wantedOf(service, ready + gaps.length + idle.length);
-  return { wanted, ready: Math.min(ready, wanted), idle, gaps, incoming, failedMs };
+  return { wanted, ready: Math.min(ready, wanted), idle, gaps, incoming };
 }
 
 function isOnDownNode({ node }: TaskFacts, nodeOf: NodeOf): boolean {

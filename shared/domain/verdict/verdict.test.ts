@@ -180,7 +180,9 @@ test.each([
 
 describe("a problem", () => {
   test("keeps a crash loop down while its newest task runs", () => {
-    const verdict = judge({}, [["1 failed shutdown", CRASH], "1 running"], [problem("crash-loop")]);
+    const loop = problem("crash-loop");
+    const services = [{ ...loop.services[0], steadyReplicas: 0 }];
+    const verdict = judge({}, ["1 running"], [{ ...loop, services }]);
     expect(verdict).toMatchObject({ state: "down", ready: 0, problem: "p", isOk: false });
   });
 

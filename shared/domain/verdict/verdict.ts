@@ -80,17 +80,20 @@ export function verdictOf(
   const { id, name } = service;
   if (service.role === "stopped")
     return { id, name, state: "stopped", isOk: true, reason: "", ready: 0, wanted: 0 };
-  const { wanted, failedMs } = replicas;
+  const { wanted } = replicas;
   const problem = problemOf(service, replicas, problems);
   // A task in a crash loop does not count while it runs, or the verdict would change with each.
-  const sinceMs = problem?.kind === "crash-loop" ? problem.startedMs : Number.POSITIVE_INFINITY;
-  const ready = Math.max(0, replicas.ready - failedMs.filter((ms) => ms >= sinceMs).length);
+  const steady = problems.flatMap(
+    ({ services }) => services.find((one) => one.id === id)?.steadyReplicas ?? [],
+  );
+  const ready = Math.min(replicas.ready, ...steady);
   const own = byTasks(service, replicas, nodeOf);
   const isDown =
     problem?.services.some((one) => one.id === id && one.isDown) ||
     (ready === 0 && !replicas.gaps.some((gap) => isUnseen(gap, nodeOf)));
+  const hasOwnReason = isShort(replicas) && steady.length === 0;
   const [state, reason, isOk = false] =
-    problem === undefined ? own : byProblem(problem, own, isDown, isShort(replicas));
+    problem === undefined ? own : byProblem(problem, own, isDown, hasOwnReason);
   const line = abridgedLine(reason, MAX_REASON).replace(/\.$/, "");
   return {
     id,
@@ -130,11 +133,11 @@ function byProblem(
   { kind, title }: Problem,
   [state, reason]: Judgement,
   isDown: boolean,
-  isShort: boolean,
+  hasOwnReason: boolean,
 ): Judgement {
   if (state === "ended" && kind === "missing-replicas") return [state, reason];
   if (kind === "edge") return ["down", title];
-  return [isDown ? "down" : "degraded", isShort && kind !== "crash-loop" ? reason : title];
+  return [isDown ? "down" : "degraded", hasOwnReason && kind !== "crash-loop" ? reason : title];
 }
 
 function byTasks(service: ServiceFacts, replicas: Replicas, nodeOf: NodeOf): Judgement {

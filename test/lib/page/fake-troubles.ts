@@ -59,7 +59,7 @@ function crashLoop(cluster: FakeCluster, now: Instant): Staged {
         text: "Go back to the version before the deploy.",
         command: "skep service rollback shop_web",
       },
-      services: [web],
+      services: [{ ...web, steadyReplicas: 0 }],
     },
   };
 }

@@ -2,12 +2,13 @@
 
 import type { Service, VolumeHome } from "../../../../shared/domain/objects.ts";
 import { isStopped } from "../../../../shared/domain/specs/stopped.ts";
-import { isHeldByCheck, isUnseen } from "../../../../shared/domain/verdict/replicas.ts";
+import { isHeldByCheck, isUnseen, runsWell } from "../../../../shared/domain/verdict/replicas.ts";
 import { isShort } from "../../../../shared/domain/verdict/verdict.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import { isJob } from "../../../orchestrator/policy.ts";
 import { homedVolumesOf } from "../../../volumes/policy.ts";
 import { tiedFoldersOf, tieFactsOf } from "../../../volumes/ties.ts";
+import { taskFacts } from "../verdicts/stored-facts.ts";
 import { nodesIn } from "../verdicts/verdicts.ts";
 import {
   endedTrouble,
@@ -32,6 +33,8 @@ export interface CheckedService {
   readonly shortage: string | undefined;
   /** True if the service should run, and no task does so for long. One that Skep can't see may. */
   readonly isOut: boolean;
+  /** See `Subject`. */
+  readonly steadyReplicas?: number;
   /** True if no task serves since a member has gone, and another one could take over. */
   readonly awaitsTakeover: boolean;
 }
@@ -99,21 +102,25 @@ export function isWaiting({ hold, waitsFor }: Service): boolean {
 }
 
 /** A task in a crash loop does not count while it runs, or the severity would change with each. */
-function shortageOf(scene: ServiceScene): Pick<CheckedService, "shortage" | "isOut"> {
+function shortageOf(
+  scene: ServiceScene,
+): Pick<CheckedService, "shortage" | "isOut" | "steadyReplicas"> {
   const { name, tasks, tally, facts } = scene;
   const { ready, wanted } = scene.replicas;
   if (isJob(facts.mode)) return { shortage: undefined, isOut: false };
   const loops = [...tasks.streaks.values()].filter((streak) => isLoop(scene, streak));
   const doomed = loops.flatMap(({ slot }) => tasks.successors.get(slot) ?? []);
-  const sound = Math.max(0, ready - doomed.filter((task) => tally.runs(task)).length);
+  const counted = doomed.filter((task) => tally.runs(task) && runsWell(taskFacts(task)));
+  const sound = Math.max(0, ready - counted.length);
   if (sound >= wanted) return { shortage: undefined, isOut: false };
   const unseen = scene.replicas.gaps.filter((gap) => isUnseen(gap, nodesIn(scene.tx))).length;
   if (unseen > 0)
     return { shortage: `Skep can't see ${unseen} of ${wanted} replicas of ${name}`, isOut: false };
-  const shortage = loops.some(({ longestMs }) => longestMs !== undefined)
+  const keepsCrashing = loops.some(({ longestMs }) => longestMs !== undefined);
+  const shortage = keepsCrashing
     ? `${name} has ${sound} of ${wanted} replicas that stay up`
     : scene.replicas.gaps.some(isHeldByCheck)
       ? `${name} serves with ${sound} of ${wanted} replicas`
       : `${name} runs ${sound} of ${wanted} replicas`;
-  return { shortage, isOut: sound === 0 };
+  return { shortage, isOut: sound === 0, ...(keepsCrashing && { steadyReplicas: sound }) };
 }

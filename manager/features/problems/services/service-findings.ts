@@ -143,7 +143,10 @@ function findingOf(
       ...followers.toSorted(byName).map(waitOf),
     ],
     next,
-    services: all.map((one) => serviceSubject(one.service)),
+    services: all.map(({ service, steadyReplicas }) => ({
+      ...serviceSubject(service),
+      ...(steadyReplicas !== undefined && { steadyReplicas }),
+    })),
     nodes,
     ...(!quotesOthers(tx, service, trouble) && ownedBy(members.map((one) => one.service.owner))),
   };

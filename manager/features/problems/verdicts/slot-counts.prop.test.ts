@@ -34,7 +34,7 @@ async function counting() {
   );
   const countBy = (one: Verdicts) => {
     const { replicas } = store.view((tx) => one.standingOf(tx, WEB));
-    return { ...replicas, failedMs: replicas.failedMs.toSorted() };
+    return replicas;
   };
   return { store, verdicts, countBy };
 }

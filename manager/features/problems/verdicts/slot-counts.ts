@@ -40,7 +40,7 @@ export class SlotCounts {
       const tasks = this.#tasks.get(slot)?.map(taskFacts);
       const count =
         tasks && countSlot(service, String(slot), tasks, nodeOf, service.serve === "all");
-      const isPlain = count?.isReady && !count.incoming && count.failedMs === undefined;
+      const isPlain = count?.isReady && !count.incoming;
       if (count === undefined || isPlain) this.#notable.delete(slot);
       else this.#notable.set(slot, count);
     }
