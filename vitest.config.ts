@@ -23,7 +23,9 @@ const SIM = [
   "**/*.sim.test.ts",
   // These play long stories of a feature on a simulated cluster.
   "test/features/{problems,run,start-order,*volume*}/**/*.test.ts",
-  "manager/features/problems/{closed-ports,cluster,handovers,services,stalled,stalls,verdicts}.test.ts",
+  "manager/features/problems/{cluster,tasks/closed-ports,verdicts/verdicts}.test.ts",
+  "manager/features/problems/services/{handovers,services,stalled}.test.ts",
+  "manager/features/volume-moves/problems.test.ts",
   "cli/features/migration/move/group-loop.test.ts",
 ];
 const SLOW_PROCESSES = ["test/e2e/node-life.test.ts", "test/e2e/skep-cli.test.ts"];

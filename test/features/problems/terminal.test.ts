@@ -98,6 +98,32 @@ test.each(COMMANDS)("all is well right after %s has ended a crash loop", async (
   expect(await status()).toContain("All is well");
 });
 
+const UNRESTARTED = { TaskTemplate: { RestartPolicy: { Condition: "none" } } };
+const updated = (FailureAction) => ({
+  Mode: { Replicated: { Replicas: 2 } },
+  UpdateConfig: { Parallelism: 1, FailureAction, Monitor: 10e9 },
+});
+
+test.each([
+  ["crashes again and again", {}, "again and again", "keeps crashing"],
+  ["is not restarted", UNRESTARTED, "is not restarted", "has failed and is not restarted"],
+  ["pauses its update", updated("pause"), "is paused", "has paused its update"],
+  ["rolls its update back", updated("rollback"), "was rolled back", "has rolled back its update"],
+])("skep up and skep status agree on a service that %s", async (_how, spec, said, title) => {
+  const { cluster, status, ...commands } = await terminal();
+  const own = { ...STACK, ...spec };
+  const isUpdate = "UpdateConfig" in spec;
+  if (isUpdate) {
+    await cluster.add(NAME, on("a", own));
+    await cluster.run(15);
+  }
+  cluster.crashEvery("d", 1_000);
+  await (isUpdate ? cluster.update(NAME, on("d", own)) : cluster.add(NAME, on("d", own)));
+  await expect(commands["skep up"]()).rejects.toThrow(said);
+  await cluster.run(4);
+  expect(await status()).toContain(`shop_db ${title}`);
+});
+
 test.each(COMMANDS)("%s says so if it cannot read the problems", async (command) => {
   const { cluster, said, ...commands } = await terminal(new CliError(EXIT.failed, "forbidden"));
   await cluster.add(NAME, STACK);
