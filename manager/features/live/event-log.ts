@@ -1,6 +1,6 @@
 /**
- * The timeline's events in memory. What happens many times in a short time becomes one event that
- * counts, so that a crash loop floods neither the timeline nor the disk.
+ * The timeline's events in memory. What happens many times in a short time becomes one event with
+ * parts, so that a crash loop floods neither the timeline nor the disk.
  */
 
 import {
@@ -13,13 +13,14 @@ import type { Happening } from "./timeline-events.ts";
 
 /** Groups begin at the same times on all managers, and so have the same ids. */
 const GROUP_MS: Readonly<Record<TimelineKind, number>> = {
-  deploy: 10_000,
+  deploy: 1,
   failure: 600_000,
   health: 600_000,
   node: 30_000,
   election: 1_000,
 };
 const MAX_EVENTS = 20_000;
+const MAX_PARTS = 20;
 
 interface Entry {
   event: TimelineEvent;
@@ -56,18 +57,17 @@ export class EventLog {
 
   /** Returns the event to send, if any. */
   add(happening: Happening): TimelineEvent | undefined {
-    const { atMs, group, text, ...rest } = happening;
-    const id = `${group}-${Math.floor(atMs / GROUP_MS[rest.kind])}`;
+    const { group, ...own } = happening;
+    const { atMs, kind, owner } = own;
+    // A team must not read the parts from before a hand-over.
+    const id = [group, ...(owner ? [owner] : []), Math.floor(atMs / GROUP_MS[kind])].join("-");
     const known = this.#entries.get(id);
     if (known === undefined) {
-      const event = { id, atMs, ...rest, text };
+      const event = { id, ...own };
       this.put(event);
       return event;
     }
-    const count = (known.event.count ?? 1) + 1;
-    const { atMs: firstMs } = known.event;
-    const counted = `${text}, and ${count - 1} more`;
-    known.event = { id, atMs: firstMs, ...rest, text: counted, count, lastMs: atMs };
+    known.event = withPart(known.event, own);
     if (atMs - known.sentMs < REPEAT_MS) {
       this.#unsent.add(known);
       return undefined;
@@ -87,9 +87,21 @@ export class EventLog {
   between(fromMs: Instant, toMs: Instant): readonly TimelineEvent[] {
     return [...this.#entries.values()]
       .map(({ event }) => event)
-      .filter(({ atMs }) => atMs >= fromMs && atMs < toMs)
+      .filter(({ atMs, lastMs = atMs }) => lastMs >= fromMs && atMs < toMs)
       .sort((a, b) => a.atMs - b.atMs);
   }
+}
+
+/** The event keeps the time and the words of its first part. */
+function withPart(event: TimelineEvent, { atMs, text }: Omit<Happening, "group">): TimelineEvent {
+  const { count = 1, parts = [{ atMs: event.atMs, text: event.text }] } = event;
+  return {
+    ...event,
+    text: `${parts[0]?.text}, and ${count} more`,
+    count: count + 1,
+    lastMs: atMs,
+    parts: [...parts.slice(0, MAX_PARTS - 1), { atMs, text }],
+  };
 }
 
 export function countEvents(
@@ -102,9 +114,13 @@ export function countEvents(
     TIMELINE_KINDS.map((kind) => [kind, new Array<number>(buckets).fill(0)]),
   ) as Record<TimelineKind, number[]>;
   const width = (toMs - fromMs) / buckets;
-  for (const { kind, atMs, count = 1 } of events) {
-    const bucket = Math.min(buckets - 1, Math.floor((atMs - fromMs) / width));
-    counts[kind][bucket] = (counts[kind][bucket] ?? 0) + count;
+  for (const { kind, atMs, count = 1, parts = [{ atMs }] } of events) {
+    for (const part of parts.filter((one) => one.atMs >= fromMs && one.atMs < toMs)) {
+      const bucket = Math.min(buckets - 1, Math.floor((part.atMs - fromMs) / width));
+      // The last part stands for those that were left out.
+      const times = part === parts.at(-1) ? count - parts.length + 1 : 1;
+      counts[kind][bucket] = (counts[kind][bucket] ?? 0) + times;
+    }
   }
   return counts;
 }

@@ -1,10 +1,11 @@
 /**
  * The history of the live state on this manager's disk: the stream's lines, in segments that begin
- * with a whole state. Events and usage have files of their own, which are quick to read.
+ * with a whole state. Events, usage and the lists of problems have files of their own.
  *
  * Writes are synchronous, since the live thread does nothing urgent, and never synced: after a
  * crash the Raft log brings the lost entries again.
  */
+
 import {
   appendFileSync,
   mkdirSync,
@@ -17,7 +18,7 @@ import {
 } from "node:fs";
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import type { Problem } from "../../../shared/domain/verdict/problem.ts";
+import type { Problem, ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import type { StateLine, TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
 import type { Ciphers } from "../../raft/log/cipher.ts";
@@ -28,10 +29,12 @@ import {
   decodeFrame,
   encodeFrame,
   framesIn,
+  type HistoryFrame,
 } from "./history-frames.ts";
 import {
   type ChangesLine,
   expiredSegments,
+  listFrameAt,
   parseSegmentName,
   type Segment,
   segmentAt,
@@ -75,7 +78,8 @@ interface SegmentRead {
 const STATES = ".states";
 const EVENTS = ".events";
 const USAGE = ".usage";
-const KINDS = [STATES, EVENTS, USAGE] as const;
+const LISTS = ".lists";
+const KINDS = [STATES, EVENTS, USAGE, LISTS] as const;
 /** A segment's changes take as much as its state. Reading a moment means reading its segment. */
 const MIN_SEGMENT_BYTES = 1 << 20;
 const SEGMENT_MS = 24 * 3_600_000;
@@ -95,6 +99,8 @@ export class History {
   #events: Buffer[] = [];
   #kept: SegmentRead | undefined;
   #endedProblems: Problem[] = [];
+  /** The list that this process has written last, and where. */
+  #listed: { readonly list: ProblemList; readonly segment: Segment } | undefined;
 
   private constructor(options: HistoryOptions) {
     this.#options = options;
@@ -156,13 +162,14 @@ export class History {
         const { index, atMs } = JSON.parse(line) as StateLine | ChangesLine;
         this.#last = { index, atMs };
         this.#cutTail(name + USAGE);
+        this.#cutTail(name + LISTS);
         return;
       }
       this.#drop([last]);
     }
   }
 
-  /** Usage is added to the last segment, even if it is an earlier process'. */
+  /** Usage and lists are added to the last segment, even if it is an earlier process'. */
   #cutTail(file: string): void {
     if (this.#sizeOf(file) > 0)
       truncateSync(join(this.#options.folder, file), this.#decode(file).end);
@@ -240,6 +247,30 @@ export class History {
     if (segment !== undefined) this.#append(segment, USAGE, atMs, bytes);
   }
 
+  /** Records that the list holds at this time. A list that the segment has already costs a mark. */
+  addList(atMs: Instant, list: ProblemList): void {
+    const segment = this.#segments.at(-1);
+    if (segment === undefined) return;
+    const isKnown = this.#listed?.list === list && this.#listed.segment === segment;
+    this.#append(segment, LISTS, atMs, isKnown ? Buffer.alloc(0) : encodeJson(list));
+    this.#listed = { list, segment };
+  }
+
+  /** Undefined if this manager has recorded no list for that time. */
+  async listAt(time: Instant): Promise<ProblemList | undefined> {
+    const { ciphers, clock } = this.#options;
+    const at = this.#segments.findLastIndex(({ fromMs }) => fromMs <= time);
+    const frames: (HistoryFrame & { readonly file: string })[] = [];
+    // The frames before and after that time may be in the neighbours.
+    for (const segment of this.#segments.slice(Math.max(0, at - 1), at + 2)) {
+      const file = segmentName(segment) + LISTS;
+      for (const frame of framesIn(await this.#readLater(file))) frames.push({ ...frame, file });
+    }
+    const frame = listFrameAt(frames, time, clock.now());
+    const text = frame && decodeFrame(ciphers, frame.file, frame);
+    return text && { ...(JSON.parse(text.toString()) as ProblemList), atMs: time };
+  }
+
   #append(segment: StoredSegment, kind: string, atMs: Instant, text: Buffer): void {
     const { folder, ciphers } = this.#options;
     const file = segmentName(segment) + kind;
@@ -247,7 +278,7 @@ export class History {
     try {
       appendFileSync(join(folder, file), frame, { mode: 0o600 });
       segment.bytes += frame.length;
-      if (kind === USAGE) this.#room -= frame.length;
+      if (kind === USAGE || kind === LISTS) this.#room -= frame.length;
     } catch (error) {
       // The file may end in a part of the frame.
       this.#room = 0;

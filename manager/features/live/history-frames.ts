@@ -16,14 +16,17 @@ export interface HistoryFrame {
   readonly end: number;
 }
 
-/** @param file the name: frames open only in the file that they were written to */
+/**
+ * @param file the name: frames open only in the file that they were written to
+ * @param text if it is empty, the frame only marks its time
+ */
 export function encodeFrame(
   cipher: Cipher,
   file: string,
   atMs: Instant,
   text: Uint8Array,
 ): Uint8Array {
-  const sealed = cipher.seal(deflateRawSync(text), Buffer.from(file));
+  const sealed = text.length === 0 ? text : cipher.seal(deflateRawSync(text), Buffer.from(file));
   const frame = Buffer.alloc(HEAD_BYTES + sealed.length);
   frame.writeUInt32LE(sealed.length, 0);
   frame.writeUInt32LE(cipher.keyId, 4);
@@ -51,6 +54,7 @@ export function decodeFrame(
   file: string,
   { keyId, sealed }: HistoryFrame,
 ): Buffer | undefined {
+  if (sealed.length === 0) return sealed;
   const plain = ciphers.byId(keyId)?.open(sealed, Buffer.from(file));
   return plain && inflateRawSync(plain);
 }

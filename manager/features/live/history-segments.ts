@@ -9,6 +9,7 @@ import {
 } from "../../../shared/features/live/live-tables.ts";
 import type { LiveLine, StateLine } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import type { HistoryFrame } from "./history-frames.ts";
 
 export type ChangesLine = Extract<LiveLine, { kind: "changes" }>;
 
@@ -69,6 +70,26 @@ export function stateAt(lines: readonly string[], time: Instant): StateLine | un
     atMs: last.atMs,
     state: migrateLiveState(liveState(maps)),
   };
+}
+
+/** A manager marks this often that its list of problems still holds. */
+export const LIST_MARK_MS = 10_000;
+
+/**
+ * Returns the frame with the list of problems that held at `time`. Undefined if the frames around
+ * that time are too far apart, because the manager did not run or could not write then.
+ *
+ * @param frames lists and marks, in the order in which they were written
+ */
+export function listFrameAt<Frame extends Pick<HistoryFrame, "atMs" | "sealed">>(
+  frames: readonly Frame[],
+  time: Instant,
+  now: Instant,
+): Frame | undefined {
+  const end = frames.findLastIndex(({ atMs }) => atMs <= time) + 1;
+  const [before, nextMs] = [frames[end - 1], frames[end]?.atMs ?? now];
+  if (before === undefined || nextMs - before.atMs > 1.5 * LIST_MARK_MS) return undefined;
+  return frames.slice(0, end).findLast(({ sealed }) => sealed.length > 0);
 }
 
 /** Most lines need not be parsed. */

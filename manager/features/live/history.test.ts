@@ -4,6 +4,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { HandClock } from "../../../test/lib/hand-clock.ts";
 import { tempFolder } from "../../../test/lib/temp-folder.ts";
+import { EMPTY_LEDGER } from "../problems/ledger.ts";
 import type { LiveBatch } from "./feed-messages.ts";
 import { expiredSegments, segmentName } from "./history-segments.ts";
 import type { LiveLoop } from "./live-loop.ts";
@@ -77,7 +78,41 @@ describe("the history on disk", () => {
     await clock.advance(1_000);
     await play(loop, clock, [901]);
     expect(await indexAt(loop, atMs)).toBe(900);
-    expect(await indexAt(loop, atMs - 1)).toBe(2);
+    expect(await indexAt(loop, START + 1_000)).toBe(2);
+    expect(await indexAt(loop, atMs - 1)).toBeUndefined();
+  });
+
+  it("has nothing for a time that has not come", async () => {
+    const clock = new HandClock(START);
+    const { loop } = open(clock);
+    await play(loop, clock, [1]);
+    expect(await indexAt(loop, clock.now())).toBe(1);
+    expect(await indexAt(loop, clock.now() + 60_000)).toBeUndefined();
+  });
+
+  it("has the list of problems of each time at which the manager ran, and of no other", async () => {
+    const clock = new HandClock(START);
+    const show = (loop: LiveLoop, title: string) => {
+      const list = { atMs: clock.now(), problems: [{ id: "p", title }] };
+      loop.handle({ kind: "problems", list, ledger: EMPTY_LEDGER });
+    };
+    const first = open(clock).loop;
+    await play(first, clock, [1]);
+    show(first, "down");
+    await clock.advance(60_000);
+    show(first, "back");
+    await clock.advance(5_000);
+    first.close();
+    loops.pop();
+    await clock.advance(60_000);
+    const { loop } = open(clock);
+    show(loop, "later");
+    await play(loop, clock, [2]);
+    await clock.advance(30_000);
+    const titles = [];
+    for (const second of [0, 1, 60, 61, 65, 100, 126, 150])
+      titles.push((await loop.at(START + second * 1_000)).problems?.problems[0].title ?? "-");
+    expect(titles).toEqual(["-", "down", "down", "back", "back", "-", "later", "later"]);
   });
 
   it.each([

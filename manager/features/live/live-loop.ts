@@ -4,6 +4,7 @@
  */
 
 import type { ApiCaller } from "../../../shared/domain/api/api-caller.ts";
+import type { ProblemList } from "../../../shared/domain/verdict/problem.ts";
 import { applyChanges, emptyMaps } from "../../../shared/features/live/live-tables.ts";
 import type {
   LiveChanges,
@@ -21,6 +22,7 @@ import { countEvents, EventLog, REPEAT_MS } from "./event-log.ts";
 import type { LiveBatch, ManagersSeen, ToLive } from "./feed-messages.ts";
 import type { History } from "./history-driver.ts";
 import type { ChangesLine } from "./history-segments.ts";
+import { LIST_MARK_MS } from "./history-segments.ts";
 import { LiveCluster } from "./live-cluster.ts";
 import { LiveLogins } from "./live-logins.ts";
 import { encodeLine, LiveStream } from "./live-stream-server.ts";
@@ -33,6 +35,8 @@ const ALIVE_MS = 1_500;
 const FLUSH_MS = 2_000;
 const RETRY_HISTORY_MS = 60_000;
 const MAX_EVENTS = 1_000;
+/** A client that asks for the present may have a clock that is this far ahead. */
+const AHEAD_MS = 2_000;
 const NO_CHANGES: LiveChanges = {};
 export const HISTORY_MS: number = 7 * 24 * 3_600_000;
 
@@ -57,6 +61,7 @@ export class LiveLoop {
   readonly keptProblems: KeptProblems | undefined;
   readonly #options: LiveLoopOptions;
   readonly #problems = new ProblemLog();
+  #list: ProblemList | undefined;
   #unsavedProblems: KeptProblems | undefined;
   readonly #cluster = new LiveCluster();
   #arriving = emptyMaps();
@@ -104,6 +109,7 @@ export class LiveLoop {
     });
     this.#timers.add(every(options.clock, ALIVE_MS, () => this.#sayAlive()));
     this.#timers.add(every(options.clock, REPEAT_MS, () => this.#sendCounts()));
+    this.#timers.add(every(options.clock, LIST_MARK_MS, () => this.#recordList()));
     this.#timers.add(every(options.clock, FLUSH_MS, () => this.#flushHistory()));
   }
 
@@ -139,6 +145,7 @@ export class LiveLoop {
     for (const timer of this.#timers) timer.cancel();
     this.usage.close();
     this.#sendCounts();
+    this.#recordList();
     this.#flushHistory();
     this.stream.close();
   }
@@ -176,6 +183,15 @@ export class LiveLoop {
     const ended = this.#problems.follow(list.problems, ledger.ended, list.atMs);
     if (ended.length > 0) this.#keep((history) => history.addEndedProblems(ended));
     this.#unsavedProblems = { list, ledger };
+    this.#list = list;
+    this.#recordList(list.atMs);
+  }
+
+  #recordList(atMs: Instant = this.#options.clock.now()): void {
+    const list = this.#list;
+    // A write to an earlier segment must not pass for the end of a failure.
+    if (list !== undefined && this.#failedMs === undefined)
+      this.#keep((history) => history.addList(atMs, list));
   }
 
   #see(seen: ManagersSeen): void {
@@ -275,6 +291,7 @@ export class LiveLoop {
       ...(this.#election !== undefined && { election: this.#election }),
     });
     this.#gapFromMs = undefined;
+    if (this.#list !== undefined) history.addList(this.#options.clock.now(), this.#list);
   }
 
   #flushHistory(): void {
@@ -336,30 +353,36 @@ export class LiveLoop {
     return new Set([...own.map(({ id }) => id), ...this.#logins.removedServicesOf(rights)]);
   }
 
-  /** Undefined if it is older than the history. */
+  /** Undefined for a time that this manager has not recorded. */
   async at(time: Instant): Promise<StateLine | undefined> {
     this.#sendGroup();
     this.#flushHistory();
     const { index, atMs } = this.#cluster;
+    const isAhead = time > Math.max(atMs, this.#options.clock.now()) + AHEAD_MS;
+    if (isAhead || this.#gaps().some(([from, to]) => from < time && time < to)) return undefined;
     const line: StateLine | undefined =
       time < atMs
         ? await this.#history?.at(time)
         : { kind: "state", index, atMs, state: this.#cluster.state() };
     if (line === undefined) return undefined;
-    const usage = await this.usage.at(time);
-    return usage === undefined ? line : { ...line, usage };
+    const [usage, problems] = [await this.usage.at(time), await this.#history?.listAt(time)];
+    return { ...line, ...(usage && { usage }), ...(problems && { problems }) };
+  }
+
+  /** The last gap is open while the history can't be written. */
+  #gaps(): Timeline["gaps"] {
+    const open = { gapFromMs: this.#gapFromMs, fromMs: this.#cluster.atMs };
+    return [...(this.#history?.segments ?? []), open].flatMap(({ gapFromMs, fromMs }) =>
+      gapFromMs === undefined ? [] : [[gapFromMs, fromMs] as const],
+    );
   }
 
   timeline(fromMs: Instant, toMs: Instant, buckets: number, rights?: Rights): Timeline {
-    const segments = this.#history?.segments ?? [];
     const all = this.#events.between(fromMs, toMs);
     const events = rights === undefined ? all : eventsFor(rights, all);
-    const gaps = segments.flatMap(({ gapFromMs, fromMs: gapToMs }) =>
-      gapFromMs === undefined ? [] : [[gapFromMs, gapToMs] as const],
-    );
     return {
-      recordedFromMs: segments[0]?.fromMs ?? this.#cluster.atMs,
-      gaps: gaps.filter(([gapFromMs, gapToMs]) => gapFromMs < toMs && gapToMs > fromMs),
+      recordedFromMs: this.#history?.segments[0]?.fromMs ?? this.#cluster.atMs,
+      gaps: this.#gaps().filter(([gapFromMs, gapToMs]) => gapFromMs < toMs && gapToMs > fromMs),
       counts: countEvents(events, fromMs, toMs, buckets),
       events: events.slice(-MAX_EVENTS),
       problems: this.#problems.between(fromMs, toMs, rights),

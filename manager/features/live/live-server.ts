@@ -201,7 +201,7 @@ async function sendPast(asked: LiveRequest<"GET /skep/v1/live/at">): Promise<voi
   if (line === undefined) {
     const { recordedFromMs } = loop.timeline(time, time + 1, 1);
     const begin = new Date(recordedFromMs).toISOString();
-    const message = `time: ${time}: this manager's history begins at ${recordedFromMs} (${begin})`;
+    const message = `time: ${time}: this manager has no record of that time. Its history begins at ${recordedFromMs} (${begin})`;
     throw new ClusterError("OUT_OF_RANGE", message);
   }
   const rights = loop.limitsOf(asked.caller);

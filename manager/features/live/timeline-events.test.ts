@@ -8,7 +8,7 @@ import type {
   LiveTask,
   TimelineEvent,
 } from "../../../shared/features/live/protocol.ts";
-import { EventLog } from "./event-log.ts";
+import { countEvents, EventLog } from "./event-log.ts";
 import { electionEvent, happeningsOf } from "./timeline-events.ts";
 
 const NODE: LiveNode = {
@@ -148,6 +148,28 @@ describe("a crash loop", () => {
     expect(log.takeUnsent()).toEqual([]);
   });
 
+  it("opens into its parts, and counts each at its own time", () => {
+    const log = new EventLog(() => 0);
+    play(log, 10_000, 30);
+    const events = log.between(100_000, 300_000);
+    const seconds = events[0].parts.map(({ atMs }) => atMs / 1_000);
+    expect(seconds).toEqual([...Array.from({ length: 19 }, (_, at) => 10 * at), 290]);
+    expect(countEvents(events, 100_000, 300_000, 2).failure).toEqual([9, 11]);
+  });
+
+  it("has an event of its own for another exit code", () => {
+    const log = new EventLog(() => 0);
+    for (const [atMs, exitCode] of [
+      [0, 11],
+      [240_000, 22],
+    ])
+      log.add(happeningsOf(STATE, task({ state: "failed", exitCode }), atMs)[0]);
+    expect(log.between(0, 1e9)).toMatchObject([
+      { atMs: 0, text: "shop.3 failed on node-2: exit code 11" },
+      { atMs: 240_000, text: "shop.3 failed on node-2: exit code 22" },
+    ]);
+  });
+
   it("goes on in a new event after ten minutes", () => {
     const log = new EventLog(() => 0);
     play(log, 60_000, 25);
@@ -164,4 +186,15 @@ it("forgets events that are too old", () => {
     log.put({ ...event, id: `${atMs}`, atMs });
   }
   expect(log.between(0, 1e9).map(({ atMs }) => atMs)).toEqual([500, 1_400]);
+});
+
+it("shows each of several quick scalings at its time", () => {
+  const log = new EventLog(() => 0);
+  for (const [at, replicas] of [2, 0, 1].entries())
+    log.add(happeningsOf(STATE, service({ replicas }), at * 1_000)[0]);
+  expect(log.between(0, 1e9).map(({ atMs, text }) => `${atMs} ${text}`)).toEqual([
+    "0 shop was scaled from 3 to 2 tasks",
+    "1000 shop was scaled from 3 to 0 tasks",
+    "2000 shop was scaled from 3 to 1 task",
+  ]);
 });

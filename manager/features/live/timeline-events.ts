@@ -191,7 +191,8 @@ function ofTask(state: LiveMaps, before: LiveTask | undefined, after: LiveTask):
   const isUnhealthy = after.unhealthy === true || (hasFailed && wasUnhealthy(after.reason));
   if (hasFailed && !isUnhealthy) {
     const text = `${name} failed${place}: ${reasonOf(after)}`;
-    return [{ kind: "failure", text, ...ids, group: `failure-${service.id}` }];
+    const group = `failure-${service.id}-${after.exitCode ?? 0}`;
+    return [{ kind: "failure", text, ...ids, group }];
   }
   if (isUnhealthy && before?.unhealthy !== true) {
     const text = `${name} is unhealthy${place}`;

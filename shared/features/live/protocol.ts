@@ -168,6 +168,8 @@ export interface TimelineEvent {
   readonly count?: number;
   /** When it happened last, if more than once. */
   readonly lastMs?: Instant;
+  /** If it happened more than once: the first 19 times and the last, each in its own words. */
+  readonly parts?: readonly { readonly atMs: Instant; readonly text: string }[];
   /** Only on the event with which a service gets a new spec. */
   readonly deploy?: DeployNote;
   readonly service?: string;
@@ -195,6 +197,8 @@ export type LiveLine =
       readonly state: LiveState;
       /** Only of the past, and only if it was measured then. */
       readonly usage?: UsageTotals;
+      /** Only of the past: the list that this manager showed then. Absent if it recorded none. */
+      readonly problems?: ProblemList;
     }
   /** After each `state` line of the present, and whenever the list changes. */
   | ({ readonly kind: "problems" } & ProblemList)

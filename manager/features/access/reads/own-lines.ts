@@ -72,7 +72,15 @@ export class OwnLines {
       case "state": {
         const { kind, index, atMs, usage } = line;
         const state = this.#state(line.state);
-        return { kind, index, atMs, state, ...(usage && { usage: this.#usage(usage) }) };
+        const problems = line.problems && { problems: problemListFor(this.rights, line.problems) };
+        return {
+          kind,
+          index,
+          atMs,
+          state,
+          ...(usage && { usage: this.#usage(usage) }),
+          ...problems,
+        };
       }
       case "changes": {
         const { kind, index, atMs } = line;
