@@ -7,6 +7,7 @@ import type { EngineProxy } from "../engine-proxy/engine-proxy-server.ts";
 import { accessPort } from "../features/access/capability.ts";
 import { taskSockets } from "../features/api-sockets/capability.ts";
 import { loadSignals } from "../features/autoscale/capability.ts";
+import { backupPlaces } from "../features/backup-places/capability.ts";
 import { clusterBackups } from "../features/cluster-backups/capability.ts";
 import { backupDrills } from "../features/cluster-backups/drill/capability.ts";
 import { tunnelTrials } from "../features/encryption/capability.ts";
@@ -74,6 +75,7 @@ export function listCapabilities(
     volumeTransfers({ snapshot: snapshotFiller }),
     anonymousVolumes,
     volumeBackups,
+    backupPlaces,
     volumeMounters.capability,
     lossProbes,
     clusterBackups(images, managerSocket),

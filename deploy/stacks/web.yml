@@ -41,6 +41,8 @@ services:
     networks: [back]
     volumes:
       - data:/data # Skep keeps this service on the node that has its volume.
+    deploy:
+      labels: { skep.backup: none } # For data that matter, name a schedule, like "@daily".
 
 networks:
   front:

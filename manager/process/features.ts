@@ -12,6 +12,7 @@ import { ADDRESSES } from "../features/addresses/feature.ts";
 import { API_SOCKETS } from "../features/api-sockets/feature.ts";
 import { AUDIT } from "../features/audit/feature.ts";
 import { AUTOSCALE } from "../features/autoscale/feature.ts";
+import { BACKUP_PLACES } from "../features/backup-places/feature.ts";
 import { BACKUP_DRILLS } from "../features/cluster-backups/drill/feature.ts";
 import { CLUSTER_BACKUPS } from "../features/cluster-backups/feature.ts";
 import { RECOVERY } from "../features/cluster-backups/recover/feature.ts";
@@ -77,6 +78,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   VOLUME_BACKUPS,
   RESTORE_ON_LOSS,
   CLUSTER_BACKUPS,
+  BACKUP_PLACES,
   SECRET_ROLLOUTS,
   RECOVERY,
   BACKUP_DRILLS,

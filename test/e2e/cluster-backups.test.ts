@@ -68,6 +68,9 @@ describe.skipIf(unavailable(...HOSTS_NEED) || lacksConda("rclone"))("three manag
 
   test("send the state and a built image to S3, and write no secret to a disk", async () => {
     expect(await backupsLine(first)).toMatch(/no backup of volume data; the cluster has no backup/);
+    expect(await first.skepOk("status")).toMatch(
+      /^! The volume data has no backup off its machine/,
+    );
     const out = await first.skepOk("backup", "schedule", "@yearly", ...SECRETS);
     console.log(out);
     expect(out).toMatch(/skep recover --repository s3:\S+ --password-file \S+ --credentials-file/);

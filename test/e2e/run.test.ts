@@ -1,9 +1,11 @@
 /** `skep run` on hosts, beside `docker compose run`. CI's short form is in setup.test.ts. */
+
 import { cpSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { COMMANDS } from "../features/run/commands.ts";
 import { Folder } from "../features/run/folder.ts";
 import { BUSYBOX_IMAGE, buildTestImages } from "../lib/engine.ts";
+import { WELL_BUT_FOR_BACKUPS } from "../lib/headline.ts";
 import { condaProgram, lacksConda } from "../lib/hosts/conda.ts";
 import { HOSTS_NEED, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
@@ -95,7 +97,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("skep run:", LONG, () => {
 
   test("leaves nothing behind, and no problem", async () => {
     await allAreGone();
-    expect(await skep.ok("tool status")).toContain("All is well");
+    expect(await skep.ok("tool status")).toMatch(WELL_BUT_FOR_BACKUPS);
     expect(await skep.host.dockerOk("service", "ls", "-f", "name=shop_tool", "-q")).toBe("");
   });
 

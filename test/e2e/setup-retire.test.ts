@@ -1,10 +1,12 @@
 /** `skep node retire` on hosts, with a database. See test/features/setup/README.md. */
+
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { loadPostgresImage } from "../features/volumes/entrusted/postgres-image.ts";
 import { SKEP } from "../lib/cluster.ts";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
+import { WELL_BUT_FOR_BACKUPS } from "../lib/headline.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
@@ -249,7 +251,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
         text: expect.stringContaining(`Retired ${old.name}.`),
       });
       expect(await desk.dockerOk("node", "ls")).not.toContain(old.name);
-      expect(await desk.skepOk("status")).toContain("All is well");
+      expect(await desk.skepOk("status")).toMatch(WELL_BUT_FOR_BACKUPS);
       expect(await old.engine("ps", "--quiet")).toBe("");
 
       const rows = await acknowledged();

@@ -149,7 +149,9 @@ describe.skipIf(unavailable(...NEEDS))("the tutorial", { ...LONG, timeout: 1_800
     expect(shown).toContain(WITH_ENTRY);
     expect(shown).toContain("Parse error");
 
-    expect(await type(read("Roll it back").join("")).succeeds()).toContain("All is well");
+    expect(await type(read("Roll it back").join("")).succeeds()).toContain(
+      "! The volume guestbook_data has no backup off its machine",
+    );
     await everyServerShows(WITH_ENTRY);
     expect([...unread], `${PAGE} has blocks that this test does not run`).toEqual([]);
   });

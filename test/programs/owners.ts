@@ -46,6 +46,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["autoscale"],
     tests: [...sim("autoscale"), ...conformance("signal-sources/redis")],
   },
+  "backup-places": { onHosts: "has no backup off its machine", tests: e2e("cluster-backups") },
   "cluster-backups": {
     onHosts: "restore a local backup",
     scenarios: ["recover"],

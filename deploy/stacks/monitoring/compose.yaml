@@ -69,7 +69,10 @@ services:
       - { source: dashboard, target: /etc/grafana/dashboards/skep.json }
     volumes: ["grafana:/var/lib/grafana"]
     restart: always
-    deploy: *manager
+    deploy:
+      <<: *manager
+      # Its dashboards come from files. Give it a schedule if you make some by hand.
+      labels: { skep.backup: none }
 
 networks:
   alerts:

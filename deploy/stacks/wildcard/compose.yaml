@@ -28,6 +28,8 @@ services:
       restart_policy: { max_attempts: 1 }
       labels:
         skep.cron: "17 4 * * *"
+        # Without its volume, the job makes a new account and a new certificate.
+        skep.backup: none
 
 volumes:
   state:

@@ -1,6 +1,7 @@
 /** Finds the volumes without a backup, and whether the cluster has one off its machines. Pure. */
 
 import type { BackupSecrets, Service } from "../../../shared/domain/objects.ts";
+import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { BackupCoverage } from "../../../shared/features/cluster-backups/coverage.ts";
 import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
@@ -8,6 +9,8 @@ import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
+import { type ExposedVolume, exposedVolumes, type Shares } from "../backup-places/exposed.ts";
+import { noBackupNotices } from "../backup-places/notices.ts";
 import { volumeOfMount } from "../volume-backups/jobs.ts";
 import { writtenBy } from "../volume-backups/lapse.ts";
 import { holdsData } from "../volume-backups/left-out.ts";
@@ -24,7 +27,17 @@ export function changesCoverage({ table }: Change): boolean {
   return OF_BACKUPS.includes(table) || OF_ADDRESSES.includes(table);
 }
 
-export function coverageOf(tx: ReadTx): BackupCoverage {
+export interface BackupState {
+  readonly coverage: BackupCoverage;
+  readonly notices: readonly Notice[];
+}
+
+export function backupStateOf(tx: ReadTx, shares: Shares = []): BackupState {
+  const exposed = exposedVolumes(tx, shares);
+  return { coverage: coverageOf(tx, exposed), notices: noBackupNotices(tx, exposed) };
+}
+
+function coverageOf(tx: ReadTx, exposed: readonly ExposedVolume[]): BackupCoverage {
   const homes = [...tx.all("volumeHome")].filter((home) => binds(home) && home.used);
   const services = [...tx.all("service")];
   const exempt = services.filter(({ spec }) => needsNoBackup(spec));
@@ -37,7 +50,10 @@ export function coverageOf(tx: ReadTx): BackupCoverage {
   const names = [...new Set([...kept, ...written])];
   const isSaved = (name: string): boolean =>
     lastBackupOf(tx.get("volumeHome", name), tx.get("volumeBackup", name)) !== undefined;
-  const unsaved = names.filter((name) => !isSaved(name));
+  const beside = new Set(
+    exposed.flatMap(({ name, lacks }) => (lacks === "distance" && isSaved(name) ? name : [])),
+  );
+  const unsaved = names.filter((name) => !isSaved(name) || beside.has(name));
   const stopped = [...written].filter(
     (name) => isSaved(name) && tx.get("volumeBackup", name)?.schedule === "",
   );
@@ -47,6 +63,7 @@ export function coverageOf(tx: ReadTx): BackupCoverage {
     volumes: names.length,
     unsaved: unsaved.length,
     unsavedNames: unsaved.slice(0, MAX_NAMES).map((name) => shownName(name)),
+    ...(beside.size > 0 && { hasLocal: true }),
     ...(needless.size > 0 && { hasExempt: true }),
     ...(stopped.length > 0 && { stopped: stopped.length }),
     isClusterScheduled: record !== undefined,

@@ -17,7 +17,7 @@ import {
 } from "../../../test/features/volume-backups/backup-leader.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
 import { folderRepositories, noteRepository } from "../volume-backups/place.ts";
-import { coverageOf, mayBeOnCluster } from "./coverage.ts";
+import { backupStateOf, mayBeOnCluster } from "./coverage.ts";
 import { CLUSTER_BACKUPS } from "./feature.ts";
 import { backupOf, requireSchedule, seriesOf } from "./record.ts";
 
@@ -146,7 +146,7 @@ test.each([
   await set({ Schedule });
   await act("back-up-cluster", {});
   await succeed();
-  const lacksVolumes = () => cluster.store.view(coverageOf).cluster.lacksVolumes;
+  const lacksVolumes = () => cluster.store.view(backupStateOf).coverage.cluster.lacksVolumes;
   expect(lacksVolumes()).toBe(false);
   const last = { place: "p", series: "s", endedMs: 1 };
   await cluster.store.update((tx) => noteRepository(tx, { id: "data", last }, "a"));

@@ -11,6 +11,7 @@ import type { RaftMember } from "../../raft/consensus.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
+import { BACKUP_SHARES } from "../backup-places/shares-loop.ts";
 import { historyOfStack, type StackHistory } from "../stacks/versions.ts";
 import { withCausesJoined } from "./causes.ts";
 import type { CommitWatch } from "./evidence/commit-watch.ts";
@@ -152,7 +153,8 @@ export class Judge {
         }
       : this.#ledger;
     const streaks = this.#streaksOf(troubled);
-    this.#ledger = { open, ended, disks, streaks, needReboot, notices };
+    const shares = seen.views.read(BACKUP_SHARES)?.(this.#ledger.shares ?? []) ?? [];
+    this.#ledger = { open, ended, disks, streaks, needReboot, notices, shares };
     return this.#ledger;
   }
 

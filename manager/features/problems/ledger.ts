@@ -19,6 +19,7 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
 import { type Finding, keyFor } from "../../checks/finding.ts";
 import { hashOf } from "../../checks/wording.ts";
+import type { Shares } from "../backup-places/exposed.ts";
 import type { Streak } from "./services/streak.ts";
 
 export interface Entry {
@@ -40,6 +41,8 @@ export interface Ledger {
   readonly disks: Readonly<Record<string, readonly NodeDisk[]>>;
   readonly needReboot?: readonly Subject[];
   readonly notices?: readonly Notice[];
+  /** Only the leader hears of them, and each manager needs them to judge the backups. */
+  readonly shares?: Shares;
 }
 
 export const EMPTY_LEDGER: Ledger = { open: [], ended: [], streaks: {}, disks: {} };

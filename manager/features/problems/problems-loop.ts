@@ -13,7 +13,6 @@ import {
   type TwinWriters,
 } from "../../../shared/domain/verdict/problem.ts";
 import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
-import type { BackupCoverage } from "../../../shared/features/cluster-backups/coverage.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
@@ -27,7 +26,7 @@ import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx, Store, Subscription } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { twinWritersOf } from "../../volumes/mounts/writers.ts";
-import { changesCoverage, coverageOf } from "../cluster-backups/coverage.ts";
+import { type BackupState, backupStateOf, changesCoverage } from "../cluster-backups/coverage.ts";
 import { CommitWatch, type WriteProgress } from "./evidence/commit-watch.ts";
 import { STALLED_MS } from "./evidence/commits.ts";
 import { PLANNED } from "./impact.ts";
@@ -92,7 +91,7 @@ export class ProblemsLoop implements ProblemKeeper {
   #version = "";
   #judging: Judging | undefined;
   #quorumLost: Problem | undefined;
-  #coverage: BackupCoverage | undefined;
+  #coverage: BackupState | undefined;
   #twins: readonly TwinWriters[] | undefined;
   #hasLedger = false;
   #isSettled = false;
@@ -129,12 +128,13 @@ export class ProblemsLoop implements ProblemKeeper {
     const own = this.#ownProblem();
     const twinWriters = this.#twinWriters();
     const { needReboot = [] } = this.#ledger;
-    const notices = [...this.#ownNotices(), ...(this.#ledger.notices ?? [])];
+    const backups = this.#backups();
+    const notices = [...this.#ownNotices(), ...(this.#ledger.notices ?? []), ...backups.notices];
     return {
       cluster: this.#clusterName(),
       atMs: this.#ports.clock.now(),
       problems: own === undefined ? open : [own, ...open],
-      backups: this.#backups(),
+      backups: backups.coverage,
       ...(twinWriters.length > 0 && { twinWriters }),
       ...(needReboot.length > 0 && { needReboot }),
       ...(notices.length > 0 && { notices }),
@@ -209,8 +209,8 @@ export class ProblemsLoop implements ProblemKeeper {
     return !this.#isSettled || (isEmpty && this.commits.isBehind);
   }
 
-  #backups(): BackupCoverage {
-    this.#coverage ??= this.#ports.store.view(coverageOf);
+  #backups(): BackupState {
+    this.#coverage ??= this.#ports.store.view((tx) => backupStateOf(tx, this.#ledger.shares));
     return this.#coverage;
   }
 
@@ -365,6 +365,7 @@ export class ProblemsLoop implements ProblemKeeper {
 
   #take(ledger: Ledger): void {
     const { ended, ...rest } = ledger;
+    if (`${ledger.shares}` !== `${this.#ledger.shares}`) this.#coverage = undefined;
     this.#ledger = ledger;
     this.#hasLedger = true;
     this.#version = hashOf(JSON.stringify([rest, ended.at(-1)?.id]));

@@ -10,11 +10,13 @@ import { homedVolumesOf } from "../../volumes/policy.ts";
 import { accessOf } from "../../volumes/repository-access.ts";
 import type { GuardedVolume } from "./groups.ts";
 
+type StoredVolume = Omit<GuardedVolume, "backup">;
+
 const SERVER = /^(?:s3|rest):(?:https?:\/\/)?(?:[^/]*@)?(?:\[([^\]]+)\]|([^:/]+))(?::(\d+))?/;
 const LOOPBACK = /^(?:localhost|127\.[\d.]+|::1)$/;
 
 /** Returns undefined for faulty secrets, with which the next backup fails and says why. */
-function accessTo(tx: ReadTx, { home, secrets }: GuardedVolume): RepositoryAccess | undefined {
+function accessTo(tx: ReadTx, { home, secrets }: StoredVolume): RepositoryAccess | undefined {
   try {
     return accessOf(tx, secrets, home.id);
   } catch (error) {
@@ -32,7 +34,7 @@ export function snapshotFileOf(tx: ReadTx, volume: GuardedVolume): string | unde
 /** An address only suggests it, so after the loss a restore is tried all the same. */
 export function whyStoredThere(
   tx: ReadTx,
-  volume: GuardedVolume,
+  volume: StoredVolume,
   node: Node | undefined,
 ): string | undefined {
   const { location = "", ssh } = accessTo(tx, volume) ?? {};
@@ -44,9 +46,10 @@ export function whyStoredThere(
   const isNamed = (one: Node): boolean =>
     [one.status.addr, one.status.dataAddr, hostnameOf(one).toLowerCase()].includes(host);
   const isInCluster = LOOPBACK.test(host) || [...tx.all("node")].some(isNamed);
-  const server = (isInCluster ? [...tx.all("service")] : []).find(({ spec }) =>
+  const publisher = (isInCluster ? [...tx.all("service")] : []).find(({ spec }) =>
     spec.EndpointSpec?.Ports?.some(({ PublishedPort }) => `${PublishedPort}` === port),
   );
+  const server = publisher ?? tx.by("service", "httpPlace", host)[0];
   if (isNamed(node) || (LOOPBACK.test(host) && server === undefined))
     return "the repository has that node's address";
   const hasDataThere =

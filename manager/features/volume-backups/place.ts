@@ -11,7 +11,7 @@ import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { FolderRepository } from "../../../shared/features/volume-backups/backup-report.ts";
 import type { Neighbour } from "../../../shared/features/volume-backups/backups-topic.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
-import { sh } from "../../../shared/util/command-line.ts";
+import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -32,8 +32,16 @@ export function placeOf(tx: ReadTx, secrets: BackupSecrets): string {
 export function whyNoPlace(secrets: BackupSecrets, owner: string | undefined): string | undefined {
   if (Object.keys(secrets).length > 0) return undefined;
   const users = owner === undefined ? "stacks" : "teams";
-  const open = sh`skep backup schedule --stacks${users === "stacks"} --teams${users === "teams"}`;
-  return `expected a secret for skep.backup.repository too, or a place for ${users}, which an admin opens with \`${open}\``;
+  return `expected a secret for skep.backup.repository too, or a place for ${users}, which an admin opens with \`${openPlaceCommand(owner)}\``;
+}
+
+export function openPlaceCommand(owner: string | undefined): CommandLine {
+  return sh`skep backup schedule --stacks${owner === undefined} --teams${owner !== undefined}`;
+}
+
+/** Returns the path of a place that is a folder. */
+export function folderOf(place: string): string | undefined {
+  return FOLDER.test(place) ? place.trim().replace(/^local:/, "") : undefined;
 }
 
 export function isInFolder(tx: ReadTx, secrets: BackupSecrets): boolean {

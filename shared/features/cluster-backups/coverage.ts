@@ -8,6 +8,8 @@ export interface BackupCoverage {
   /** How many of them have no backup, and the first of their names. */
   readonly unsaved: number;
   readonly unsavedNames: readonly string[];
+  /** True if some of those have a backup on their own machine, which does not count. */
+  readonly hasLocal?: boolean;
   /** How many of the others are written, and no longer backed up. */
   readonly stopped?: number;
   /** True if `skep.backup=none` keeps some volumes out of these numbers. */
@@ -36,13 +38,15 @@ function volumesText({
   unsavedNames,
   stopped,
   hasExempt,
+  hasLocal,
 }: BackupCoverage): string | undefined {
   if (volumes === 0) return undefined;
   const all = `every volume ${hasExempt ? "that needs one " : ""}has a backup`;
   if (unsaved === 0) return stopped ? undefined : all;
   const named = unsavedNames.slice(0, MAX_NAMED);
   const more = unsaved > named.length ? ` and ${unsaved - named.length} more` : "";
-  return `no backup of ${unsaved === 1 ? "volume" : "volumes"} ${named.join(", ")}${more}`;
+  const [noun, machine] = unsaved === 1 ? ["volume", "its machine"] : ["volumes", "their machines"];
+  return `no backup of ${noun} ${named.join(", ")}${more}${hasLocal ? ` off ${machine}` : ""}`;
 }
 
 function stoppedText({ stopped }: BackupCoverage): string | undefined {

@@ -110,7 +110,10 @@ const stopAndStart: Step = async (world) => {
     await side.order("die", "$C stop"),
     await side.running(),
   ]);
-  assert.match(await skep.sh("skep status"), /All is well[\s\S]*Stopped.*forge_db, forge_gitea/);
+  assert.match(
+    await skep.sh("skep status"),
+    /^! .* no backup off [\s\S]*Stopped.*forge_db, forge_gitea/,
+  );
   await both(world, true, async (side) => /shut down/.test(await side.sh("$C logs db")));
   const [ours, theirs] = await Promise.all(
     [skep, compose].map((x) => x.order("start", "$C start")),

@@ -1,7 +1,9 @@
 /** A reboot stops and starts a machine's tasks in the order of their dependencies. */
+
 import assert from "node:assert/strict";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { WELL_BUT_FOR_BACKUPS } from "../../lib/headline.ts";
 import type { Machine } from "../../lib/hosts/machines.ts";
 import { eventually } from "../../lib/wait.ts";
 import { ok } from "../volumes/sequences/stage.ts";
@@ -173,7 +175,7 @@ export const ORDER: Sequences = {
       });
       assert.match(await manager.runOk("skep", "node", "ls"), / b +Ready \(shuts down\)/);
       const { stdout } = await manager.run("skep", "status");
-      assert.doesNotMatch(stdout, /All is well/);
+      assert.doesNotMatch(stdout, WELL_BUT_FOR_BACKUPS);
       assert.match(stdout, /its task stops, because b shuts down/);
       await rebooted;
       assert.deepEqual(await shop.settled(), [...STOPS, ...STARTS]);

@@ -1,9 +1,11 @@
 /** Three machines that `skep setup` has made a cluster, with two sites, and an operator's laptop. */
+
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { inspect } from "node:util";
 import { type CommandResult, runCommand } from "../../lib/cluster.ts";
+import { WELL_BUT_FOR_BACKUPS } from "../../lib/headline.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Machine, Machines } from "../../lib/hosts/machines.ts";
 import { eventually } from "../../lib/wait.ts";
@@ -200,7 +202,7 @@ export class World {
     }
     await eventually("all is well, and every alarm is resolved", WAIT_MS, async () => {
       assert.deepEqual(this.webhook.open, []);
-      assert.match(await this.manager.runOk("skep", "status"), /All is well/);
+      assert.match(await this.manager.runOk("skep", "status"), WELL_BUT_FOR_BACKUPS);
       return true;
     });
   }

@@ -80,7 +80,7 @@ test.each(COMMANDS)(
 
     await cluster.update(NAME, on("d", mounting(["other"])));
     await commands[command]();
-    expect(await status()).toMatch(/All is well.*1 of 1 replica running/s);
+    expect(await status()).toMatch(/^! The volume other has no backup.*1 of 1 replica running/s);
   },
 );
 
@@ -141,7 +141,7 @@ test("skep status names two services that write one volume, and lists no problem
   );
   await cluster.scale(NAME, 0);
   await cluster.run(4);
-  expect(await status()).toContain("All is well");
+  expect(await status()).toMatch(/^! The volume data has no backup off its machine in cluster/);
 });
 
 test("skep status stops advising the removal of a node as soon as it is removed", async () => {

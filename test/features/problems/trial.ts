@@ -1,7 +1,9 @@
 /** Stages troubles, and compares what the page, `skep status` and the webhook say about them. */
+
 import type { Page } from "playwright-core";
 import { expect } from "vitest";
 import { adviceOf, type Problem } from "../../../shared/domain/verdict/problem.ts";
+import { WELL_BUT_FOR_BACKUPS } from "../../lib/headline.ts";
 import { eventually } from "../../lib/wait.ts";
 import { pictureTrouble } from "./pictures.ts";
 import type { Trouble } from "./troubles.ts";
@@ -105,10 +107,11 @@ async function explanation(
 export async function allIsWell(world: TroubleWorld): Promise<void> {
   await eventually("no problem is left", WAIT_MS, async () => {
     expect((await world.problems()).problems).toEqual([]);
-    expect(await world.manager.skepOk("status")).toContain("All is well");
+    expect(await world.manager.skepOk("status")).toMatch(WELL_BUT_FOR_BACKUPS);
     return true;
   });
-  await world.page.locator('[data-verdict="ok"]').first().waitFor({ timeout: WAIT_MS });
+  const calm = '[data-verdict="ok"], [data-verdict="unsure"]:has-text("no backup")';
+  await world.page.locator(calm).first().waitFor({ timeout: WAIT_MS });
 }
 
 /** The text of the problems, as far as a visitor sees it without a click and without scrolling. */

@@ -1,7 +1,7 @@
 /** Volumes that need no backup, or that hold only a dump. */
 
 import { beforeEach, describe, expect, test } from "vitest";
-import { coverageOf } from "../../../manager/features/cluster-backups/coverage.ts";
+import { backupStateOf } from "../../../manager/features/cluster-backups/coverage.ts";
 import { isOldDump } from "../../../manager/features/volume-copies/report.ts";
 import { VolumeView } from "../../../manager/volumes/volume-view.ts";
 import { markedIdentity } from "../../../shared/domain/volumes/volume-identity.ts";
@@ -15,13 +15,17 @@ import {
   LABELS,
   ordered,
   problems,
+  setSecret,
   startLeader,
   summary,
 } from "./backup-leader.ts";
 
-beforeEach(startLeader);
+beforeEach(async () => {
+  await startLeader();
+  await setSecret("url", "rest:https://backup.example.com/");
+});
 
-const coverage = () => String(coverageText(cluster.store.view(coverageOf), 0));
+const coverage = () => String(coverageText(cluster.store.view(backupStateOf).coverage, 0));
 
 describe("a volume without backups", () => {
   test("is no problem with skep.backup=none", async () => {
@@ -67,7 +71,7 @@ test.each([
   await cluster.setAvailability(first, "drain");
   await cluster.run();
   expect(cluster.nodeOf("db")).not.toBe(first);
-  expect(cluster.store.view(coverageOf).unsaved).toBe(continues ? 0 : 1);
+  expect(cluster.store.view(backupStateOf).coverage.unsaved).toBe(continues ? 0 : 1);
   const precedesBackup = (lastWriteMs: number) =>
     cluster.store.view((tx) => {
       const size = { bytes: 1, files: 1, lastWriteMs };

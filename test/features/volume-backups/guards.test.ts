@@ -1,7 +1,7 @@
 /** The leader notices a backup that shrinks, loses its repository, stops or leaves data out. */
 
 import { beforeEach, describe, expect, test } from "vitest";
-import { coverageOf } from "../../../manager/features/cluster-backups/coverage.ts";
+import { backupStateOf } from "../../../manager/features/cluster-backups/coverage.ts";
 import { jobsOf } from "../../../manager/features/volume-backups/jobs.ts";
 import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
 import { backupFindings } from "../../../manager/features/volume-backups/problems.ts";
@@ -186,7 +186,7 @@ describe("a volume that is no longer backed up", () => {
     expect(problems()).toHaveLength(1);
   });
 
-  const coverage = () => coverageText(cluster.store.view(coverageOf), 0);
+  const coverage = () => coverageText(cluster.store.view(backupStateOf).coverage, 0);
   const replace = async (name: string, next: string) => {
     await cluster.remove(name);
     await cluster.run();
@@ -196,6 +196,7 @@ describe("a volume that is no longer backed up", () => {
   };
 
   test("is a problem for each later service that writes it, until that is accepted", async () => {
+    await setSecret("url", "rest:https://backup.example.com/");
     await deploy();
     await backUp();
     expect(coverage()).toContain("every volume has a backup");
@@ -219,6 +220,7 @@ describe("a volume that is no longer backed up", () => {
   });
 
   test("or never was, counts as without a backup also if it has no home", async () => {
+    await setSecret("url", "rest:https://backup.example.com/");
     await deploy();
     await backUp();
     await cluster.create("web", mounting(["uploads"], { Mode: { Replicated: { Replicas: 2 } } }));

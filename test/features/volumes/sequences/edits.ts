@@ -1,9 +1,11 @@
 /** No edit of a Compose file separates a task from its data. */
+
 import assert from "node:assert/strict";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { SKEP } from "../../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
+import { WELL_BUT_FOR_BACKUPS } from "../../../lib/headline.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
@@ -22,7 +24,7 @@ export async function isRed(stage: Stage, cause: RegExp): Promise<void> {
 
 export async function isGreen(stage: Stage): Promise<void> {
   await eventually("all is well", 2 * SOON_MS, async () =>
-    (await ok(stage.skep("status"))).includes("All is well"),
+    WELL_BUT_FOR_BACKUPS.test(await ok(stage.skep("status"))),
   );
 }
 

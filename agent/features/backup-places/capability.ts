@@ -1,0 +1,34 @@
+/** Tells the leader which folders of backups are mounted shares on this node. */
+import {
+  BACKUP_FOLDERS,
+  type FolderOrder,
+  type FolderReport,
+} from "../../../shared/features/backup-places/folders-topic.ts";
+import { hostRoot } from "../../../shared/node/host-root.ts";
+import { sleep } from "../../../shared/node/sleep.ts";
+import { messageOf } from "../../../shared/util/errors.ts";
+import type { Capability } from "../../capability/capability.ts";
+import { lookAt } from "../../paths/look-driver.ts";
+import { carryOutOrders, type Work } from "../../session/orders-loop.ts";
+
+const LOOK_EVERY_MS = 20_000;
+
+export const backupPlaces: Capability = {
+  name: "backup-places",
+  start({ session, clock, logger, signal }) {
+    const watch: Work<FolderOrder, FolderReport> = async ({ path }, end, report) => {
+      while (!end.aborted) {
+        try {
+          report({ isShare: (await lookAt({ root: hostRoot(), path }, end)).IsShared });
+        } catch (error) {
+          // The last report stands, and the next backup says what is wrong with the folder.
+          logger.debug({ err: messageOf(error) }, "cannot look at a folder of backups");
+        }
+        await sleep(clock, LOOK_EVERY_MS, end);
+      }
+      return { isShare: false };
+    };
+    carryOutOrders(session.topics, BACKUP_FOLDERS, watch, signal);
+    return {};
+  },
+};

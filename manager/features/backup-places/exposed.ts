@@ -1,0 +1,87 @@
+/** Finds the volumes whose data would be lost with their machine, although a backup could save them. Pure. */
+
+import { wentToPlace } from "../../../shared/domain/migration/volume-backups.ts";
+import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
+import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
+import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { binds } from "../../volumes/home.ts";
+import { lastBackupOf } from "../../volumes/last-backup.ts";
+import { isBorrower } from "../../volumes/policy.ts";
+import { secretsOfService } from "../../volumes/repository-access.ts";
+import { whyStoredThere } from "../restore-on-loss/storage.ts";
+import { isBound } from "../volume-backups/bound.ts";
+import { jobsOf, volumesToBackUp } from "../volume-backups/jobs.ts";
+import { settingsOf } from "../volume-backups/labels.ts";
+import { isInFolder, placeOf, placeText, whyNoPlace } from "../volume-backups/place.ts";
+
+/** The folders of backups that are mounted shares, each by its `shareKey`. */
+export type Shares = readonly string[];
+
+export function shareKey(nodeId: NodeId, placeHash: string): string {
+  return `${nodeId} ${placeHash}`;
+}
+
+export interface ExposedVolume {
+  readonly name: string;
+  readonly service: Service;
+  /**
+   * - `label`: no service asks for backups.
+   * - `place`: the service asks for them, and has no place.
+   * - `run`: the place has no backup of the volume's present data yet.
+   * - `distance`: the place is on the volume's own machine.
+   */
+  readonly lacks: "label" | "place" | "run" | "distance";
+}
+
+/** Only the services that could have the label count, so a removed stack's volume does not. */
+export function exposedVolumes(tx: ReadTx, shares: Shares): readonly ExposedVolume[] {
+  const services = [...tx.all("service")].filter(mayNeedBackups);
+  const lacking = new Map<string, ExposedVolume | undefined>();
+  for (const { service, homes } of jobsOf(tx, services)) {
+    for (const home of homes) {
+      const lacks = lackOf(tx, service, home, shares);
+      lacking.set(home.id, lacks && { name: home.id, service, lacks });
+    }
+  }
+  for (const service of services.filter(({ spec }) => settingsOf(spec) === undefined)) {
+    for (const name of volumesWithData(tx, service))
+      if (!lacking.has(name)) lacking.set(name, { name, service, lacks: "label" });
+  }
+  return [...lacking.values()].filter((one) => one !== undefined);
+}
+
+function mayNeedBackups(service: Service): boolean {
+  const { spec } = service;
+  return !needsNoBackup(spec) && !isBorrower(spec) && !isHeldForMigration(service);
+}
+
+function volumesWithData(tx: ReadTx, service: Service): readonly string[] {
+  if (volumesToBackUp(service).length === 0) return [];
+  const slots = new Set([1, ...tx.by("task", "service", service.id).map(({ slot }) => slot)]);
+  return [...slots].flatMap((slot) =>
+    volumesToBackUp(service, slot).filter((name) => {
+      const home = tx.get("volumeHome", name);
+      return isBound(tx, service, slot, name) || (binds(home) && home.used);
+    }),
+  );
+}
+
+function lackOf(
+  tx: ReadTx,
+  service: Service,
+  home: VolumeHome,
+  shares: Shares,
+): ExposedVolume["lacks"] | undefined {
+  const secrets = secretsOfService(tx, service);
+  if (whyNoPlace(secrets, service.owner) !== undefined) return "place";
+  const record = tx.get("volumeBackup", home.id);
+  const share = shareKey(home.nodeId, placeHash(placeText(tx, secrets)));
+  if (isInFolder(tx, secrets) && !shares.includes(share)) return "distance";
+  if (whyStoredThere(tx, { home, record, secrets }, tx.get("node", home.nodeId))) return "distance";
+  const last = lastBackupOf(home, record);
+  const [secret] = tx.by("secret", "name", secrets.repository ?? "");
+  return last && wentToPlace(last, placeOf(tx, secrets), secret) ? undefined : "run";
+}
