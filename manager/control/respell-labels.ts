@@ -8,7 +8,7 @@ import { type Label, OFF } from "../../shared/domain/labels/service-labels.ts";
 import { bareLabelName } from "../../shared/domain/labels/unknown-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { refuse, show } from "../../shared/util/document.ts";
-import { bareText, type Unclear } from "../../shared/util/typed-text.ts";
+import { bareText, parseSwitch, type Unclear } from "../../shared/util/typed-text.ts";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -37,6 +37,9 @@ export function respellLabels(
       const problem = `it sets ${other} to ${show(value)}, but that label is ${show(labels[other])}`;
       refuse(fieldOf(name), `${show(typed[name])}: ${problem}: expected only one of them`);
     }
+  }
+  for (const { name, takesOff } of changed) {
+    if (takesOff && labels[name] === OFF) delete labels[name];
   }
   return { ...spec, Labels: labels };
 }
@@ -67,6 +70,7 @@ export function cleanValue(label: Label, typed: string): string | Unclear {
   if (typed.length > MAX_CHARACTERS) return typed;
   const bare = bareText(typed);
   if (label.isProtection && bare.toLowerCase() === OFF) return OFF;
+  if (label.takesOff && parseSwitch(bare) === false) return OFF;
   const clean = label.respell?.(bare) ?? bare;
   if (typeof clean !== "string") return clean;
   const isReadAsTyped = clean === typed.trim() && label.parse(typed) !== undefined;

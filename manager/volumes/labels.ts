@@ -1,5 +1,11 @@
 /** The labels that say how a service's tasks stay with their local volumes. See policy.ts. */
-import { DURATION, type Label, oneOf, SWITCH } from "../../shared/domain/labels/service-labels.ts";
+import {
+  DURATION,
+  type Label,
+  OFF,
+  oneOf,
+  SWITCH,
+} from "../../shared/domain/labels/service-labels.ts";
 
 const VALUES = oneOf("home", "anywhere", "shared", "follow", "shared,follow");
 
@@ -28,7 +34,9 @@ export const RESTORE_LABEL: Label<number> = {
   name: "skep.backup.restore",
   otherWords: ["backupautorestore", "autorestore", "restore"],
   ...DURATION,
+  expected: `${DURATION.expected}, or ${OFF}`,
   examples: ["15m"],
+  takesOff: true,
   about:
     "When their node is lost, the volumes are [restored automatically](../guides/restore-on-loss.md), " +
     "from a backup that was at most that old.",

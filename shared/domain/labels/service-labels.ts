@@ -71,6 +71,8 @@ export interface Label<Value = unknown> extends LabelValues<Value> {
   readonly implies?: (text: string) => Readonly<Record<string, string>>;
   /** The label keeps strangers out, so a request ends it only with the value `OFF`. */
   readonly isProtection?: true;
+  /** The value `OFF` removes the label, so that a variable can switch it off in one environment. */
+  readonly takesOff?: true;
   /** What people type after `skep.` when they don't remember the name, in letters only. */
   readonly otherWords?: readonly string[];
 }

@@ -58,6 +58,20 @@ test.each([
   expect(await create("db", mounts, labels)).toEqual([]);
 });
 
+test.each(["off", "False"])("%s removes the label, also beside skep.backup=none", async (off) => {
+  const labelsOf = () => cluster.store.view((tx) => [...tx.all("service")][0].spec.Labels);
+  await create("db", ["data"], BOTH);
+  await cluster.update("db", { Labels: { ...BACKUPS, "skep.backup.restore": off } });
+  expect(labelsOf()).toEqual(BACKUPS);
+  await cluster.update("db", { Labels: { "skep.backup": "none", "skep.backup.restore": off } });
+  expect(labelsOf()).toEqual({ "skep.backup": "none" });
+});
+
+test("refuses an empty value, as of an unset variable, and names off", async () => {
+  const labels = { ...BACKUPS, "skep.backup.restore": "" };
+  await expect(create("db", ["data"], labels)).rejects.toThrow("like 10m, or off");
+});
+
 test("refuses a second replica on the same volume's name", async () => {
   await create("db", ["data"], BOTH);
   await expect(cluster.scale("db", 2)).rejects.toThrow("Run one replica");
