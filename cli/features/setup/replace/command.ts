@@ -2,6 +2,7 @@
 import type { Command } from "commander";
 import { type CliContext, parsed } from "../../../context/context.ts";
 import { type Options, withMachineFlags } from "../command.ts";
+import { parseAbandoned, withAbandonFlag } from "../retire/abandon.ts";
 import { DEFAULT_TIMEOUT_MS } from "../retire/command.ts";
 import { replace } from "./replace-driver.ts";
 
@@ -23,13 +24,17 @@ export function registerReplace(node: Command, context: CliContext): void {
     .argument("<node>", "id or hostname")
     .argument("<machine>", "[USER@]HOST[:PORT]; the user is root, or may use sudo")
     .option("-y, --yes", "Don't ask")
-    .option("--dry-run", "Check the machine and print the plan; change nothing")
-    .option("--abandon-data", "Go on although the data that the plan lists have no other source")
-    .addOption(parsed("--timeout <duration>", "The longest wait for services (default: 10m)"));
-  withMachineFlags(command).action((name: string, machine: string, { timeout, ...flags }: Flags) =>
-    replace(context, name, machine, {
-      ...flags,
-      timeoutMs: timeout === undefined ? DEFAULT_TIMEOUT_MS : timeout / 1e6,
-    }),
+    .option("--dry-run", "Check the machine and print the plan; change nothing");
+  withAbandonFlag(
+    command,
+    "Go on although the data that the plan lists have no other source",
+  ).addOption(parsed("--timeout <duration>", "The longest wait for services (default: 10m)"));
+  withMachineFlags(command).action(
+    (name: string, machine: string, volumes: string[], { timeout, abandonData, ...flags }: Flags) =>
+      replace(context, name, machine, {
+        ...flags,
+        isAbandoned: parseAbandoned(abandonData === true, volumes),
+        timeoutMs: timeout === undefined ? DEFAULT_TIMEOUT_MS : timeout / 1e6,
+      }),
   );
 }

@@ -12,8 +12,16 @@ import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/r
 import { formatSecond } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { nameOf } from "../nodes.ts";
-import { type ClusterFacts, homesOn, isFolder, servicesOn, usersOf } from "../retire/facts.ts";
-import { isDataPath, type LeftData, mountsOf } from "../retire/left-data.ts";
+import { excuseNeedless } from "../retire/abandon.ts";
+import {
+  type ClusterFacts,
+  homesOn,
+  isFolder,
+  mountsOf,
+  servicesOn,
+  usersOf,
+} from "../retire/facts.ts";
+import { isDataPath, type LeftData } from "../retire/left-data.ts";
 
 /** What a volume's repository has answered. */
 export type Reading =
@@ -106,7 +114,11 @@ export function isAgreed(step: VolumeStep, agreed: readonly VolumeStep[]): boole
 
 /** Those with `isOnlyCopy` need `--abandon-data`. */
 export function lossesOf(facts: ClusterFacts, steps: readonly VolumeStep[]): readonly LeftData[] {
-  return [...steps.flatMap(lossOf), ...lostCopies(facts), ...homelessData(facts)];
+  return excuseNeedless(facts, [
+    ...steps.flatMap(lossOf),
+    ...lostCopies(facts),
+    ...homelessData(facts),
+  ]);
 }
 
 function lossOf(step: VolumeStep): readonly LeftData[] {
@@ -115,14 +127,14 @@ function lossOf(step: VolumeStep): readonly LeftData[] {
   const owner = volume.Services.length > 0 ? ` of ${volume.Services.join(", ")}` : "";
   if (step.kind === "abandon") {
     const text = `All of the ${key}${owner}, which has no backup, copy or replica.`;
-    return [{ key, text, isOnlyCopy: true }];
+    return [{ key, name: volume.Name, text, isOnlyCopy: true }];
   }
   const time = dataTimeOf(step);
   if (time === undefined) return [];
   const text = `What was written to the ${key}${owner} after ${formatSecond(time)}.`;
   // A copy that a move has left may be months old, and nobody keeps it current.
   const isOnlyCopy = step.kind === "use" && volume.Backup?.Last === undefined;
-  return [{ key, text, isOnlyCopy }];
+  return [{ key, name: volume.Name, text, isOnlyCopy }];
 }
 
 /** An old copy was left by a restore, or by a choice of the user, so its volume has a source. */
@@ -130,6 +142,7 @@ function lostCopies({ node, volumes }: ClusterFacts): readonly LeftData[] {
   return volumes.flatMap(({ Name, Copies = [], Backup }) =>
     Copies.filter(({ NodeID, IsUnique }) => NodeID === node.ID && IsUnique).map(({ ID, Role }) => ({
       key: `copy ${ID}`,
+      name: Name,
       text: `The copy of the volume ${Name} on ${nameOf(node)}, whose last writes exist nowhere else.`,
       isOnlyCopy: Role === "other" && Backup === undefined,
     })),
@@ -150,7 +163,7 @@ function homelessData(facts: ClusterFacts): readonly LeftData[] {
       if (!isData || ReadOnly || homed.has(Source)) return [];
       const key = `${isVolume ? "volume" : "path"} ${Source} on ${nameOf(facts.node)}`;
       const text = `What ${service.Spec.Name} wrote to the ${key}, which has no backup.`;
-      return { key, text, isOnlyCopy: true };
+      return { key, name: Source, text, isOnlyCopy: true };
     }),
   );
   return [...new Map(found.map((one) => [one.key, one])).values()];

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { VolumeReport, VolumeSource } from "../../../../shared/domain/api/volume-report.ts";
 import { nodeFrom } from "../../../../shared/domain/specs/api-node.ts";
 import { nodeMeets } from "../../../../shared/domain/specs/constraint.ts";
+import { parseAbandoned } from "../retire/abandon.ts";
 import type { ClusterFacts } from "../retire/facts.ts";
 import { refusalOf } from "../retire/plan.ts";
 import { DOWN, manager, service, task, worker } from "../upgrade/testing.ts";
@@ -82,6 +83,30 @@ describe("a lost node's volumes", () => {
       { Type: "volume", Source: "saved" },
     );
     expect(refusal({ ...harmless, volumes })).toBe("");
+  });
+
+  test("data that need no backup need no flag, unless they are a replicated volume's last copy", () => {
+    const Mounts = [{ Type: "volume", Source: "own" }];
+    const writer = (name: string, Labels: object, mounts: object[] = Mounts) =>
+      service(name, { Labels, TaskTemplate: { ContainerSpec: { Mounts: mounts } } });
+    const none = { "skep.backup": "none" };
+    const volumes = [home("bare", { Kind: "none" })];
+    const reader = writer("reader", {}, [{ ...Mounts[0], ReadOnly: true }]);
+    expect(refusal({ volumes, services: [writer("db", none), reader] })).toBe("");
+    const shared = refusal({ volumes, services: [writer("db", none), writer("web", {})] });
+    expect([/volume own/.test(shared), /volume bare/.test(shared)]).toEqual([true, false]);
+    const replicated = writer("db", { ...none, "skep.volume.replicated": "on" });
+    expect(refusal({ volumes, services: [replicated] })).toContain("volume bare");
+  });
+
+  test("--abandon-data with names gives up only those volumes", () => {
+    const volumes = [home("cache", { Kind: "none" }), home("data", { Kind: "none" })];
+    const left = lossesOf(facts({ volumes }), stepsOf(volumes));
+    const lines = (...names: string[]) =>
+      refusalOf({ obstacles: [], left }, parseAbandoned(true, names)).slice(1);
+    expect([lines(), lines("cache", "data")]).toEqual([[], []]);
+    expect(lines("cache")).toEqual([expect.stringContaining("volume data")]);
+    expect(() => parseAbandoned(false, ["cache"])).toThrow("need --abandon-data");
   });
 
   test("the old copy of a volume that was restored already is named, and needs no flag", () => {

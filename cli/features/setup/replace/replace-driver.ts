@@ -17,6 +17,7 @@ import { type Options, parseAddresses, withNewcomers } from "../command.ts";
 import { isDown, isManager, isReady, nameOf } from "../nodes.ts";
 import { hasSteps } from "../plan/plan.ts";
 import { firewallText, planText } from "../plan/plan-text.ts";
+import type { IsAbandoned } from "../retire/abandon.ts";
 import { contextsAt, detourAround } from "../retire/contexts-driver.ts";
 import { type ClusterFacts, homesOn, servicesOn, usersOf } from "../retire/facts.ts";
 import {
@@ -52,7 +53,7 @@ import {
 } from "./volumes-driver.ts";
 
 export interface ReplaceOptions extends Options {
-  readonly abandonData?: boolean;
+  readonly isAbandoned: IsAbandoned;
   /** Of each wait for services. */
   readonly timeoutMs: number;
 }
@@ -76,7 +77,7 @@ export async function replace(
   if (isLost) await surveyCopies(context, undefined, SURVEY_MS);
   const facts = await readCluster(context, old.ID);
   const { readings, ...data } = await planData(context, facts);
-  const refusal = refusalOf(data, () => options.abandonData === true);
+  const refusal = refusalOf(data, options.isAbandoned);
   if (refusal.length > 0) throw unchanged(old, `\n${refusal.join("\n")}`);
   const members = await readMembers(context.api(), context.signal);
   // The new machine may have a lost one's name and address.

@@ -1,6 +1,7 @@
 /** `skep node retire` takes a node out of the cluster, with its services and their data kept. */
 import type { Command } from "commander";
 import { type CliContext, parsed } from "../../../context/context.ts";
+import { parseAbandoned, withAbandonFlag } from "./abandon.ts";
 import { retire } from "./retire-driver.ts";
 
 interface Flags {
@@ -14,7 +15,7 @@ interface Flags {
 export const DEFAULT_TIMEOUT_MS: number = 10 * 60_000;
 
 export function registerRetire(node: Command, context: CliContext): void {
-  node
+  const command = node
     .command("retire")
     .summary("Move a node's volumes and tasks away, and remove it")
     .description(
@@ -24,14 +25,14 @@ export function registerRetire(node: Command, context: CliContext): void {
     )
     .argument("<node>", "id or hostname")
     .option("-y, --yes", "Don't ask")
-    .option("--dry-run", "Print the plan, and change nothing")
-    .option("--abandon-data", "Go on although the data that the plan lists stay behind")
+    .option("--dry-run", "Print the plan, and change nothing");
+  withAbandonFlag(command, "Go on although the data that the plan lists stay behind")
     .addOption(parsed("--timeout <duration>", "The longest wait for services (default: 10m)"))
-    .action((name: string, { yes, dryRun, abandonData, timeout }: Flags) =>
+    .action((name: string, volumes: string[], { yes, dryRun, abandonData, timeout }: Flags) =>
       retire(context, name, {
         yes: yes === true,
         dryRun: dryRun === true,
-        abandonData: abandonData === true,
+        isAbandoned: parseAbandoned(abandonData === true, volumes),
         timeoutMs: timeout === undefined ? DEFAULT_TIMEOUT_MS : timeout / 1e6,
       }),
     );

@@ -9,6 +9,7 @@ import type {
 } from "../../../../shared/domain/api/api-types.ts";
 import type { PlannedService } from "../../../../shared/domain/api/plan-report.ts";
 import type { VolumeReport } from "../../../../shared/domain/api/volume-report.ts";
+import type { Mount } from "../../../../shared/domain/spec.ts";
 import type { HttpReport } from "../../../../shared/features/sites/http-report.ts";
 import type { FolderRepository } from "../../../../shared/features/volume-backups/backup-report.ts";
 import type { CopyReport } from "../../../../shared/features/volume-copies/copy-report.ts";
@@ -84,6 +85,13 @@ export function usersOf(facts: ClusterFacts, volumes: readonly string[]): readon
     volumes.includes(Name) ? Services : [],
   );
   return facts.services.filter(({ Spec }) => names.includes(Spec.Name ?? ""));
+}
+
+/** The mounts of the service's spec, and of its tasks on the node, which may have an earlier one. */
+export function mountsOf(facts: ClusterFacts, { ID, Spec }: ApiService): readonly Mount[] {
+  const own = tasksOn(facts).filter(({ ServiceID }) => ServiceID === ID);
+  const specs = [Spec.TaskTemplate, ...own.map((task) => task.Spec)];
+  return specs.flatMap((spec) => spec?.ContainerSpec?.Mounts ?? []);
 }
 
 /** What a node without an engine has, as far as its running tasks tell. */

@@ -1,7 +1,6 @@
 /** Finds the data on a node that no move takes along. */
 
 import type { ApiService, ApiVolume } from "../../../../shared/domain/api/api-types.ts";
-import type { Mount } from "../../../../shared/domain/spec.ts";
 import { parseCopyName } from "../../../../shared/domain/volumes/copy-names.ts";
 import {
   IMAGE_VOLUMES_LABEL,
@@ -13,11 +12,13 @@ import { CREATOR_LABEL } from "../../../../shared/domain/volumes/volume-identity
 import { CLUSTER_REPOSITORY } from "../../../../shared/features/volume-backups/repository.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { isJob } from "../../../api/api-verdict.ts";
+import { excuseNeedless } from "./abandon.ts";
 import {
   type ClusterFacts,
   type Holdings,
   homesOn,
   isFolder,
+  mountsOf,
   type NodeCopy,
   servicesOn,
   tasksOn,
@@ -26,6 +27,8 @@ import {
 export interface LeftData {
   /** Stays the same while the command runs, so that it notices data that the user has not seen. */
   readonly key: string;
+  /** The volume or the path, by which `--abandon-data` can name these data. */
+  readonly name?: string;
   /** Whole sentences. */
   readonly text: string;
   /** True if the cluster may have these data nowhere else. They need `--abandon-data`. */
@@ -52,7 +55,7 @@ export function leftData(facts: ClusterFacts, holdings: Holdings): readonly Left
       isOnlyCopy: true,
     })),
   ];
-  return [...new Map(all.map((one) => [one.key, one])).values()];
+  return excuseNeedless(facts, [...new Map(all.map((one) => [one.key, one])).values()]);
 }
 
 function leftCopy(found: NodeCopy): readonly LeftData[] {
@@ -66,7 +69,7 @@ function leftCopy(found: NodeCopy): readonly LeftData[] {
     return [{ key, text: `${copy} is no newer than the last backup.`, isOnlyCopy: false }];
   const discard = sh`skep volume discard ${Volume} --copy ${ID}`;
   const text = `${copy} has writes that exist nowhere else. \`${discard}\` deletes it.`;
-  return [{ key, text, isOnlyCopy: true }];
+  return [{ key, name: Volume, text, isOnlyCopy: true }];
 }
 
 /** A volume of the engine that is neither a home nor a recorded copy. */
@@ -91,15 +94,13 @@ function leftVolume(
   const owner = users.length > 0 ? ` of ${users.join(", ")}` : "";
   const why = folder ? `binds the folder ${folder}` : "has no home on this node";
   return [
-    { key, text: `The volume ${Name}${owner} ${why}, so it does not move.`, isOnlyCopy: true },
+    {
+      key,
+      name: Name,
+      text: `The volume ${Name}${owner} ${why}, so it does not move.`,
+      isOnlyCopy: true,
+    },
   ];
-}
-
-/** The mounts of the service's spec, and of its tasks on the node, which may have an earlier one. */
-export function mountsOf(facts: ClusterFacts, { ID, Spec }: ApiService): readonly Mount[] {
-  const own = tasksOn(facts).filter(({ ServiceID }) => ServiceID === ID);
-  const specs = [Spec.TaskTemplate, ...own.map((task) => task.Spec)];
-  return specs.flatMap((spec) => spec?.ContainerSpec?.Mounts ?? []);
 }
 
 function unusedFolders(facts: ClusterFacts): readonly LeftData[] {
@@ -107,6 +108,7 @@ function unusedFolders(facts: ClusterFacts): readonly LeftData[] {
     .filter((home) => isFolder(home) && home.Services.length === 0)
     .map(({ Name }) => ({
       key: `folder ${Name}`,
+      name: Name,
       text:
         `The folder ${Name} has the data of a former service, and Skep moves no folders. ` +
         `\`${sh`skep volume forget ${Name}`}\` gives it up.`,
@@ -127,7 +129,12 @@ function homelessFolders(facts: ClusterFacts, service: ApiService): readonly Lef
     const text = ReadOnly
       ? `${Name} reads the path ${Source}. Its next node needs that path too.`
       : `${Name} writes to the path ${Source}. On another node it finds that node's files.`;
-    return { key: `bind ${Name} ${Source} ${!ReadOnly}`, text, isOnlyCopy: !ReadOnly };
+    return {
+      key: `bind ${Name} ${Source} ${!ReadOnly}`,
+      name: Source,
+      text,
+      isOnlyCopy: !ReadOnly,
+    };
   });
 }
 

@@ -65,6 +65,9 @@ export function refusalOf(
     ...bullets(obstacles),
     "The cluster would lose these data. Save or delete them, or give them up with --abandon-data:",
     ...bullets(lost.map(({ text }) => text)),
+    ...(lost.length > 1
+      ? ["With names of volumes or paths after it, the flag gives up only those."]
+      : []),
   ];
 }
 

@@ -20,6 +20,7 @@ import { askPatiently, progressPrinter } from "../../../context/follow-progress.
 import { followMove, MOVES_PATH, successText } from "../../volume-moves/follow-move.ts";
 import { isManager, isReady, nameOf } from "../nodes.ts";
 import { awaitSteady } from "../steady-driver.ts";
+import type { IsAbandoned } from "./abandon.ts";
 import {
   awaitedAfterDrain,
   type Baseline,
@@ -37,7 +38,7 @@ import { readCluster, readHoldings, rehearse } from "./read-driver.ts";
 export interface RetireOptions {
   readonly yes: boolean;
   readonly dryRun: boolean;
-  readonly abandonData: boolean;
+  readonly isAbandoned: IsAbandoned;
   /** Of each wait. Moves have their own limits. */
   readonly timeoutMs: number;
 }
@@ -60,7 +61,7 @@ export async function retire(own: CliContext, name: string, options: RetireOptio
     const head = `cannot retire ${hostname}, and nothing was changed:`;
     throw new CliError(EXIT.failed, [head, ...lines].join("\n"));
   };
-  refuse(refusalOf(plan, () => options.abandonData));
+  refuse(refusalOf(plan, options.isAbandoned));
   const { moves, obstacles } = await probeMoves(context, plan.rehearsal.moves);
   const problems = await readProblems(context);
   const ofCopies = oldCopyObstacles(plan.facts, plan.oldCopies, problems);
