@@ -78,7 +78,10 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
     "manager/features/sites/certificates/acme/schedule.ts",
     "manager/features/sites/certificates/adapters/acme-authority.ts",
   ],
-  ssh: ["cli/features/setup/machines/login-failures.ts"],
+  ssh: [
+    "agent/features/backup-places/test-driver.ts",
+    "cli/features/setup/machines/login-failures.ts",
+  ],
   Redis: ["manager/telemetry/adapters/redis-link.ts", "manager/telemetry/redis-write.ts"],
   "a user's template": ["manager/store/volume-patterns.ts"],
   "the name of a column, a command, a context, a field, a caller or a service, which is no sentence":
@@ -91,7 +94,12 @@ const OTHERS: Readonly<Record<string, readonly string[]>> = {
       "web/views/timeline/changes.ts",
     ],
   "Node.js": ["manager/raft/peers/adapters/peer-stream.ts"],
-  "a PEM file": ["shared/node/pki.ts"],
+  "a PEM file": [
+    "manager/features/sites/certificates/pem-bundle.ts",
+    "shared/features/volume-backups/repository.ts",
+    "shared/node/pki.ts",
+    "shared/node/ssh-keys.ts",
+  ],
 };
 
 test("outside the migration, no source compares or searches a message of Skep's own", () => {

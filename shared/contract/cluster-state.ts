@@ -3,6 +3,11 @@
 import type { RaftStatus } from "../domain/api/raft-report.ts";
 import type { ApiComparison } from "../domain/api/state-comparison.ts";
 import type { BackupSecrets } from "../domain/objects.ts";
+import type {
+  PlaceRequest,
+  PlaceTest,
+  PlaceTestRequest,
+} from "../features/backup-places/place-test.ts";
 import type { DrillStatus } from "../features/cluster-backups/drills-topic.ts";
 import type { ChosenSnapshot, Replacement } from "../features/cluster-backups/recovery.ts";
 import type {
@@ -95,6 +100,8 @@ export interface ClusterStateRoutes {
   "GET /skep/v1/raft/members/:id/backup": { answer: Bytes<"application/vnd.skep.backup"> };
 
   "GET /skep/v1/backup": { answer: Bytes<"application/vnd.skep.backup"> };
+  "POST /skep/v1/backup/place/test": { body: PlaceTestRequest; answer: PlaceTest };
+  "POST /skep/v1/backup/place": { body: PlaceRequest; answer: ScheduleChange };
   "GET /skep/v1/backup/schedule": { answer: ScheduleReport };
   "POST /skep/v1/backup/schedule": { body: BackupScheduleRequest; answer: ScheduleChange };
   "DELETE /skep/v1/backup/schedule": { answer: Done };

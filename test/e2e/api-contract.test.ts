@@ -212,6 +212,11 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await get("/backup/schedule");
     await get("/backup/drill");
     await remove("/backup/schedule");
+    const Texts = { repository: texts.backup_url, password: texts.backup_password };
+    await post("/backup/place/test", { Texts });
+    await post("/backup/place", { Texts, Schedule: "manual" });
+    await post("/backup/schedule", { Stacks: false });
+    await remove("/backup/schedule");
     const { Name } = await eventually(
       "the manager has made its first local backup",
       60_000,

@@ -46,7 +46,11 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     scenarios: ["autoscale"],
     tests: [...sim("autoscale"), ...conformance("signal-sources/redis")],
   },
-  "backup-places": { onHosts: "has no backup off its machine", tests: e2e("cluster-backups") },
+  "backup-places": {
+    onHosts: "skep backup to",
+    tests: e2e("backup-to"),
+    paths: ["cli/features/cluster-backups/to/"],
+  },
   "cluster-backups": {
     onHosts: "restore a local backup",
     scenarios: ["recover"],

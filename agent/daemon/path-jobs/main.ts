@@ -1,5 +1,6 @@
 /** The helper that works on users' paths (../../paths/README.md). Each import defines some jobs. */
 import "../../features/api-sockets/find-files-driver.ts";
+import "../../features/backup-places/folder-driver.ts";
 import "../../features/cluster-backups/recover/folder-driver.ts";
 import "../../features/problems/mount-check/mounts-driver.ts";
 import "../../features/volume-backups/changed-files-driver.ts";

@@ -1,21 +1,27 @@
-/** Tells the leader which folders of backups are mounted shares on this node. */
+/** Tests places for backups, and tells the leader which folders of backups are mounted shares. */
 import {
   BACKUP_FOLDERS,
   type FolderOrder,
   type FolderReport,
 } from "../../../shared/features/backup-places/folders-topic.ts";
+import {
+  PLACE_TESTS,
+  type PlaceOrder,
+} from "../../../shared/features/backup-places/tests-topic.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Capability } from "../../capability/capability.ts";
 import { lookAt } from "../../paths/look-driver.ts";
 import { carryOutOrders, type Work } from "../../session/orders-loop.ts";
+import { testPlace } from "./test-driver.ts";
 
 const LOOK_EVERY_MS = 20_000;
 
 export const backupPlaces: Capability = {
   name: "backup-places",
-  start({ session, clock, logger, signal }) {
+  start(node) {
+    const { session, clock, logger, signal } = node;
     const watch: Work<FolderOrder, FolderReport> = async ({ path }, end, report) => {
       while (!end.aborted) {
         try {
@@ -29,6 +35,7 @@ export const backupPlaces: Capability = {
       return { isShare: false };
     };
     carryOutOrders(session.topics, BACKUP_FOLDERS, watch, signal);
-    return {};
+    const test = (order: PlaceOrder, end: AbortSignal) => testPlace(node, order, end);
+    return { stop: carryOutOrders(session.topics, PLACE_TESTS, test, signal) };
   },
 };

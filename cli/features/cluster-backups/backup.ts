@@ -14,6 +14,7 @@ import { registerDrill } from "./drill/command.ts";
 import { type BackupToRestore, leaveForRestore, registerLocalBackups } from "./local.ts";
 import { warnOfRestoredLogins } from "./restored-logins.ts";
 import { registerSchedule } from "./schedule.ts";
+import { registerBackupTo } from "./to/command.ts";
 
 interface RestoreOptions {
   readonly advertiseAddr?: string;
@@ -25,6 +26,7 @@ interface RestoreOptions {
 
 export function registerBackup(program: Command, context: CliContext): void {
   const backup = program.command("backup").description("Back up a cluster, and restore it");
+  registerBackupTo(backup, context);
   backup
     .command("create")
     .description("Write the state of the running cluster to a file (mode 0600)")

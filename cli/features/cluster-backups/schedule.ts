@@ -35,7 +35,7 @@ interface ScheduleOptions extends BackupSecrets {
 }
 
 interface NowOptions {
-  readonly node?: string;
+  readonly node?: string | undefined;
   readonly detach?: boolean;
   readonly cancel?: boolean;
   readonly newRepository?: boolean;
@@ -108,7 +108,7 @@ export function registerSchedule(backup: Command, context: CliContext): void {
     );
 }
 
-function readSheet(context: CliContext, WithSecrets: boolean): Promise<Sheet> {
+export function readSheet(context: CliContext, WithSecrets: boolean): Promise<Sheet> {
   return context.api().call("/skep/v1/backup/sheet", { method: "POST", body: { WithSecrets } });
 }
 
@@ -179,7 +179,7 @@ function scheduleText(report: ScheduleReport, now: number): string {
   ]);
 }
 
-async function backUp(
+export async function backUp(
   context: CliContext,
   { node, detach, cancel, newRepository }: NowOptions,
 ): Promise<{ readonly value: object; readonly text: string }> {

@@ -77,7 +77,7 @@ test("a calm cluster gets a verdict and a summary", () => {
 });
 
 test.each([
-  [{}, "the cluster has no backup off its machines (`skep backup schedule`)"],
+  [{}, "the cluster has no backup off its machines (`skep backup to PLACE`)"],
   [
     { volumes: 3, unsaved: 3, unsavedNames: ["a", "b\nc"], isClusterScheduled: true },
     "no backup of volumes a, b c and 1 more; the cluster has no backup off its machines yet",

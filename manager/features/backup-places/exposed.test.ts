@@ -12,7 +12,7 @@ import {
 } from "../../../test/features/volume-backups/backup-leader.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
-import { backupStateOf } from "../cluster-backups/coverage.ts";
+import { backupStateOf } from "./coverage.ts";
 import { BACKUP_SHARES, followShares } from "./shares-loop.ts";
 
 const SERVER = "rest:https://backup.example.com/shop";

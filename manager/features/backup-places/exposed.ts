@@ -6,6 +6,7 @@ import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage
 import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
+import { isPreviewOwner } from "../../store/previews.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
@@ -38,7 +39,7 @@ export interface ExposedVolume {
 
 /** Only the services that could have the label count, so a removed stack's volume does not. */
 export function exposedVolumes(tx: ReadTx, shares: Shares): readonly ExposedVolume[] {
-  const services = [...tx.all("service")].filter(mayNeedBackups);
+  const services = [...tx.all("service")].filter((one) => mayNeedBackups(tx, one));
   const lacking = new Map<string, ExposedVolume | undefined>();
   for (const { service, homes } of jobsOf(tx, services)) {
     for (const home of homes) {
@@ -53,8 +54,9 @@ export function exposedVolumes(tx: ReadTx, shares: Shares): readonly ExposedVolu
   return [...lacking.values()].filter((one) => one !== undefined);
 }
 
-function mayNeedBackups(service: Service): boolean {
-  const { spec } = service;
+function mayNeedBackups(tx: ReadTx, service: Service): boolean {
+  const { spec, owner } = service;
+  if (isPreviewOwner(tx, owner)) return false;
   return !needsNoBackup(spec) && !isBorrower(spec) && !isHeldForMigration(service);
 }
 
@@ -76,7 +78,7 @@ function lackOf(
   shares: Shares,
 ): ExposedVolume["lacks"] | undefined {
   const secrets = secretsOfService(tx, service);
-  if (whyNoPlace(secrets, service.owner) !== undefined) return "place";
+  if (whyNoPlace(tx, secrets, service.owner) !== undefined) return "place";
   const record = tx.get("volumeBackup", home.id);
   const share = shareKey(home.nodeId, placeHash(placeText(tx, secrets)));
   if (isInFolder(tx, secrets) && !shares.includes(share)) return "distance";

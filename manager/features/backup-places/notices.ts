@@ -7,9 +7,9 @@ import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { meansFolder, shownName } from "../../../shared/domain/volumes/folders.ts";
 import { backupCommand } from "../../../shared/features/volume-backups/backup-words.ts";
 import { groupBy } from "../../../shared/util/group-by.ts";
+import { namesOf } from "../../checks/wording.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
-import { namesOf } from "../../checks/wording.ts";
 import { openPlaceCommand, whyNoPlace } from "../volume-backups/place.ts";
 import type { ExposedVolume } from "./exposed.ts";
 
@@ -52,16 +52,16 @@ function serviceNames(volumes: Some): string {
   return namesOf([...new Set(volumes.map(({ service }) => service.spec.Name ?? ""))]);
 }
 
-function placeStep(volumes: Some): string {
-  return `An admin gives backups a place with \`${openPlaceCommand(volumes[0]?.service.owner)}\`.`;
+function placeStep(volumes: Some, tx: ReadTx): string {
+  return `An admin gives backups a place with \`${openPlaceCommand(tx, volumes[0]?.service.owner)}\`.`;
 }
 
 const STEPS: Readonly<Record<ExposedVolume["lacks"], (volumes: Some, tx: ReadTx) => string>> = {
   label(volumes, tx) {
     const step = `Give ${serviceNames(volumes)} the label skep.backup=@daily, or skep.backup=none if the data need no backup.`;
     const lacksPlace = ({ service }: ExposedVolume): boolean =>
-      whyNoPlace(secretsOfService(tx, service), service.owner) !== undefined;
-    return volumes.some(lacksPlace) ? `${step} ${placeStep(volumes)}` : step;
+      whyNoPlace(tx, secretsOfService(tx, service), service.owner) !== undefined;
+    return volumes.some(lacksPlace) ? `${step} ${placeStep(volumes, tx)}` : step;
   },
   place: placeStep,
   run(volumes) {

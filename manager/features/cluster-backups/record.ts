@@ -25,14 +25,8 @@ export function backupOf(tx: ReadTx): ClusterBackup | undefined {
   return tx.get("clusterBackup", RECORD_ID);
 }
 
-/** `skep backup schedule` alone gets this answer too, so it shows whole commands. */
-const NO_SCHEDULE = [
-  "the cluster has no schedule of backups. To set one, store a restic repository's address and " +
-    "its password as secrets. Storage with keys, like S3, also needs --credentials:",
-  "skep secret create backup_url URL_FILE",
-  "skep secret create backup_password PASSWORD_FILE",
-  "skep backup schedule @hourly --repository backup_url --password backup_password",
-].join("\n  ");
+const NO_SCHEDULE =
+  "the cluster has no schedule of backups. `skep backup to PLACE` sets them up, for an SFTP server, an S3 bucket or a folder";
 
 export function requireSchedule(tx: ReadTx): ClusterBackup {
   return backupOf(tx) ?? refuse("", NO_SCHEDULE, "NOT_FOUND");

@@ -16,9 +16,10 @@ import {
   startLeaderOf,
 } from "../../../test/features/volume-backups/backup-leader.ts";
 import { onlyCluster } from "../../store/the-cluster.ts";
+import { backupStateOf } from "../backup-places/coverage.ts";
 import { folderRepositories, noteRepository } from "../volume-backups/place.ts";
-import { backupStateOf, mayBeOnCluster } from "./coverage.ts";
 import { CLUSTER_BACKUPS } from "./feature.ts";
+import { mayBeOnCluster } from "./on-cluster.ts";
 import { backupOf, requireSchedule, seriesOf } from "./record.ts";
 
 const Secrets = { repository: "url", password: "password" };
@@ -191,7 +192,5 @@ test("the sheet has secrets only on request", async () => {
 });
 
 test("without a schedule, the refusal ends with a whole command that sets one", () => {
-  expect(() => cluster.store.view(requireSchedule)).toThrow(
-    /\n {2}skep backup schedule @hourly --repository \w+ --password \w+$/,
-  );
+  expect(() => cluster.store.view(requireSchedule)).toThrow("`skep backup to PLACE` sets them up");
 });

@@ -36,7 +36,7 @@ import {
 import { placeOf } from "../volume-backups/place.ts";
 import { SECRETS } from "../volume-backups/request.ts";
 import { rescheduled } from "../volume-backups/runs.ts";
-import { mayBeOnCluster } from "./coverage.ts";
+import { mayBeOnCluster } from "./on-cluster.ts";
 import {
   backupOf,
   clusterAccess,

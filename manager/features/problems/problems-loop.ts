@@ -26,7 +26,7 @@ import { theCluster } from "../../store/the-cluster.ts";
 import type { Change, ReadTx, Store, Subscription } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { twinWritersOf } from "../../volumes/mounts/writers.ts";
-import { type BackupState, backupStateOf, changesCoverage } from "../cluster-backups/coverage.ts";
+import { type BackupState, backupStateOf, changesCoverage } from "../backup-places/coverage.ts";
 import { CommitWatch, type WriteProgress } from "./evidence/commit-watch.ts";
 import { STALLED_MS } from "./evidence/commits.ts";
 import { PLANNED } from "./impact.ts";

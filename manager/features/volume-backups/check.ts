@@ -15,7 +15,6 @@ import { stopWarning } from "../../../shared/features/volume-backups/backup-word
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
-import { ClusterError } from "../../../shared/util/errors.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { SecretWrite } from "../../api/feature.ts";
@@ -27,6 +26,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { accessOf, secretsOfLabels, secretsOfService } from "../../volumes/repository-access.ts";
 import { sharableVolumes } from "../../volumes/sharing.ts";
 import { parseCron } from "../cron/cron-times.ts";
+import { whyBlocked } from "./blocked.ts";
 import { scheduleOf } from "./due.ts";
 import { type BackupJob, jobsOf, volumesToBackUp } from "./jobs.ts";
 import { MANUAL, settingsOf } from "./labels.ts";
@@ -141,7 +141,7 @@ function repositoryWarnings(
   const secrets = secretsOfService(tx, { spec, owner });
   const isKnown = stored && before && isSame(secrets, secretsOfService(tx, stored));
   if (isKnown) return accessWarnings(tx, stored);
-  const closed = whyNoPlace(secrets, owner);
+  const closed = whyNoPlace(tx, secrets, owner);
   if (closed !== undefined) refuse(FIELD, closed);
   const access = accessOf(tx, secrets, first);
   const inFolder =
@@ -156,16 +156,7 @@ function repositoryWarnings(
 
 /** The secrets' data may have changed while the labels stay, as from a folder to SFTP without a key. */
 export function accessWarnings(tx: ReadTx, service: Service): readonly string[] {
-  const [name] = settingsOf(service.spec) === undefined ? [] : volumesToBackUp(service);
-  if (name === undefined) return [];
-  const secrets = secretsOfService(tx, service);
-  let fault = whyNoPlace(secrets, service.owner);
-  try {
-    if (fault === undefined) accessOf(tx, secrets, name);
-  } catch (error) {
-    if (!(error instanceof ClusterError)) throw error;
-    fault = error.message;
-  }
+  const fault = whyBlocked(tx, service);
   return fault === undefined ? [] : [named(service.spec, `its backups will fail: ${fault}`)];
 }
 

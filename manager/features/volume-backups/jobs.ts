@@ -244,7 +244,7 @@ export function orderOf(tx: ReadTx, job: BackupJob): BackupOrder {
   const mayPause = argv !== settings.command || isAtRest(tx, job);
   const pauseMs = settings.pauseMs || (mayPause ? DEFAULT_PAUSE_MS : 0);
   const secrets = secretsOfService(tx, service);
-  const closed = whyNoPlace(secrets, service.owner);
+  const closed = whyNoPlace(tx, secrets, service.owner);
   if (closed !== undefined) refuse("", closed, "FAILED_PRECONDITION");
   const isScheduled = homes.every(({ id }) => tx.get("volumeBackup", id)?.run?.isManual === false);
   return {

@@ -10,7 +10,10 @@ import type {
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { FolderRepository } from "../../../shared/features/volume-backups/backup-report.ts";
 import type { Neighbour } from "../../../shared/features/volume-backups/backups-topic.ts";
-import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
+import {
+  CLUSTER_REPOSITORY,
+  placeHash,
+} from "../../../shared/features/volume-backups/repository.ts";
 import { type CommandLine, sh } from "../../../shared/util/command-line.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { newMeta } from "../../store/new-meta.ts";
@@ -29,13 +32,19 @@ export function placeOf(tx: ReadTx, secrets: BackupSecrets): string {
 }
 
 /** Returns undefined unless the service names no secret, and the cluster's place is closed to it. */
-export function whyNoPlace(secrets: BackupSecrets, owner: string | undefined): string | undefined {
+export function whyNoPlace(
+  tx: ReadTx,
+  secrets: BackupSecrets,
+  owner: string | undefined,
+): string | undefined {
   if (Object.keys(secrets).length > 0) return undefined;
   const users = owner === undefined ? "stacks" : "teams";
-  return `expected a secret for skep.backup.repository too, or a place for ${users}, which an admin opens with \`${openPlaceCommand(owner)}\``;
+  return `expected a secret for skep.backup.repository too, or a place for ${users}, which an admin opens with \`${openPlaceCommand(tx, owner)}\``;
 }
 
-export function openPlaceCommand(owner: string | undefined): CommandLine {
+export function openPlaceCommand(tx: ReadTx, owner: string | undefined): CommandLine {
+  const hasPlace = tx.get("clusterBackup", CLUSTER_REPOSITORY) !== undefined;
+  if (!hasPlace && owner === undefined) return sh`skep backup to PLACE`;
   return sh`skep backup schedule --stacks${owner === undefined} --teams${owner !== undefined}`;
 }
 

@@ -15,6 +15,7 @@ import { secretsOfService, secretsOfVolume } from "../../volumes/repository-acce
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { findJob } from "./jobs.ts";
 import { settingsOf } from "./labels.ts";
+import { whyNoPlace } from "./place.ts";
 
 /** The names of secrets, by their role. */
 export const SECRETS: Shape<BackupSecrets> = object({
@@ -54,6 +55,9 @@ export function secretsOf(tx: ReadTx, name: string, given: BackupSecrets = {}): 
       ? secretsOfVolume(tx, name)
       : secretsOfService(tx, service ?? { spec: {} }, Object.fromEntries(own));
   if (secrets.repository !== undefined && secrets.password !== undefined) return secrets;
+  const closed = service && whyNoPlace(tx, secrets, service.owner);
+  if (closed)
+    refuse("", `the backups of ${titleOf(name)} have no place: ${closed}`, "FAILED_PRECONDITION");
   const problem = `no service with the label ${BACKUP_LABEL_NAME} has ${titleOf(name)}`;
   const remedy = "Name the secrets of its backups with --repository and --password";
   return refuse("", `${problem}. ${remedy}`, "FAILED_PRECONDITION");

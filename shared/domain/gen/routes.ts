@@ -60,6 +60,8 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/backup/local", answeredBy: "node", access: "admin" },
   { method: "POST", path: "/skep/v1/backup/local/export", answeredBy: "node", access: "admin" },
   { method: "POST", path: "/skep/v1/backup/local/leave", answeredBy: "node", access: "admin" },
+  { method: "POST", path: "/skep/v1/backup/place", answeredBy: "manager", access: "admin" },
+  { method: "POST", path: "/skep/v1/backup/place/test", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/backup/run", answeredBy: "manager", access: "admin" },
   { method: "POST", path: "/skep/v1/backup/run", answeredBy: "manager", access: "admin" },
   { method: "DELETE", path: "/skep/v1/backup/schedule", answeredBy: "manager", access: "admin" },

@@ -57,7 +57,7 @@ function stoppedText({ stopped }: BackupCoverage): string | undefined {
 function clusterText({ cluster, isClusterScheduled }: BackupCoverage, now: Instant): string {
   if (cluster === undefined) {
     const none = "the cluster has no backup off its machines";
-    return isClusterScheduled ? `${none} yet` : `${none} (\`skep backup schedule\`)`;
+    return isClusterScheduled ? `${none} yet` : `${none} (\`skep backup to PLACE\`)`;
   }
   const age = `${formatAge(Math.max(0, now - cluster.takenMs))} old`;
   const text = cluster.mayBeOnCluster

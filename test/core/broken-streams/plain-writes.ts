@@ -22,6 +22,7 @@ export const PLAIN_WRITES: readonly string[] = [
     POST /access/confirm, POST /access/logins, DELETE /access/logins/:id
     POST /access/logins/:id/update, POST /access/oidc, DELETE /access/port, POST /access/port
     POST /access/port/certificate, POST /access/stacks/:id/grants, POST /audit
+    POST /backup/place, POST /backup/place/test
     DELETE /backup/schedule, POST /backup/schedule, POST /backup/sheet
     POST /configs/:id/update, POST /secrets/:id/update
     POST /http/access-log, DELETE /http/acme, POST /http/acme, POST /http/addresses

@@ -110,7 +110,7 @@ export async function allIsWell(world: TroubleWorld): Promise<void> {
     expect(await world.manager.skepOk("status")).toMatch(WELL_BUT_FOR_BACKUPS);
     return true;
   });
-  const calm = '[data-verdict="ok"], [data-verdict="unsure"]:has-text("no backup")';
+  const calm = '[data-verdict="ok"], [data-verdict="unsure"]:has-text("no backup off")';
   await world.page.locator(calm).first().waitFor({ timeout: WAIT_MS });
 }
 

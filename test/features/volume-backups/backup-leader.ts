@@ -2,6 +2,7 @@
 
 import { parseAction } from "../../../manager/api/action.ts";
 import { addVersion } from "../../../manager/control/file-versions.ts";
+import { clusterBackupFindings } from "../../../manager/features/cluster-backups/problems.ts";
 import { VOLUME_BACKUPS } from "../../../manager/features/volume-backups/feature.ts";
 import { backupMetrics } from "../../../manager/features/volume-backups/metrics.ts";
 import { mirrorNotices } from "../../../manager/features/volume-backups/mirrors.ts";
@@ -51,6 +52,9 @@ export function elect(): void {
       };
       return { order, reportsOf: (nodeId) => mirrors.reports.get(nodeId) };
     }
+    // The tests answer only the orders for backups.
+    if (topic.parseReport !== BACKUPS.parseReport)
+      return { order: () => {}, reportsOf: () => undefined };
     onReport = onChange;
     return {
       order: (byNode) => {
@@ -108,8 +112,12 @@ export const metric = (name: string) =>
 export const problems = () =>
   cluster.store
     .view((tx) => {
-      const scene = { tx, now: cluster.clock.now(), views: NO_VIEWS };
-      return [...backupFindings(scene), ...lapsedBackupFindings(scene)];
+      const scene = { tx, now: cluster.clock.now(), views: NO_VIEWS, hasLasted: () => true };
+      return [
+        ...backupFindings(scene),
+        ...lapsedBackupFindings(scene),
+        ...clusterBackupFindings(scene),
+      ];
     })
     .map(({ title, cause, next }) => `${title}. ${cause} ${next.command}`);
 

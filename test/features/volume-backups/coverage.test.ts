@@ -1,7 +1,7 @@
 /** Volumes that need no backup, or that hold only a dump. */
 
 import { beforeEach, describe, expect, test } from "vitest";
-import { backupStateOf } from "../../../manager/features/cluster-backups/coverage.ts";
+import { backupStateOf } from "../../../manager/features/backup-places/coverage.ts";
 import { isOldDump } from "../../../manager/features/volume-copies/report.ts";
 import { VolumeView } from "../../../manager/volumes/volume-view.ts";
 import { markedIdentity } from "../../../shared/domain/volumes/volume-identity.ts";

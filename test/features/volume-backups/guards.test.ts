@@ -1,7 +1,7 @@
 /** The leader notices a backup that shrinks, loses its repository, stops or leaves data out. */
 
 import { beforeEach, describe, expect, test } from "vitest";
-import { backupStateOf } from "../../../manager/features/cluster-backups/coverage.ts";
+import { backupStateOf } from "../../../manager/features/backup-places/coverage.ts";
 import { jobsOf } from "../../../manager/features/volume-backups/jobs.ts";
 import { leftOutMounts } from "../../../manager/features/volume-backups/left-out.ts";
 import { backupFindings } from "../../../manager/features/volume-backups/problems.ts";

@@ -7,15 +7,19 @@ import type {
   Survey,
 } from "../../../../shared/features/cluster-backups/recovery.ts";
 import type { SecretTexts } from "../../../../shared/features/volume-backups/repository.ts";
-import { readInputText } from "../../../../shared/node/input-file.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
-import { reasonOf } from "../../../base/system-errors.ts";
 import { usageError } from "../../../base/units.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, gather, say, warn } from "../../../context/context.ts";
 import { UNLOCK_KEY_NOTE } from "../backup-file.ts";
 import { warnOfRestoredLogins } from "../restored-logins.ts";
+import {
+  givenSheetFiles,
+  readSheetFiles,
+  type SheetFileOptions,
+  withSheetFiles,
+} from "../sheet-files.ts";
 import {
   checkChoices,
   type NodeChoices,
@@ -27,19 +31,7 @@ import {
 import { bringVolumesBack, callRecovery } from "./volumes-driver.ts";
 import { closingText, managerObstacle, namesOf, planText } from "./words.ts";
 
-const FILES = {
-  password: ["--password-file", "The password of the backups"],
-  credentials: ["--credentials-file", "The keys of the storage, as lines of NAME=VALUE"],
-  sshKey: ["--ssh-key-file", "The private key for SFTP"],
-  knownHosts: ["--known-hosts-file", "The SFTP server's public key"],
-  ca: ["--ca-file", "The certificate of the storage's own CA"],
-} as const;
-
-type FileRole = keyof typeof FILES;
-
-export interface RecoverOptions
-  extends NodeChoices,
-    Partial<Readonly<Record<`${FileRole}File`, string>>> {
+export interface RecoverOptions extends NodeChoices, SheetFileOptions {
   readonly repository?: string;
   readonly snapshot?: string;
   readonly take?: readonly string[];
@@ -63,14 +55,13 @@ export function declareRecover(program: Command): Command {
     .command("recover")
     .summary("Bring a lost cluster back from its backups")
     .description(
-      "Bring back the cluster in a repository of `skep backup schedule`, with its built images, volumes " +
+      "Bring back the cluster in a place of `skep backup to`, with its built images, volumes " +
         "and folders. It sets up the machines that you name, as `skep setup` does; without any, this " +
         "machine becomes the manager. It shows its plan and asks first. On a manager of the " +
         "recovered cluster it goes on with what is left, and needs no sheet.",
     )
     .option("--repository <place>", "The place of the backups, as the sheet has it");
-  for (const [flag, help] of Object.values(FILES)) command.option(`${flag} <file>`, help);
-  return command
+  return withSheetFiles(command)
     .option("--snapshot <id>", "The backup of the state. Default: the newest")
     .option(
       "--lost <node>",
@@ -108,19 +99,11 @@ export function declareRecover(program: Command): Command {
 }
 
 async function readSheet(options: RecoverOptions): Promise<SecretTexts | undefined> {
-  const sheet: Record<string, string> = {};
-  for (const role of Object.keys(FILES) as FileRole[]) {
-    const [[flag], file] = [FILES[role], options[`${role}File`]];
-    if (file === undefined) continue;
-    if (options.repository === undefined)
-      throw new CliError(EXIT.usage, `${flag} needs --repository`);
-    sheet[role] = await readInputText(file).catch((error: unknown) => {
-      throw new CliError(EXIT.usage, escapedLine(`${flag}: ${file}: ${reasonOf(error)}`));
-    });
-  }
-  return options.repository === undefined
-    ? undefined
-    : { ...sheet, repository: options.repository };
+  const { repository } = options;
+  if (repository !== undefined) return { ...(await readSheetFiles(options)), repository };
+  const [given] = givenSheetFiles(options);
+  if (given !== undefined) throw new CliError(EXIT.usage, `${given.flag} needs --repository`);
+  return undefined;
 }
 
 function parseTakes(typed: readonly string[]): Readonly<Record<string, string>> {

@@ -1,25 +1,23 @@
 /** Finds the volumes without a backup, and whether the cluster has one off its machines. Pure. */
 
-import type { BackupSecrets, Service } from "../../../shared/domain/objects.ts";
+import type { Service } from "../../../shared/domain/objects.ts";
 import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import type { BackupCoverage } from "../../../shared/features/cluster-backups/coverage.ts";
 import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
-import { theCluster } from "../../store/the-cluster.ts";
+import { isPreviewOwner } from "../../store/previews.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import { binds } from "../../volumes/home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
-import { type ExposedVolume, exposedVolumes, type Shares } from "../backup-places/exposed.ts";
-import { noBackupNotices } from "../backup-places/notices.ts";
+import { mayBeOnCluster } from "../cluster-backups/on-cluster.ts";
+import { backupOf, lastInPlace, volumesHash } from "../cluster-backups/record.ts";
 import { volumeOfMount } from "../volume-backups/jobs.ts";
 import { writtenBy } from "../volume-backups/lapse.ts";
 import { holdsData } from "../volume-backups/left-out.ts";
-import { isInFolder, placeText } from "../volume-backups/place.ts";
-import { backupOf, lastInPlace, volumesHash } from "./record.ts";
+import { type ExposedVolume, exposedVolumes, type Shares } from "./exposed.ts";
+import { noBackupNotices } from "./notices.ts";
 
 const MAX_NAMES = 100;
-const SERVER = /^(?:s3|rest|sftp):(?:(?:https?:)?\/\/)?(?:[^/]*@)?(?:\[(.+?)\]|([^:/]+))/;
-const LOOPBACK = /^(localhost|127(\.\d+){3}|::1)$/;
 const OF_BACKUPS = ["volumeHome", "volumeBackup", "clusterBackup", "secret"];
 const OF_ADDRESSES = ["node", "cluster", "service"];
 
@@ -40,11 +38,12 @@ export function backupStateOf(tx: ReadTx, shares: Shares = []): BackupState {
 function coverageOf(tx: ReadTx, exposed: readonly ExposedVolume[]): BackupCoverage {
   const homes = [...tx.all("volumeHome")].filter((home) => binds(home) && home.used);
   const services = [...tx.all("service")];
-  const exempt = services.filter(({ spec }) => needsNoBackup(spec));
-  const needless = writtenVolumes(tx, exempt);
+  const isExempt = ({ spec, owner }: Service): boolean =>
+    needsNoBackup(spec) || isPreviewOwner(tx, owner);
+  const needless = writtenVolumes(tx, services.filter(isExempt));
   const written = writtenVolumes(
     tx,
-    services.filter(({ spec }) => !needsNoBackup(spec)),
+    services.filter((service) => !isExempt(service)),
   );
   const kept = homes.map(({ id }) => id).filter((name) => !needless.has(name));
   const names = [...new Set([...kept, ...written])];
@@ -53,7 +52,8 @@ function coverageOf(tx: ReadTx, exposed: readonly ExposedVolume[]): BackupCovera
   const beside = new Set(
     exposed.flatMap(({ name, lacks }) => (lacks === "distance" && isSaved(name) ? name : [])),
   );
-  const unsaved = names.filter((name) => !isSaved(name) || beside.has(name));
+  const moved = new Set(exposed.flatMap(({ name, lacks }) => (lacks === "run" ? name : [])));
+  const unsaved = names.filter((name) => !isSaved(name) || beside.has(name) || moved.has(name));
   const stopped = [...written].filter(
     (name) => isSaved(name) && tx.get("volumeBackup", name)?.schedule === "",
   );
@@ -89,21 +89,4 @@ function writtenVolumes(tx: ReadTx, services: readonly Service[]): ReadonlySet<s
     }),
   );
   return new Set(names);
-}
-
-/** True for a folder, and for a server at one of the cluster's own names or addresses. */
-export function mayBeOnCluster(tx: ReadTx, secrets: BackupSecrets): boolean {
-  if (isInFolder(tx, secrets)) return true;
-  const [, ipv6, name] = SERVER.exec(placeText(tx, secrets).trim()) ?? [];
-  const host = (ipv6 ?? name)?.toLowerCase();
-  if (host === undefined) return false;
-  const own = [
-    ...[...tx.all("node")].flatMap((node) => [node.status.addr, node.description?.hostname]),
-    ...(theCluster(tx)?.floatingAddresses ?? []).map(({ address }) => address),
-  ];
-  return (
-    LOOPBACK.test(host) ||
-    own.some((one) => one?.toLowerCase() === host) ||
-    tx.by("service", "httpPlace", host).length > 0
-  );
 }
