@@ -56,6 +56,6 @@ export function startClusterBackups(ports: ActingPorts, signal: AbortSignal): vo
 }
 
 function concerns({ table, before, after }: Change): boolean {
-  if (table !== "node") return table === "clusterBackup" || table === "backupRepository";
+  if (table !== "node") return ["clusterBackup", "backupRepository", "secret"].includes(table);
   return before?.status.state !== after?.status.state || before?.role !== after?.role;
 }

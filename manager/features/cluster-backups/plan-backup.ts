@@ -10,6 +10,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { dueMs, isFromFuture } from "../volume-backups/due.ts";
 import { keepRuleOf, MANUAL } from "../volume-backups/labels.ts";
 import { heldSeriesOf, isInFolder, neighboursOf, placeOf } from "../volume-backups/place.ts";
+import { retestMs } from "../volume-backups/retest.ts";
 import { type Ending, endingOf, rescheduled, resultOf } from "../volume-backups/runs.ts";
 import { clusterAccess, inOptions, lastInPlace, seriesOf, volumesHash } from "./record.ts";
 
@@ -42,7 +43,9 @@ export function planBackup(tx: ReadTx, record: ClusterBackup, facts: PlanFacts):
   }
   if (isFromFuture(record, now)) return write(rescheduled(record, record.schedule, now));
   const hasNewVolumes = record.schedule !== MANUAL && record.triedVolumes !== volumesHash(tx);
-  const wakeAt = hasNewVolumes ? now : dueMs(record);
+  const wakeAt = hasNewVolumes
+    ? now
+    : Math.min(dueMs(record), retestMs(tx, record, record.secrets));
   if (wakeAt > now) return { kind: "wait", wakeAt };
   const node = chooseManager(tx, record);
   if (node === undefined) return NEVER;

@@ -109,6 +109,9 @@ function concerns(
   switch (table) {
     case "volumeBackup":
       return true;
+    case "secret":
+    case "clusterBackup":
+      return services.size > 0;
     case "volumeHome":
       return services.size > 0 || before?.series !== after?.series;
     case "volumeMove":

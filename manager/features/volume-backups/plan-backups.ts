@@ -18,6 +18,7 @@ import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
+import { secretsOfService } from "../../volumes/repository-access.ts";
 import { dueMs, isFromFuture, scheduleOf } from "./due.ts";
 import {
   type BackupJob,
@@ -30,6 +31,7 @@ import {
 } from "./jobs.ts";
 import { holdsOnlyDump, MANUAL } from "./labels.ts";
 import { askedFor, isAccepted, isNotLocal, isOrphaned, lapseOf } from "./lapse.ts";
+import { retestMs } from "./retest.ts";
 import { type Ending, endingOf, endRun, type Scheduled, setSchedule, startRun } from "./runs.ts";
 
 export type BackupWrite =
@@ -90,7 +92,9 @@ export function planBackups(
     const continued = continuedSeries(tx, job);
     writes.push(...continued);
     if (stale.length + continued.length > 0 || own.some(({ run }) => run !== undefined)) continue;
-    const due = isUnguarded(job, own) ? now : Math.min(...own.map(dueMs));
+    const secrets = secretsOfService(tx, job.service);
+    const times = own.flatMap((record) => [dueMs(record), retestMs(tx, record, secrets)]);
+    const due = isUnguarded(job, own) ? now : Math.min(...times);
     const nodeId = nodeOf(tx, job)?.id;
     if (due > now) wakeAt = Math.min(wakeAt, due);
     else if (nodeId !== undefined && obstacleOf(tx, job) === undefined && !isStarting(tx, job)) {

@@ -21,6 +21,7 @@ import {
 import { gistOf, hashOf, namesOf, printedIn, reasonText, sentence } from "../../checks/wording.ts";
 import { ownerOfVolume } from "../../store/owners.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { whyBlocked } from "./blocked.ts";
 import { overdueMs } from "./due.ts";
 import { type ShadowedFolder, shadowedFolders } from "./left-out.ts";
 import type { BackupsView } from "./listings.ts";
@@ -32,6 +33,8 @@ const OVERDUE_MS = 3_600_000;
 /** These count from the node's report. */
 const STALL_MS = 150_000;
 const SILENT_PATH_MS = 20_000;
+/** The docker CLI sends a stack's new secrets before its services' new labels. */
+const BLOCKED_MS = 10_000;
 const SAME_MOMENT_MS = 5_000;
 
 export function backupFindings(scene: Scene): readonly Finding[] {
@@ -39,6 +42,7 @@ export function backupFindings(scene: Scene): readonly Finding[] {
   return [
     ...runFindings(scene, records, scene.views.read(BACKUPS_VIEW)),
     ...records.flatMap((record) => dropFinding(scene, record) ?? []),
+    ...blockedFindings(scene, records),
     ...shadowedFolders(scene.tx).map((folder) => shadowFinding(scene, folder)),
   ];
 }
@@ -73,6 +77,33 @@ function aboutVolume(
     nodes: node === undefined ? [] : [nodeSubject(node)],
     ...ownedBy(owners),
   };
+}
+
+/** Whatever has taken a backup's place or secret away, the next run would be too late to tell. */
+function blockedFindings(scene: Scene, records: readonly VolumeBackup[]): readonly Finding[] {
+  const { tx, now } = scene;
+  const scheduled = records.filter((one) => one.schedule !== "" && errorOf(tx, one) === "");
+  return [...groupBy(scheduled, ({ serviceId }) => serviceId)].flatMap(([serviceId, own]) => {
+    const service = serviceId && tx.get("service", serviceId);
+    const why = service && whyBlocked(tx, service);
+    const [first] = own;
+    if (!why || first === undefined) return [];
+    if (!scene.hasLasted("failed-backup", `backup ${first.id}`, BLOCKED_MS)) return [];
+    return {
+      ...aboutVolume(scene, "backup-blocked", first.id, [service.owner]),
+      aliases: own.map(({ id }) => `backup ${id}`),
+      title: `The backup of ${namesOf(own.map(nameOf))} can't run`,
+      cause: sentence(why),
+      startedMs: now,
+      consequences: own.map(lastBackupOf),
+      next: {
+        text: "Fix the cause, then try again. If the data need no backup, give the service the label skep.backup=none.",
+        command: backupCommand(first.id),
+      },
+      // The home is well, so its upgrade must not wait for this problem.
+      nodes: [],
+    };
+  });
 }
 
 function dropFinding(scene: Scene, record: VolumeBackup): Finding | undefined {

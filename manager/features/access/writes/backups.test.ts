@@ -107,6 +107,21 @@ test("--stacks opens the place to the others, each with a password of its own", 
   expect(ShutOut.sort()).toEqual(["odd", "plain", "plain_db"]);
 });
 
+test("a hand-over that would end a stack's backups is refused, until teams have the place", async () => {
+  const { admin, repositoryOf } = await start(false);
+  await ok(admin.post(SCHEDULE, { Stacks: true }));
+  await ok(admin.create(backedUp("plain")));
+  const before = repositoryOf("plain_data");
+  const handOver = () => admin.post("/skep/v1/stacks/plain/hand-over", {});
+  expect((await handOver()).message).toMatch(/end the backups of volume plain_data.*--teams/);
+  expect(repositoryOf("plain_data")).toEqual(before);
+  await ok(admin.post(SCHEDULE, { Teams: true }));
+  await ok(handOver());
+  expect(repositoryOf("plain_data")).toEqual(before);
+  await ok(admin.post(SCHEDULE, { Teams: false }));
+  expect(() => repositoryOf("plain_data")).toThrow(/have no place.*--teams/);
+});
+
 test("a recovery finds a stack's repository in the place, also after its service's removal", async () => {
   const { admin, store, repositoryOf } = await start(false);
   await ok(admin.post(SCHEDULE, { Stacks: true }));

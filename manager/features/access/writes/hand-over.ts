@@ -19,6 +19,7 @@ import { bindOwner, vouchedNodes } from "../../../volumes/owner.ts";
 import { nameOf } from "../../stacks/members.ts";
 import { checkStackName } from "../../stacks/parse-deploy.ts";
 import { forgetVersions } from "../../stacks/version-writes.ts";
+import { keepingBackups } from "../../volume-backups/blocked.ts";
 import { specsInEffect } from "../needs/entry.ts";
 import { isNameOfStack, isStackInUse } from "../needs/names.ts";
 import { needsOfService } from "../needs/needs.ts";
@@ -53,7 +54,10 @@ export const handOver: AnsweringAction<HandOverReport> = (document) => {
     const stack = tx.get("ownedStack", id) ?? { id, meta: newMeta(), owner: newId() };
     if (tx.get("ownedStack", id) === undefined) tx.create("ownedStack", stack);
     if (!hasObjects) forgetVersions(tx, id);
-    const Given = [...giveObjects(tx, stack), ...giveVolumes(tx, stack, Volumes, !hasObjects)];
+    const Given = keepingBackups(tx, "the hand-over", () => [
+      ...giveObjects(tx, stack),
+      ...giveVolumes(tx, stack, Volumes, !hasObjects),
+    ]);
     const Needs = needsOfStack(tx, stack);
     const needed = [...new Set(Needs.flatMap(({ Grant }) => Grant ?? []))];
     const shared = tx.get("ownedStack", id)?.grants ?? [];

@@ -1,0 +1,69 @@
+/** A change of the place or of a secret is tried soon, and a backup that can't run is a problem at once. */
+import { beforeEach, expect, test } from "vitest";
+import {
+  backUp,
+  cluster,
+  createSecret,
+  deploy,
+  LABELS,
+  ordered,
+  problems,
+  report,
+  setSecret,
+  startLeader,
+  succeed,
+} from "./backup-leader.ts";
+
+beforeEach(startLeader);
+
+test("a backup runs once, a minute after the last change of its secrets", async () => {
+  await deploy();
+  await backUp();
+  await cluster.clock.advance(1_000);
+  await setSecret("url", "/mnt/c");
+  await cluster.clock.advance(40_000);
+  await setSecret("password", "second");
+  await cluster.clock.advance(40_000);
+  expect(ordered()).toEqual([]);
+  await cluster.clock.advance(30_000);
+  expect(ordered()[0].volumes[0].access).toMatchObject({ password: "second" });
+  await succeed();
+  await cluster.clock.advance(600_000);
+  expect(ordered()).toEqual([]);
+});
+
+test("a new password that opens nothing is a problem within minutes", async () => {
+  await deploy();
+  await backUp();
+  await cluster.clock.advance(1_000);
+  await setSecret("password", "wrong");
+  await cluster.clock.advance(30_000);
+  await cluster.clock.advance(40_000);
+  await report({ state: "failed", message: "wrong password" });
+  expect(problems()).toEqual([expect.stringContaining("wrong password")]);
+});
+
+test.each([
+  ["0 3 * * *", 1],
+  ["manual", 0],
+])(
+  "with the schedule %s, a label that names another place starts %i backup",
+  async (cron, count) => {
+    await createSecret("other", "/mnt/c");
+    await deploy({ "skep.backup": cron });
+    await backUp();
+    const Labels = { ...LABELS, "skep.backup": cron, "skep.backup.repository": "other" };
+    await cluster.update("db", { Labels });
+    await cluster.clock.advance(1);
+    expect(ordered()).toHaveLength(count);
+  },
+);
+
+test("a backup that lacks a secret is a problem before its next run", async () => {
+  await deploy({ "skep.backup": "manual" });
+  await backUp();
+  await setSecret("url", "sftp:me@store.example.com:/x");
+  expect(problems()).toEqual([expect.stringMatching(/data can't run.*skep.backup.ssh-key/)]);
+  await setSecret("url", "/mnt/b");
+  expect(problems()).toEqual([]);
+});
