@@ -8,6 +8,7 @@ export const EXAMPLES: Readonly<Record<string, readonly Example[]>> = {
     ["skep up -f prod.yaml shop", "Deploy another file as the stack shop"],
     ["skep up --prune", "Also remove services that the file lacks"],
     ["skep up --rollback --timeout 2m", "Roll back if the new version fails"],
+    ["skep up shop --images-from staging", "Deploy the images that staging runs"],
   ],
   down: [
     ["skep down", "Remove this folder's stack, and keep its volumes"],

@@ -4,6 +4,7 @@ import type { ServiceDifference } from "../domain/api/settings-report.ts";
 import type {
   OwnDeploy,
   StackDeploy,
+  StackImages,
   StackResult,
   StackRollback,
   StackSummary,
@@ -52,6 +53,13 @@ export interface StackRoutes {
       ms?: number;
     };
     answer: { IsChanged: boolean };
+  };
+  "GET /skep/v1/stacks/:id/images": {
+    query: {
+      /** By default, it is the version that runs. */
+      version?: number;
+    };
+    answer: StackImages;
   };
   "GET /skep/v1/stacks/:id/difference": StackComparison;
   "GET /skep/v1/stacks/:id/difference/whole": StackComparison;

@@ -141,6 +141,23 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
     await post("/stacks/shop/volumes", { Refresh: true });
   });
 
+  test("a stack's variables and images", async () => {
+    const path = "/stacks/tiny/variables";
+    await post(path, { Set: [{ Name: "A", Value: "1" }], IsImport: true });
+    const { Revision } = await get(path);
+    const TaskTemplate = { ContainerSpec: { Image: "host", Args: SLEEP, Env: ["A=1"] } };
+    const web = { Name: "tiny_web", TaskTemplate, Mode: { Replicated: { Replicas: 0 } } };
+    const Spec = { Networks: [], Secrets: [], Configs: [], Services: [web] };
+    const uses = { Name: "tiny_web", Environment: [{ Name: "A" }], Fixed: [] };
+    const Variables = { Revision, Uses: { Services: [uses], Files: [] } };
+    await post("/stacks/tiny/deploy?resolveImage=never", { Spec, Variables });
+    expect((await post(path, { Set: [{ Name: "A", Value: "2" }] })).Changes).toHaveLength(1);
+    await get(`${path}/values`);
+    await get("/stacks/tiny/images");
+    await remove(path);
+    await cluster.first.skepOk("stack", "rm", "tiny");
+  });
+
   test("services, secrets and configs", async () => {
     await post("/services/shop_web/restart", {});
     await post("/services/shop_web/restart?warnings=1", {});

@@ -213,10 +213,17 @@ export class TeamImages {
     if (stack.Used.includes(image)) return;
     const upload = newestUpload([stack], image);
     if (upload !== undefined) return void (await this.#uploaded(subject, upload));
+    if (await this.#isBuildOfCaller(subject, image)) return;
     const word = wordOf(await this.#askFor(subject, image));
     if (word.kind === "image" && word.digest === digest) return;
     const why = word.kind === "refusal" ? word.message : "it names another digest";
     refuseImage(image, REFUSALS.unknown(stack.Stack, nameOf(image), why));
+  }
+
+  /** A login may promote a build between its stacks. A registry must confirm its images for each. */
+  async #isBuildOfCaller({ write }: Subject, image: string): Promise<boolean> {
+    const stacks = await teamStacks(this.#options.nodes, write.caller, undefined);
+    return stacks.some(({ Used }) => Used.includes(image)) && this.#isKept(image);
   }
 
   /** Asks with the login with which the nodes will pull. */

@@ -88,6 +88,19 @@ test("the write corrects an answer that came from the caller's other stack", asy
   expect((await settle(KIM, "shop", image)).allowed).toBe(`app:1@${PUBLIC}`);
 });
 
+test("a login promotes a build between its stacks, and a private image needs its login again", async () => {
+  const { push, settle, create, tags, passwords } = await teamsForTest();
+  const { image } = await push(KIM, "blog", "blog-web", ["tested"]);
+  await create("blog", image);
+  expect((await settle(KIM, "shop", image)).allowed).toBe(image);
+  await expect(settle(JANE, "shop", image)).rejects.toThrow("no such upload");
+  const name = "registry.example/app:1";
+  tags.set(name, PUBLIC);
+  passwords.set(name, btoa('{"username":"ci1"}'));
+  await create("shop", `${name}@${PUBLIC}`);
+  await expect(settle(KIM, "blog", `${name}@${PUBLIC}`)).rejects.toThrow("denied");
+});
+
 test("a deploy keeps its own upload, whatever another command of its login was told", async () => {
   const { push, settle, answer } = await teamsForTest();
   const { image } = await push(JANE, "shop", "app:1", ["own"]);

@@ -18,6 +18,7 @@ import {
 import { clusterFacts } from "../stacks/compose/cluster-driver.ts";
 import { deployProject, unbuiltNote } from "../stacks/compose/deploy-driver.ts";
 import { builtServices, type ImageOptions } from "../stacks/compose/images/images-driver.ts";
+import { readPromoted } from "../stacks/compose/images/promotion-driver.ts";
 import { planOf, planOfCommand } from "./plan-driver.ts";
 import type { PlanSocket } from "./plan-socket-server.ts";
 import { diffText } from "./words.ts";
@@ -76,6 +77,7 @@ async function mayBeDockers(
   skeps: Attempt,
 ): Promise<boolean> {
   const { composeFile = ["-"], envFile, profile } = options;
+  if (options.imagesFrom !== undefined || options.set !== undefined) return false;
   if (composeFile.includes("-") || envFile !== undefined || profile !== undefined) return false;
   const { running } = await clusterFacts(context, stack);
   if (running.length === 0) return "error" in skeps;
@@ -116,10 +118,12 @@ async function planOfSkep(
   resolved: ResolvedProject,
   options: DiffOptions & { readonly isNamed: boolean },
 ): Promise<PlanReport> {
+  const promoted = await readPromoted(context, options);
   const deploy = ({ path }: PlanSocket): Promise<unknown> => {
     const api = new ApiClient(targetFrom(`unix://${path}`));
     return deployProject({ ...context, api: () => api, interactive: false }, resolved, {
       ...options,
+      promoted,
       prune: true,
       isPlan: true,
     });

@@ -17,6 +17,7 @@ import { awaitStack, NotUp } from "../../waiting/await-stack.ts";
 import { END_STEPS, registerStackCommands } from "./commands.ts";
 import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
 import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
+import { readPromoted } from "./compose/images/promotion-driver.ts";
 import { withStart } from "./order-driver.ts";
 import { undoDeploy } from "./undo-driver.ts";
 
@@ -98,6 +99,10 @@ export function withProjectOptions(command: Command): Command {
       "Store one of the stack's variables with this deploy. A bare name takes the shell's value; can be repeated",
       gather,
     )
+    .option(
+      "--images-from <stack[@version]>",
+      "Build nothing, and take the exact images that this stack runs or ran",
+    )
     .option("--profile <name>", "Enable a profile; can be repeated", gather)
     .addOption(pulling.choices(PULL_CHOICES))
     .addOption(resolving.choices(RESOLVE_CHOICES));
@@ -137,6 +142,11 @@ async function deploy(
         set.size > 0 || (await mayHave(name)) ? readValues(context, name, set) : undefined,
     });
   if (options.dryRun) {
+    if (options.imagesFrom !== undefined)
+      throw new CliError(
+        EXIT.usage,
+        "--dry-run prints no digests. `skep diff --images-from` shows them",
+      );
     const resolved = await read((name) => mayHaveVariables(context, name));
     return printStackFile(context, resolved, options.strict === true);
   }
@@ -151,6 +161,7 @@ async function deploy(
     isPlan,
     isNamed: stack !== undefined,
     began,
+    promoted: await readPromoted(context, options),
     reread: read,
     rerunsJobs: isLikeDocker,
   });

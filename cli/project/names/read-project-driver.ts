@@ -212,7 +212,7 @@ export async function projectForNames(
 /** True if `--project-name` has given this folder's file a name that it does not have by itself. */
 export async function isRenamed(
   context: CliContext,
-  { projectName, ...choice }: ProjectChoice,
+  { projectName, needsValues, ...choice }: ProjectChoice,
 ): Promise<boolean> {
   if (projectName === undefined || choice.file !== undefined) return false;
   return (await projectForNames(context, choice)).project?.name !== projectName;

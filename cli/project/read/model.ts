@@ -197,6 +197,7 @@ export interface Build {
   readonly pull?: boolean;
   readonly platforms?: readonly string[];
   readonly secrets?: readonly FileUse[];
+  readonly target?: string;
 }
 
 /** A container that runs to its end before its service starts. */

@@ -165,7 +165,7 @@ function missingFaults(
 ): readonly string[] {
   const missing = lacked.filter((name) => unset.includes(name));
   if (missing.length === 0) return [];
-  const set = `${sh`skep env set -p ${stack}`} ${missing.join(" ")}`;
+  const set = sh`skep env set -p ${stack} ${missing}`;
   return [`the file has no default for ${missing.join(", ")}, which ${stack} lacks: \`${set}\``];
 }
 

@@ -2,12 +2,10 @@
 
 import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { StackVersion } from "../../../shared/domain/objects.ts";
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
-import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { nameOf } from "./members.ts";
-import { runsAsIn, type StackHistory, specIn } from "./versions.ts";
+import { isScaledFrom, runsAsIn, type StackHistory } from "./versions.ts";
 
 export interface Target {
   readonly version: StackVersion;
@@ -53,10 +51,4 @@ export function versionBefore({ versions, stored }: StackHistory): StackVersion 
       ({ spec }) => isScaledFrom(deployed, spec) || isScaledFrom(earlier, spec),
     );
   return isStillThatDeploy ? (earlier ?? deployed) : deployed;
-}
-
-/** True if the spec differs from the version's by its replicas at most. */
-function isScaledFrom(version: StackVersion | undefined, spec: ServiceSpec): boolean {
-  const then = specIn(version, spec.Name ?? "");
-  return then !== undefined && runsAsIn(version, withReplicasOf(then, spec));
 }

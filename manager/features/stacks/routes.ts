@@ -32,6 +32,7 @@ import {
 import { awaitChange } from "./change-driver.ts";
 import { differenceOf, withoutPrivateValues } from "./difference.ts";
 import { stackOf } from "./members.ts";
+import { versionToPromote } from "./promotion.ts";
 import { historyOfStack } from "./versions.ts";
 
 const FORBIDDEN = 403;
@@ -121,6 +122,22 @@ const listVersions: HandlerOf<"GET /skep/v1/stacks/:id/history"> = (request, por
     return json(rows.reverse());
   });
 
+const listImages: HandlerOf<"GET /skep/v1/stacks/:id/images"> = (request, ports) =>
+  read(ports, request.signal, (tx) => {
+    const text = request.query.get("version");
+    if (text !== null && !/^\d{1,15}$/.test(text))
+      refuse("version", `${show(text)}: expected a version`);
+    const found = versionToPromote(tx, idOf(request), text === null ? undefined : Number(text));
+    const { stack, version, commit, isDirty, services } = found;
+    return json({
+      Stack: stack,
+      Version: version,
+      ...(commit !== undefined && { Commit: commit }),
+      ...(isDirty !== undefined && { IsDirty: isDirty }),
+      Services: services.map(({ spec }) => spec),
+    });
+  });
+
 /** An earlier version may have a password that is a secret today, so read-only logins get less. */
 function comparing(
   shown: (difference: ServiceDifference) => ServiceDifference,
@@ -182,6 +199,15 @@ export const STACK_ROUTES: readonly Route[] = [
     page: true,
     plan: true,
     about: "Lists the versions of a stack (`skep stack history`).",
+  },
+  {
+    method: "GET",
+    path: "/skep/v1/stacks/:id/images",
+    access: "deploy",
+    handler: listImages,
+    plan: true,
+    about:
+      "Gives the services of a `version`, and refuses one that never came up (`skep up --images-from`).",
   },
   {
     method: "GET",

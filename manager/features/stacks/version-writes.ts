@@ -40,7 +40,7 @@ export function finishWrite(
   }
   const services = membersOf(tx, "service", stack);
   // A rollback from here must skip a deploy that has failed.
-  const lastGood = history.endsUnfinished ? versionBefore(history) : undefined;
+  const lastGood = history.endsUnfinished ? (versionBefore(history) ?? last) : undefined;
   const next = {
     ...versionAfter(tx, stack, last, { services, declared, origin }),
     ...(lastGood && { goesBackTo: lastGood.version }),

@@ -16,6 +16,7 @@ import {
   networksOf,
   withFileIds,
   withForceUpdateOf,
+  withReplicasOf,
 } from "../../../shared/domain/specs/spec-parts.ts";
 import { type NetworkId, specRevisionId } from "../../../shared/util/ids.ts";
 import { dataVersionOf, type FileId } from "../../control/file-versions.ts";
@@ -81,13 +82,13 @@ export function historyOfStack(
   );
   const deployed = versions.length;
   add(services, presentMs);
+  const isFirst = kept.length === 1 && versions.length === 1;
+  const before = isFirst ? undefined : versions[Math.max(kept.length, 2) - 2];
   return {
     versions,
     stored: kept.length,
     endsUndeployed: versions.length > deployed,
-    endsUnfinished: isUnfinished(services, versions[Math.max(kept.length, 2) - 2], (one) =>
-      isFailing(one, versions.at(-1)),
-    ),
+    endsUnfinished: isUnfinished(services, before, (one) => isFailing(one, versions.at(-1))),
   };
 }
 
@@ -197,6 +198,12 @@ export function runsAsIn(version: StackVersion | undefined, spec: ServiceSpec): 
   const plain = (one: ServiceSpec): ServiceSpec =>
     withFileIds(withForceUpdateOf({}, one), (file) => (isOwnFile(version, file) ? file.id : ""));
   return isSameSpec(plain(then), plain(spec));
+}
+
+/** True if the spec differs from the version's by its replicas at most. */
+export function isScaledFrom(version: StackVersion | undefined, spec: ServiceSpec): boolean {
+  const then = specIn(version, spec.Name ?? "");
+  return then !== undefined && runsAsIn(version, withReplicasOf(then, spec));
 }
 
 function isSameStack(

@@ -249,6 +249,12 @@ export interface StackVersionReport {
   readonly IsDirty?: boolean;
 }
 
+/** A version that has come up, for `--images-from`. */
+export interface StackImages extends Pick<StackVersionReport, "Version" | "Commit" | "IsDirty"> {
+  readonly Stack: string;
+  readonly Services: readonly ServiceSpec[];
+}
+
 /** Like "3f2a9c1 with changes". Empty for a version without a commit. */
 export function commitText({ Commit, IsDirty }: Partial<Checkout>): string {
   return Commit === undefined ? "" : `${Commit.slice(0, 7)}${IsDirty ? " with changes" : ""}`;

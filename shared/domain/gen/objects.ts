@@ -703,7 +703,7 @@ export interface StackVersion {
   readonly files: readonly StackFile[];
   /** those that the services name */
   readonly networks: readonly StackNetwork[];
-  /** Where a rollback goes, if the version before this one never came up. */
+  /** Where a rollback goes, if the version before this one never came up. It is that very version if there is no earlier one. */
   readonly goesBackTo?: number;
   /** of the git checkout that it was deployed from */
   readonly commit?: string;

@@ -157,6 +157,7 @@ export const ROUTE_TABLE: readonly RouteRow[] = [
   { method: "GET", path: "/skep/v1/stacks/:id/difference/whole", answeredBy: "manager", access: "deploy", page: true },
   { method: "POST", path: "/skep/v1/stacks/:id/hand-over", answeredBy: "manager", access: "admin" },
   { method: "GET", path: "/skep/v1/stacks/:id/history", answeredBy: "manager", access: "read", page: true, plan: true },
+  { method: "GET", path: "/skep/v1/stacks/:id/images", answeredBy: "manager", access: "deploy", plan: true },
   { method: "POST", path: "/skep/v1/stacks/:id/removal", answeredBy: "manager", access: "deploy", plan: true },
   { method: "GET", path: "/skep/v1/stacks/:id/rollback", answeredBy: "manager", access: "deploy", page: true },
   { method: "POST", path: "/skep/v1/stacks/:id/rollback", answeredBy: "manager", access: "deploy", page: true, plan: true },

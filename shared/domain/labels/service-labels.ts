@@ -22,7 +22,7 @@ export const BUILDER_LABEL = "skep.builder";
 /** A container label, so that a new image of the same name replaces the tasks. `skep up` sets it. */
 export const IMAGE_ID_LABEL = "skep.image-id";
 
-/** `skep up` notes here what the build of a service with data was made from. */
+/** `skep up` notes here what a service's build was made from. */
 export const BUILD_RECORD_LABEL = "io.skep.build";
 
 export function isInStack({ Labels }: ServiceSpec): boolean {

@@ -37,6 +37,7 @@ export const PLAIN_WRITES: readonly string[] = [
     POST /runs, POST /runs/:id/start, POST /runs/:id/watch
     POST /stacks/:id/deploy, POST /stacks/:id/hand-over, POST /stacks/:id/removal
     POST /stacks/:id/rollback, POST /stacks/:id/run
+    POST /stacks/:id/variables, DELETE /stacks/:id/variables
     POST /ui/tokens, DELETE /ui/tokens/:id, DELETE /uploads/:id, POST /uploads/:id
     POST /volume-moves/:id/cancel, POST /volumes/backup/accept, POST /volumes/forget
     POST /volumes/leave, POST /volumes/policy, POST /volumes/use, POST /volumes/:id/copies/discard

@@ -10,6 +10,7 @@ import {
   type BuiltImage,
   buildOn,
 } from "../../../project/build-driver.ts";
+import { IMAGE_LABEL } from "../../../project/convert/convert.ts";
 import { type ClusterFacts, imageOf } from "../../../project/convert/scope.ts";
 import { runDocker } from "../../../project/docker-driver.ts";
 import { sourceOf } from "../../../project/pull-policy.ts";
@@ -66,9 +67,11 @@ async function servicesToBuild(
     if (source === undefined) continue;
     const image = taggedImage(imageOf(project, name, service));
     const isThere = async (): Promise<boolean> =>
-      cluster.running.some((spec) =>
-        spec.TaskTemplate?.ContainerSpec?.Image?.startsWith(`${image}@`),
-      ) ||
+      cluster.running.some(({ Labels, TaskTemplate }) => {
+        // After a promotion, the image has the name that another stack's build has given it.
+        const [own, digest] = TaskTemplate?.ContainerSpec?.Image?.split("@") ?? [];
+        return digest && [own, taggedImage(Labels?.[IMAGE_LABEL] ?? "")].includes(image);
+      }) ||
       (source === "never" && flag !== false
         ? (await uploadedNames(context, project.name)).includes(image)
         : await isFound(image));

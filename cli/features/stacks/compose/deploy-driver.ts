@@ -1,11 +1,13 @@
 /** Deploys a Compose project: converts it, has the manager check it, builds, and commits it. */
 
-import type {
-  CommandStart,
-  StackChange,
-  StackDeploy,
-  StackResult,
-  StackSpec,
+import {
+  type CommandStart,
+  commitText,
+  type StackChange,
+  type StackDeploy,
+  type StackImages,
+  type StackResult,
+  type StackSpec,
 } from "../../../../shared/domain/api/stack.ts";
 import { FEATURE_LEVEL } from "../../../../shared/domain/feature-level.ts";
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
@@ -45,6 +47,7 @@ import {
   withPullFlag,
   yieldNames,
 } from "./images/images-driver.ts";
+import { promotionRemarks, withPromotedImages } from "./images/promotion.ts";
 import { settleRebuilds } from "./images/rebuilds-driver.ts";
 import { loginValueRemarks } from "./login-values-driver.ts";
 import { type EarlierDeploys, mistakenStackDoubts, sourceOf } from "./mistaken-stack-driver.ts";
@@ -69,6 +72,8 @@ export interface DeployOptions extends ProjectOptions, ImageOptions, GuardOption
   /** The requests go to a plan, so no image is built. */
   readonly isPlan: boolean;
   readonly began?: CommandStart | undefined;
+  /** The version that `--images-from` names. Nothing is built then. */
+  readonly promoted?: StackImages | undefined;
   /** Resolves the project again, if the stack's variables have changed meanwhile. */
   readonly reread?: () => Promise<ResolvedProject>;
   /** For a part of a project: takes the request in place of the stack's deploy. */
@@ -152,6 +157,7 @@ async function prepare(
   const pruning = { ...orphans.pruning, ...filesIn(resolved, orphans.names) };
   const remarks = [
     ...[converted, paths, volumes].flatMap((step) => step.remarks),
+    ...(options.promoted ? promotionRemarks(project, options.promoted) : []),
     ...(await externalNetworkRemarks(context, project)),
     ...(isPart ? [] : orphans.remarks),
   ];
@@ -162,6 +168,9 @@ async function prepare(
     : await check(context, project, paths.spec, { ...pruning, ...storage, ...variables });
   report(context, resolved, [...remarks, ...(checked?.remarks ?? [])], strict);
   const Checkout = await reading;
+  const tested = options.promoted?.Commit;
+  if (tested && Checkout && tested !== Checkout.Commit)
+    warn(context, `the images are of another commit than this checkout, ${commitText(Checkout)}`);
   // A part changes no service that runs, so it may read other files than the stack's deploy.
   const earlier = { ...checked?.earlier, ...(isPart && { LastSource: undefined }) };
   const isNew = ({ Name }: ServiceSpec): boolean => !running.some((one) => one.Name === Name);
@@ -198,13 +207,14 @@ async function buildAndDeploy(
 ): Promise<StackResult> {
   const { project, folder } = resolved;
   const { name: stack } = project;
-  const { isPlan, began } = options;
+  const { isPlan, began, promoted } = options;
   const reading = retry?.reading ?? readCheckout(folder);
   const prepared = await prepare(context, resolved, options, reading);
   const { cluster, spec, request, lastImages = {} } = prepared;
-  const builds = isPlan
-    ? { built: builtServices(resolved, options) }
-    : (retry?.builds ?? (await buildImages(context, resolved, cluster, options, holds)));
+  const builds =
+    isPlan || promoted
+      ? { built: builtServices(resolved, options) }
+      : (retry?.builds ?? (await buildImages(context, resolved, cluster, options, holds)));
   const { built } = builds;
   if (isPlan && built.length > 0) context.note(unbuiltNote(built));
   const named = await nameImages(
@@ -216,7 +226,10 @@ async function buildAndDeploy(
     builds,
   );
   const rebuilds = { project, cluster, options, builds };
-  const { services, logins, guardedTags } = await settleRebuilds(context, named, rebuilds);
+  const images = promoted
+    ? withPromotedImages(project, named, promoted)
+    : await settleRebuilds(context, named, rebuilds);
+  const { services, logins, guardedTags } = images;
   const { at = began, left = MAX_RETRIES } = retry ?? {};
   const deploy = {
     ...(began && { Began: began }),
@@ -225,7 +238,7 @@ async function buildAndDeploy(
     ...request,
     RegistryAuth: logins,
     GuardedTags: guardedTags,
-    ...keptImages(project, named, lastImages),
+    ...keptImages(project, images, lastImages),
     Untimed: options.timeoutMs === undefined ? untimedServices(project) : [],
     RerunJobs: options.rerunsJobs === true,
     ...(options.endSteps && { EndSteps: true }),

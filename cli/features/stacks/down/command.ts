@@ -1,7 +1,7 @@
 /** `skep down` removes a stack, and says what becomes of each of its volumes. */
 import type { Command } from "commander";
 import type { ApiService } from "../../../../shared/domain/api/api-types.ts";
-import type { StackVolume, StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
+import type { StackVolumes } from "../../../../shared/domain/api/stack-volumes.ts";
 import { mountsOf } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
@@ -24,6 +24,7 @@ import {
   withProjectChoice,
 } from "../../../project/names/read-project-driver.ts";
 import type { Project } from "../../../project/read/model.ts";
+import { mayHaveVariables } from "../../../project/variables/values-driver.ts";
 import { stopOrder } from "../../stop/order.ts";
 import {
   changeServices,
@@ -150,10 +151,13 @@ async function down(
   const order = stopOrder(services).map((group) => group.map(({ ID }) => ID));
   const stop = { Services: order.flat(), Before: "down", Discard: discards } as const;
   const doomed = deletes ? listed.Volumes.filter(({ Kept }) => Kept === undefined) : [];
-  if (!yes && (exists || doomed.length > 0)) {
+  const hasVariables = await mayHaveVariables(context, stack);
+  if (!yes && (exists || doomed.length > 0 || (deletes && hasVariables))) {
     await checkChange(context, "stop", stop, guards);
     const names = exists ? members.map(({ Spec }) => Spec.Name ?? "") : undefined;
-    await ask(context, questionText(stack, names, doomed, discards && exists));
+    const variables =
+      deletes && hasVariables ? `The variables of ${stack} go with its last volume.\n` : "";
+    await ask(context, questionText(stack, names, doomed, discards && exists) + variables);
   }
   if (services.length > 0) {
     // From here on the leader ends all tasks, even if this command is killed.
@@ -173,20 +177,17 @@ async function down(
   say(context, keptText(kept, deletes));
   if (deletes) refuseLeftovers({ ...listed, Volumes: kept });
   refuseUnseen(unseen);
-  await settleVariables(context, stack, deletes, kept);
+  if (hasVariables) await settleVariables(context, stack, deletes && kept.length === 0);
 }
 
 /** A database that stays still needs its password. */
 async function settleVariables(
   context: CliContext,
   stack: string,
-  deletes: boolean,
-  kept: readonly StackVolume[],
+  removes: boolean,
 ): Promise<void> {
-  const path = stackPath(stack, "variables");
-  if (!(await context.api().find(path))?.Revision) return;
-  if (deletes && kept.length === 0) {
-    await context.api().call(path, { method: "DELETE" });
+  if (removes) {
+    await context.api().call(stackPath(stack, "variables"), { method: "DELETE" });
     return say(context, `Removed the variables of ${stack}.\n`);
   }
   const remove = sh`skep env rm --all -p ${stack}`;

@@ -69,6 +69,7 @@ const REQUESTS = {
   "/skep/v1/stacks/:id/difference": ({ stack }) => [`${stack}?from=1&to=2`],
   "/skep/v1/stacks/:id/difference/whole": ({ stack }) => [`${stack}?from=1&to=2`],
   "/skep/v1/stacks/:id/history": ({ stack }) => [stack],
+  "/skep/v1/stacks/:id/images": ({ stack }) => [`${stack}?version=1`],
   "/skep/v1/stacks/:id/rollback": ({ stack }) => [stack],
   "/skep/v1/stacks/:id/variables": ({ stack }) => [stack],
   "/skep/v1/stacks/:id/variables/values": ({ stack }) => [stack],

@@ -9,7 +9,6 @@ import type {
   StackVersion,
 } from "../../../../shared/domain/objects.ts";
 import { expand, namesIn, type Values } from "../../../../shared/domain/specs/interpolation.ts";
-import { withReplicasOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
 import type { AnsweringAction } from "../../../api/action.ts";
@@ -24,7 +23,7 @@ import { allOrNothing, type StackWrite, specsOf } from "../outcome.ts";
 import { checkStackName } from "../parse-deploy.ts";
 import { attemptsOf, awaitSteps, isUnchanged, writeServices } from "../service-writes.ts";
 import { finishWrite } from "../version-writes.ts";
-import { historyOfStack, runsAsIn, type StackHistory, specIn } from "../versions.ts";
+import { historyOfStack, isDeployed, isScaledFrom, type StackHistory } from "../versions.ts";
 import { type Change, parseChange } from "./parse.ts";
 import { newVariables, storeVariables, valuesOf, withVariablesOf } from "./record.ts";
 import { textOf, withValues } from "./uses.ts";
@@ -92,8 +91,7 @@ function store(
 /** A service that has gone back by itself runs an earlier version's file. */
 function versionRunBy({ versions }: StackHistory, { spec }: Service): StackVersion | undefined {
   const runs = (version: StackVersion): boolean =>
-    version.origin !== "other-commands" &&
-    runsAsIn(version, withReplicasOf(specIn(version, spec.Name ?? "") ?? {}, spec));
+    isDeployed(version) && isScaledFrom(version, spec);
   return versions.findLast(runs) ?? versions.at(-1);
 }
 

@@ -32,6 +32,7 @@ import {
   uploadedNames,
 } from "../../../access/images/project-images.ts";
 import { yieldUpload } from "../../../access/images/upload-driver.ts";
+import { isPromoted } from "./build-record.ts";
 import { managersEngine, type Pin, shareBuild, yieldBuild } from "./builds-driver.ts";
 
 export const RESOLVE_CHOICES = ["always", "changed", "never"] as const;
@@ -46,6 +47,8 @@ export interface ImageOptions {
   readonly cache?: boolean;
   /** Without a value, builds pull their base images too. */
   readonly pull?: PullChoice | true;
+  /** `STACK` or `STACK@VERSION`. */
+  readonly imagesFrom?: string;
 }
 
 export interface NamedImages {
@@ -82,6 +85,7 @@ export function builtServices(
   { project }: ResolvedProject,
   options: ImageOptions,
 ): readonly string[] {
+  if (options.imagesFrom !== undefined) return [];
   return Object.entries(project.services ?? {}).flatMap(([name, service]) =>
     sourceOf(service, options.build) === "build" ? [name] : [],
   );
@@ -265,7 +269,10 @@ export async function nameImages(
     const keeps = follows === "name" && !isRebuilt;
     const when = options.resolveImage ?? (keeps ? "changed" : "always");
     const isSame = stored?.Labels?.[IMAGE_LABEL] === image;
-    const kept = when !== "always" && stored && isSame && !shared ? pinOf(stored) : undefined;
+    const isPulled = follows === "registry" && asksForNewest(service);
+    const staysPromoted = stored && isPromoted(stored) && !images?.has(key) && !isPulled;
+    const mayKeep = when !== "always" || staysPromoted;
+    const kept = mayKeep && stored && isSame && !shared ? pinOf(stored) : undefined;
     // The id changes only with the image, because a changed or lost label replaces the tasks.
     const before = isSame ? stored : undefined;
     const mayDiffer = follows === "build" || (service.build !== undefined && !isSame) || isRebuilt;

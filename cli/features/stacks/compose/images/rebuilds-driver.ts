@@ -8,7 +8,6 @@
  * | other content from the same sources | gets the new image, unless its `pull_policy` keeps the old one |
  * | other sources, or unknown ones | gets the new image |
  */
-import { createHash } from "node:crypto";
 import { taggedImage } from "../../../../../shared/domain/images/image-name.ts";
 import { BUILD_RECORD_LABEL } from "../../../../../shared/domain/labels/service-labels.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
@@ -23,6 +22,7 @@ import { rebuildPolicyOf } from "../../../../project/pull-policy.ts";
 import type { Project, Service } from "../../../../project/read/model.ts";
 import { findOwnEngine, orNothing } from "../../../access/images/own-engine.ts";
 import { inspectImage } from "../../../access/images/upload-driver.ts";
+import { digestOf, UNKNOWN, withArguments, withRecord } from "./build-record.ts";
 import {
   type Builds,
   buildableImages,
@@ -83,10 +83,12 @@ export async function settleRebuilds(
   }
   const services = judged.map(({ spec, record }) => {
     const stored = storedOf(spec);
-    return withRecord(
-      kept.includes(spec) ? withImage(spec, pinOf(stored), idOf(stored)) : spec,
-      record,
-    );
+    const pinned = kept.includes(spec) ? withImage(spec, pinOf(stored), idOf(stored)) : spec;
+    const key = builds.built.find((one) => spec.Name === `${project.name}_${one}`) ?? "";
+    // A plan builds nothing.
+    const build = builds.images?.has(key) ? project.services?.[key]?.build : undefined;
+    const recorded = withRecord(pinned, record);
+    return build ? withArguments(recorded, build) : recorded;
   });
   return { ...named, services };
 }
@@ -168,20 +170,6 @@ async function factsOf(
   };
 }
 
-const UNKNOWN = "-";
-
-/** Each part covers the image too, so the record ends when another command changes the image. */
 function recordOf(image: string, { sources, content }: BuildFacts): readonly string[] {
-  const digestOf = (fact: unknown): string =>
-    createHash("sha256")
-      .update(JSON.stringify([image, fact]))
-      .digest("hex")
-      .slice(0, 24);
-  return [sources, content].map((fact) => (fact === undefined ? UNKNOWN : digestOf(fact)));
-}
-
-function withRecord(spec: ServiceSpec, record: string | undefined): ServiceSpec {
-  return record === undefined
-    ? spec
-    : { ...spec, Labels: { ...spec.Labels, [BUILD_RECORD_LABEL]: record } };
+  return [sources, content].map((fact) => (fact === undefined ? UNKNOWN : digestOf(image, fact)));
 }

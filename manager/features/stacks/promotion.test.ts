@@ -1,0 +1,52 @@
+import { expect, test } from "vitest";
+import { app, shopForTest } from "./testing.ts";
+
+async function shopWithVersions() {
+  const shop = await shopForTest();
+  const deploy = (value: number) =>
+    shop.deploy({ Services: [app("web", { Env: [`V=${value}`] })] });
+  /** Does what the orchestrator does at the end of an update. */
+  const end = (state: string) =>
+    shop.store.update((tx) => {
+      const updateStatus = { state, startedMs: 0, message: "" };
+      tx.update("service", { ...shop.service("shop_web"), updateStatus });
+    });
+  const images = (query = "") => shop.ok("GET", `/skep/v1/stacks/shop/images${query}`);
+  return { ...shop, deploy, end, images };
+}
+
+test("gives the version that runs once it has come up, and an earlier one by its number", async () => {
+  const { deploy, end, images } = await shopWithVersions();
+  await deploy(1);
+  await expect(images()).rejects.toThrow("shop_web does not run with it");
+  await end("completed");
+  expect(await images()).toMatchObject({ Version: 1, Services: [{ Name: "shop_web" }] });
+  await deploy(2);
+  await end("paused");
+  await expect(images()).rejects.toThrow("version 2 of shop has not come up");
+  expect(await images("?version=1")).toMatchObject({ Version: 1 });
+  await expect(images("?version=9")).rejects.toThrow("shop has no version 9");
+});
+
+test("remembers the versions that had failed when they were replaced, also the first", async () => {
+  const { deploy, end, images } = await shopWithVersions();
+  for (const [value, state] of ["paused", "completed", "paused", "completed"].entries()) {
+    await deploy(value);
+    await end(state);
+  }
+  const asked = await Promise.allSettled([1, 2, 3, 4].map((one) => images(`?version=${one}`)));
+  expect(asked.map(({ status }) => status === "fulfilled")).toEqual([false, true, false, true]);
+});
+
+test("does not pass off the version before as the last deploy, after a service has gone back", async () => {
+  const { deploy, end, images, update, service } = await shopWithVersions();
+  for (const value of [1, 2]) {
+    await deploy(value);
+    await end("completed");
+  }
+  await update("shop_web", () => service("shop_web").previousSpec);
+  await end("rollback_completed");
+  await expect(images()).rejects.toThrow(
+    "version 2 of shop has not come up: shop_web has gone back",
+  );
+});
