@@ -81,6 +81,24 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     await dialog.getByText("shop_web: the image had no digest").waitFor();
   });
 
+  test("lists a stack's variables, shows values when asked, and says when a new one waits", async () => {
+    await open("/stacks/shop");
+    await row("DB_PASSWORD").getByText("waits for a deploy").waitFor();
+    expect(await region("Variables").textContent()).not.toContain("sk-1");
+    await page.getByLabel("Show values").check();
+    await region("Variables").getByText("<b>sk-1</b>").waitFor();
+    expect(await seriousProblems(page)).toEqual([]);
+    const json = { Warnings: [], Waits: "shop_db has it in its command" };
+    await page.route(/variables\?guard=refuse$/, (route) => route.fulfill({ json }), { times: 1 });
+    await press("Change: DB_PASSWORD");
+    await page.getByRole("dialog").getByRole("textbox").fill("a$b\n'c'");
+    const sent = page.waitForRequest((request) => request.method() === "POST");
+    await press("Save");
+    const Value = "a$b\n'c'";
+    expect((await sent).postDataJSON()).toEqual({ Set: [{ Name: "DB_PASSWORD", Value }] });
+    await page.getByRole("dialog").getByText("waits for the next deploy").waitFor();
+  });
+
   test("shows the logs of a stack's services together", async () => {
     await open("/logs/stack:mail");
     for (const name of ["mail_smtp.1", "mail_queue.1"])

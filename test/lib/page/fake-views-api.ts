@@ -36,6 +36,9 @@ export function answerViewsGet(cluster: FakeCluster, path: string, query: URLSea
       return fakeDifference(cluster, name, number("from"), number("to"), rest.includes("whole"));
     case "stacks/*/rollback":
       return fakeRollback(cluster, name, number("to"));
+    case "stacks/*/variables":
+    case "stacks/*/variables/values":
+      return variablesOf(name, rest.includes("values"));
     case "volumes":
       return volumes().filter(
         ({ Services }) => !query.has("service") || Services.includes(query.get("service")),
@@ -55,6 +58,15 @@ export function answerViewsGet(cluster: FakeCluster, path: string, query: URLSea
     default:
       return undefined;
   }
+}
+
+function variablesOf(stack: string, hasValues: boolean) {
+  if (stack !== "shop") return { Revision: 0, Variables: [], ForPreviews: [] };
+  const Variables = [
+    { Name: "API_KEY", Value: "<b>sk-1</b>\nsecond line", UsedBy: ["shop_web"], Waits: false },
+    { Name: "DB_PASSWORD", Value: "swordfish", UsedBy: ["shop_db", "shop_web"], Waits: true },
+  ].map((one) => (hasValues ? one : { Name: one.Name }));
+  return { Revision: 7, Variables, ForPreviews: [] };
 }
 
 function audit() {

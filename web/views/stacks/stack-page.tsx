@@ -1,4 +1,4 @@
-/** Shows one stack: its problems, its services, its versions and its volumes. */
+/** Shows one stack: its problems, its services, its versions, its variables and its volumes. */
 import type { JSX } from "preact";
 import { link, moment } from "../../address-client.ts";
 import { shownAt } from "../../cluster.ts";
@@ -18,6 +18,7 @@ import { ServiceTable } from "../service/service-table.tsx";
 import { VolumesOf } from "../volumes/volume-table.tsx";
 import { RollBack } from "./rollback.tsx";
 import { replicasText } from "./stack-words.ts";
+import { Variables } from "./variables.tsx";
 import { Versions } from "./versions.tsx";
 
 /** A deploy that changes no service's spec is noticed after this time. */
@@ -95,6 +96,9 @@ export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element 
         versions.length > 0 && (
           <Versions stack={name} path={path} versions={versions} specs={specs} />
         )
+      )}
+      {at === undefined && PLAIN_NAME.test(name) && (
+        <Variables stack={name} path={path} specs={specs} />
       )}
       {at === undefined && <VolumesOf services={services} />}
     </div>

@@ -1,0 +1,205 @@
+/** Lists the variables that the cluster keeps for a stack, and lets an operator change them. */
+import type { JSX } from "preact";
+import { useState } from "preact/hooks";
+import type { Guard } from "../../../shared/domain/api/guard.ts";
+import type {
+  VariableReport,
+  VariablesChange,
+} from "../../../shared/domain/api/stack-variables.ts";
+import { sh } from "../../../shared/util/command-line.ts";
+import { api } from "../../api-client.ts";
+import { canAct } from "../../live-client.ts";
+import { Badge } from "../../parts/badge.tsx";
+import { Card } from "../../parts/card.tsx";
+import { Empty } from "../../parts/empty.tsx";
+import { Table } from "../../parts/table.tsx";
+import { useAnswer } from "../answer-client.ts";
+import { None, Unanswered } from "../lists.tsx";
+import { ActionButton } from "../service/action-button.tsx";
+import { ActionForm } from "../service/action-form.tsx";
+import { withinStack } from "./stack-words.ts";
+
+interface VariablesProps {
+  readonly stack: string;
+  /** The stack's path in the API. */
+  readonly path: `/skep/v1/stacks/${string}`;
+  /** Changes with the stack's services. */
+  readonly specs: string;
+}
+
+type Send = (body: VariablesChange, guard: Guard) => Promise<readonly string[]>;
+
+const REFRESH_MS = 15_000;
+const MASK = "••••••••";
+const EFFECT =
+  "The services that have it in their environment are updated now. If the Compose file also has it " +
+  "elsewhere, such as in a command, no service changes until the next deploy.";
+
+export function Variables({ stack, path, specs }: VariablesProps): JSX.Element {
+  const [changes, setChanges] = useState(0);
+  const [showsValues, setShowsValues] = useState(false);
+  const mayChange = canAct.value;
+  const { value, problem } = useAnswer(
+    mayChange ? `${path}/variables/values` : `${path}/variables`,
+    `${specs} ${changes}`,
+    REFRESH_MS,
+  );
+  const send: Send = async (body, guard) => {
+    const { Waits, Warnings } = await api("POST", `${path}/variables?guard=${guard}`, { body });
+    setChanges((count) => count + 1);
+    const waits = Waits && `The change waits for the next deploy, because ${Waits}.`;
+    return [
+      ...(waits ? [waits] : []),
+      ...Warnings.map(({ Name, Message }) => `${Name}: ${Message}`),
+    ];
+  };
+  if (value === undefined || value.Revision === 0) {
+    return (
+      <Card title="Variables" flush>
+        {value === undefined ? (
+          <Unanswered what="The variables" problem={problem} />
+        ) : (
+          <Empty
+            title="The cluster keeps no variables for this stack"
+            command={sh`skep env import .env -p ${stack}`}
+          >
+            Import them once, and nobody needs that file to deploy:
+          </Empty>
+        )}
+      </Card>
+    );
+  }
+  const controls = mayChange && (
+    <>
+      <label>
+        <input
+          type="checkbox"
+          checked={showsValues}
+          onChange={() => setShowsValues(!showsValues)}
+        />{" "}
+        Show values
+      </label>
+      <ActionButton label="Add" subject="variable">
+        {(close) => <SetForm taken={value.Variables} send={send} close={close} />}
+      </ActionButton>
+    </>
+  );
+  return (
+    <Card title="Variables" aside={controls} flush>
+      <Table
+        caption="Variables"
+        class="listing"
+        columns={mayChange ? ["Name", "Value", ["Used by", "wide-only"], "Actions"] : ["Name"]}
+      >
+        {value.Variables.map((variable) => (
+          <tr key={variable.Name}>
+            <th scope="row">{variable.Name}</th>
+            {mayChange && (
+              <Cells stack={stack} variable={variable} showsValue={showsValues} send={send} />
+            )}
+          </tr>
+        ))}
+      </Table>
+    </Card>
+  );
+}
+
+interface CellsProps {
+  readonly stack: string;
+  readonly variable: VariableReport;
+  readonly showsValue: boolean;
+  readonly send: Send;
+}
+
+function Cells({ stack, variable, showsValue, send }: CellsProps): JSX.Element {
+  const { Name, Value, UsedBy = [], Waits } = variable;
+  return (
+    <>
+      <td>
+        <code class="variable-value">{showsValue ? Value : MASK}</code>{" "}
+        {Waits && (
+          <Badge tone="warning" plain>
+            waits for a deploy
+          </Badge>
+        )}
+      </td>
+      <td class="wide-only">
+        {UsedBy.map((name) => withinStack(stack, name)).join(", ") || <None />}
+      </td>
+      <td>
+        <div class="row">
+          <ActionButton label="Change" subject={Name}>
+            {(close) => (
+              <SetForm
+                name={Name}
+                given={showsValue ? Value : undefined}
+                send={send}
+                close={close}
+              />
+            )}
+          </ActionButton>
+          <ActionButton label="Remove" subject={Name}>
+            {(close) => (
+              <ActionForm
+                title={`Remove ${Name}`}
+                explanation={EFFECT}
+                submit="Remove"
+                run={(guard) => send({ Remove: [Name] }, guard)}
+                close={close}
+              />
+            )}
+          </ActionButton>
+        </div>
+      </td>
+    </>
+  );
+}
+
+interface SetFormProps {
+  /** Absent for a new variable. */
+  readonly name?: string;
+  /** Its value, if the page shows values. */
+  readonly given?: string | undefined;
+  readonly taken?: readonly VariableReport[];
+  readonly send: Send;
+  readonly close: () => void;
+}
+
+function SetForm({ name, given = "", taken = [], send, close }: SetFormProps): JSX.Element {
+  const [Name, setName] = useState(name ?? "");
+  // Undefined until the user types, so that a slip of the finger empties no password.
+  const [typed, setTyped] = useState<string>();
+  const exists = taken.some((one) => one.Name === Name);
+  return (
+    <ActionForm
+      title={name === undefined ? "Add a variable" : `Change ${name}`}
+      explanation={exists ? `${Name} exists already. Change it in its row.` : EFFECT}
+      submit="Save"
+      disabled={exists || (name === undefined ? Name === "" : typed === undefined)}
+      run={(guard) => send({ Set: [{ Name, Value: typed ?? "" }] }, guard)}
+      close={close}
+    >
+      {name === undefined && (
+        <label>
+          Name
+          <input
+            value={Name}
+            spellcheck={false}
+            onInput={({ currentTarget }) => setName(currentTarget.value.trim())}
+          />
+        </label>
+      )}
+      <label>
+        Value
+        <textarea
+          class="mono"
+          rows={3}
+          spellcheck={false}
+          autocomplete="off"
+          value={typed ?? given}
+          onInput={({ currentTarget }) => setTyped(currentTarget.value)}
+        />
+      </label>
+    </ActionForm>
+  );
+}
