@@ -1,7 +1,7 @@
 /** Finds the volumes whose data would be lost with their machine, although a backup could save them. Pure. */
 
 import { wentToPlace } from "../../../shared/domain/migration/volume-backups.ts";
-import type { Service, VolumeHome } from "../../../shared/domain/objects.ts";
+import type { BackupSecrets, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
 import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
@@ -71,6 +71,19 @@ function volumesWithData(tx: ReadTx, service: Service): readonly string[] {
   );
 }
 
+/** True if the place is on the volume's own machine, or is a folder that is not known to be a share. */
+export function isBesideData(
+  tx: ReadTx,
+  secrets: BackupSecrets,
+  home: VolumeHome,
+  shares: Shares = [],
+): boolean {
+  const share = shareKey(home.nodeId, placeHash(placeText(tx, secrets)));
+  if (isInFolder(tx, secrets) && !shares.includes(share)) return true;
+  const record = tx.get("volumeBackup", home.id);
+  return whyStoredThere(tx, { home, record, secrets }, tx.get("node", home.nodeId)) !== undefined;
+}
+
 function lackOf(
   tx: ReadTx,
   service: Service,
@@ -79,11 +92,8 @@ function lackOf(
 ): ExposedVolume["lacks"] | undefined {
   const secrets = secretsOfService(tx, service);
   if (whyNoPlace(tx, secrets, service.owner) !== undefined) return "place";
-  const record = tx.get("volumeBackup", home.id);
-  const share = shareKey(home.nodeId, placeHash(placeText(tx, secrets)));
-  if (isInFolder(tx, secrets) && !shares.includes(share)) return "distance";
-  if (whyStoredThere(tx, { home, record, secrets }, tx.get("node", home.nodeId))) return "distance";
-  const last = lastBackupOf(home, record);
+  if (isBesideData(tx, secrets, home, shares)) return "distance";
+  const last = lastBackupOf(home, tx.get("volumeBackup", home.id));
   const [secret] = tx.by("secret", "name", secrets.repository ?? "");
   return last && wentToPlace(last, placeOf(tx, secrets), secret) ? undefined : "run";
 }

@@ -230,6 +230,16 @@ test("says how old a volume's backup is", async () => {
     text,
     backupMs: takenMs,
   });
+
+  await cluster.store.update((tx) => {
+    const [service] = tx.all("service");
+    const Labels = { "skep.backup": "manual", "skep.backup.repository": "url" };
+    const data = new TextEncoder().encode("/var/backups");
+    tx.create("secret", { id: "url", meta: META, spec: { Name: "url" }, data });
+    tx.update("service", { ...service, spec: { ...service.spec, Labels } });
+    tx.update("volumeBackup", { ...tx.get("volumeBackup", "data"), serviceId: service.id });
+  });
+  expect((await without("a")).lines.join()).toContain("old, but may be stored on that node too");
 });
 
 test("a service that would start without its data needs its node", async () => {

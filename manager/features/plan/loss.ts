@@ -2,7 +2,7 @@
 
 import { passesCheck, serveOf } from "../../../shared/domain/labels/check-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import type { Node, Service, Task } from "../../../shared/domain/objects.ts";
+import type { Node, Service, Task, VolumeHome } from "../../../shared/domain/objects.ts";
 import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { slotName } from "../../../shared/domain/tasks/task-name.ts";
 import { titleOf } from "../../../shared/domain/volumes/folders.ts";
@@ -20,7 +20,9 @@ import type { ReadTx } from "../../store/types.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
 import { clusterWaits, waitsFor } from "../../volumes/policy.ts";
+import { secretsOfService } from "../../volumes/repository-access.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
+import { isBesideData } from "../backup-places/exposed.ts";
 import { isScheduled } from "../cron/labels.ts";
 import { countOf } from "../problems/nodes/quorum.ts";
 import { forecastRestores } from "./restores.ts";
@@ -58,7 +60,7 @@ export function expectLoss(
   const certain = [
     ...siteCosts(tx, node, asked, up >= needed),
     ...images,
-    ...volumeCosts(tx, view, node, now, restores),
+    ...volumeCosts(tx, whole, view, node, now, restores),
   ];
   const guests = [...tx.all("service")].flatMap(
     (one) => guestOf(tx, view, one, node, restores) ?? [],
@@ -186,8 +188,17 @@ function siteCosts(
   return [{ kind: "sites", name: node.status.addr, left: others.length, text }, ...held];
 }
 
+/** A plan does not know which folders are shares. */
+function doubtOf(tx: ReadTx, home: VolumeHome): string {
+  const { serviceId } = tx.get("volumeBackup", home.id) ?? {};
+  const service = serviceId && tx.get("service", serviceId);
+  const isBeside = service && isBesideData(tx, secretsOfService(tx, service), home);
+  return isBeside ? ", but may be stored on that node too" : "";
+}
+
 function volumeCosts(
   tx: ReadTx,
+  whole: ReadTx,
   view: VolumeView,
   node: Node,
   now: number,
@@ -197,7 +208,9 @@ function volumeCosts(
     const home = currentHome(view, name);
     if (!stakes.isOnlyAtHome(home) || home.nodeId !== node.id) return [];
     const last = lastBackupOf(home, view.backups.get(name));
-    const age = last && `a backup that is ${formatAge(Math.max(0, now - last.takenMs))} old`;
+    const age =
+      last &&
+      `a backup that is ${formatAge(Math.max(0, now - last.takenMs))} old${doubtOf(whole, home)}`;
     const users = view.usersOf(name).map(({ service: { spec }, volume }) => {
       const waits = waitsFor(spec, volume, clusterWaits(tx));
       return `${spec.Name} would ${waits ? "wait for" : "go on without"} it`;
