@@ -19,10 +19,9 @@ import { CliError, EXIT } from "../../../base/exit.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
 import { type CliContext, gather, say, warn } from "../../../context/context.ts";
 import { pollPatiently, progressPrinter } from "../../../context/follow-progress.ts";
-import { guardSecretFile } from "../../../project/secret-file-driver.ts";
 import { backUp, readSheet } from "../schedule.ts";
 import { readSheetFiles, type SheetFileOptions, withSheetFiles } from "../sheet-files.ts";
-import { saveSheet } from "./sheet-driver.ts";
+import { checkSheetFile, saveSheet } from "./sheet-driver.ts";
 import * as words from "./words.ts";
 
 interface Options extends SheetFileOptions {
@@ -63,7 +62,7 @@ async function backUpTo(context: CliContext, place: string, options: Options): P
   checkPlace(place);
   const asks = options.yes !== true && mayAsk(context);
   const Texts = { ...(await readSheetFiles(options)), repository: place };
-  if (file !== undefined) await guardSecretFile(context, file);
+  if (file !== undefined) await checkSheetFile(context, file);
   await requireLevel(context, LEVEL, "`skep backup to`");
   const before = await readPresent(context);
   const isMove = before !== undefined && placeHash(before.place) !== placeHash(place);

@@ -1,15 +1,28 @@
 /** Writes the sheet to a file that only its owner may read. */
+import { statSync } from "node:fs";
 import { homedir } from "node:os";
-import { join, parse } from "node:path";
+import { dirname, join, parse } from "node:path";
 import type { Sheet } from "../../../../shared/features/cluster-backups/schedule-report.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../../shared/node/atomic-file.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { reasonOf } from "../../../base/system-errors.ts";
+import { usageError } from "../../../base/units.ts";
 import type { CliContext } from "../../../context/context.ts";
+import { guardSecretFile } from "../../../project/secret-file-driver.ts";
 import { sheetText } from "../sheet.ts";
 
 const ID_LENGTH = 8;
+
+/** Call this before any change. */
+export async function checkSheetFile(context: CliContext, file: string): Promise<void> {
+  const [found, folder] = [file, dirname(file)].map((one) =>
+    statSync(one, { throwIfNoEntry: false }),
+  );
+  if (["", "-"].includes(file) || found?.isFile() === false || !folder?.isDirectory())
+    throw usageError("--sheet", file, "the path of a file in a folder that exists");
+  await guardSecretFile(context, file);
+}
 
 /**
  * Returns the file's path. A file with another text stays, because it may have the only copy of an
