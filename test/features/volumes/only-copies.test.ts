@@ -56,7 +56,7 @@ const DELETES_NO_ONLY_COPY = {
     update pause, autoscale pin, autoscale unpin, rebalance, node update, node reboot, upgrade`,
   "runs the user's own command": "exec, run, cron run",
   "writes backups, and thins out only earlier ones": `volume backup, backup now, backup schedule,
-    backup drill`,
+    backup to, backup drill`,
   "removes what is built or given again, and what no service uses": `image push, image prune,
     image rm, secret rm, config rm, local down`,
   "changes a setting, a role or a key": `settings set, cron pause, cron resume, http trust,
