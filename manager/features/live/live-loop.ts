@@ -267,7 +267,9 @@ export class LiveLoop {
 
   #record(line: ChangesLine, bytes: Buffer): void {
     this.#keep((history) => {
-      if (history.isFull(line.atMs)) this.#beginSegment(history, line.atMs);
+      // Only a whole state ends a gap.
+      const needsState = this.#gapFromMs !== undefined || history.isFull(line.atMs);
+      if (needsState) this.#beginSegment(history, line.atMs);
       else history.add(line, bytes);
       history.addEvents(line.events ?? []);
     });
