@@ -13,6 +13,7 @@ import { renewAdvice } from "../sites/certificates/status.ts";
 import { EDGE_REPORTS } from "../sites/edge-reports.ts";
 import { PROBLEMS } from "./feature.ts";
 import { clusterCertificateFindings } from "./nodes/certificates.ts";
+import { SILENT_ENGINES } from "./nodes/engine-faults.ts";
 import { PROBLEMS_VIEW } from "./source.ts";
 
 const GIB = 2 ** 30;
@@ -225,8 +226,8 @@ test("a failed backup shows its command's output only as evidence, until one suc
 
 test("an engine that stays silent is one problem, also when its node then goes down", async () => {
   const cluster = await ProblemCluster.withManagers();
-  const { silentEngines } = cluster.manager("a");
-  silentEngines.add("c").add("d");
+  const silentEngines = new Map(["c", "d"].map((id) => [id, new Map()]));
+  cluster.views.publish(SILENT_ENGINES, silentEngines, new AbortController().signal);
   await cluster.run(10);
   silentEngines.delete("c");
   await cluster.run(10);

@@ -7,6 +7,7 @@ import { silentLogger } from "../../../shared/util/logger.ts";
 import { ProblemCluster } from "../../../test/features/problems/problem-cluster.ts";
 import { HandTopics } from "../../../test/lib/hand-topics.ts";
 import { PROBLEMS } from "./feature.ts";
+import { SILENT_ENGINES } from "./nodes/engine-faults.ts";
 import { PROBLEMS_VIEW } from "./source.ts";
 import { CLOSED_PORTS } from "./tasks/closed-ports.ts";
 
@@ -29,7 +30,9 @@ test("the leader keeps a node's last reports without a session, and forgets them
     }
   }
   const known = () =>
-    [keeper.disks, keeper.silentEngines, views.read(CLOSED_PORTS)].map((one) => [...one.keys()]);
+    [keeper.disks, views.read(SILENT_ENGINES), views.read(CLOSED_PORTS)].map((one) => [
+      ...one.keys(),
+    ]);
   expect(known()).toEqual(Array(3).fill(["c", "d"]));
   await cluster.removeNode("d");
   expect(known()).toEqual(Array(3).fill(["c"]));

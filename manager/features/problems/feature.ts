@@ -12,7 +12,6 @@ import {
 } from "../../../shared/domain/verdict/problem.ts";
 import { TASKS_WITHOUT_VOLUMES_TOPIC } from "../../../shared/features/problems/disk-faults.ts";
 import { DISKS_TOPIC, type DiskList } from "../../../shared/features/problems/disks-topic.ts";
-import { SILENT_ENGINE_TOPIC } from "../../../shared/features/problems/engine-topic.ts";
 import { NEEDS_REBOOT_TOPIC } from "../../../shared/features/problems/reboot-topic.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
 import { conform, object, string } from "../../../shared/util/document.ts";
@@ -33,8 +32,8 @@ import { diskSicknessesOf } from "./evidence/disks.ts";
 import { EVIDENCE_ROUTES, listEvidence } from "./evidence/routes.ts";
 import { problemFamilies } from "./metrics.ts";
 import { differingStateFindings } from "./nodes/differing-states.ts";
-import { ENGINE_FAULTS } from "./nodes/engine-faults.ts";
-import { versionFindings } from "./nodes/node-checks.ts";
+import { ENGINE_FAULTS, engineFaultFindings, SILENT_ENGINES } from "./nodes/engine-faults.ts";
+import { engineFindings, versionFindings } from "./nodes/node-checks.ts";
 import { NEEDS_REBOOT } from "./nodes/reboots.ts";
 import { shutdownOrdersOf } from "./nodes/shutdown-orders.ts";
 import type { Symptoms } from "./nodes/sickness.ts";
@@ -85,12 +84,7 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
     if (disks.length > 0) keeper.noteDisks(nodeId, disks);
     examine(nodeId);
   });
-  const engines = topics.open(SILENT_ENGINE_TOPIC, (nodeId) => {
-    const reports = engines.reportsOf(nodeId);
-    if (reports?.size === 0) keeper.silentEngines.delete(nodeId);
-    else if (reports !== undefined) keeper.silentEngines.add(nodeId);
-    examine(nodeId);
-  });
+  keepReports(ports, SILENT_ENGINES, signal, (nodeId) => examine(nodeId));
   keepReports(ports, ENGINE_FAULTS, signal, (nodeId) => examine(nodeId));
   keepReports(ports, SILENT_MOUNTS, signal);
   keepReports(ports, FULL_MOUNTS, signal);
@@ -128,17 +122,14 @@ function followNodes(ports: ActingPorts, signal: AbortSignal): void {
   const symptomsOf = (nodeId: NodeId): Symptoms | undefined => {
     const disks = topic.reportsOf(nodeId)?.values();
     const shutsDown = shuttingDown.has(nodeId);
-    const isEngineSilent = keeper.silentEngines.has(nodeId);
+    const isEngineSilent = views.read(SILENT_ENGINES)?.has(nodeId) === true;
     const startsNothing = views.read(ENGINE_FAULTS)?.get(nodeId)?.has("processes") === true;
     const failingDisks = ports.store.view((tx) => diskSicknessesOf(tx, board, nodeId));
     return disks && { failingDisks, shutsDown, disks: [...disks], isEngineSilent, startsNothing };
   };
   const examine = followSickness(ports, symptomsOf, signal);
-  forgetRemovedNodes(ports.store, [keeper.disks, keeper.silentEngines, shuttingDown], signal);
-  signal.addEventListener("abort", () => {
-    keeper.disks.clear();
-    keeper.silentEngines.clear();
-  });
+  forgetRemovedNodes(ports.store, [keeper.disks, shuttingDown], signal);
+  signal.addEventListener("abort", () => keeper.disks.clear());
 }
 
 function statusOf(keeper: ProblemKeeper, store: Store): ProblemList {
@@ -170,6 +161,8 @@ function findingsFor(
 
 export const PROBLEMS: ManagerFeature = {
   problemChecks: [
+    engineFindings,
+    engineFaultFindings,
     frozenTaskFindings,
     fullMountFindings,
     oomKillNotices,

@@ -44,7 +44,6 @@ test("counts large services in turns, and misses no change between a count and i
     commits: new CommitWatch(),
     views: NO_VIEWS,
     outputs: new Map(),
-    silentEngines: new Set(),
   };
   let ledger = EMPTY_LEDGER;
   for (let now = 0; now < 70_000; now += 1_000) {

@@ -18,10 +18,8 @@ import type { CommitWatch } from "./evidence/commit-watch.ts";
 import { stalledWriteFindings } from "./evidence/commits.ts";
 import { withImpacts } from "./impact.ts";
 import { fewNotices, type Ledger, record } from "./ledger.ts";
-import { engineFaultFindings } from "./nodes/engine-faults.ts";
 import { diskFindings } from "./nodes/full-disks.ts";
 import { lostNodeFindings, untilNodeIsListed } from "./nodes/lost-nodes.ts";
-import { engineFindings } from "./nodes/node-checks.ts";
 import { unreachableFindings, withMargins } from "./nodes/quorum.ts";
 import { nodesNeedingReboot, withReboots } from "./nodes/reboots.ts";
 import { Patience } from "./patience.ts";
@@ -40,7 +38,6 @@ export interface Observations {
   readonly members: readonly RaftMember[];
   readonly commits: CommitWatch;
   readonly views: ViewReader;
-  readonly silentEngines: ReadonlySet<NodeId>;
   readonly outputs: ReadonlyMap<TaskId, TaskOutput>;
 }
 
@@ -164,7 +161,7 @@ export class Judge {
     seen: Observations,
     checked: readonly CheckedService[],
   ): ReturnType<Check> {
-    const { members, commits, silentEngines } = seen;
+    const { members, commits } = seen;
     const lost = lostNodeFindings(scene, this.#tally.down.keys(), checked, members);
     this.#lost = new Set(lost.flatMap(({ nodes }) => nodes.map(({ id }) => id)));
     return [
@@ -173,8 +170,6 @@ export class Judge {
       ...lost,
       ...unreachableFindings(scene, members),
       ...stalledWriteFindings(scene, commits),
-      ...engineFindings(scene, silentEngines),
-      ...engineFaultFindings(scene, silentEngines),
       ...diskFindings(scene, this.#disks),
       ...this.#checks.flatMap((check) => check(scene)),
     ];

@@ -79,7 +79,6 @@ const RESTORE_MS = 5_000;
 
 export class ProblemsLoop implements ProblemKeeper {
   readonly disks: Map<NodeId, readonly NodeDisk[]> = new Map();
-  readonly silentEngines: Set<NodeId> = new Set();
   readonly commits: CommitWatch = new CommitWatch();
   readonly #elections = new ElectionWatch();
   readonly #ports: ProblemsPorts;
@@ -320,8 +319,7 @@ export class ProblemsLoop implements ProblemKeeper {
       now = clock.now();
     }
     const { members } = consensus.status();
-    const { silentEngines, commits } = this;
-    const seen = { now, members, commits, views, silentEngines, outputs: outputs.known };
+    const seen = { now, members, commits: this.commits, views, outputs: outputs.known };
     this.#take(store.view((tx) => judge.pass(tx, seen)));
     outputs.want(judge.witnesses);
     this.#isSettled = judge.isSettled;

@@ -26,8 +26,6 @@ export interface KeptProblems {
 export interface ProblemKeeper extends ProblemSource {
   /** The nodes' last reports to this manager as a leader. */
   readonly disks: Map<NodeId, readonly NodeDisk[]>;
-  /** The nodes that have told this manager, as a leader, that their engine does not answer. */
-  readonly silentEngines: Set<NodeId>;
   readonly commits: CommitWatch;
   noteDisks(nodeId: NodeId, disks: readonly NodeDisk[]): void;
   copy(known: string): LedgerCopy;

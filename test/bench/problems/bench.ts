@@ -91,7 +91,6 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
         views: NO_VIEWS,
         outputs: new Map(),
         commits: new CommitWatch(),
-        silentEngines: new Set(),
       };
       for (let hasMore = true; hasMore; ) {
         turns.push(timed(() => (hasMore = store.view((tx) => judge.countAhead(tx)))));

@@ -7,7 +7,8 @@ import { silentLogger } from "../../../shared/util/logger.ts";
 import { HandTopics } from "../../lib/hand-topics.ts";
 
 /** `elect` begins a new term, which knows no reports. */
-export function startActingDuty(cluster, views = cluster.views) {
+export function startActingDuty(cluster) {
+  const { store, clock, views } = cluster;
   let topics: HandTopics;
   let term = new AbortController();
   onTestFinished(() => term.abort());
@@ -17,7 +18,6 @@ export function startActingDuty(cluster, views = cluster.views) {
     setMaxListeners(0, term.signal);
     topics = new HandTopics();
     views.publish(PROBLEMS_VIEW, cluster.manager("a"), term.signal);
-    const { store, clock } = cluster;
     const ports = { store, clock, views, logger: silentLogger, topics: topics.leader };
     PROBLEMS.actingDuty(ports, term.signal);
     cluster.failOver();

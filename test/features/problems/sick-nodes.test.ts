@@ -3,7 +3,6 @@ import { describe, expect, test } from "vitest";
 import { withUpdate } from "../../../manager/dispatcher/node-writes.ts";
 import { explainName } from "../../../manager/features/plan/why.ts";
 import { exhaustedPathOf } from "../../../manager/features/problems/nodes/sickness.ts";
-import { DutyViews } from "../../../manager/topics/duty-views.ts";
 import { sicknessOf } from "../../../shared/domain/nodes/node-sickness.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { DISKS_TOPIC } from "../../../shared/features/problems/disks-topic.ts";
@@ -26,7 +25,7 @@ const app = (Replicas = 1, spec = {}) => ({
 async function start() {
   const cluster = await ProblemCluster.withManagers();
   for (const id of ["c", "d"]) await cluster.setAvailability(id, "pause");
-  const { elect, topics } = startActingDuty(cluster, new DutyViews());
+  const { elect, topics } = startActingDuty(cluster);
   const report = (topic, id: string, row?: object) => {
     for (const { reports } of [DISKS_TOPIC, SILENT_ENGINE_TOPIC].map((one) => topics.of(one))) {
       if (!reports.has(id)) reports.set(id, new Map());

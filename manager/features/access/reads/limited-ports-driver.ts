@@ -202,7 +202,6 @@ function limitedViews(views: ViewReader, store: Store, rights: () => Rights): Vi
     onChange: (listener) => keeper.onChange(listener),
     disks: new Map(),
     commits: new CommitWatch(),
-    silentEngines: new Set(),
     noteDisks: closed,
     copy: closed,
   });

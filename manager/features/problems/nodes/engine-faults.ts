@@ -6,23 +6,27 @@ import { sicknessOf } from "../../../../shared/domain/nodes/node-sickness.ts";
 import type { Node } from "../../../../shared/domain/objects.ts";
 import type { NextStep } from "../../../../shared/domain/verdict/problem.ts";
 import type { EngineFault } from "../../../../shared/features/problems/engine-topic.ts";
-import { ENGINE_FAULTS_TOPIC } from "../../../../shared/features/problems/engine-topic.ts";
+import {
+  ENGINE_FAULTS_TOPIC,
+  SILENT_ENGINE_TOPIC,
+} from "../../../../shared/features/problems/engine-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import type { NodeId } from "../../../../shared/util/ids.ts";
 import { type Finding, nodeSubject, type Scene } from "../../../checks/finding.ts";
 import { type NodeReports, nodeReports } from "../../../checks/node-reports.ts";
 import { counted, reasonText } from "../../../checks/wording.ts";
 import { avoidanceOf, SICK_AFTER_MS } from "./sickness.ts";
 
+export const SILENT_ENGINES: NodeReports<object> = nodeReports(SILENT_ENGINE_TOPIC);
 export const ENGINE_FAULTS: NodeReports<EngineFault> = nodeReports(ENGINE_FAULTS_TOPIC);
 
 const FAULT_MS = SICK_AFTER_MS.processes;
 
 /** A node that is down, or whose engine is silent, has that problem instead. */
-export function engineFaultFindings(scene: Scene, silent: ReadonlySet<NodeId>): readonly Finding[] {
+export function engineFaultFindings(scene: Scene): readonly Finding[] {
+  const silent = scene.views.read(SILENT_ENGINES);
   return [...(scene.views.read(ENGINE_FAULTS) ?? [])].flatMap(([id, faults]) => {
     const node = scene.tx.get("node", id);
-    if (node === undefined || node.status.state === "down" || silent.has(id)) return [];
+    if (node === undefined || node.status.state === "down" || silent?.has(id)) return [];
     const [processes, rules] = [faults.get("processes"), faults.get("rules")];
     const base = { startedMs: scene.now - FAULT_MS, evidence: {}, services: [] };
     const about = { ...base, severity: "critical", nodes: [nodeSubject(node)] } as const;

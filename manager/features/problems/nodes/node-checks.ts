@@ -7,7 +7,6 @@ import { isOnNode, isWanted } from "../../../../shared/domain/task-state.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
 import { groupBy } from "../../../../shared/util/group-by.ts";
-import type { NodeId } from "../../../../shared/util/ids.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import {
   type Finding,
@@ -17,6 +16,7 @@ import {
   serviceSubject,
 } from "../../../checks/finding.ts";
 import { counted, namesOf } from "../../../checks/wording.ts";
+import { SILENT_ENGINES } from "./engine-faults.ts";
 import { avoidanceOf, SICK_AFTER_MS } from "./sickness.ts";
 
 const ENGINE_MS = SICK_AFTER_MS.engine;
@@ -25,8 +25,8 @@ const MAX_VERSION = 40;
 const MAX_VERSIONS = 5;
 
 /** If the engine's containers have ended too, the node is down and has that problem. */
-export function engineFindings(scene: Scene, silent: ReadonlySet<NodeId>): readonly Finding[] {
-  const nodes = [...silent]
+export function engineFindings(scene: Scene): readonly Finding[] {
+  const nodes = [...(scene.views.read(SILENT_ENGINES)?.keys() ?? [])]
     .flatMap((id) => scene.tx.get("node", id) ?? [])
     // The count goes on while a node is down, so that its return shows no green in between.
     .filter(
