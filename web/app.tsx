@@ -5,7 +5,7 @@ import { useEffect, useState } from "preact/hooks";
 import { routeOf } from "./address.ts";
 import { address, moment } from "./address-client.ts";
 import { session } from "./api-client.ts";
-import { Notices } from "./notices.tsx";
+import { missingPast, Notices } from "./notices.tsx";
 import { Empty } from "./parts/empty.tsx";
 import type { IconName } from "./parts/icon.tsx";
 import { clusterName, isStale, problems, verdict } from "./problems.ts";
@@ -115,7 +115,7 @@ export function App(): JSX.Element {
       <SideBar destinations={DESTINATIONS} current={shown?.title} />
       <Notices />
       <main id="view" tabIndex={-1}>
-        <Shown key={shown} view={shown} name={name} />
+        {missingPast() ?? <Shown key={shown} view={shown} name={name} />}
       </main>
       <TimelineStrip />
     </div>

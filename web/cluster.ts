@@ -43,8 +43,11 @@ export const connection: Signal<Connection> = signal({ kind: "loading" });
 export type PastState =
   | { readonly kind: "fetching" }
   | { readonly kind: "shown" }
+  | { readonly kind: "unrecorded" }
   | { readonly kind: "failed"; readonly reason: string };
 export const past: Signal<PastState> = signal({ kind: "fetching" });
+/** The list at the past moment that was loaded last. Undefined if none was recorded then. */
+export const pastProblemList: Signal<ProblemList | undefined> = signal(undefined);
 
 type Measured = keyof UsageTotals;
 const usage: Readonly<Record<Measured, Map<string, Signal<Usage | undefined>>>> = {

@@ -1,14 +1,17 @@
 /** Fills the signals of cluster.ts with the cluster's live state, or its state at a past moment. */
-import { computed, effect, type ReadonlySignal } from "@preact/signals";
-import type { LiveLine, UsageTotals } from "../shared/features/live/protocol.ts";
+import { batch, computed, effect, type ReadonlySignal } from "@preact/signals";
+import type { LiveLine, StateLine, UsageTotals } from "../shared/features/live/protocol.ts";
 import type { Instant } from "../shared/util/clock.ts";
+import { messageOf } from "../shared/util/errors.ts";
 import { moment } from "./address-client.ts";
-import { api, openStream, session } from "./api-client.ts";
+import { ApiError, api, openStream, session } from "./api-client.ts";
 import {
   connection,
   hasLeader,
   now,
+  type PastState,
   past,
+  pastProblemList,
   problemList,
   recentEvents,
   showAll,
@@ -28,6 +31,8 @@ const REFUSED_MS = 10_000;
 /** The page fetches a past state only after a drag over the timeline has rested this long. */
 const SETTLE_MS = 120;
 
+/** The status for a time that the manager has no record of. */
+const OUT_OF_RANGE = 400;
 const NOT_MEASURED: UsageTotals = { nodes: {}, services: {} };
 
 type UsageLine = Extract<LiveLine, { kind: "usage" }>;
@@ -156,6 +161,7 @@ function draw(): void {
 }
 
 function showLive(): void {
+  pastProblemList.value = undefined;
   showAll(live.tables);
   shownUsage = undefined;
   draw();
@@ -174,16 +180,21 @@ function showPast(at: Instant): () => void {
 }
 
 async function fetchPast(at: Instant, signal: AbortSignal): Promise<void> {
+  const then = new LiveObjects();
+  const show = (state: PastState, line?: StateLine): void =>
+    batch(() => {
+      if (line !== undefined) then.replace(line.state);
+      showAll(then.tables);
+      showUsage(line?.usage ?? NOT_MEASURED);
+      pastProblemList.value = line?.problems;
+      shownAt.value = at;
+      past.value = state;
+    });
   try {
-    const line = await api("GET", `/skep/v1/live/at?time=${at}`, { signal });
-    const then = new LiveObjects();
-    then.replace(line.state);
-    showAll(then.tables);
-    showUsage(line.usage ?? NOT_MEASURED);
-    shownAt.value = at;
-    past.value = { kind: "shown" };
+    show({ kind: "shown" }, await api("GET", `/skep/v1/live/at?time=${at}`, { signal }));
   } catch (error) {
     if (signal.aborted) return;
-    past.value = { kind: "failed", reason: error instanceof Error ? error.message : String(error) };
+    const isRefused = error instanceof ApiError && error.status === OUT_OF_RANGE;
+    show(isRefused ? { kind: "unrecorded" } : { kind: "failed", reason: messageOf(error) });
   }
 }

@@ -2,8 +2,9 @@
 import type { JSX } from "preact";
 import { formatDuration } from "../shared/util/duration.ts";
 import { moment, setParams } from "./address-client.ts";
-import { connection, hasLeader, now, past } from "./cluster.ts";
+import { connection, hasLeader, now, past, pastProblemList } from "./cluster.ts";
 import { formatMoment } from "./format.ts";
+import { Empty } from "./parts/empty.tsx";
 
 export function Notices(): JSX.Element {
   return (
@@ -39,11 +40,27 @@ function Past(): JSX.Element | null {
       <strong>{formatMoment(at)}</strong>
       {state.kind === "fetching" && "Loading…"}
       {state.kind === "shown" && "This is the cluster as it was then."}
-      {state.kind === "failed" && state.reason}
+      {state.kind === "shown" && !pastProblemList.value && " Its problems were not recorded."}
       <button type="button" onClick={() => setParams({ at: undefined })}>
         Back to now
       </button>
     </p>
+  );
+}
+
+/** Returns what stands in for every view, if the page has nothing of the moment that it should show. */
+export function missingPast(): JSX.Element | undefined {
+  const [at, state] = [moment.value, past.value];
+  if (at === undefined) return undefined;
+  if (state.kind === "failed")
+    return <Empty title="This time could not be loaded">{state.reason}</Empty>;
+  if (state.kind !== "unrecorded") return undefined;
+  return (
+    <Empty icon="timeline" title="Nothing is recorded for this time">
+      {at > now.peek()
+        ? "It is in the future."
+        : "The strip below is hatched where this manager has no record."}
+    </Empty>
   );
 }
 

@@ -2,27 +2,27 @@
 
 import { computed, type ReadonlySignal } from "@preact/signals";
 import { noticesOf, type ShownNotice } from "../shared/domain/verdict/notices.ts";
-import { type Problem, SEVERITIES } from "../shared/domain/verdict/problem.ts";
+import type { Problem, ProblemList } from "../shared/domain/verdict/problem.ts";
 import { moment } from "./address-client.ts";
-import { connection, hasLeader, nodes, past, problemList, services, shownAt } from "./cluster.ts";
+import {
+  connection,
+  hasLeader,
+  nodes,
+  past,
+  pastProblemList,
+  problemList,
+  services,
+  shownAt,
+} from "./cluster.ts";
 import type { ServiceRow } from "./service-state.ts";
 import { rowOf } from "./standings.ts";
-import { type ClusterVerdict, clusterVerdict, lastedAt } from "./verdict.ts";
-import { fetchedFromMs, timeline, timelineProblems } from "./views/timeline/timeline-client.ts";
-import { isRecorded } from "./views/timeline/window.ts";
+import { type ClusterVerdict, clusterVerdict } from "./verdict.ts";
 import { seesPart } from "./visitor-client.ts";
 
-const known: ReadonlySignal<readonly Problem[] | undefined> = computed(() => {
-  const at = moment.value;
-  if (at === undefined) return problemList.value?.problems;
-  const record = timeline.value;
-  if (record === undefined || !isRecorded(record, at) || past.value.kind === "failed")
-    return undefined;
-  if (at < fetchedFromMs.value) return undefined;
-  return timelineProblems.value
-    .filter((problem) => lastedAt(problem, at))
-    .sort((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
-});
+/** The list that the managers had at the shown moment. */
+const list: ReadonlySignal<ProblemList | undefined> = computed(() =>
+  moment.value === undefined ? problemList.value : pastProblemList.value,
+);
 
 /** True if the page should show the present, but can show only the last known state. */
 export const isStale: ReadonlySignal<boolean> = computed(
@@ -30,13 +30,12 @@ export const isStale: ReadonlySignal<boolean> = computed(
 );
 
 /** The critical problems come first. */
-export const problems: ReadonlySignal<readonly Problem[]> = computed(() => known.value ?? []);
+export const problems: ReadonlySignal<readonly Problem[]> = computed(
+  () => list.value?.problems ?? [],
+);
 
-/** The history does not record them. */
 export const notices: ReadonlySignal<readonly ShownNotice[]> = computed(() =>
-  moment.value === undefined && problemList.value
-    ? noticesOf({ ...problemList.value, atMs: shownAt.value })
-    : [],
+  list.value ? noticesOf({ ...list.value, atMs: shownAt.value }) : [],
 );
 
 /** It follows the tasks only once a second, because rows and numbers that flicker can't be read. */
@@ -52,19 +51,18 @@ function verdictWith(hasLeader: boolean): ClusterVerdict {
   const stacks = seesPart.value
     ? [...new Set(services.peekAll().flatMap(({ stack }) => stack ?? []))]
     : undefined;
-  const facts = { problems: known.value, hasLeader, nodes: nodes.all.value, stacks };
+  const facts = { problems: list.value?.problems, hasLeader, nodes: nodes.all.value, stacks };
   return clusterVerdict({ ...facts, services: verdicts, notices: notices.value });
 }
 
 export const verdict: ReadonlySignal<ClusterVerdict> = computed(() => {
+  // A manager that has just started, or has just been elected, may not have found them all yet.
+  const isSettling = list.value?.settling === true && problems.value.length === 0;
   if (moment.value !== undefined) {
-    // A record from before an upgrade has no problems, so the past is never "all is well".
-    const then = verdictWith(true);
-    return then.kind === "ok" ? { ...then, text: "No problem recorded" } : then;
+    if (past.value.kind === "unrecorded") return { kind: "unknown", text: "Not recorded" };
+    return isSettling ? { kind: "unknown", text: "Checking…" } : verdictWith(true);
   }
   const { kind } = connection.value;
-  // A manager that has just started, or has just been elected, may not have found them all yet.
-  const isSettling = problemList.value?.settling === true && problems.value.length === 0;
   // The list may arrive a frame before the objects are shown.
   const isEmpty = nodes.ids.value.length === 0 && problems.value.length === 0;
   const isChecking = problemList.value === undefined || isSettling || isEmpty;

@@ -378,7 +378,7 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
     for (const code of [11, 22])
       await page
         .locator(".events")
-        .getByText(new RegExp(`\\b${code}\\b\\)?$`))
+        .getByText(new RegExp(`exit\\D*${code}`))
         .first()
         .waitFor();
   });

@@ -1,14 +1,16 @@
 /** The timeline view shows how long each problem lasted, and lists the events, newest first. */
 import { type Signal, signal } from "@preact/signals";
 import type { JSX } from "preact";
+import { useState } from "preact/hooks";
 import {
   TIMELINE_KINDS,
   type TimelineEvent,
   type TimelineKind,
 } from "../../shared/features/live/protocol.ts";
 import { here, moment, query } from "../address-client.ts";
-import { formatMoment } from "../format.ts";
+import { formatMoment, shortDigests } from "../format.ts";
 import { Card } from "../parts/card.tsx";
+import { Sentences } from "../parts/command.tsx";
 import { Empty } from "../parts/empty.tsx";
 import { PageHeader } from "../parts/page-header.tsx";
 import { Table } from "../parts/table.tsx";
@@ -31,7 +33,11 @@ export function TimelineView(): JSX.Element {
   const matches = (text: string): boolean =>
     words.every((word) => text.toLowerCase().includes(word));
   const events = withoutEchoes(timeline.value?.events ?? []).filter(
-    (event) => !hidden.value.has(event.kind) && matches(`${event.text} ${detailsOf(event)}`),
+    (event) =>
+      !hidden.value.has(event.kind) &&
+      matches(
+        [event.text, detailsOf(event), ...(event.parts ?? []).map(({ text }) => text)].join(" "),
+      ),
   );
   const problems = timelineProblems.value.filter(({ title, cause }) =>
     matches(`${title} ${cause}`),
@@ -102,22 +108,49 @@ function Events({ events }: { readonly events: readonly TimelineEvent[] }): JSX.
       {events.toReversed().map((event) => (
         <tr key={event.id} class={momentAfter(event) > at ? "later" : undefined}>
           <td>
-            <a
-              href={here({ at: String(momentAfter(event)) })}
-              aria-current={momentAfter(event) === at ? "time" : undefined}
-              title="Show the cluster at this moment"
-            >
-              {formatMoment(event.atMs)}
-            </a>
+            <Time event={event} />
           </td>
           <td class="muted">
             <i data-kind={event.kind} /> {KIND_NAMES[event.kind][0]}
           </td>
           <td>
             <EventText event={event} linksToPast />
+            <Parts event={event} />
           </td>
         </tr>
       ))}
     </Table>
+  );
+}
+
+function Time({ event }: { readonly event: Pick<TimelineEvent, "atMs"> }): JSX.Element {
+  return (
+    <a
+      href={here({ at: String(momentAfter(event)) })}
+      aria-current={momentAfter(event) === moment.value ? "time" : undefined}
+      title="Show the cluster at this moment"
+    >
+      {formatMoment(event.atMs)}
+    </a>
+  );
+}
+
+/** Opens a row that stands for several events. */
+function Parts({ event }: { readonly event: TimelineEvent }): JSX.Element | null {
+  const { parts = [], count = parts.length } = event;
+  const [isOpen, setOpen] = useState(false);
+  if (parts.length < 2) return null;
+  return (
+    <details onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary class="detail">
+        {parts.length < count ? `${parts.length} of the ${count}` : `All ${count}`} events
+      </summary>
+      {isOpen &&
+        parts.toReversed().map((part, at) => (
+          <div key={at}>
+            <Time event={part} /> <Sentences text={shortDigests(part.text)} />
+          </div>
+        ))}
+    </details>
   );
 }

@@ -17,6 +17,7 @@ import {
   type TimelineEvent,
 } from "../../../shared/features/live/protocol.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
+import { lastedAt } from "../../../web/verdict.ts";
 import { answerGet, fakeLogs, fakeSearch, logLine } from "./fake-api.ts";
 import { FakeCluster, fakeHistory } from "./fake-cluster.ts";
 import { answerSkepGet } from "./fake-service-api.ts";
@@ -254,7 +255,12 @@ export class FakePage {
     if (pathname === "/api/skep/v1/live/at") {
       const time = Number(searchParams.get("time"));
       const found = this.#past.findLast(({ atMs }) => atMs <= time) ?? this.#past[0];
-      return sendJson(response, 200, this.#stateLine(time, found?.state ?? this.cluster.state()));
+      const line = this.#stateLine(time, found?.state ?? this.cluster.state());
+      const problems = this.#problems.filter((problem) => lastedAt(problem, time));
+      return sendJson(response, 200, {
+        ...line,
+        problems: { cluster: "production", atMs: time, problems },
+      });
     }
     if (pathname === "/api/skep/v1/live/timeline")
       return sendJson(response, 200, this.#timeline(searchParams));

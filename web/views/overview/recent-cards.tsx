@@ -2,12 +2,13 @@
 import type { JSX } from "preact";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatAddress } from "../../address.ts";
-import { link } from "../../address-client.ts";
+import { link, moment } from "../../address-client.ts";
 import { shownAt } from "../../cluster.ts";
 import { formatMoment, shortDigests } from "../../format.ts";
 import { Card } from "../../parts/card.tsx";
 import { Icon } from "../../parts/icon.tsx";
 import { EventText } from "../timeline/event-text.tsx";
+import { eventsUntil } from "../timeline/window.ts";
 import { latestDeploys } from "./summary.ts";
 import type { Week } from "./week-client.ts";
 
@@ -16,7 +17,9 @@ const MOST_SOLVED = 4;
 
 export function DeploysCard({ week }: { readonly week: Week }): JSX.Element {
   const at = shownAt.value;
-  const deploys = latestDeploys(week.events.filter(({ atMs }) => atMs <= at));
+  const deploys = latestDeploys(
+    moment.value === undefined ? week.events : eventsUntil(week.events, at),
+  );
   return (
     <Card title="Latest deploys" aside={<a href={link("/timeline")}>Timeline</a>} flush>
       <ul class="entries">

@@ -2,7 +2,6 @@
 import { computed, effect, type ReadonlySignal, type Signal, signal } from "@preact/signals";
 import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import type { Timeline } from "../../../shared/features/live/protocol.ts";
-import type { Instant } from "../../../shared/util/clock.ts";
 import { moment, setParams } from "../../address-client.ts";
 import { api, session } from "../../api-client.ts";
 import { connection, now, problemList, recentEvents } from "../../cluster.ts";
@@ -46,11 +45,6 @@ export const timeline: ReadonlySignal<Timeline | undefined> = computed(() => {
   if (fetched.value === undefined) return undefined;
   return withNewEvents(fetched.value.timeline, fetched.value.window, recentEvents.value);
 });
-
-/** The fetched timeline says nothing about the time before this. */
-export const fetchedFromMs: ReadonlySignal<Instant> = computed(
-  () => fetched.value?.window.fromMs ?? 0,
-);
 
 /** The problems of the shown period, ended or not. */
 export const timelineProblems: ReadonlySignal<readonly Problem[]> = computed(() =>

@@ -3,6 +3,7 @@ import type { Timeline, TimelineEvent } from "../../../shared/features/live/prot
 import { liveProblem } from "../../testing.ts";
 import {
   bucketOf,
+  eventsUntil,
   gapsIn,
   positionOf,
   spanStyle,
@@ -110,4 +111,14 @@ test("an update that starts right after its spec is one line, and one that waite
   expect(withoutEchoes([noted, started(20)])).toEqual([noted]);
   expect(withoutEchoes([noted, started(60_000)])).toHaveLength(2);
   expect(withoutEchoes([started(20)])).toHaveLength(1);
+});
+
+test("a merged event tells nothing of what came after the shown moment", () => {
+  const parts = [
+    { atMs: 10, text: "web was scaled to 3" },
+    { atMs: 20, text: "web was scaled to 0" },
+  ];
+  const merged = { id: "a", kind: "deploy", atMs: 10, lastMs: 20, count: 2, text: "both", parts };
+  const textsAt = (at: number) => eventsUntil([merged], at).map(({ text }) => text);
+  expect([9, 15, 20].map(textsAt)).toEqual([[], ["web was scaled to 3"], ["both"]]);
 });

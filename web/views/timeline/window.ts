@@ -47,8 +47,21 @@ export function windowOf(wanted: Range, now: Instant, at: Instant | undefined): 
 const GROUPED_MS = 200;
 
 /** Returns a moment at which the recorded state already includes the event's change. */
-export function momentAfter({ atMs }: TimelineEvent): Instant {
+export function momentAfter({ atMs }: Pick<TimelineEvent, "atMs">): Instant {
   return atMs + GROUPED_MS;
+}
+
+/** Returns the events up to a moment. A merged one is its last part until then, and says nothing of later ones. */
+export function eventsUntil(
+  events: readonly TimelineEvent[],
+  at: Instant,
+): readonly TimelineEvent[] {
+  return events.flatMap((event) => {
+    const { id, kind, service, parts, atMs, lastMs = atMs } = event;
+    if (lastMs <= at) return event;
+    const part = parts?.findLast((one) => one.atMs <= at);
+    return part === undefined ? [] : { ...part, id, kind, ...(service && { service }) };
+  });
 }
 
 /** Returns the position of a moment, from 0 at the window's start to 1 at its end. */
