@@ -53,7 +53,7 @@ export function LogControls(props: LogControlsProps): JSX.Element {
         }
       >
         <Download {...props} />
-        {moment.value === undefined && (
+        {moment.value === undefined && params["until"] === undefined && (
           <button
             type="button"
             aria-pressed={follows.value}

@@ -33,7 +33,7 @@ interface ActionFormProps {
 
 export type FormFrame = Pick<ActionFormProps, "findConflict" | "close">;
 
-const OVERTAKEN = "Another change came in between, since you opened this dialog.";
+const OVERTAKEN = "Another change was made while this dialog was open.";
 
 export function ActionForm(props: ActionFormProps): JSX.Element {
   const { title, explanation, submit, disabled = false, run, close, progress, children } = props;

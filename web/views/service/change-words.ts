@@ -22,7 +22,7 @@ const FIELDS: ReadonlyMap<string, string> = new Map(
 /** Words a list like "Image a → b, Env, RestartPolicy" as "image a → b, environment, restart policy". */
 export function changeWords(fields: string): string {
   return shortDigests(fields).replace(
-    /(^|, )([A-Z][A-Za-z]*)(?=$|[, ])/g,
+    /(^|[,:] )([A-Z][A-Za-z]*)(?=$|[, ])/g,
     (_, before: string, name: string) =>
       before + (FIELDS.get(name) ?? name.replace(/(?<=[a-z])(?=[A-Z])/g, " ").toLowerCase()),
   );

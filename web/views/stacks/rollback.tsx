@@ -47,7 +47,11 @@ export function RollBack({ stack, path, versions: first, close }: RollBackProps)
   };
   const findConflict = async (): Promise<Conflict> => {
     const now = await api("GET", `${path}/history`);
-    const news = now.filter((one) => !versions.some((old) => isSame(old, one)));
+    // Other commands change the newest version under its number, so the times decide.
+    const seenMs = Date.parse(versions[0]?.CreatedAt ?? "");
+    const news = now.filter((one, at) =>
+      at === 0 ? !isSame(one, versions[0]) : Date.parse(one.CreatedAt) > seenMs,
+    );
     return { changes: <NewVersions versions={news} />, accept: () => setVersions(now) };
   };
   return (
