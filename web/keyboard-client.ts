@@ -44,7 +44,7 @@ export function followKeys(): void {
 
 /**
  * Handles Escape, unless a dialog does. Each press does the first of these that applies: it leaves
- * the focused field, closes the details, ends the filter, or returns from the past to the live view.
+ * the focused field, closes the details, ends the filter, or returns from the past.
  */
 function leave(): void {
   if (document.querySelector("dialog[open]") !== null) return;

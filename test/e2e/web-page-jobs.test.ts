@@ -283,7 +283,7 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
     expect(await node.first().evaluate((link) => link.getClientRects().length)).toBe(1);
     await shoot("service on a phone");
     await open("/services");
-    await page.getByRole("row", { name: /^shop.* \d[\d.]* ?[kKM]i?B$/ }).waitFor();
+    await page.getByRole("row", { name: /^shop.* \d[\d.]* ?[kKM]i?B memory$/ }).waitFor();
     await shoot("services on a phone");
     await open("/usage");
     const memory = await page.getByRole("button", { name: "Memory used" }).boundingBox();
@@ -316,9 +316,13 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
   });
 
   test("shows each moment of an outage as skep status has told it", async () => {
-    const fault = join(cluster.folder, "fault");
-    const script = `until [ -e ${fault} ]; do sleep 0.2; done; echo "broken: $(cat ${fault})"; exit $(cat ${fault})`;
-    await create("site", script, "--replicas", "2", "--restart-delay", "2s");
+    const folder = join(cluster.folder, "faults");
+    const fault = join(folder, "code");
+    mkdirSync(folder);
+    const script =
+      "until code=$(cat /run/faults/code 2>/dev/null); do sleep 0.2; done; echo broken: $code; exit $code";
+    const mount = `type=bind,src=${folder},dst=/run/faults,readonly`;
+    await create("site", script, "--replicas", "2", "--restart-delay", "2s", "--mount", mount);
     const status = async () => {
       const { problems } = JSON.parse((await cluster.first.skep("status", "--json")).stdout);
       return problems.map((one) => `${one.severity}: ${headingOf(one)}`);
@@ -335,7 +339,7 @@ describe.skipIf(unavailable("docker", "chromium"))("working with the web page", 
         moments.push({ atMs, said });
         return isEnough(said);
       };
-      await expect.poll(record, { timeout: 150_000 }).toBe(true);
+      await expect.poll(record, { timeout: 100_000 }).toBe(true);
     };
     const isDown = (said: string[]) => said.some((line) => line.startsWith("critical"));
     await expect.poll(() => docker("service", "ls", "-f", "name=site")).toContain("2/2");

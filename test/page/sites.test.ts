@@ -33,6 +33,14 @@ describe.skipIf(unavailable("chromium"))("the page's sites", () => {
     expect(await seriousProblems(page)).toEqual([]);
   });
 
+  test("show their certificates on a phone too", async () => {
+    const desk = page.viewportSize();
+    await page.setViewportSize({ width: 375, height: 740 });
+    const { x, width } = await page.getByText("Expires in 54 d").first().boundingBox();
+    await page.setViewportSize(desk);
+    expect(x + width).toBeLessThan(375);
+  });
+
   test("lead to the service, which links to its addresses", async () => {
     await page.getByLabel("Find sites").fill("/api");
     await expect.poll(rows).toEqual([expect.stringMatching(/5% to the canary.*Expires in 54 d/)]);

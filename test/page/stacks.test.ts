@@ -34,7 +34,7 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
 
   test("shows a crashing service in red although its task runs, and charts its requests", async () => {
     await open("/services/shop_web");
-    await page.locator("[data-service-state=critical]").getByText("Degraded").waitFor();
+    await page.locator("[data-service-state=critical]").getByText("Down").waitFor();
     await region("Problems").getByText("FATAL cannot serve").waitFor();
     await region("Activity").getByText("Errors (5xx)").waitFor();
   });
@@ -123,7 +123,10 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     await press("Run now");
     await page.locator("[aria-label='Run now: shop_export']:focus").waitFor();
     expect(server.calls).toEqual([
-      { path: "/skep/v1/services/job-export/run?warnings=1&guard=refuse", body: {} },
+      {
+        path: "/skep/v1/services/job-export/run?warnings=1&guard=refuse",
+        body: { Seen: expect.any(Number) },
+      },
     ]);
     await page.getByRole("link", { name: "shop_export", exact: true }).click();
     await region("Runs").getByText("exit code 2").waitFor();

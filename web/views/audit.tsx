@@ -1,5 +1,5 @@
 /** `/audit` lists who changed what, who entered a task, and who was refused. */
-import { Sentences } from "../parts/command.tsx";
+
 import type { JSX } from "preact";
 import { AUDIT_PATH, type AuditEntry, type AuditReport } from "../../shared/features/audit/api.ts";
 import { detailsOf, headlineOf } from "../../shared/features/audit/words.ts";
@@ -8,6 +8,7 @@ import { moment } from "../address-client.ts";
 import { formatCount } from "../format.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Card } from "../parts/card.tsx";
+import { Sentences } from "../parts/command.tsx";
 import { Empty } from "../parts/empty.tsx";
 import { PageHeader } from "../parts/page-header.tsx";
 import { Table } from "../parts/table.tsx";

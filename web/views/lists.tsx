@@ -1,5 +1,5 @@
 /** What the lists of stacks, services, routes, volumes and schedules have in common. */
-import { Sentences } from "../parts/command.tsx";
+
 import type { ComponentChildren, JSX } from "preact";
 import { useState } from "preact/hooks";
 import type { ProblemKind } from "../../shared/domain/verdict/problem.ts";
@@ -8,6 +8,7 @@ import { formatDuration } from "../../shared/util/duration.ts";
 import { link, moment, query } from "../address-client.ts";
 import { now } from "../cluster.ts";
 import { formatCount, formatMoment } from "../format.ts";
+import { Sentences } from "../parts/command.tsx";
 import { Empty } from "../parts/empty.tsx";
 import { ProblemCards } from "../parts/problem-card.tsx";
 import { problems } from "../problems.ts";

@@ -1,5 +1,5 @@
 /** The view of one node: its state, its load, its tasks and what machine it is. */
-import { Sentences } from "../parts/command.tsx";
+
 import type { JSX } from "preact";
 import type { LiveNode } from "../../shared/features/live/protocol.ts";
 import { formatShortBytes } from "../../shared/util/size.ts";
@@ -9,6 +9,7 @@ import { formatCount, formatShare } from "../format.ts";
 import { nodeState, roleOf } from "../node-state.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Card } from "../parts/card.tsx";
+import { Sentences } from "../parts/command.tsx";
 import { Empty } from "../parts/empty.tsx";
 import { Stat, Stats } from "../parts/facts.tsx";
 import { Meter } from "../parts/meter.tsx";

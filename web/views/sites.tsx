@@ -1,5 +1,5 @@
 /** `/sites` lists the sites' routes with their certificates, and the edges. */
-import { Sentences } from "../parts/command.tsx";
+
 import type { JSX } from "preact";
 import type {
   EdgeStatus,
@@ -12,6 +12,7 @@ import { now } from "../cluster.ts";
 import { formatCount, formatMoment } from "../format.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Card } from "../parts/card.tsx";
+import { Sentences } from "../parts/command.tsx";
 import { Empty } from "../parts/empty.tsx";
 import { PageHeader } from "../parts/page-header.tsx";
 import { Table } from "../parts/table.tsx";

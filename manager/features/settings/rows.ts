@@ -1,6 +1,6 @@
 /** Makes the rows of one group of settings, and words their values. */
 
-import { type Setting, type SettingGroup } from "../../../shared/domain/api/settings-report.ts";
+import type { Setting, SettingGroup } from "../../../shared/domain/api/settings-report.ts";
 import type { Labels } from "../../../shared/domain/spec.ts";
 import { labelsWithoutValues } from "../../../shared/domain/specs/private-fields.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";

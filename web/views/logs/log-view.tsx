@@ -1,11 +1,12 @@
 /** Shows the log of a service or task, with the controls that filter it. */
-import { Sentences } from "../../parts/command.tsx";
+
 import { useSignal } from "@preact/signals";
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { address, link, moment, setParams } from "../../address-client.ts";
 import { taskName, tasks } from "../../cluster.ts";
 import { formatCount, formatMoment } from "../../format.ts";
+import { Sentences } from "../../parts/command.tsx";
 import { Empty } from "../../parts/empty.tsx";
 import type { LogClient } from "./log-client.ts";
 import { LogControls } from "./log-controls.tsx";

@@ -1,5 +1,5 @@
 /** Shows a node's disks, network and evidence. The live state lacks them, so the page asks. */
-import { Sentences } from "../../parts/command.tsx";
+
 import type { JSX } from "preact";
 import type { KnownPath } from "../../../shared/contract/lookup.ts";
 import { type EvidenceState, evidenceLines } from "../../../shared/domain/verdict/evidence.ts";
@@ -11,6 +11,7 @@ import { moment } from "../../address-client.ts";
 import type { AnswerAt } from "../../api-client.ts";
 import { Badge } from "../../parts/badge.tsx";
 import { Card } from "../../parts/card.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Fact, Facts, Stat } from "../../parts/facts.tsx";
 import { Meter } from "../../parts/meter.tsx";
 import type { Tone } from "../../service-state.ts";

@@ -1,11 +1,12 @@
 /** Shows how a service's task failed last, with the end of that task's log. */
-import { Sentences } from "../../parts/command.tsx";
+
 import type { JSX } from "preact";
 import { useEffect, useMemo } from "preact/hooks";
 import type { LiveTask } from "../../../shared/features/live/protocol.ts";
 import { link } from "../../address-client.ts";
 import { nodes, now, shownAt, taskName } from "../../cluster.ts";
 import { Card } from "../../parts/card.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { Ago, NodeLink } from "../lists.tsx";
 import { LogClient } from "../logs/log-client.ts";
 import { failureText } from "./task-words.ts";

@@ -1,5 +1,5 @@
 /** Shows how a service with `skep.scale` follows its load, as `skep why` does, and charts both. */
-import { Sentences } from "../../parts/command.tsx";
+
 import type { JSX } from "preact";
 import { useMemo } from "preact/hooks";
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
@@ -7,6 +7,7 @@ import type { ScaleDetails } from "../../../shared/features/autoscale/scale-repo
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { setParams } from "../../address-client.ts";
 import { Card } from "../../parts/card.tsx";
+import { Sentences } from "../../parts/command.tsx";
 import { useAnswer } from "../answer-client.ts";
 import { useLineChart } from "../usage/chart-client.ts";
 

@@ -85,7 +85,9 @@ function Row({ state }: { readonly state: ServiceRow }): JSX.Element {
               <span class="wide-only">runs</span> <Ago at={nextRunMs} from={shownAt.value} />
             </span>
           ))}
-        {bytes !== undefined && <div class="detail narrow-only">{formatShortBytes(bytes)}</div>}
+        {bytes !== undefined && (
+          <div class="detail narrow-only">{formatShortBytes(bytes)} memory</div>
+        )}
       </td>
       <td class="wide-only">
         <Addresses of={[service]} most={2} otherwise={<None />} />

@@ -62,7 +62,7 @@ export function Update({ seen, frame, replacement }: ServiceFormProps): JSX.Elem
           }}
         />
       </label>
-      <fieldset class="variables">
+      <fieldset class="env-rows">
         <legend>Environment</legend>
         {rows.map(([name, value]) => (
           <Row key={name} name={name} value={value} set={(text) => edit(name, text)}>

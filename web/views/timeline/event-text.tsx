@@ -1,11 +1,12 @@
 /** Shows what happened in an event, and for a deploy what it changed and who made it. */
-import { Sentences } from "../../parts/command.tsx";
+
 import type { JSX } from "preact";
 import type { TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatAddress } from "../../address.ts";
 import { services } from "../../cluster.ts";
 import { shortDigests } from "../../format.ts";
+import { Sentences } from "../../parts/command.tsx";
 import { describeChanges } from "./changes.ts";
 import { momentAfter } from "./window.ts";
 
