@@ -3474,6 +3474,8 @@ export namespace skep {
 
             usesJson: Uint8Array;
 
+            logins: string[];
+
             static encode(message: skep.v1.DeployedVariables.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.DeployedVariables & skep.v1.DeployedVariables.$Shape;
@@ -3486,6 +3488,8 @@ export namespace skep {
                 values?: (skep.v1.Variable.$Properties[]|null);
 
                 usesJson?: (Uint8Array|null);
+
+                logins?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }

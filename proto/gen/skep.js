@@ -10593,6 +10593,7 @@ export const skep = $root.skep = (() => {
 
             const DeployedVariables = function (properties) {
                 this.values = [];
+                this.logins = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -10602,6 +10603,8 @@ export const skep = $root.skep = (() => {
             DeployedVariables.prototype.values = $util.emptyArray;
 
             DeployedVariables.prototype.usesJson = $util.newBuffer([]);
+
+            DeployedVariables.prototype.logins = $util.emptyArray;
 
             DeployedVariables.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -10615,6 +10618,9 @@ export const skep = $root.skep = (() => {
                         $root.skep.v1.Variable.encode(message.values[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), _depth + 1).ldelim();
                 if (message.usesJson != null && $Object.hasOwnProperty.call(message, "usesJson") && message.usesJson.length)
                     writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.usesJson);
+                if (message.logins != null && message.logins.length)
+                    for (let i = 0; i < message.logins.length; ++i)
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.logins[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -10663,6 +10669,14 @@ export const skep = $root.skep = (() => {
                                 message.usesJson = value;
                             else
                                 delete message.usesJson;
+                            continue;
+                        }
+                    case 3: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.logins && message.logins.length))
+                                message.logins = [];
+                            message.logins.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -235,7 +235,7 @@ function checkUpdate(stored: ServiceSpec, spec: ServiceSpec): void {
 }
 
 /** A service of the stack that the request lacks takes the new files with the others. */
-export function follower(
+function follower(
   { outcome }: StackWrite,
   stored: Service,
   files: readonly StackFile[],

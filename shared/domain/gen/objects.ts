@@ -2943,6 +2943,8 @@ export function decodeStackNetwork(wire: skep.v1.StackNetwork.$Properties): Stac
 export interface DeployedVariables {
   readonly values: readonly Variable[];
   readonly uses: VariableUses;
+  /** those whose deploys have brought `uses`, without admins */
+  readonly logins: readonly string[];
 }
 
 export function encodeDeployedVariables(value: DeployedVariables): skep.v1.DeployedVariables.$Properties {
@@ -2950,6 +2952,7 @@ export function encodeDeployedVariables(value: DeployedVariables): skep.v1.Deplo
     usesJson: jsonBytes(value.uses),
   };
   if (value.values.length > 0) wire.values = value.values.map(encodeVariable);
+  if (value.logins.length > 0) wire.logins = value.logins.slice();
   return wire;
 }
 
@@ -2957,6 +2960,7 @@ export function decodeDeployedVariables(wire: skep.v1.DeployedVariables.$Propert
   const value: Draft<DeployedVariables> = {
     values: decodeList(wire.values, decodeVariable),
     uses: parseJsonBytes<VariableUses>(wire.usesJson, "uses"),
+    logins: decodeList(wire.logins),
   };
   return value;
 }

@@ -11,6 +11,7 @@ import type {
   Secret,
   Service,
   StackVariables,
+  StackVersion,
 } from "../../../../shared/domain/objects.ts";
 import { object } from "../../../../shared/util/document.ts";
 import type { ClientWrite, ServiceCheck } from "../../../api/feature.ts";
@@ -25,7 +26,13 @@ import { argumentsOf, checkRequest } from "./actions.ts";
 import { judgeFileUsers } from "./files.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
 import { isHiddenFrom } from "./hide-others.ts";
-import { checkLoginValues, type LoginValues, loginValuesIn, withLogin } from "./login-values.ts";
+import {
+  checkLoginValues,
+  type LoginValues,
+  loginValuesIn,
+  withDeployer,
+  withLogin,
+} from "./login-values.ts";
 import { judgeService, originOf, withoutStoredLogin } from "./services.ts";
 import {
   carriedWarnings,
@@ -159,6 +166,8 @@ function guarded(
       admitted = admitMember(tx, guard, table, given as Member);
     } else if (table === "stackVariables" && guard) {
       admitted = withLogin(guard, given as StackVariables);
+    } else if (table === "stackVersion" && guard) {
+      admitted = withDeployer(guard, given as StackVersion);
     }
     if (table === "service") checkLoginValues(tx, admitted as Service, values);
     if (table === "service" && uploads.length > 0) checkUpload(tx, admitted as Service, uploads);

@@ -8,11 +8,11 @@ async function shopWithVariables() {
   const teams = await teamsForTest();
   const { admin } = teams;
   await ok(admin.post(PATH, setting("a", { IsImport: true })));
-  const up = async (container = {}) => {
+  const up = async (container = {}, who = admin, more = []) => {
     const { Revision, Variables } = await ok(admin.send("GET", `${PATH}/values`));
     const Services = [app("web", { Env: [`MODE=${Variables[0].Value}`], ...container })];
-    const Uses = { Services: [{ Name: "shop_web", Environment: [{ Name: "MODE" }] }] };
-    return admin.deploy({ Services }, { Variables: { Revision, Uses } });
+    const Uses = { Services: [{ Name: "shop_web", Environment: [{ Name: "MODE" }, ...more] }] };
+    return who.deploy({ Services }, { Variables: { Revision, Uses } });
   };
   return { ...teams, up };
 }
@@ -27,6 +27,19 @@ test("a login's value reaches a sealed service neither at once nor through an ad
   expect(named("service", "shop_web").spec.TaskTemplate.ContainerSpec.Env).toEqual(["MODE=a"]);
   await ok(admin.post(PATH, setting("b", { NoDeploy: true })));
   await ok(up(sealed));
+});
+
+test("an admin's set expands no template of a login's for a sealed service", async () => {
+  const { admin, jane, up, finishUpdate } = await shopWithVariables();
+  const sealed = { Mounts: [bind("/etc", { ReadOnly: true })] };
+  await ok(up(sealed));
+  await ok(up(sealed, jane));
+  await ok(admin.post(PATH, setting("b")));
+  await finishUpdate("shop_web");
+  await ok(up(sealed, jane, [{ Name: "EXTRA", Template: "$MODE" }]));
+  expect((await admin.post(PATH, setting("c"))).message).toContain("has deployed another file");
+  await ok(up(sealed));
+  await ok(admin.post(PATH, setting("c")));
 });
 
 test("an admin deploys a login's value into a service that the login may change", async () => {

@@ -9,13 +9,14 @@ import type {
   StackVersion,
 } from "../../../../shared/domain/objects.ts";
 import { expand, namesIn, type Values } from "../../../../shared/domain/specs/interpolation.ts";
+import { withFileIds } from "../../../../shared/domain/specs/spec-parts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse, show } from "../../../../shared/util/document.ts";
 import type { AnsweringAction } from "../../../api/action.ts";
 import { labelsOf } from "../../../api/feature.ts";
 import { parseFile } from "../../../control/file-writes.ts";
 import { parseServiceSpec } from "../../../control/service-spec.ts";
-import { afterDeploy, follower } from "../deploy.ts";
+import { afterDeploy } from "../deploy.ts";
 import { failingIn } from "../failing.ts";
 import { ensureFile } from "../file-writes.ts";
 import { membersOf, nameOf, stackOf } from "../members.ts";
@@ -131,7 +132,10 @@ function rollOut(
   const attempts = attemptsOf(write);
   const files = renewFiles(write, variables, values, names);
   const changed = membersOf(tx, "service", stack).flatMap((stored) => {
-    const [{ spec: withFiles = stored.spec } = {}] = follower(write, stored, files);
+    const withFiles = withFileIds(
+      stored.spec,
+      (old) => files.find(({ kind, name }) => kind === old.kind && name === old.name)?.id ?? old.id,
+    );
     const { Services = [] } = versionRunBy(history, stored)?.variables?.uses ?? {};
     const uses = Services.find(({ Name }) => Name === nameOf(stored));
     const spec = uses ? withValues(withFiles, uses, { stack, names, values }) : withFiles;

@@ -1,9 +1,9 @@
 /** Ties a deploy to the stack's variables, and notes what its specs were made from. */
 
 import type { DeployedVariables, Variable } from "../../../../shared/domain/objects.ts";
+import { filesOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse } from "../../../../shared/util/document.ts";
-import { filesOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { membersOf, nameOf } from "../members.ts";
 import type { StackWrite } from "../outcome.ts";
 import type { Deploy } from "../parse-deploy.ts";
@@ -48,6 +48,7 @@ export function deployVariables(
   return {
     // A part changes no service that runs, so a value that waits goes on waiting.
     values: deploy.isPart && before ? before.values : values,
+    logins: before && others.length > 0 ? before.logins : [],
     uses: {
       Services: [
         ...uses.Services.filter(({ Name }) => listed.has(Name)),
