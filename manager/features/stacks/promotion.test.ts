@@ -1,10 +1,13 @@
 import { expect, test } from "vitest";
 import { app, shopForTest } from "./testing.ts";
 
+/** As a Compose file without `restart`. */
+const WITHOUT_RESTART = { TaskTemplate: { RestartPolicy: { Condition: "none" } } };
+
 async function shopWithVersions() {
   const shop = await shopForTest();
   const deploy = (value: number) =>
-    shop.deploy({ Services: [app("web", { Env: [`V=${value}`] })] });
+    shop.deploy({ Services: [app("web", { Env: [`V=${value}`] }, WITHOUT_RESTART)] });
   /** Does what the orchestrator does at the end of an update. */
   const end = (state: string) =>
     shop.store.update((tx) => {

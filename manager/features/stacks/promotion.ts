@@ -3,10 +3,12 @@
 import { refuseMissing } from "../../../shared/domain/api/refusals.ts";
 import type { Service, StackVersion } from "../../../shared/domain/objects.ts";
 import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { isWanted } from "../../../shared/domain/task-state.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { runsToAnEnd } from "../../orchestrator/one-shot.ts";
+import { isSkipped, runsToAnEnd } from "../../orchestrator/one-shot.ts";
+import { isOneOffJob } from "../../orchestrator/policy.ts";
 import { isUpToDate } from "../../orchestrator/up-to-date.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { membersOf, nameOf } from "./members.ts";
@@ -70,14 +72,16 @@ function faultOfServices(
 
 function hasComeUp(tx: ReadTx, service: Service): boolean {
   if (service.hold !== undefined || service.waitsFor !== undefined) return false;
-  // A job with a schedule may not have been due yet.
-  if (service.schedule !== undefined) return true;
+  // A job with a schedule may not have been due yet, and a skipped one has completed before.
+  if (service.schedule !== undefined || isSkipped(service)) return true;
   const tasks = tx.by("task", "service", service.id);
   const current = tasks.filter((task) => isUpToDate(tx, service, task));
   const isDone = current.some(({ status }) => status.state === "complete");
-  if (runsToAnEnd(service.spec)) return isDone;
+  if (isOneOffJob(service.spec)) return isDone;
+  // A service without a restart policy may be a migration or a server.
+  if (isDone && runsToAnEnd(service.spec)) return true;
   const isOff = service.spec.Mode?.Replicated !== undefined && wantedReplicas(service) === 0;
-  if (isOff || service.updateStatus?.state.endsWith("completed")) return true;
+  if (isOff || isStopped(service) || service.updateStatus?.state.endsWith("completed")) return true;
   const wanted = tasks.filter(isWanted);
   const runs = wanted.some(({ status }) => status.state === "running");
   return runs && wanted.every((task) => current.includes(task));
