@@ -78,7 +78,7 @@ const VALUES = { PW: "pw", TAG: "1", KEY: "k", COLOR: "red" };
 test("no value of the shell, of .env or of an included .env reaches a spec or a build", async () => {
   const names = ["PW", "HOST", "BARE", "BARE_ARG", "WITH_DEFAULT", "KEY", "EXTRA"];
   const dotenv = names.map((name) => `${name}=${MARKER}\n`).join("");
-  checkout(SHOP, { ".env": dotenv, "mail/.env": `PW=${MARKER}\nEXTRA=${MARKER}\n` });
+  checkout(SHOP, { ".env": dotenv, "mail/.env": `PW=${MARKER}\n` });
   for (const name of ["EXTRA", "TZ"]) vi.stubEnv(name, MARKER);
   const { resolved, spec, envOf, faults } = await resolveWith(VALUES);
   expect(faults).toEqual([]);
@@ -103,6 +103,7 @@ test("refuses what only this machine has, and what the stack lacks", async () =>
     expect.stringContaining("--env-file"),
     expect.stringContaining("does not track compose.override.yaml"),
     expect.stringContaining("would take FROM from mail/.env"),
+    expect.stringContaining("those lack FROM"),
   ]);
 });
 

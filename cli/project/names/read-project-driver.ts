@@ -143,8 +143,8 @@ async function readWithVariables(
   if (!(await mayHaveVariables(context, name))) return undefined;
   if (!needsValues) return plain;
   const values = await readValues(context, name);
-  let said = "";
-  const quiet = { ...context, note: (text: string) => void (said = text) };
+  const said: string[] = [];
+  const quiet = { ...context, note: (text: string) => void said.push(text) };
   try {
     const options = { composeFile, values: async () => values };
     const read = await withAllProfiles((profile) =>
@@ -152,7 +152,7 @@ async function readWithVariables(
     );
     return parsePrinted(read.printed);
   } catch (error) {
-    context.note(said);
+    context.note(said.at(-1) ?? "");
     throw error;
   }
 }

@@ -175,8 +175,8 @@ async function openProject(
     const files = await findFiles();
     return { files, reader: await stackReader(context, files, name, stored) };
   };
-  let said = "";
-  const quiet = { ...context, note: (text: string) => void (said += text) };
+  const said: string[] = [];
+  const quiet = { ...context, note: (text: string) => void said.push(text) };
   let config: Config;
   try {
     const read = (note: CliContext["note"]) =>
@@ -188,7 +188,7 @@ async function openProject(
     const templates = mayLack ? await readTemplates(context, flags, input) : undefined;
     const opened = templates && (await withValuesOf(stack ?? templates.name));
     if (opened) return opened;
-    if (said !== "") context.note(said);
+    for (const text of said) context.note(text);
     throw error;
   }
   const opened = await withValuesOf(stack ?? parsePrinted(config.printed).name);

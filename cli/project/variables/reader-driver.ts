@@ -106,6 +106,7 @@ export async function stackReader(
         ...shellFaults(stack, used, values),
         ...missingFaults(stack, lacked, unset),
         ...(await fileFaults(files, read, lacked)),
+        ...unimportedFaults(folder, read, values),
       ];
       const replaced = read.flatMap(({ names, path }) => (names === "all" ? path : []));
       const ignored = [...new Set([join(folder, ".env"), ...replaced])].filter(existsSync);
@@ -167,6 +168,22 @@ function missingFaults(
   if (missing.length === 0) return [];
   const set = sh`skep env set -p ${stack} ${missing}`;
   return [`the file has no default for ${missing.join(", ")}, which ${stack} lacks: \`${set}\``];
+}
+
+/** Nobody takes a folder's own `.env` for the one that the stack's variables replace. */
+function unimportedFaults(
+  folder: string,
+  envFiles: readonly EnvFile[],
+  values: StackValues["values"],
+): readonly string[] {
+  const paths = envFiles.flatMap(({ names, path }) => (names === "all" ? path : []));
+  return [...new Set(paths)].flatMap((path) => {
+    const { defined = [] } = (path !== join(folder, ".env") && readEnvFileNames(path)) || {};
+    const lost = defined.filter((name) => !values.has(name) && !isComposeSetting(name));
+    if (lost.length === 0) return [];
+    const why = `git does not track ${shownPath(path)}, so the stack's variables replace it`;
+    return `${why}, and those lack ${lost.join(", ")}. Commit that file, or import it`;
+  });
 }
 
 /** What git does not track is on this machine alone, so a colleague's deploy would differ. */

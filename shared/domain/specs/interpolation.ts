@@ -66,7 +66,8 @@ export function expand(template: string, values: Values, maxLength = 1 << 20): E
   let text = "";
   const append = (parts: readonly Part[]): string | undefined => {
     for (const part of parts) {
-      const missing = typeof part === "string" ? void (text += part) : appendValue(part);
+      if (typeof part === "string") text += part;
+      const missing = typeof part === "string" ? undefined : appendValue(part);
       if (missing !== undefined || text.length > maxLength) return missing;
     }
     return undefined;
