@@ -168,7 +168,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     onHosts: "project.up()",
     scenarios: ["stacks", "deploy-sequences", "deploy-races", "deploy-over-ssh"],
     paths: ["cli/project/", "cli/waiting/"],
-    tests: sim("stacks"),
+    tests: [...sim("stacks"), ...e2e("stack-variables", "stack-variables-compose")],
   },
   "start-order": {
     onHosts: '"migrate-again"',
