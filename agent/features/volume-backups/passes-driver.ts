@@ -14,7 +14,7 @@ import { flush } from "../../volumes/folder-driver.ts";
 import { changedBytes, markChangedFiles } from "./changed-files-driver.ts";
 import { type Mirror, NoMirror } from "./mirror/mirror-driver.ts";
 import type { Mirrors } from "./mirror/mirrors-loop.ts";
-import type { Pauser, PauseRequest } from "./pause-driver.ts";
+import type { PauseRequest, Pauser } from "./pause-driver.ts";
 import type { ResticHost } from "./restic-driver.ts";
 import type { VolumeBackup, VolumePass } from "./volume-backup-driver.ts";
 

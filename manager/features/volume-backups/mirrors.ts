@@ -1,10 +1,10 @@
 /** Says which node keeps the mirror of which volume, and tells of the volumes that have none. */
 
+import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import {
   type MissingMirror,
   mirrorKey,
 } from "../../../shared/features/volume-backups/mirrors-topic.ts";
-import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import { nodeSubject, ownedBy, type Scene, serviceSubject } from "../../checks/finding.ts";

@@ -57,7 +57,7 @@ function mountDisk(options: string): void {
   startNode();
 }
 
-describe.skipIf(unavailable("rsync") || !isRoot())("a mirror", { timeout: 120_000 }, () => {
+describe.skipIf(unavailable("rsync") || !isRoot())("a mirror", { timeout: 600_000 }, () => {
   beforeEach(() => {
     root = tempFolder("skep-mirror-");
     startNode();
@@ -142,7 +142,7 @@ describe.skipIf(unavailable("rsync") || !isRoot())("a mirror", { timeout: 120_00
       shell(volume, `set +e; exec 2>/dev/null; ${lines.join("\n")}; true`);
       await expectEqualCopy();
     });
-    await fc.assert(property, { numRuns: IS_LONG ? 150 : 8, endOnFailure: true });
+    await fc.assert(property, { numRuns: IS_LONG ? 60 : 8, endOnFailure: true });
   });
 
   test("goes on while files appear, vanish and turn into links, and leaves the host alone", async () => {

@@ -3,7 +3,7 @@ import type { EngineName } from "../../lib/hosts/engines.ts";
 import { type Hosts, startHosts } from "../../lib/hosts.ts";
 import { bringOldHomeBack, restoreAfterDeath, restoreOnNewCluster } from "./dead-home.ts";
 import { BackupFaults } from "./faults.ts";
-import { measurePauses } from "./pauses.ts";
+import { measureFiles, measureStorages } from "./pauses.ts";
 import { type Storage, startStorage } from "./storage.ts";
 
 type Note = (what: string) => void;
@@ -39,8 +39,12 @@ export function runDeadHome(engine: EngineName, note: Note): Promise<void> {
 }
 
 export function runPauses(engine: EngineName, note: Note): Promise<void> {
-  const work = (hosts: Hosts, storage: Storage) => measurePauses(hosts, storage, note);
+  const work = (hosts: Hosts, storage: Storage) => measureStorages(hosts, storage, note);
   return onHosts(engine, work, ["--bwlimit", "1M"]);
+}
+
+export function runManyFiles(engine: EngineName, note: Note): Promise<void> {
+  return onHosts(engine, (hosts, storage) => measureFiles(hosts, storage, note));
 }
 
 export function runBackupFaults(engine: EngineName, note: Note): Promise<void> {

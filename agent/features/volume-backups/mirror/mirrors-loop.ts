@@ -24,8 +24,8 @@ import { sleep } from "../../../../shared/node/sleep.ts";
 import { SerialQueue } from "../../../../shared/node/slots.ts";
 import { untilAborted } from "../../../../shared/node/until-aborted.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
-import { formatBytes } from "../../../../shared/util/size.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
+import { formatBytes } from "../../../../shared/util/size.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
 import { reach } from "../../../paths/look-driver.ts";
 import type { NodeTopic } from "../../../session/node-topic.ts";
@@ -192,7 +192,8 @@ export class Mirrors {
     const { volumes } = runtime;
     if (this.#places !== undefined || volumes === undefined) return this.#places ?? [];
     // In a container, the host's programs can't reach skepd's data root.
-    const places = volumes.root === "" ? [join(await realpath(config.dataRoot), "skep-mirrors")] : [];
+    const places =
+      volumes.root === "" ? [join(await realpath(config.dataRoot), "skep-mirrors")] : [];
     if (runtime.name !== "process") {
       const engineRoot = await reach(volumes.root, dirname(await volumes.basePath(signal)), signal);
       places.unshift(join(engineRoot, `skep-mirrors-${hashOf(config.dataRoot)}`));

@@ -72,7 +72,7 @@ copy patched --inplace --no-whole-file
 copy fresh --hard-links --sparse
 mv listed ../copied`;
 
-const CHECK = String.raw`${COMMON}
+const CHECK = `${COMMON}
 cut -z -d ' ' -f 3,6- held | sort -z >found
 cut -z -d ' ' -f 3,6- ../copied | sort -z | comm -z -3 - found >differences
 [ ! -s differences ] || echo "it does not have the files that were copied" >&2`;

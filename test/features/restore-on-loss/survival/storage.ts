@@ -6,7 +6,7 @@ const SERVER = "/usr/lib/openssh/sftp-server";
 const PACE = "/run/storage-pace";
 
 /** Passes the requests on: all at once, 1 MB a second, or none. */
-const THROTTLE = String.raw`#!/usr/bin/perl
+const THROTTLE = `#!/usr/bin/perl
 open my $server, "|-", "${SERVER}.real", @ARGV or die;
 select $server; $| = 1;
 sub pace { open my $file, "<", "${PACE}" or return "fast"; return <$file> // "" }
