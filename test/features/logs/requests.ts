@@ -72,7 +72,8 @@ export function requestLogs(hosts: () => Hosts): void {
 
     await admin.ok("skep access listen");
     const team = new Person(hosts(), "team");
-    await team.logIn(manager, ["--role", "read", "--stack", "shop"]);
+    await team.logIn(manager, ["--role", "deploy", "--stack", "shop", "--host", "shop.test"]);
+    await admin.ok("skep access hand-over shop");
     expect(await found(team, "--status 403,404,502")).toEqual([...slow, refused]);
     expect((await team.sh("skep http logs blog_web")).output).toContain("no service or stack");
 

@@ -94,13 +94,15 @@ export function targets(hosts: () => Hosts): void {
     await manager.dockerOk(...create, "-p", "8106:9100", BUSYBOX_IMAGE, "sh", "-c", SERVE);
     cpSync(join(CHECKOUT, "deploy"), join(person.folder, "deploy"), { recursive: true });
     // These hosts serve their metrics on their own address, and this image can write only to /tmp.
-    const stack = read(`${STACK}/compose.yaml`)
+    const text = read(`${STACK}/compose.yaml`)
       .replace("127.0.0.1:9323", manager.plan.metricsAddr)
       .replace("path=/prometheus", "path=/tmp/data");
-    const rule = blocksOf("docs/guides/monitoring.md").find((text) => text.includes("alert:"));
+    const stack = parse(text, { merge: true });
+    stack.services = { prometheus: stack.services.prometheus };
+    const rule = blocksOf("docs/guides/monitoring.md").find((block) => block.includes("alert:"));
     person.write(`${STACK}/compose.yaml`, stack).write(`${STACK}/rules/shop.yml`, rule);
     person.write(`${STACK}/.env`, "ALERT_RECEIVER=http://127.0.0.1:9/hook");
-    const output = await person.ok(`cd ${STACK}; skep up --resolve-image never prometheus`);
+    const output = await person.ok(`cd ${STACK}; skep up --resolve-image never`);
     expect(output).not.toContain(manager.address);
     await eventually("Skep's discovery", WAIT_MS, async () => {
       const answer = await manager.curl("http://127.0.0.1:9090/api/v1/targets?state=active");

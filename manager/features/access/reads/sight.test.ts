@@ -77,6 +77,14 @@ test("a removed service's logs, tasks and events stay with its team, and go to n
   expect(await ok("shop", "GET", "/tasks")).toEqual([]);
 });
 
+test("a team is told that the access log is off only while it is", async () => {
+  const { ask, ok } = await teamsForTest();
+  const answer = async () => (await ask("shop", "GET", "/skep/v1/http/logs")).text;
+  expect(await answer()).toContain("http-access-log on");
+  await ok("boss", "POST", "/skep/v1/http/access-log", { Enabled: true });
+  expect(await answer()).not.toContain("http-access-log on");
+});
+
 test("a team gets its own problems whole, and of shared ones its own part", async () => {
   const { ok } = await teamsForTest();
   const { problems, services } = await ok("shop", "GET", "/skep/v1/problems");

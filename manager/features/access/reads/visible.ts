@@ -184,6 +184,7 @@ function withoutKeys(cluster: Cluster, { tx, rights }: Sight): Cluster {
     ...(waitsForVolumes !== undefined && { waitsForVolumes }),
     ...(maxTasks !== undefined && { maxTasks }),
     ...(restored !== undefined && { restored }),
+    ...(cluster.httpAccessLog && { httpAccessLog: true }),
     ...(cluster.auditKeepMs !== undefined && { auditKeepMs: cluster.auditKeepMs }),
     ...(awaitedVolumes !== undefined && {
       awaitedVolumes: awaitedVolumes.filter(({ name }) => seesVolume(tx, rights, name)),
