@@ -1,6 +1,7 @@
 /** The one wait for services, which also reads the cluster's problems. wait-rules.ts decides. */
 
 import type { Problem } from "../../shared/domain/verdict/problem.ts";
+import { allProblemsOf } from "../../shared/domain/verdict/problem.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { asCliError, type CliError, EXIT } from "../base/exit.ts";
@@ -161,8 +162,7 @@ function warningOf({ message }: CliError): string {
 async function readProblems({ api, signal }: CliContext, before: Reading): Promise<Reading> {
   try {
     const options = { signal, timeoutMs: ANSWER_MS };
-    const { problems } = await api().call("/skep/v1/problems", options);
-    return { problems };
+    return { problems: allProblemsOf(await api().call("/skep/v1/problems", options)) };
   } catch (error) {
     const failure = asCliError(error);
     if (signal.aborted || failure === undefined) throw error;

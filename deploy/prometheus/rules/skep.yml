@@ -12,6 +12,10 @@ groups:
             or last_over_time(skep_node_rebooting[10m]) == 1 unless on () skep_node_rebooting,
             "node", "$1", "hostname", "(.*)"))
 
+      # Previews raise no alert. The alerts' windows remember a service for ten minutes after its removal.
+      - record: skep:preview_service
+        expr: max by (service) (last_over_time(skep_service_preview[10m]))
+
       # Counts are equal on every manager; max is right while one of them lags or restarts.
       # A service that has ended as it should, such as a migration, lacks nothing.
       - record: skep:service_replicas_missing
@@ -88,7 +92,9 @@ groups:
           description: Their tasks have been replaced elsewhere where there is room.
 
       - alert: SkepServiceShort
-        expr: skep:service_replicas_missing > 0 unless on () skep:node_rebooting
+        expr: >-
+          skep:service_replicas_missing > 0 unless on () skep:node_rebooting
+          unless on (service) skep:preview_service
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -100,6 +106,7 @@ groups:
         expr: >-
           max by (service) (increase(skep_service_restarts_total[10m])) > 5
           unless on (service) skep_service_state{state!~"down|degraded"}
+          unless on (service) skep:preview_service
           unless on () skep:node_rebooting
         for: 30s
         labels: { severity: warning }
@@ -108,7 +115,9 @@ groups:
           description: '{{ $value | printf "%.0f" }} restarts within ten minutes.'
 
       - alert: SkepUpdateStopped
-        expr: max by (service, state) (skep_service_update_state{state=~"paused|rollback_paused"}) == 1
+        expr: >-
+          max by (service, state) (skep_service_update_state{state=~"paused|rollback_paused"}) == 1
+          unless on (service) skep:preview_service
         for: 30s
         labels: { severity: warning }
         annotations:
@@ -258,6 +267,7 @@ groups:
           and sum by (service) (increase(skep_http_requests_total{code="5xx"}[5m])) >= 3
           unless last_over_time((sum by (service) (irate(skep_http_requests_total{code="5xx"}[5m]))
             and sum by (service) (irate(skep_http_requests_total[5m])) > 0)[5m:5s]) == 0
+          unless on (service) skep:preview_service
           unless on () skep:node_rebooting
         for: 45s
         labels: { severity: critical }
@@ -340,6 +350,7 @@ groups:
       - alert: SkepMemoryNearLimit
         expr: >-
           container_memory_working_set_bytes / (container_spec_memory_limit_bytes > 0) > 0.95
+          unless on (service) skep:preview_service
         for: 5m
         labels: { severity: warning }
         annotations:

@@ -30,6 +30,19 @@ tests:
               summary: The update of web is paused.
               description: "It waits for a person: skep update promote, resume or abort."
 
+  - name: a preview's deploy crashes and is paused
+    interval: 1m
+    input_series:
+      - series: skep_service_preview{service="web"}
+        values: 1x10
+      - series: skep_service_restarts_total{service="web"}
+        values: 0x4 2+2x5
+      - series: skep_service_update_state{service="web",state="paused"}
+        values: _x5 1x5
+    alert_rule_test:
+      - { eval_time: 7m30s, alertname: SkepServiceCrashLoop, exp_alerts: [] }
+      - { eval_time: 7m30s, alertname: SkepUpdateStopped, exp_alerts: [] }
+
   - name: a task nears its memory limit, and another has none
     interval: 1m
     input_series:

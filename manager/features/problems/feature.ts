@@ -6,6 +6,7 @@ import { SHUTDOWN_TOPIC, type ShutdownOrder } from "../../../shared/domain/nodes
 import type { Rows } from "../../../shared/domain/topic.ts";
 import {
   adviceOf,
+  allProblemsOf,
   type Problem,
   type ProblemList,
   QUORUM_LOST,
@@ -149,7 +150,8 @@ function findingsFor(
   views: ViewReader | undefined,
 ): Partial<WhyReport> {
   const service = Kind === "service" ? Name : Name.slice(0, Name.lastIndexOf("."));
-  const { notices = [], problems = [] } = views?.read(PROBLEMS_VIEW)?.list() ?? {};
+  const list = views?.read(PROBLEMS_VIEW)?.list();
+  const [notices, problems] = [list?.notices ?? [], allProblemsOf(list)];
   const own = notices.filter(({ services }) => services.some(({ name }) => name === service));
   // The advice is about a problem's first service. The others may be those of another team.
   const update = problems.find((one) => one.kind === "update" && one.services[0]?.name === service);

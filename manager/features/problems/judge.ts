@@ -8,6 +8,7 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { type Check, type Finding, type Scene, serviceSubject } from "../../checks/finding.ts";
 import type { RaftMember } from "../../raft/consensus.ts";
+import { isPreviewOwner } from "../../store/previews.ts";
 import type { Change, ReadTx } from "../../store/types.ts";
 import type { ViewReader } from "../../topics/duty-views.ts";
 import { recordsOf } from "../../volumes/records.ts";
@@ -135,7 +136,10 @@ export class Judge {
     const findings = found.filter((one) => "severity" in one);
     const told = withCausesJoined(withReboots(scene, findings, checked, this.#ledger.open));
     const worded = this.#withImpacts(scene, withMargins(told, members), checked);
-    const { open, ended } = record(this.#ledger, worded, now, this.#isSettled);
+    const marked = worded.map((one) =>
+      isPreviewOwner(tx, one.owner) ? { ...one, isOfPreview: true as const } : one,
+    );
+    const { open, ended } = record(this.#ledger, marked, now, this.#isSettled);
     const shown = new Set(open.map(({ problem }) => problem.services[0]?.id));
     this.#witnesses.choose(scene, [
       ...troubled.filter(({ service }) => shown.has(service.id)),

@@ -6,6 +6,7 @@
 import { clusterNameOf } from "../../../shared/domain/cluster-name.ts";
 import { runOf } from "../../../shared/domain/labels/run-label.ts";
 import {
+  allProblemsOf,
   type Notice,
   type Problem,
   type ProblemList,
@@ -123,7 +124,9 @@ export class ProblemsLoop implements ProblemKeeper {
   }
 
   list(): ProblemList {
-    const open = this.#ledger.open.map(({ problem }) => problem);
+    const all = this.#ledger.open.map(({ problem }) => problem);
+    const open = all.filter(({ isOfPreview }) => !isOfPreview);
+    const previewProblems = all.filter(({ isOfPreview }) => isOfPreview);
     const own = this.#ownProblem();
     const twinWriters = this.#twinWriters();
     const { needReboot = [] } = this.#ledger;
@@ -135,6 +138,7 @@ export class ProblemsLoop implements ProblemKeeper {
       problems: own === undefined ? open : [own, ...open],
       backups: backups.coverage,
       ...(twinWriters.length > 0 && { twinWriters }),
+      ...(previewProblems.length > 0 && { previewProblems }),
       ...(needReboot.length > 0 && { needReboot }),
       ...(notices.length > 0 && { notices }),
       ...(this.#isInDoubt() && { settling: true }),
@@ -146,7 +150,7 @@ export class ProblemsLoop implements ProblemKeeper {
   }
 
   verdicts(): readonly Verdict[] {
-    const { problems } = this.list();
+    const problems = allProblemsOf(this.list());
     return this.#ports.store.view((tx) =>
       [...tx.all("service")]
         .filter(({ spec }) => runOf(spec) === undefined)

@@ -1,5 +1,6 @@
 /** Tells a deploy or a rollback which services don't work with the spec that the stack gave them. */
 
+import { allProblemsOf } from "../../../shared/domain/verdict/problem.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { PROBLEM_SOURCE } from "../../api/problem-source.ts";
 import { historyOf } from "../../orchestrator/history.ts";
@@ -8,7 +9,7 @@ import type { StackWrite } from "./outcome.ts";
 import { type IsFailing, runsAsIn } from "./versions.ts";
 
 export function failingIn({ tx, views, now }: StackWrite): IsFailing {
-  const problems = views.read(PROBLEM_SOURCE)?.list().problems ?? [];
+  const problems = allProblemsOf(views.read(PROBLEM_SOURCE)?.list());
   const afterDeploy = problems.filter(({ evidence }) => evidence.deploy?.stackVersion);
   const named = new Set(afterDeploy.flatMap(({ services }) => services.map(({ id }) => id)));
   return (service, running) => {

@@ -16,6 +16,10 @@ export function noticesOf(list: ProblemList): readonly ShownNotice[] {
   return [
     ...own.filter((notice) => notice !== undefined),
     ...(list.notices ?? []).map((notice) => ({ ...notice, label: "Notice" })),
+    ...(list.previewProblems ?? []).map(({ title, cause }) => ({
+      label: "Preview",
+      text: `${title}. ${cause}`,
+    })),
   ];
 }
 

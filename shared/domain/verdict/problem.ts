@@ -74,6 +74,8 @@ export interface Problem {
   readonly needsAction?: true;
   /** An operator has asked for this, so it sends no notification for now. */
   readonly isExpected?: true;
+  /** It concerns one preview alone, so it raises no alarm. */
+  readonly isOfPreview?: true;
   readonly evidence: Evidence;
   /** What this problem causes. These are not listed as problems of their own. */
   readonly consequences: readonly Consequence[];
@@ -238,10 +240,17 @@ export interface ProblemList {
   readonly twinWriters?: readonly TwinWriters[];
   /** A notice too. Only with `?indispensable=1`, and absent without a quorum. */
   readonly indispensable?: Indispensable | undefined;
+  /** Notices too: the problems of previews. Absent if empty. */
+  readonly previewProblems?: readonly Problem[];
   /** A notice too: the nodes whose system asks for a reboot. Absent if empty. */
   readonly needReboot?: readonly Subject[];
   /** All other notices. Absent if empty. */
   readonly notices?: readonly Notice[];
   /** For some seconds after a start and around an election, the list may be out of date. */
   readonly settling?: true;
+}
+
+/** For what asks about one service, which may be a preview's. */
+export function allProblemsOf(list: ProblemList | undefined): readonly Problem[] {
+  return [...(list?.problems ?? []), ...(list?.previewProblems ?? [])];
 }

@@ -5,6 +5,7 @@
 
 import { jsonBytes } from "../../../../shared/domain/api/json-bytes.ts";
 import type { UsageHistory } from "../../../../shared/domain/api/usage-report.ts";
+import { allProblemsOf } from "../../../../shared/domain/verdict/problem.ts";
 import { REQUEST_LOGS_PATH } from "../../../../shared/features/logs/requests.ts";
 import { LOG_SEARCH_PATH } from "../../../../shared/features/logs/search.ts";
 import { EXTRACT_PATH } from "../../../../shared/features/volume-backups/extract.ts";
@@ -195,7 +196,9 @@ function limitedViews(views: ViewReader, store: Store, rights: () => Rights): Vi
   const limited = (keeper: ProblemKeeper): ProblemKeeper => ({
     list: () => problemListFor(rights(), keeper.list()),
     verdicts: () =>
-      store.view((tx) => verdictsFor(rights(), tx, keeper.verdicts(), keeper.list().problems)),
+      store.view((tx) =>
+        verdictsFor(rights(), tx, keeper.verdicts(), allProblemsOf(keeper.list())),
+      ),
     ended: () => problemsFor(rights(), keeper.ended()),
     isSettled: () => keeper.isSettled(),
     isStalled: () => keeper.isStalled(),

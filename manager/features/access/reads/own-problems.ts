@@ -98,7 +98,14 @@ function problemFor(rights: Rights, problem: Problem): Problem | undefined {
 
 /** The notice about backups counts the volumes of all stacks, so it is left out. */
 export function problemListFor(rights: Rights, list: ProblemList): ProblemList {
-  if (rights.seesAll) return { ...list, problems: problemsFor(rights, list.problems) };
+  const ofPreviews = list.previewProblems && {
+    previewProblems: problemsFor(
+      rights,
+      list.previewProblems.filter(({ owner }) => sees(rights, owner)),
+    ),
+  };
+  if (rights.seesAll)
+    return { ...list, problems: problemsFor(rights, list.problems), ...ofPreviews };
   const { cluster, atMs, problems, settling } = list;
   const stacks = [...rights.owners.values()];
   const twinWriters = list.twinWriters?.filter(({ owner }) => sees(rights, owner)) ?? [];
@@ -108,6 +115,7 @@ export function problemListFor(rights: Rights, list: ProblemList): ProblemList {
     stacks,
     atMs,
     problems: problemsFor(rights, problems),
+    ...(ofPreviews?.previewProblems.length && ofPreviews),
     ...(twinWriters.length > 0 && { twinWriters }),
     ...(notices.length > 0 && { notices }),
     ...(settling && { settling }),

@@ -1,6 +1,8 @@
 /** Services' problems, with the real orchestrator, scheduler and task loops on virtual time. */
 import { describe, expect, test } from "vitest";
 import { TaskRejected } from "../../../../agent/runtime/runtime.ts";
+import { noticesOf } from "../../../../shared/domain/verdict/notices.ts";
+import { newMeta } from "../../../store/new-meta.ts";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { mounting } from "../../../../test/lib/volume-cluster.ts";
 
@@ -19,6 +21,25 @@ async function crashing(upMs: number, historyLimit?: number) {
 const BEGAN_AND_ENDED = ["+ web keeps crashing", "- web keeps crashing"];
 
 describe("a crash loop", () => {
+  test("of a preview is listed apart, so that it raises no alarm", async () => {
+    const cluster = await ProblemCluster.withManagers();
+    cluster.crashEvery("d", 1_000);
+    await cluster.create("web", on("d"));
+    await cluster.store.update((tx) => {
+      const preview = { parent: "staging", name: "a", expiresMs: 4e12, volumes: [] };
+      tx.create("ownedStack", { id: "staging-a", meta: newMeta(), owner: "its", preview });
+      tx.update("service", { ...tx.by("service", "name", "web")[0], owner: "its" });
+    });
+    await cluster.run(30);
+    expect(cluster.news).toEqual([]);
+    const list = cluster.manager("c").list();
+    expect(list).toMatchObject({ problems: [], previewProblems: [{ kind: "crash-loop" }] });
+    expect(noticesOf(list)).toContainEqual({
+      label: "Preview",
+      text: expect.stringContaining("web keeps crashing"),
+    });
+  });
+
   test("has its cause, evidence and next step, alike on all managers", async () => {
     const cluster = await crashing(35_000);
     expect(cluster.problems()).toMatchObject([
