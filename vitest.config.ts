@@ -22,7 +22,7 @@ const SIM = [
   "test/sim/*.test.ts",
   "**/*.sim.test.ts",
   // These play long stories of a feature on a simulated cluster.
-  "test/features/{problems,run,start-order,*volume*}/**/*.test.ts",
+  "test/features/{previews,problems,run,start-order,*volume*}/**/*.test.ts",
   "manager/features/problems/{cluster,tasks/closed-ports,verdicts/verdicts}.test.ts",
   "manager/features/problems/services/{handovers,services,stalled}.test.ts",
   "manager/features/volume-moves/problems.test.ts",

@@ -4,7 +4,8 @@ import type { Command, Help } from "commander";
 /** Each command that is not hidden stands under one heading. */
 export const HEADINGS: Readonly<Record<string, string>> = {
   "Every day": "up down ps logs status exec run scale restart stop start ui",
-  "Services and stacks": "service stack env update autoscale cron rebalance secret config image",
+  "Services and stacks":
+    "service stack env preview update autoscale cron rebalance secret config image",
   "Inspect and debug": "diff plan why top events trace forward audit",
   "Storage and networks": "volume network http backup recover",
   Cluster: "setup node settings upgrade notify migrate raft info",

@@ -31,6 +31,7 @@ import { registerLogs } from "../features/logs/command.ts";
 import { registerMigrate } from "../features/migration/command.ts";
 import { registerNotify } from "../features/notify/command.ts";
 import { registerPlan } from "../features/plan/command.ts";
+import { registerPreviews } from "../features/previews/command.ts";
 import { registerStatus } from "../features/problems/command.ts";
 import { registerRebalance } from "../features/rebalance/command.ts";
 import { registerRun } from "../features/run/command.ts";
@@ -56,6 +57,7 @@ const COMMANDS: readonly Register[] = [
   registerCron,
   registerRebalance,
   registerStack,
+  registerPreviews,
   registerDown,
   registerEnv,
   registerStop,

@@ -25,6 +25,7 @@ import { LOGS } from "../features/logs/feature.ts";
 import { MIGRATION } from "../features/migration/feature.ts";
 import { MONITORING } from "../features/monitoring/feature.ts";
 import { NOTIFY } from "../features/notify/feature.ts";
+import { PREVIEWS } from "../features/previews/feature.ts";
 import { PROBLEMS } from "../features/problems/feature.ts";
 import { REBALANCE } from "../features/rebalance/feature.ts";
 import { RESTORE_ON_LOSS } from "../features/restore-on-loss/feature.ts";
@@ -84,6 +85,7 @@ export const FEATURES: readonly ManagerFeature[] = [
   BACKUP_DRILLS,
   SETTINGS,
   STACKS,
+  PREVIEWS,
   AUTOSCALE,
   PROBLEMS,
   SUCCESSION,

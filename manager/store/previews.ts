@@ -1,5 +1,7 @@
 /** Tells the teams' stacks that are previews (../features/previews) from the others. */
-import type { OwnedStack, Preview } from "../../shared/domain/objects.ts";
+import type { OwnedStack, Preview, PreviewSettings } from "../../shared/domain/objects.ts";
+import { sh } from "../../shared/util/command-line.ts";
+import { refuse, show } from "../../shared/util/document.ts";
 import type { ReadTx } from "./types.ts";
 
 export type PreviewStack = OwnedStack & { readonly preview: Preview };
@@ -23,4 +25,22 @@ export function isPreviewOwner(tx: Pick<ReadTx, "by">, owner: string | undefined
 /** Includes those that are being removed. */
 export function previewsIn(tx: Pick<ReadTx, "all">): readonly PreviewStack[] {
   return [...tx.all("ownedStack")].filter(isPreview);
+}
+
+/** For the commands that give a stack more. A preview's removal would delete what it was given. */
+export function refusePreview(tx: Pick<ReadTx, "get">, stack: string): void {
+  const parent = tx.get("ownedStack", stack)?.preview?.parent;
+  if (parent === undefined) return;
+  const enable = sh`skep preview enable ${parent}`;
+  refuse("", `${stack} is a preview, and has only what \`${enable}\` gives to all previews`);
+}
+
+export function refuseUnknownPreview(stack: string): never {
+  return refuse("", `preview ${show(stack)} not found`, "NOT_FOUND");
+}
+
+export function requireSettings(tx: ReadTx, stack: string): PreviewSettings {
+  const enable = `${sh`skep preview enable ${stack}`} --domain DOMAIN --auth secret:NAME`;
+  const problem = `previews of ${show(stack)} are not enabled. An admin enables them with: ${enable}`;
+  return tx.get("previewSettings", stack) ?? refuse("", problem, "FAILED_PRECONDITION");
 }

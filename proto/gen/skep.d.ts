@@ -5104,8 +5104,6 @@ export namespace skep {
 
             volumes: skep.v1.PreviewVolume.$Properties[];
 
-            inherited: string[];
-
             static encode(message: skep.v1.Preview.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Preview & skep.v1.Preview.$Shape;
@@ -5124,8 +5122,6 @@ export namespace skep {
                 removedMs?: (number|null);
 
                 volumes?: (skep.v1.PreviewVolume.$Properties[]|null);
-
-                inherited?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -15497,7 +15497,6 @@ export const skep = $root.skep = (() => {
 
             const Preview = function (properties) {
                 this.volumes = [];
-                this.inherited = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -15513,8 +15512,6 @@ export const skep = $root.skep = (() => {
             Preview.prototype.removedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Preview.prototype.volumes = $util.emptyArray;
-
-            Preview.prototype.inherited = $util.emptyArray;
 
             Preview.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15534,9 +15531,6 @@ export const skep = $root.skep = (() => {
                 if (message.volumes != null && message.volumes.length)
                     for (let i = 0; i < message.volumes.length; ++i)
                         $root.skep.v1.PreviewVolume.encode(message.volumes[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
-                if (message.inherited != null && message.inherited.length)
-                    for (let i = 0; i < message.inherited.length; ++i)
-                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.inherited[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15612,14 +15606,6 @@ export const skep = $root.skep = (() => {
                             if (!(message.volumes && message.volumes.length))
                                 message.volumes = [];
                             message.volumes.push($root.skep.v1.PreviewVolume.decode(reader, reader.size(), $undefined, _depth + 1));
-                            continue;
-                        }
-                    case 6: {
-                            if (wireType !== 2)
-                                break;
-                            if (!(message.inherited && message.inherited.length))
-                                message.inherited = [];
-                            message.inherited.push(reader.stringVerify());
                             continue;
                         }
                     }

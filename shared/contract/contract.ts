@@ -6,6 +6,7 @@ import type { DockerRoutes } from "./docker.ts";
 import type { LiveRoutes } from "./live.ts";
 import type { NodeRoutes } from "./node.ts";
 import type { PlanRoutes } from "./plans.ts";
+import type { PreviewRoutes } from "./previews.ts";
 import type { ServiceRoutes } from "./services.ts";
 import type { SiteRoutes } from "./sites.ts";
 import type { StackRoutes } from "./stacks.ts";
@@ -18,6 +19,7 @@ export interface SkepRoutes
     LiveRoutes,
     NodeRoutes,
     PlanRoutes,
+    PreviewRoutes,
     SiteRoutes,
     WorkloadRoutes,
     ClusterRoutes,

@@ -41,4 +41,9 @@ test("a provider's trust pins the id and the ref", () => {
   expect(github({ ref: [] })).toThrow("expected --ref");
   expect(github({ ref: ["refs/pull/*"] })).toThrow("a branch or a tag");
   expect(github({ claim: ["repository_id=2"] })).toThrow("--claim");
+  expect(github({ pullRequests: true })).toThrow("no --ref");
+  expect(github({ pullRequests: true, ref: [] })()).toMatchObject({
+    Claims: ["repository_id=1", "event_name=pull_request"],
+    name: "github-1-pull-requests",
+  });
 });

@@ -10,6 +10,7 @@ export interface ProviderOptions {
   readonly repositoryId?: string;
   readonly projectId?: string;
   readonly ref?: readonly string[];
+  readonly pullRequests?: boolean;
   readonly environment?: string;
   readonly claim?: readonly string[];
 }
@@ -40,6 +41,8 @@ export function trustedBy(provider: Provider, options: ProviderOptions): Trusted
   const { issuer, repositoryId, projectId, ref = [], environment, claim = [] } = options;
   const id = repositoryId ?? projectId;
   const more = [...(environment === undefined ? [] : [`environment=${environment}`]), ...claim];
+  if (options.pullRequests && (provider !== "github" || ref.length > 0))
+    throw usage("--pull-requests needs github, and no --ref");
   if (provider === "oidc") {
     if (id !== undefined || ref.length > 0) {
       throw usage("--repository-id, --project-id and --ref need github or gitlab. Use --claim");
@@ -51,7 +54,8 @@ export function trustedBy(provider: Provider, options: ProviderOptions): Trusted
   const { flag, hint, claims, ...form } = FORMS[provider];
   if (id === undefined) throw usage(`expected ${flag}: ${hint}`);
   if (!/^[1-9]\d*$/.test(id)) throw usageError(flag, id, `a number: ${hint}`);
-  if (ref.length === 0) throw usage("expected --ref, like refs/heads/main or 'refs/tags/v*'");
+  if (ref.length === 0 && !options.pullRequests)
+    throw usage("expected --ref, like refs/heads/main or 'refs/tags/v*'");
   const refs = ref.map(parseRef);
   // A second value of a claim would widen the trust, where the admin means to narrow it.
   const fixed = [claims.id, claims.ref, ...claims.always.map((one) => one.split("=")[0])];
@@ -63,10 +67,12 @@ export function trustedBy(provider: Provider, options: ProviderOptions): Trusted
     Claims: [
       `${claims.id}=${id}`,
       ...refs.map((one) => `${claims.ref}=${one}`),
+      // The job of a pull request that was merged has the base branch as its ref.
+      ...(options.pullRequests ? ["event_name=pull_request"] : []),
       ...claims.always,
       ...more,
     ],
-    name: nameOf([provider, id, refs[0]?.split("/").slice(2).join("-") ?? ""]),
+    name: nameOf([provider, id, refs[0]?.split("/").slice(2).join("-") ?? "pull-requests"]),
   };
 }
 

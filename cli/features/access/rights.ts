@@ -37,8 +37,13 @@ export function withRights(command: Command, expires?: string): Command {
 }
 
 /** Each kind of grant is an option. Its value can be repeated. */
-export function withGrants(command: Command, suffix: "" | "-rm" = ""): Command {
+export function withGrants(
+  command: Command,
+  suffix: "" | "-rm" = "",
+  kinds: readonly string[] = Object.keys(GRANT_KINDS),
+): Command {
   for (const [kind, { value, about }] of Object.entries(GRANT_KINDS)) {
+    if (!kinds.includes(kind)) continue;
     const help = suffix === "" ? `Grant: ${about}` : `Take a grant of --${kind} away`;
     command.option(`--${kind}${suffix} <${value.toLowerCase()}>`, help, gather);
   }

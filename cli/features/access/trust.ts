@@ -37,6 +37,10 @@ export function registerTrust(access: Command, context: CliContext): void {
     .option("--repository-id <id>", "GitHub: the repository's number")
     .option("--project-id <id>", "GitLab: the project's number")
     .option("--ref <ref>", "A branch or tag; it may end in *; can be repeated", gather)
+    .option(
+      "--pull-requests",
+      "GitHub: the jobs of pull requests, for a login with only --previews",
+    )
     .option("--environment <name>", "Only the jobs of this environment")
     .option("--issuer <url>", "The issuer, such as your own GitLab's URL")
     .option("--claim <name=value>", "A claim that the token must have; can be repeated", gather)
@@ -55,6 +59,13 @@ async function trust(
   options: TrustOptions,
 ): Promise<void> {
   const api = context.api();
+  if (options.pullRequests && (options.role === "admin" || options.stack !== undefined)) {
+    const why = "a pull request's code is not reviewed yet";
+    throw new CliError(
+      EXIT.usage,
+      `--pull-requests: ${why}: expected --previews, and no --stack or admin`,
+    );
+  }
   const { name, ...trusted } = trustedBy(provider, options);
   const Trust: TrustSettings = {
     ...trusted,

@@ -14,6 +14,12 @@ import {
   type SetOption,
 } from "../../project/variables/values-driver.ts";
 import { awaitStack, NotUp } from "../../waiting/await-stack.ts";
+import {
+  type PreviewDeploy,
+  type PreviewOptions,
+  upWithPreview,
+  withPreviewOptions,
+} from "../previews/up-driver.ts";
 import { END_STEPS, registerStackCommands } from "./commands.ts";
 import { changeLine, deployProject, printStackFile } from "./compose/deploy-driver.ts";
 import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
@@ -35,7 +41,7 @@ interface CommandOptions extends ProjectOptions, SetOption, ImageOptions, GuardO
   readonly isLikeDocker?: boolean;
 }
 
-interface UpOptions extends CommandOptions {
+interface UpOptions extends CommandOptions, PreviewOptions {
   readonly file?: readonly string[];
   readonly detach?: boolean;
   readonly projectName?: string;
@@ -43,7 +49,7 @@ interface UpOptions extends CommandOptions {
 }
 
 export function registerStack(program: Command, context: CliContext): void {
-  withDeployOptions(program.command("up"))
+  withPreviewOptions(withDeployOptions(program.command("up")))
     .description("Run a Compose file on the cluster, and wait until it runs")
     .argument("[stack]", "Default: the project's name, as for docker compose")
     .option("-d, --detach", "Do not wait")
@@ -62,7 +68,9 @@ export function registerStack(program: Command, context: CliContext): void {
         throw new CliError(EXIT.usage, "--rollback and --detach exclude each other");
       const prune = given.prune === true || given.removeOrphans === true;
       const options = { ...given, composeFile: [...composeFile, ...file], prune, wait };
-      return deploy(context, projectName, { ...options, strict: true });
+      return upWithPreview(context, projectName, options, (inner, preview) =>
+        deploy(inner, preview?.stack ?? projectName, { ...options, strict: true }, preview),
+      );
     });
   const stacks = program.command("stack").description("Deploy, list and roll back stacks");
   withDeployOptions(stacks.command("deploy"))
@@ -126,6 +134,7 @@ async function deploy(
   context: CliContext,
   stack: string | undefined,
   options: CommandOptions,
+  toPreview?: PreviewDeploy,
 ): Promise<void> {
   const timeoutMs = options.timeout === undefined ? undefined : options.timeout / 1e6;
   if (timeoutMs !== undefined && timeoutMs < 1_000) {
@@ -140,7 +149,7 @@ async function deploy(
       ...options,
       values: async (name) =>
         set.size > 0 || (await mayHave(name)) ? readValues(context, name, set) : undefined,
-    });
+    }).then(toPreview?.rewrite);
   if (options.dryRun) {
     if (options.imagesFrom !== undefined)
       throw new CliError(
@@ -163,6 +172,7 @@ async function deploy(
     began,
     promoted: await readPromoted(context, options),
     reread: read,
+    toPreview,
     rerunsJobs: isLikeDocker,
   });
   const changes = result.Changes.filter(({ Action }) => isLikeDocker || Action !== "none");

@@ -6,6 +6,7 @@ import { hasRole, waitsText } from "../../../shared/features/access/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import { stackGrantsOf } from "../../store/owners.ts";
+import { type PreviewStack, previewsIn } from "../../store/previews.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 /** Among the stacks of the role `read`, it stands for all objects, also those of no team. */
@@ -26,6 +27,8 @@ export interface Rights {
   readonly grants: readonly string[];
   /** The grants of its stacks, by their names. */
   readonly stackGrants: ReadonlyMap<string, readonly string[]>;
+  /** Set if these are the rights of a preview, and not of its caller. */
+  readonly preview?: PreviewStack;
 }
 
 /** Returns the caller's grants for an object with this owner. */
@@ -44,7 +47,7 @@ export function allGrants({ grants, stackGrants }: Rights): readonly string[] {
  * @throws UNAUTHENTICATED if the caller has no record, or it has expired or waits
  */
 export function rightsOf(
-  tx: Pick<ReadTx, "get">,
+  tx: Pick<ReadTx, "get" | "all">,
   caller: ApiCaller,
   now: Instant,
 ): Rights | undefined {
@@ -63,7 +66,38 @@ export function rightsOf(
   const owners = new Map(owned.map(({ id, owner }) => [owner, id]));
   const seesAll = role === "read" && stacks.includes(ALL_STACKS);
   const stackGrants = new Map(Object.entries(stackGrantsOf(tx, access) ?? {}));
-  return { name, role, stacks, owners, seesAll, grants, stackGrants };
+  const rights = { name, role, stacks, owners, seesAll, grants, stackGrants };
+  for (const { id, owner, preview } of previewsIn(tx)) {
+    if (hasPreviewsOf(rights, preview.parent)) owners.set(owner, id);
+  }
+  return rights;
+}
+
+/** Whoever has a stack has its previews. */
+export function hasPreviewsOf(rights: Rights, stack: string): boolean {
+  return (
+    [...rights.owners.values()].includes(stack) || allGrants(rights).includes(`previews=${stack}`)
+  );
+}
+
+/** A preview has only what an admin has given to all previews of its parent, whoever deploys it. */
+export function rightsOfPreview(tx: Pick<ReadTx, "get">, stack: PreviewStack): Rights {
+  const { id, owner, preview } = stack;
+  const settings = tx.get("previewSettings", preview.parent);
+  const ofSites = settings && [
+    `host=*.${settings.domain}`,
+    ...(settings.tlsSecret === undefined ? [] : [`certificate=${settings.tlsSecret}`]),
+  ];
+  return {
+    name: `the preview ${id}`,
+    role: "deploy",
+    stacks: [id],
+    owners: new Map([[owner, id]]),
+    seesAll: false,
+    grants: [...(ofSites ?? []), ...(settings?.grants ?? [])],
+    stackGrants: new Map(),
+    preview: stack,
+  };
 }
 
 function readerOfAll(name: string): Rights {

@@ -13,13 +13,16 @@ export interface Logins {
 }
 
 export class LiveLogins {
+  #logins: Logins = { access: [], ownedStack: [] };
   #objects = new Map<string, Access | OwnedStack>();
   readonly #tx = {
     get: (table: string, id: string) => this.#objects.get(`${table} ${id}`),
-  } as Pick<ReadTx, "get">;
+    all: (table: keyof Logins): Iterable<object> => this.#logins[table],
+  } as Pick<ReadTx, "get" | "all">;
 
   put(logins: Logins): void {
     const tables = ["access", "ownedStack"] as const;
+    this.#logins = logins;
     this.#objects = new Map(
       tables.flatMap((table) => logins[table].map((one) => [`${table} ${one.id}`, one] as const)),
     );

@@ -38,6 +38,8 @@ export interface StackDeploy {
   readonly Spec: StackSpec;
   /** The deploy is refused if it would undo what a command that began later has asked for. */
   readonly Began?: CommandStart;
+  /** The `ID` of the preview that the stack is. The deploy is refused if that was removed. */
+  readonly Preview?: string;
   /**
    * The client has read the stored specs after this entry. If a service of `Spec` has got a new
    * spec since the entry, the deploy fails with the reason `out-of-sequence`.

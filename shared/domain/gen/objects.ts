@@ -3657,8 +3657,6 @@ export interface Preview {
   readonly removedMs?: Instant;
   /** those that start on a snapshot */
   readonly volumes: readonly PreviewVolume[];
-  /** a digest of each variable that it has from the parent */
-  readonly inherited: readonly string[];
 }
 
 export function encodePreview(value: Preview): skep.v1.Preview.$Properties {
@@ -3669,7 +3667,6 @@ export function encodePreview(value: Preview): skep.v1.Preview.$Properties {
   };
   if (value.removedMs !== undefined) wire.removedMs = value.removedMs;
   if (value.volumes.length > 0) wire.volumes = value.volumes.map(encodePreviewVolume);
-  if (value.inherited.length > 0) wire.inherited = value.inherited.slice();
   return wire;
 }
 
@@ -3679,7 +3676,6 @@ export function decodePreview(wire: skep.v1.Preview.$Properties): Preview {
     name: wire.name ?? "",
     expiresMs: wire.expiresMs ?? 0,
     volumes: decodeList(wire.volumes, decodePreviewVolume),
-    inherited: decodeList(wire.inherited),
   };
   if (wire.removedMs) value.removedMs = wire.removedMs;
   return value;

@@ -162,7 +162,19 @@ export const GRANT_KINDS: Readonly<Record<string, GrantKind>> = {
     clean: matching(/^(?:traefik|caddy|ofelia|docker)$/, lower),
     root: /^ofelia$/,
   },
+  previews: {
+    ...named(
+      "stack",
+      "deploy and remove previews of this stack, and read the values and data in them",
+    ),
+    value: "STACK",
+  },
 };
+
+/** The other kinds would give a preview another stack's visitors, backups or previews. */
+export const PREVIEW_GRANT_KINDS: readonly string[] = Object.keys(GRANT_KINDS).filter(
+  (kind) => !["host", "port", "certificate", "backup", "previews"].includes(kind),
+);
 
 export function splitGrant(grant: string): readonly [kind: string, value: string] {
   const at = grant.indexOf("=");

@@ -30,6 +30,8 @@ export const PLAIN_WRITES: readonly string[] = [
     * /live/*, * /page/*, POST /migration/services, POST /migration/stages
     POST /network/encrypt
     POST /plans, DELETE /plans/:id
+    DELETE /previews/:id, POST /stacks/:id/previews
+    POST /stacks/:id/preview-settings, DELETE /stacks/:id/preview-settings
     DELETE /plans/:id/docker/*, POST /plans/:id/docker/*, PUT /plans/:id/docker/*
     POST /raft/repair, POST /raft/resume, POST /reconnect, POST /recovery/nodes
     POST /receivers, DELETE /receivers/:id, POST /receivers/:id/test

@@ -9,7 +9,7 @@ interface Tag {
 export const TAGS: Readonly<Record<string, Tag>> = {
   Stacks: {
     description: "Deploy, compare, roll back and remove stacks.",
-    roots: ["stacks", "command-start"],
+    roots: ["stacks", "command-start", "previews"],
   },
   Services: {
     description: "Act on services, run their commands, and change their secrets and configs.",

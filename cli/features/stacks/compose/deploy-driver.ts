@@ -76,6 +76,8 @@ export interface DeployOptions extends ProjectOptions, ImageOptions, GuardOption
   readonly promoted?: StackImages | undefined;
   /** Resolves the project again, if the stack's variables have changed meanwhile. */
   readonly reread?: () => Promise<ResolvedProject>;
+  /** The deploy names the preview by its id, and waits for its data after the build. */
+  readonly toPreview?: { readonly id: string; readonly awaitData: () => Promise<void> } | undefined;
   /** For a part of a project: takes the request in place of the stack's deploy. */
   readonly send?: (deploy: StackDeploy) => Promise<StackResult>;
 }
@@ -231,8 +233,10 @@ async function buildAndDeploy(
     : await settleRebuilds(context, named, rebuilds);
   const { services, logins, guardedTags } = images;
   const { at = began, left = MAX_RETRIES } = retry ?? {};
+  await options.toPreview?.awaitData();
   const deploy = {
     ...(began && { Began: began }),
+    ...(options.toPreview && { Preview: options.toPreview.id }),
     ...(at && left > 0 && { ReadAfter: at.Index }),
     Spec: { ...spec, Services: withImagesOfOwners(project, services) },
     ...request,

@@ -1,7 +1,7 @@
 /** The leader's actions for `skep access create`, `trust`, `update`, `grant`, `confirm` and `rm`. */
 
 import type { Done } from "../../../../shared/contract/common.ts";
-import type { UiToken } from "../../../../shared/domain/objects.ts";
+import type { Access, UiToken } from "../../../../shared/domain/objects.ts";
 import { type StackGrantsReport, waitsText } from "../../../../shared/features/access/api.ts";
 import { digestOfDer } from "../../../../shared/node/fingerprint.ts";
 import { requestedKey } from "../../../../shared/node/pki.ts";
@@ -11,6 +11,7 @@ import { refuse, show } from "../../../../shared/util/document.ts";
 import type { AnsweringAction, ClusterAction } from "../../../api/action.ts";
 import { removeUiToken } from "../../../control/ui-token-writes.ts";
 import { newMeta } from "../../../store/new-meta.ts";
+import { refusePreview } from "../../../store/previews.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { parseTrust } from "../oidc/trust.ts";
@@ -38,7 +39,7 @@ export const createLogin: AnsweringAction<Written> = (document) => {
   } = parseCreate(given);
   const role = asked.Role ?? refuse("Role", "expected read, deploy or admin");
   const rights = changedRights({ role, stacks: [], grants: [] }, asked);
-  if (role !== "admin" && rights.stacks.length === 0) {
+  if (hasNothing(rights)) {
     const all = role === "read" ? ", or * for all" : "";
     refuse("Stacks", `expected at least one stack for the role ${role}${all}`);
   }
@@ -67,6 +68,12 @@ export const createLogin: AnsweringAction<Written> = (document) => {
     return { answer: { id, warnings } };
   };
 };
+
+function hasNothing({ role, stacks, grants }: Pick<Access, "role" | "stacks" | "grants">): boolean {
+  return (
+    role !== "admin" && stacks.length === 0 && !grants.some((one) => one.startsWith("previews="))
+  );
+}
 
 /** An expired login gives way to a new one, which has another id. */
 function freeName(tx: WriteTx, name: string, now: Instant): void {
@@ -98,7 +105,7 @@ export const updateLogin: AnsweringAction<Written> = (document) => {
     const warnings = [...claimStacks(tx, rights.stacks, newId)];
     if (before.waits) warnings.push(waitsText(before.name));
     if (expiresMs <= now) warnings.push(`${before.name} has expired. --expires renews it`);
-    if (rights.role !== "admin" && rights.stacks.length === 0) {
+    if (hasNothing(rights)) {
       warnings.push(`${before.name} has no stack. --stack adds one`);
     }
     return { answer: { id: before.id, warnings } };
@@ -114,6 +121,7 @@ function refuseUpdate(tx: ReadTx, input: string): never {
 export const changeStackGrants: AnsweringAction<StackGrantsReport> = (document) => {
   const [added, removed] = parseGrantChange(document);
   return (tx, _now, { subject }) => {
+    refusePreview(tx, subject);
     const next = "Give it to a login with --stack, and hand it over if it exists";
     const { grants: before = [], ...stack } =
       tx.get("ownedStack", subject) ??

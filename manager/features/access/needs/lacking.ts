@@ -1,10 +1,18 @@
 /** Compares what a spec needs with a caller's grants, and words the refusal. */
 import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
-import { grantOption, isGranted, rootWarning } from "../../../../shared/features/access/grants.ts";
+import {
+  grantOption,
+  isGranted,
+  PREVIEW_GRANT_KINDS,
+  rootWarning,
+  splitGrant,
+} from "../../../../shared/features/access/grants.ts";
+import { AUTH_LABEL } from "../../../../shared/features/sites/rule-labels.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { allGrants, grantsFor, type Rights } from "../rights.ts";
+import { labelField } from "./labels.ts";
 import { needsOfService } from "./needs.ts";
 import type { Need, Scene } from "./rules.ts";
 
@@ -43,7 +51,9 @@ export function ungranted(
   owner: string | undefined,
 ): readonly Need[] {
   const [grants, stack] = [grantsFor(rights, owner), rights.owners.get(owner ?? "")];
+  // A preview must name the admin's users (../writes/preview-rules.ts), but may not read them.
   return needs
+    .filter(({ field }) => rights.preview === undefined || field !== labelField(AUTH_LABEL.name))
     .filter(({ grant }) => grant === undefined || !isGranted(grants, grant))
     .map((need) => ({ ...need, stack }));
 }
@@ -61,17 +71,27 @@ export function lackedFor(
  * Throws unless the list is empty.
  * @param why says what is refused, if that is not the fields themselves
  */
-export function refuseLacking({ name }: Rights, lacking: readonly Need[], why = ""): void {
+export function refuseLacking({ name, preview }: Rights, lacking: readonly Need[], why = ""): void {
   if (lacking.length === 0) return;
   const ofAdmin = lacking.filter(({ grant }) => grant === undefined);
   const all = ofAdmin.length > 0 ? ofAdmin : lacking;
   const named = all.slice(0, MAX_NAMED);
   const fields = new Set(named.map(({ field, value }) => `${field}: ${value}`));
   const more = all.length > named.length ? ` and ${all.length - named.length} more` : "";
-  const remedy =
+  const ofLogin =
     ofAdmin.length > 0 ? `no grant covers that, and ${name} is no admin` : remedyFor(name, named);
+  const remedy = preview === undefined ? ofLogin : remedyForPreviews(preview.preview.parent, named);
   const field = why === "" ? named[0]?.field : undefined;
   deny(`${why}${[...fields].join(", ")}${more}: ${remedy}`, field);
+}
+
+function remedyForPreviews(parent: string, lacking: readonly Need[]): string {
+  const grants = [...new Set(lacking.map(({ grant = "" }) => grant))];
+  if (!grants.every((grant) => PREVIEW_GRANT_KINDS.includes(splitGrant(grant)[0])))
+    return "no preview can have that";
+  const enable = `${sh`skep preview enable ${parent}`} ${grants.map(grantOption).join(" ")}`;
+  const gift = `An admin gives it to all previews of ${parent} with: ${enable}`;
+  return ["a preview has no grant for that", rootWarning(grants) ?? [], gift].flat().join(". ");
 }
 
 function remedyFor(login: string, lacking: readonly Need[]): string {

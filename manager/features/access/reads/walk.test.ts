@@ -57,6 +57,7 @@ const REQUESTS = {
   "/skep/v1/page/:file": () => ["index.html"],
   "/skep/v1/plans/:id": ({ plan }) => [plan],
   "/skep/v1/plans/:id/docker/*": ({ plan }) => [plan],
+  "/skep/v1/previews": () => [""],
   "/skep/v1/problems": () => ["", "?indispensable=1"],
   "/skep/v1/scale": () => [""],
   "/skep/v1/scale/:id": ({ stack }) => [`${stack}_web`],

@@ -8,6 +8,7 @@ import type { Service } from "../../../../shared/domain/objects.ts";
 import { meansFolder, parseFolderName } from "../../../../shared/domain/volumes/folders.ts";
 import { SECRET_ROLES } from "../../../../shared/features/volume-backups/backup-secrets.ts";
 import { isBoundSeries } from "../../../../shared/features/volume-backups/repository.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
 import {
   conform,
   list,
@@ -22,6 +23,7 @@ import { lookUp } from "../../../api/lookup.ts";
 import { FILE_KINDS } from "../../../control/file-versions.ts";
 import { claimsIn } from "../../../protections/claims.ts";
 import { ownerOfVolume } from "../../../store/owners.ts";
+import { refuseUnknownPreview } from "../../../store/previews.ts";
 import type { IdOf } from "../../../store/types.ts";
 import { releasesOf } from "../../../volumes/mounts/released.ts";
 import { CLAIMED_PLACES, parseClaimedPlace, refuseUnclaimed } from "../../sites/actions.ts";
@@ -32,7 +34,7 @@ import { homeNamed, SECRETS, secretsOf } from "../../volume-backups/request.ts";
 import { reachesNode, requireWritable } from "../needs/entry.ts";
 import { ofBackupSecret } from "../needs/labels.ts";
 import { deny, lackedFor, owns, refuseLacking, sceneOf, ungranted } from "../needs/lacking.ts";
-import { requireRole } from "../rights.ts";
+import { hasPreviewsOf, requireRole } from "../rights.ts";
 import { type Guard, requireStack } from "./guard.ts";
 
 type Check = (guard: Guard, asked: ClientWrite) => unknown;
@@ -150,6 +152,19 @@ const ofClaims: Check = ({ tx, rights }, asked) => {
   }
 };
 
+const ofParent: Check = ({ rights }, { subject }) => {
+  if (hasPreviewsOf(rights, subject)) return;
+  const give = sh`skep access update ${rights.name} --previews ${subject}`;
+  deny(
+    `${rights.name} may not deploy previews of ${show(subject)}. An admin allows it with: ${give}`,
+  );
+};
+
+/** Another team's preview gets the same answer as one that does not exist. */
+const ofPreview: Check = ({ tx, rights }, { subject }) => {
+  if (!owns(rights, tx.get("ownedStack", subject)?.owner)) refuseUnknownPreview(subject);
+};
+
 const RESTORED = object({ Volumes: list(object({ Name: string, From: string })) });
 
 const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
@@ -159,6 +174,8 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   "announce-stack-removal": ofStack,
   "change-variables": ofStack,
   "forget-variables": ofStack,
+  "open-preview": ofParent,
+  "remove-preview": ofPreview,
   "drop-http-claims": ofClaims,
   "record-upload": ofStack,
   "remove-upload": ofStack,
@@ -199,6 +216,11 @@ const CLUSTER_ACTIONS: Readonly<Record<string, Check>> = {
   "discard-copies": ofVolume,
   "remove-volume": ofVolume,
 };
+
+/** True if the action's subject is a stack that it writes to. */
+export function isStackAction(name: string): boolean {
+  return CLUSTER_ACTIONS[name] === ofStack || CLUSTER_ACTIONS[name] === ofStackFile;
+}
 
 const SERVICE_ACTIONS: readonly string[] = [
   ...["restart", "rollback", "promote-update", "pause-update", "resume-update", "abort-update"],

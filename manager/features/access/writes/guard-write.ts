@@ -21,7 +21,7 @@ import { stackOf } from "../../stacks/members.ts";
 import { parseDeploy } from "../../stacks/parse-deploy.ts";
 import { deny, refuseLacking, sceneOf, ungranted } from "../needs/lacking.ts";
 import { needsOfFile, needsOfNetwork } from "../needs/needs.ts";
-import { rightsOf } from "../rights.ts";
+import { type Rights, rightsOf, rightsOfPreview } from "../rights.ts";
 import { argumentsOf, checkRequest } from "./actions.ts";
 import { judgeFileUsers } from "./files.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
@@ -33,6 +33,7 @@ import {
   withDeployer,
   withLogin,
 } from "./login-values.ts";
+import { isPreviewAction, previewWrittenBy, refuseEndedPreview } from "./previews.ts";
 import { judgeService, originOf, withoutStoredLogin } from "./services.ts";
 import {
   carriedWarnings,
@@ -53,27 +54,41 @@ const guards: WeakMap<ReadTx, Guard> = new WeakMap();
 
 export function guardWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: WriteTx) => R): R {
   const rights = rightsOf(tx, asked.caller, asked.now);
-  const { images = [] } = asked.caller;
-  const values = loginValuesIn(tx, asked, rights);
-  if (rights === undefined) {
+  refuseEndedPreview(tx, asked);
+  const ofCaller = rights && admit(tx, asked, rights, rights.name);
+  if (isPreviewAction(asked)) return write(tx);
+  const preview = previewWrittenBy(tx, asked);
+  const guard = preview ? admit(tx, asked, rightsOfPreview(tx, preview), rights?.name) : ofCaller;
+  // No value gains anything in a preview, whose rights are the same for every caller.
+  const values = preview ? () => [] : loginValuesIn(tx, asked, rights);
+  if (guard === undefined) {
+    const { images = [] } = asked.caller;
     return write(tx.count("ownedStack") === 0 ? tx : guarded(tx, undefined, values, images));
   }
+  const limited = guarded(tx, guard, values);
+  guards.set(limited, guard);
+  return write(limited);
+}
+
+/** Checks the request itself, and returns the guard for its writes. */
+function admit(tx: WriteTx, asked: ClientWrite, rights: Rights, login: string | undefined): Guard {
+  const { images = [] } = asked.caller;
   const { isCheck = false } =
     asked.name === "deploy-stack" ? parseDeploy(argumentsOf(asked, object({}))) : {};
   // `skep up` asks for a check before it builds its images.
-  const mayRun = (image: string): boolean => isCheck || images.includes(image);
+  const mayRun = (image: string): boolean =>
+    isCheck || login === undefined || images.includes(image);
   const guard: Guard = {
     tx,
     rights: { ...rights, typedNetworks: checkWritten(tx, rights, asked) },
+    login,
     mayRun,
     isCheck,
     originals: new Map(Array.from(tx.all("service"), (one) => [one.id, one])),
     claimed: new Set(),
   };
   checkRequest(guard, asked);
-  const limited = guarded(tx, guard, values);
-  guards.set(limited, guard);
-  return write(limited);
+  return guard;
 }
 
 /** Judges a spec before the other features do, whose refusals could quote another stack's secret. */

@@ -6,6 +6,7 @@ import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { grantOption } from "../../../../shared/features/access/grants.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { show } from "../../../../shared/util/document.ts";
+import { isPreview } from "../../../store/previews.ts";
 import type { WriteTx } from "../../../store/types.ts";
 import { labelField } from "../needs/labels.ts";
 import { deny } from "../needs/lacking.ts";
@@ -16,6 +17,8 @@ export interface Guard {
   /** Checks nothing. */
   readonly tx: WriteTx;
   readonly rights: Rights;
+  /** Who asks. Undefined for an admin, who has a guard only in a preview. */
+  readonly login: string | undefined;
   /** True for an image that skepd has found the caller may run. */
   readonly mayRun: (image: string) => boolean;
   /** A deploy's check stores nothing, and its images have no digests yet. */
@@ -39,7 +42,9 @@ export function requireStack({ name, stacks, owners }: Rights, stack: string, fi
 
 /** Returns the owner of an object that a limited caller creates. */
 export function ownerOfNew({ tx, rights }: Guard, name: string, label: string | undefined): string {
-  const stacks = label === undefined ? rights.stacks : [label];
+  // Only its label puts an object into a preview, because previews.ts goes by that.
+  const ordinary = rights.stacks.filter((one) => !isPreview(tx.get("ownedStack", one)));
+  const stacks = label === undefined ? ordinary : [label];
   if (label !== undefined) requireStack(rights, label, `${labelField(STACK_LABEL)}: `);
   const stack = stacks.find((one) => isNameOfStack(tx, one, name));
   if (stack !== undefined) return requireStack(rights, stack);

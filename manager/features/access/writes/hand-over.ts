@@ -13,6 +13,7 @@ import type { Route } from "../../../api/route.ts";
 import { FILE_KINDS, versionsOf } from "../../../control/file-versions.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import { stackOfOwner } from "../../../store/owners.ts";
+import { refusePreview } from "../../../store/previews.ts";
 import type { ReadTx, WriteTx } from "../../../store/types.ts";
 import { mayBeSame, recordOfVolume } from "../../../store/volume-patterns.ts";
 import { bindOwner, vouchedNodes } from "../../../volumes/owner.ts";
@@ -46,6 +47,7 @@ export const handOver: AnsweringAction<HandOverReport> = (document) => {
   if (wrong !== undefined) refuse("Volumes", `${show(wrong)}: expected the name of a volume`);
   return (tx, _now, { subject: id, newId }) => {
     checkStackName(id);
+    refusePreview(tx, id);
     const logins = [...tx.all("access")].filter(({ stacks }) => stacks.includes(id));
     const hasObjects = isStackInUse(tx, id);
     if (!hasObjects && logins.length === 0) {

@@ -40,24 +40,25 @@ export type LoginValues = (spec: ServiceSpec) => readonly Influence[];
 const DEPLOY = object({ Variables: anything });
 
 /** Notes the login on each value that it has changed. */
-export function withLogin({ tx, rights }: Guard, record: StackVariables): StackVariables {
+export function withLogin({ tx, login }: Guard, record: StackVariables): StackVariables {
+  if (login === undefined) return record;
   const before = tx.get("stackVariables", record.id);
   const stamped = (list: "values" | "forPreviews"): readonly Variable[] =>
     record[list].map((variable) => {
       const old = before?.[list].find(({ name }) => name === variable.name);
       if (old?.value === variable.value) return old;
       // A rollback brings a value back with its author.
-      return variable.setIndex < tx.index ? variable : { ...variable, login: rights.name };
+      return variable.setIndex < tx.index ? variable : { ...variable, login };
     });
   return { ...record, values: stamped("values"), forPreviews: stamped("forPreviews") };
 }
 
 /** Notes the login on a version whose templates no earlier version has. */
-export function withDeployer({ tx, rights }: Guard, version: StackVersion): StackVersion {
+export function withDeployer({ tx, login }: Guard, version: StackVersion): StackVersion {
   const { variables, stack } = version;
-  if (variables === undefined) return version;
+  if (variables === undefined || login === undefined) return version;
   const known = deployedIn(tx, stack).find(({ uses }) => isSame(uses, variables.uses));
-  const logins = known?.logins ?? [...new Set([...variables.logins, rights.name])];
+  const logins = known?.logins ?? [...new Set([...variables.logins, login])];
   return { ...version, variables: { ...variables, logins } };
 }
 

@@ -31,10 +31,10 @@ export function claimStacks(
   });
 }
 
-/** Lists the teams' stacks that no login names and that have no object. */
+/** Lists the teams' stacks that no login names and that have no object. A preview has its own end. */
 export function abandonedStacks(tx: ReadTx): readonly OwnedStack[] {
   const named = new Set([...tx.all("access")].flatMap(({ stacks }) => stacks));
-  const unnamed = [...tx.all("ownedStack")].filter(({ id }) => !named.has(id));
+  const unnamed = [...tx.all("ownedStack")].filter(({ id, preview }) => !named.has(id) && !preview);
   if (unnamed.length === 0) return [];
   const owners = new Set(MEMBER_KINDS.flatMap((kind) => [...tx.all(kind)].map((one) => one.owner)));
   return unnamed.filter(({ owner }) => !owners.has(owner));

@@ -23,6 +23,7 @@ import { deny, lackedFor, owns, refuseLacking } from "../needs/lacking.ts";
 import { volumesOf } from "../needs/volumes.ts";
 import { checkRelabelling, type Guard, ownerOfNew } from "./guard.ts";
 import { checkHosts } from "./hosts.ts";
+import { checkPreviewService } from "./preview-rules.ts";
 
 /** Returns the service that a one-off run is a copy of, if the cluster has that. */
 export function originOf(tx: ReadTx, spec: ServiceSpec): Service | undefined {
@@ -51,6 +52,7 @@ export function judgeService(
   refuseLacking(rights, lackedFor(tx, rights, spec, owner));
   requireFillable(tx, rights, spec, original?.id);
   if (asked) checkDrop(guard, original, spec, asked);
+  if (rights.preview) checkPreviewService(tx, rights.preview, spec, guard.isCheck);
   checkHosts(guard, { spec, owner });
   checkImage(guard, imageOf(spec), owner);
   return owner;

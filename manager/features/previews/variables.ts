@@ -1,0 +1,77 @@
+/** Finds a preview's variables: the parent's, then those for previews, then its own. */
+import type { PreviewSettings, Variable } from "../../../shared/domain/objects.ts";
+import {
+  previewHosts,
+  previewStackName,
+  withoutStack,
+  withPreviewHosts,
+} from "../../../shared/features/previews/names.ts";
+import {
+  outsideHostsIn,
+  outsideHostsText,
+} from "../../../shared/features/previews/outside-hosts.ts";
+import { routesOf } from "../../../shared/features/sites/labels.ts";
+import { sh } from "../../../shared/util/command-line.ts";
+import { isPreview } from "../../store/previews.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { membersOf, nameOf } from "../stacks/members.ts";
+
+/** The `setIndex` of a value that nobody has set on the preview itself. Each deploy renews those. */
+const INHERITED = 0;
+
+interface VariablePlan {
+  /** Undefined if the parent has no variables, and so deploys with its checkout's `.env`. */
+  readonly values?: readonly Variable[];
+  /** The preview's host for each of the parent's. */
+  readonly hosts: ReadonlyMap<string, string>;
+  readonly acceptedHosts: readonly string[];
+  /** Says which variables would lead the preview to the parent's outside hosts. */
+  readonly problem?: string;
+}
+
+/**
+ * @param name empty for any new preview
+ * @param overridden the names of the variables that the deploy is going to set
+ */
+export function planVariables(
+  tx: ReadTx,
+  { id: parent, domain, sharedVariables }: PreviewSettings,
+  name: string,
+  overridden: readonly string[],
+): VariablePlan {
+  const sites = membersOf(tx, "service", parent).map((service) => ({
+    service: withoutStack(parent, nameOf(service)),
+    routes: routesOf(service.spec),
+  }));
+  const hosts = previewHosts({ name, domain }, sites);
+  const record = tx.get("stackVariables", parent);
+  if (record === undefined) return { hosts, acceptedHosts: [] };
+  const [host = ""] = hosts.values();
+  const offered = [
+    { name: "SKEP_PREVIEW", value: name },
+    { name: "SKEP_PREVIEW_HOST", value: host },
+  ];
+  const inherited = [...record.values, ...record.forPreviews, ...offered].map((one) => ({
+    ...one,
+    value: withPreviewHosts(one.value, hosts),
+    setIndex: INHERITED,
+  }));
+  const own = ownVariables(tx, previewStackName(parent, name));
+  const byName = new Map([...inherited, ...own].map((one) => [one.name, one]));
+  const values = [...byName.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+  const decided = [...record.forPreviews, ...own].map((one) => one.name).concat(sharedVariables);
+  const outside = values
+    .filter((one) => !overridden.includes(one.name))
+    .map((one) => [one.name, outsideHostsIn(one.name, one.value, hosts)] as const);
+  const acceptedHosts = outside.flatMap(([its, found]) => (decided.includes(its) ? found : []));
+  const undecided = outside.filter(([its, found]) => found.length > 0 && !decided.includes(its));
+  if (undecided.length === 0) return { values, hosts, acceptedHosts };
+  const remedy = (variable: string): string =>
+    `Give previews another value with \`${sh`skep env set -p ${parent} --previews ${variable}`}\``;
+  return { hosts, acceptedHosts, problem: outsideHostsText(parent, new Map(undecided), remedy) };
+}
+
+export function ownVariables(tx: ReadTx, stack: string): readonly Variable[] {
+  const record = isPreview(tx.get("ownedStack", stack)) && tx.get("stackVariables", stack);
+  return record ? record.values.filter(({ setIndex }) => setIndex !== INHERITED) : [];
+}
