@@ -71,6 +71,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "features/daily/scenario.ts",
       "spends a day with Gitea from a laptop over ssh, and compares each verb with Compose's",
     ],
+    environments: [
+      "features/previews/scenario.ts",
+      "takes a Django shop through staging, previews, a promotion, a changed value and a rollback",
+    ],
     teams: [
       "features/access/scenario.ts",
       "lets two teams and a CI job deploy beside an admin, and tries their ways to the host and to each other",

@@ -120,6 +120,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
     paths: ["deploy/stacks/postgres-ha/"],
     tests: conformance("postgres-ha/archive", "postgres-ha/scripts"),
   },
+  previews: { onHosts: "--preview pr-42", scenarios: ["environments"], tests: e2e("previews") },
   problems: {
     onHosts: "[data-problem]",
     scenarios: ["problems", "evidence", "sim-verdict"],

@@ -49,6 +49,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "deploy-races": { args: seeded, minutes: 8 },
     "postgres-ha": { args: [], minutes: 55 },
     daily: { args: [], minutes: 10 },
+    environments: { args: [], minutes: 12 },
     teams: { args: [], minutes: 8 },
     "team-sequences": { args: [], minutes: 6 },
     autoscale: { args: [], minutes: 5 },

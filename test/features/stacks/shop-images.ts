@@ -14,7 +14,7 @@ export const NGINX: DebianImage = {
   changes: [PATH, GRACEFUL, 'CMD ["nginx"]'],
 };
 
-const REDIS: DebianImage = {
+export const REDIS: DebianImage = {
   programs: ["/usr/bin/redis-server", "/usr/bin/redis-cli"],
   changes: [PATH, 'CMD ["redis-server", "--protected-mode", "no", "--save", ""]'],
 };

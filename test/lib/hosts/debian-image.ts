@@ -15,6 +15,8 @@ export interface DebianImage {
   readonly programs: readonly string[];
   /** Other files and folders of that system. */
   readonly files?: readonly string[];
+  /** Leaves out the paths in those folders that match. */
+  readonly without?: RegExp;
   /** Files of this machine, by their paths in the image. */
   readonly copies?: Readonly<Record<string, string>>;
   /** Scripts for /bin, by name. */
@@ -32,7 +34,8 @@ export async function loadDebianImage(
   name: string,
   { system = SERVERS, programs, changes, ...more }: DebianImage,
 ): Promise<void> {
-  const { files = [], copies = {}, scripts = {}, folders = {} } = more;
+  const { files = [], copies = {}, scripts = {}, folders = {}, without } = more;
+  const filter = (path: string): boolean => !without?.test(path);
   const [first] = hosts;
   if (first === undefined) return;
   const debian = await debianRoot(system);
@@ -44,7 +47,7 @@ export async function loadDebianImage(
   // Links are resolved in that root, where they may be absolute.
   const reals = (await mustRun("chroot", debian, "realpath", ...paths)).split("\n");
   for (const [at, path] of paths.entries()) {
-    cpSync(join(debian, reals[at] ?? path), join(root, path), { recursive: true });
+    cpSync(join(debian, reals[at] ?? path), join(root, path), { recursive: true, filter });
   }
   for (const [path, source] of Object.entries(copies)) cpSync(source, join(root, path));
   for (const [script, text] of Object.entries(scripts)) {

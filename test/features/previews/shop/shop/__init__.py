@@ -1,0 +1,1 @@
+"""A shop whose orders a Celery worker confirms."""

@@ -1,0 +1,1 @@
+"""The scenario adds a migration on each branch."""
