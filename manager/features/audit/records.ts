@@ -1,5 +1,5 @@
 /** On the leader: stores the audit's records, and its setting. */
-import { type ApiCaller, UNIX_SOCKET } from "../../../shared/domain/api/api-caller.ts";
+import { type ApiCaller, namedAsClient } from "../../../shared/domain/api/api-caller.ts";
 import type { AuditRecord } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { conform, integer, object, refuse } from "../../../shared/util/document.ts";
@@ -54,7 +54,7 @@ export function recordWrite<R>(tx: WriteTx, asked: ClientWrite, write: (tx: Writ
     tx.get("service", asked.subject as never)?.spec.Name ?? tokenName(changes, asked.subject);
   tx.create("auditRecord", {
     ...headOf(
-      withPerson(asked),
+      namedAsClient(caller, asked.client),
       { action, subject: subject ?? stored() ?? asked.subject },
       now,
       asked.newId(),
@@ -72,12 +72,6 @@ function tokenName(changes: readonly Change[], id: string): string | undefined {
     .flatMap(({ table, before, after }) => (table === "cluster" ? [before, after] : []))
     .flatMap((cluster) => cluster?.uiTokens ?? [])
     .find((token) => token.id === id)?.name;
-}
-
-/** At the unix socket everybody is root, so only the client can say which person that is. */
-function withPerson({ caller, client }: ClientWrite): ApiCaller {
-  const namesPerson = caller.name === UNIX_SOCKET && client && client !== caller.from;
-  return namesPerson ? { ...caller, name: client } : caller;
 }
 
 /** Stores the notes of a manager, which sends them again until it has an answer. No route calls it. */

@@ -79,6 +79,12 @@ export function clientWithUser(client: string, caller: ApiCaller, user = ""): st
   return isShown ? `${user} (unverified) via ${client}` : client;
 }
 
+/** At the unix socket everybody is root, so only the result of `clientWithUser` names a person. */
+export function namedAsClient(caller: ApiCaller, client = ""): ApiCaller {
+  const namesPerson = caller.name === UNIX_SOCKET && client !== "" && client !== caller.from;
+  return namesPerson ? { ...caller, name: client } : caller;
+}
+
 /** The headers of skepd's own requests. */
 export const AS_SKEPD: Readonly<Record<string, string>> = callerHeaders(SKEPD);
 
