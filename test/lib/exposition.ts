@@ -120,6 +120,9 @@ async function managerText(): Promise<string> {
     tx.create("node", node("n1"));
     tx.create("service", { ...service("web"), updateStatus, schedule });
     tx.create("task", task("t1", "web", { state: "running", nodeId: "n1" }));
+    const preview = { parent: "shop", name: "pr", expiresMs: 1, volumes: [], inherited: [] };
+    tx.create("ownedStack", { id: "shop-pr", owner: "branch", preview });
+    tx.create("service", { ...service("shop-pr_web"), owner: "branch" });
     addSite(tx);
     addBackup(tx);
     tx.create("receiver", { id: "r1", name: "ops", outbox: emptyOutbox(0) });

@@ -20,3 +20,15 @@ tests:
           - exp_labels: { service: db }
           - exp_labels: { node: b, node_id: n2 }
       - { eval_time: 70s, alertname: SkepExplained, exp_alerts: [] }
+
+  - name: a preview's service is named until some minutes after its removal
+    interval: 10s
+    input_series:
+      - series: skep_service_preview{node="a",service="shop-pr-1_web"}
+        values: 1x3
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: SkepPreview
+        exp_alerts:
+          - exp_labels: { service: shop-pr-1_web }
+      - { eval_time: 11m, alertname: SkepPreview, exp_alerts: [] }
