@@ -6,8 +6,8 @@
 import { OUTAGE_MS } from "../../../../shared/features/sites/reach.ts";
 import type { RequestCounts } from "../haproxy/answers.ts";
 
-/** How the edge's own request has ended. `maintenance` is a 503 with `Retry-After`. */
-export type Reply = "works" | "maintenance" | "error" | "silent";
+/** How the edge's own request has ended. `absent` is a 404, and `maintenance` a 503 with `Retry-After`. */
+export type Reply = "works" | "absent" | "maintenance" | "error" | "silent";
 
 export type OutageCause = "maintenance" | "all-errors" | "all-waiting";
 
@@ -16,6 +16,7 @@ type ServerCounts = RequestCounts & { readonly name: string };
 interface Tally {
   readonly asked: number;
   readonly good: number;
+  readonly errors: number;
 }
 
 const ROUND_MS = 5_000;
@@ -24,6 +25,10 @@ const MINUTE_ROUNDS = OUTAGE_MS / ROUND_MS;
 const ASKING_ROUNDS = 2;
 const MAX_GOOD_SHARE = 0.1;
 const MAX_ASKED = 3;
+/** Fewer good answers may be a scanner's 404s, which a failing application still gives. */
+const MIN_GOOD = 3;
+/** An API may have no page at its own path. This many errors in a minute then confirm its outage. */
+const MANY_ERRORS = 30;
 
 export class Outage {
   /** The last minute's rounds, from the first one in which nearly all requests failed. */
@@ -36,7 +41,10 @@ export class Outage {
   note(servers: readonly ServerCounts[]): void {
     const round = sumOf(servers.map(tallyOf));
     const rounds = [...this.#rounds.slice(1 - MINUTE_ROUNDS), round];
-    const works = round.good > round.asked / 2 || !hasNearlyAllFailed(sumOf(rounds));
+    const minute = sumOf(rounds);
+    const isTelling = this.#cause === undefined || minute.good >= MIN_GOOD;
+    const isRepaired = round.good >= MIN_GOOD && round.good > round.asked / 2;
+    const works = isRepaired || (isTelling && minute.good > MAX_GOOD_SHARE * minute.asked);
     if (works || servers.length === 0) return this.#end();
     if (!this.isSuspected && round.asked === 0) return;
     if (!this.isSuspected) this.#roundsToAsking = MINUTE_ROUNDS - ASKING_ROUNDS;
@@ -60,10 +68,11 @@ export class Outage {
 
   noteReplies(replies: ReadonlyMap<string, Reply>): void {
     const has = (reply: Reply): boolean => [...replies.values()].includes(reply);
-    if (has("works")) return this.#end();
-    if (!this.isSuspected) return;
+    const isUnproven = has("absent") && sumOf(this.#rounds).errors < MANY_ERRORS;
+    if (has("works") || isUnproven || !this.isSuspected) return this.#end();
     for (const name of replies.keys()) this.#failed.add(name);
-    this.#cause = has("maintenance") ? "maintenance" : has("error") ? "all-errors" : "all-waiting";
+    const failure = has("error") || has("absent") ? "all-errors" : "all-waiting";
+    this.#cause = has("maintenance") ? "maintenance" : failure;
     this.#roundsToAsking = ASKING_ROUNDS;
   }
 
@@ -82,16 +91,13 @@ export class Outage {
 
 /** A request may be sent in one round, and answered in the next. */
 function tallyOf({ sent, answered, errors }: RequestCounts): Tally {
-  return { asked: Math.max(sent, answered), good: answered - errors };
+  return { asked: Math.max(sent, answered), good: answered - errors, errors };
 }
 
 function sumOf(tallies: readonly Tally[]): Tally {
   return {
     asked: tallies.reduce((sum, { asked }) => sum + asked, 0),
     good: tallies.reduce((sum, { good }) => sum + good, 0),
+    errors: tallies.reduce((sum, { errors }) => sum + errors, 0),
   };
-}
-
-function hasNearlyAllFailed({ asked, good }: Tally): boolean {
-  return good <= MAX_GOOD_SHARE * asked;
 }

@@ -157,7 +157,10 @@ test.each([
   ["a visitor who still waits", [`w${minuteOf(".")}`], "silent", "failing all-waiting t0"],
   ["a long poll", [`w${minuteOf(".")}`], "works", "not-checked"],
   ["maintenance", [minuteOf("e")], "maintenance", "not-checked maintenance t0"],
-  ["an answer after an outage", [`${minuteOf("e")}a`], "error", "ok errors"],
+  ["answers after an outage", [`${minuteOf("e")}aa`], "error", "ok errors"],
+  ["a stray answer during an outage", [`${minuteOf("e")}aee`], "error", "failing all-errors t0"],
+  ["a busy API without a page at its path", [minuteOf("E")], "absent", "failing all-errors t0"],
+  ["one broken URL of such an API", [minuteOf("e")], "absent", "not-checked errors"],
 ])("judges the application by %s", (_what, tasks, reply, result) => {
   expect(told(playAsking(tasks, reply).pool)).toBe(result);
 });

@@ -18,7 +18,8 @@ async function ask(protocol, handle, clock = new HandClock()) {
 
 const ANSWERS = [
   [200, {}, "works"],
-  [404, {}, "works"],
+  [401, {}, "works"],
+  [404, {}, "absent"],
   [500, { "retry-after": "5" }, "error"],
   [503, {}, "error"],
   [503, { "retry-after": "120" }, "maintenance"],

@@ -48,6 +48,7 @@ function replyOn(socket: Socket, route: HttpRoute, limit: AbortSignal): Promise<
 }
 
 function replyOf(status = 500, headers: IncomingHttpHeaders): Reply {
+  if (status === 404) return "absent";
   if (status < 500) return "works";
   return status === 503 && headers["retry-after"] !== undefined ? "maintenance" : "error";
 }

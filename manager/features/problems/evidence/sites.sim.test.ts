@@ -198,7 +198,7 @@ test.each(["all-errors", "all-waiting"])("a site with %s is down, and notifies",
 });
 
 test.each([
-  ["all-errors", [], "well"],
+  ["all-errors", ["failing-site"], "degraded"],
   ["all-waiting", ["failing-site"], "degraded"],
   ["no-connection", ["unreachable-site"], "degraded"],
 ])("a site that another edge sees working is not down: %s", async (cause, kinds, state) => {

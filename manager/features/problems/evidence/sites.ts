@@ -106,15 +106,12 @@ function worstComplaint(
     if (told.length === 0) continue;
     if (cause === "no-task" && !scene.hasLasted("unreachable-site", id, NO_TASK_MS)) continue;
     const tasks = [...new Set(told.flatMap((one) => one.tasks))];
-    const complaint = { service, edges: told.map(({ edge }) => edge), tasks };
     const works = [...board.probesOf("site")].some(
       ([nodeId, probe]) =>
         probe.results.get(id)?.state === "ok" && isPresent(scene, tx.get("node", nodeId)),
     );
-    // The same tasks answer another edge's visitors, so only some paths fail.
-    if (works && cause === "all-errors") return { ...complaint, cause: "errors", isDown: false };
     const areAll = isOfApplication(cause) || tasksIn(scene, id, {}).length === tasks.length;
-    return { ...complaint, cause, isDown: areAll && !works };
+    return { service, cause, edges: told.map(({ edge }) => edge), tasks, isDown: areAll && !works };
   }
   return undefined;
 }

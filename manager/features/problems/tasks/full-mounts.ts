@@ -52,7 +52,7 @@ function findingOf(
     explainedBy: ["disk"],
     severity: "critical",
     title: `The disk of ${path} on ${host.name} is full`,
-    cause: `That file system has no free space or inodes, so the writes of ${namesOf(subjects.map(({ name }) => name))} fail there.`,
+    cause: `That file system has no free space or inodes, so the writes of ${namesOf(subjects.map(({ name }) => name))} fail there, or soon will.`,
     startedMs: now - FULL_MS,
     next: {
       text: `On ${host.name}, see what takes the room, and remove it or enlarge the disk.`,
