@@ -2,14 +2,20 @@
 
 import { Readable } from "node:stream";
 import { beforeAll, describe, expect, test } from "vitest";
-import { TABLE_NAMES } from "../../manager/store/schema.ts";
+import { KINDS, TABLE_NAMES } from "../../manager/store/schema.ts";
 import type { RaftStore } from "../../manager/store/store.ts";
 import { storeForTest } from "../../manager/store/testing.ts";
 import { systemClock as clock } from "../../shared/node/clock.ts";
 import type { LogIndex } from "../../shared/util/ids.ts";
 import { LAST_RELEASE, levelOfRelease, RELEASES, releaseUnavailable } from "../lib/release.ts";
 import { loadReleased } from "./released-code.ts";
-import { apply, contentOf, readRaft, unpack } from "./stored-files.ts";
+import { apply, contentOf as contentIn, readRaft, unpack } from "./stored-files.ts";
+
+/** That release's store lacks the later kinds. */
+const ITS_TABLES = TABLE_NAMES.filter(
+  (table) => (KINDS[table].level ?? 0) <= levelOfRelease(LAST_RELEASE),
+);
+const contentOf = (store: RaftStore): readonly object[] => contentIn(store, ITS_TABLES);
 
 const snapshotOf = (store: RaftStore): AsyncIterable<Uint8Array> =>
   Readable.from(store.image().chunks());

@@ -64,6 +64,6 @@ export async function readRaft(
   return { entries: log.entries, store };
 }
 
-export function contentOf(store: RaftStore): readonly object[] {
-  return store.view((tx) => TABLE_NAMES.flatMap((table) => [...tx.all(table)]));
+export function contentOf(store: RaftStore, tables = TABLE_NAMES): readonly object[] {
+  return store.view((tx) => tables.flatMap((table) => [...tx.all(table)]));
 }

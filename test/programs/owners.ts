@@ -44,7 +44,7 @@ export const FEATURES: Readonly<Record<string, Feature>> = {
   autoscale: {
     onHosts: "skep.scale",
     scenarios: ["autoscale"],
-    tests: [...sim("autoscale"), ...conformance("signal-sources/redis")],
+    tests: [...sim("autoscale", "demand"), ...conformance("signal-sources/redis")],
   },
   "backup-places": {
     onHosts: "skep backup to",

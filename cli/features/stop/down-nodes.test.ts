@@ -29,7 +29,13 @@ function clusterWith(runs, ServiceID: string, State: string) {
   };
   const print = (text) => printed.push(text);
   const { signal } = new AbortController();
-  const context = { api: () => ({ call }), write: print, note: print, now: () => 0, signal };
+  const context = {
+    api: () => ({ call, find() {} }),
+    write: print,
+    note: print,
+    now: () => 0,
+    signal,
+  };
   return { context, writes, printed };
 }
 

@@ -45,7 +45,7 @@ const REQUESTS = {
   "/skep/v1/indispensable-nodes": () => [""],
   "/skep/v1/live": () => [""],
   "/skep/v1/live/activity": ({ web }) => [`?service=${web}&${RANGE}`],
-  "/skep/v1/live/at": () => [500, 2_000, 60_000].map((ms) => `?time=${START_MS + ms}`),
+  "/skep/v1/live/at": () => [500, 2_000, 7_000].map((ms) => `?time=${START_MS + ms}`),
   "/skep/v1/live/timeline": () => [`?${RANGE}`],
   "/skep/v1/live/usage": ({ web }) =>
     ["by=service", `service=${web}`, `tasks=${web}`, "tasks="].map((of) => `?${of}&${RANGE}`),
