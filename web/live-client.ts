@@ -186,7 +186,7 @@ async function fetchPast(at: Instant, signal: AbortSignal): Promise<void> {
       if (line !== undefined) then.replace(line.state);
       showAll(then.tables);
       showUsage(line?.usage ?? NOT_MEASURED);
-      pastProblemList.value = line?.problems;
+      pastProblemList.value = line?.shown;
       shownAt.value = at;
       past.value = state;
     });

@@ -111,7 +111,7 @@ describe("the history on disk", () => {
     await clock.advance(30_000);
     const titles = [];
     for (const second of [0, 1, 60, 61, 65, 100, 126, 150])
-      titles.push((await loop.at(START + second * 1_000)).problems?.problems[0].title ?? "-");
+      titles.push((await loop.at(START + second * 1_000)).shown?.problems[0].title ?? "-");
     expect(titles).toEqual(["-", "down", "down", "back", "back", "-", "later", "later"]);
   });
 

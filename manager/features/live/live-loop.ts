@@ -367,8 +367,8 @@ export class LiveLoop {
         ? await this.#history?.at(time)
         : { kind: "state", index, atMs, state: this.#cluster.state() };
     if (line === undefined) return undefined;
-    const [usage, problems] = [await this.usage.at(time), await this.#history?.listAt(time)];
-    return { ...line, ...(usage && { usage }), ...(problems && { problems }) };
+    const [usage, shown] = [await this.usage.at(time), await this.#history?.listAt(time)];
+    return { ...line, ...(usage && { usage }), ...(shown && { shown }) };
   }
 
   /** The last gap is open while the history can't be written. */

@@ -198,7 +198,7 @@ export type LiveLine =
       /** Only of the past, and only if it was measured then. */
       readonly usage?: UsageTotals;
       /** Only of the past: the list that this manager showed then. Absent if it recorded none. */
-      readonly problems?: ProblemList;
+      readonly shown?: ProblemList;
     }
   /** After each `state` line of the present, and whenever the list changes. */
   | ({ readonly kind: "problems" } & ProblemList)

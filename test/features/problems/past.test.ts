@@ -44,7 +44,7 @@ async function recorded(spec = {}) {
   return { cluster, loop, moments, watch };
 }
 
-function asThePageJudges({ state: { nodes, services, tasks }, problems: list }) {
+function asThePageJudges({ state: { nodes, services, tasks }, shown: list }) {
   const nodeOf = (id) => nodes.find((node) => node.id === id);
   const verdicts = services.map(
     (one) => serviceRow(standingOf(one, tasks, nodeOf, false), nodeOf, list.problems).verdict,

@@ -259,7 +259,7 @@ export class FakePage {
       const problems = this.#problems.filter((problem) => lastedAt(problem, time));
       return sendJson(response, 200, {
         ...line,
-        problems: { cluster: "production", atMs: time, problems },
+        shown: { cluster: "production", atMs: time, problems },
       });
     }
     if (pathname === "/api/skep/v1/live/timeline")

@@ -72,15 +72,8 @@ export class OwnLines {
       case "state": {
         const { kind, index, atMs, usage } = line;
         const state = this.#state(line.state);
-        const problems = line.problems && { problems: problemListFor(this.rights, line.problems) };
-        return {
-          kind,
-          index,
-          atMs,
-          state,
-          ...(usage && { usage: this.#usage(usage) }),
-          ...problems,
-        };
+        const shown = line.shown && { shown: problemListFor(this.rights, line.shown) };
+        return { kind, index, atMs, state, ...(usage && { usage: this.#usage(usage) }), ...shown };
       }
       case "changes": {
         const { kind, index, atMs } = line;
