@@ -17,7 +17,7 @@ const PROGRAMS = [
 const CODE_CACHE = "dist/code-cache.js";
 /** Few nodes use these packages. Each gets a file of its own, which is read at its first use. */
 const LIBRARIES = ["acme-client", "ioredis", "jose", "yaml"];
-const common = { bundle: true, platform: "node", target: "node20.11", logLevel: "warning" };
+const common = { bundle: true, platform: "node", target: "node26", logLevel: "warning" };
 
 /**
  * A script cannot import, so Node's own modules come through `require`. esbuild gives each importer

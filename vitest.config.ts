@@ -40,7 +40,7 @@ const INTEGRATION = [
 
 /** A run's hundred vitests transform each module once. The cache ends with the run. */
 const RUN = runFolder();
-const experimental =
+const moduleCache =
   RUN === undefined ? {} : { fsModuleCache: true, fsModuleCachePath: join(RUN, "modules") };
 
 /**
@@ -51,7 +51,7 @@ const inOneProcess = {
   tags,
   execArgv: ["--import", "tsx"],
   setupFiles: [oneSeed],
-  experimental,
+  ...moduleCache,
   server: { deps: { external: [/(?<!\.test)\.tsx?$/] } },
   // They keep nothing in modules, so that files can share a process and what it has loaded.
   isolate: false,
@@ -90,7 +90,7 @@ const sim = {
 
 const onRealClocks = {
   tags,
-  experimental,
+  ...moduleCache,
   // The files of one run of vitest share a network.
   fileParallelism: false,
   // Longer than test/lib/wait.ts waits once or twice, because its error says what was missing.
@@ -128,7 +128,7 @@ export default defineConfig({
   test: {
     reporters: [new FileReporter()],
     globalSetup: [tempFolders],
-    experimental,
+    ...moduleCache,
     projects: [unit, sim, processes, integration],
   },
 });

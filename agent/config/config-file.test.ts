@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { createServerCertificate } from "../../shared/node/pki.ts";
 import { addressPools, type ConfigSources, parseConfig } from "./config.ts";
@@ -131,8 +131,8 @@ test.each<[Given, RegExp]>([
   expect(parse(given)).toEqual({ kind: "refused", message: expect.stringMatching(message) });
 });
 
-test("reads all JSON as JSON.parse does", () => {
-  fc.assert(
+test("reads all JSON as JSON.parse does", async () => {
+  await fc.assert(
     fc.property(fc.json({ maxDepth: 5, stringUnit: "binary" }), (text) => {
       expect(parseConfigJson(text)).toEqual({
         kind: "value",

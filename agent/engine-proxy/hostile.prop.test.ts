@@ -1,5 +1,5 @@
 /** Tests that the socket still answers after any request. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ClusterError } from "../../shared/util/errors.ts";
 import { lowerContainerCreate, planVolumePrune } from "./lowering.ts";
@@ -35,7 +35,7 @@ describe("hostile requests (safety)", () => {
   it("never crash the proxy", async () => {
     const request = fc.tuple(method, prefix, path, fc.webQueryParameters(), body, header);
     await fc.assert(
-      fc.asyncProperty(request, async ([verb, version, route, query, content, extra]) => {
+      fc.property(request, async ([verb, version, route, query, content, extra]) => {
         const length = extra.startsWith("Content") ? "" : `Content-Length: ${content.length}\r\n`;
         const head =
           `${verb} ${version}${route}?${query} HTTP/1.1\r\nHost: d\r\n${extra}\r\n` +
@@ -47,7 +47,7 @@ describe("hostile requests (safety)", () => {
     expect((await ask(proxy.socket, "GET", "/_ping")).body).toBe("OK");
   });
 
-  it("are parsed, or refused with a ClusterError", () => {
+  it("are parsed, or refused with a ClusterError", async () => {
     const old = { major: 1, minor: 41 };
     const asked = { major: 1, minor: 50 };
     const parsers: readonly ((document: unknown) => unknown)[] = [
@@ -62,7 +62,7 @@ describe("hostile requests (safety)", () => {
           new URLSearchParams({ filters: JSON.stringify(document) ?? "" }),
         ),
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...parsers), fc.jsonValue(), (parse, document) => {
         try {
           parse(document);

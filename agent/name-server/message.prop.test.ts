@@ -1,5 +1,5 @@
 import { decode, encode, type OptAnswer, RECURSION_DESIRED } from "dns-packet";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { readFrames } from "../network/dns-frames.ts";
 import { answersQuestion, type Query, readQuery, writeReply } from "./message.ts";
@@ -32,8 +32,8 @@ function read(bytes: Buffer): Query {
   return query;
 }
 
-test("safety: arbitrary bytes never crash the parser, and refusals are valid messages", () => {
-  fc.assert(
+test("safety: arbitrary bytes never crash the parser, and refusals are valid messages", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 600 }), (bytes) => {
       const result = readQuery(Buffer.from(bytes));
       if (result.kind === "refused") decode(result.reply);
@@ -43,9 +43,9 @@ test("safety: arbitrary bytes never crash the parser, and refusals are valid mes
   );
 });
 
-test("safety: a corrupted question never crashes the parser", () => {
+test("safety: a corrupted question never crashes the parser", async () => {
   const change = fc.tuple(fc.nat(80), fc.nat(255));
-  fc.assert(
+  await fc.assert(
     fc.property(id, name, type, fc.array(change, { maxLength: 8 }), (anId, aName, aType, all) => {
       const bytes = question({ id: anId, name: aName, type: aType, edns: 1_232 });
       for (const [at, value] of all) bytes[at % bytes.length] = value;
@@ -57,8 +57,8 @@ test("safety: a corrupted question never crashes the parser", () => {
   );
 });
 
-test("parses questions, and writes answers that decode unchanged", () => {
-  fc.assert(
+test("parses questions, and writes answers that decode unchanged", async () => {
+  await fc.assert(
     fc.property(
       id,
       name,
@@ -83,8 +83,8 @@ test("parses questions, and writes answers that decode unchanged", () => {
   );
 });
 
-test("truncates an answer to the client's size and sets the TC flag", () => {
-  fc.assert(
+test("truncates an answer to the client's size and sets the TC flag", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 4_096 }), fc.nat(200), (edns, count) => {
       const query = read(question({ id: 1, name: "tasks.web", type: "A", edns }));
       const records = Array.from({ length: count }, (_, at) => ({
@@ -100,9 +100,9 @@ test("truncates an answer to the client's size and sets the TC flag", () => {
   );
 });
 
-test("reassembles TCP messages from arbitrary chunks", () => {
+test("reassembles TCP messages from arbitrary chunks", async () => {
   const pieces = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 5 }),
       pieces,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { skep } from "../../proto/messages.ts";
 import type { NetworkId } from "../../shared/util/ids.ts";
@@ -102,9 +102,9 @@ describe("leaves out only the invalid row", () => {
   });
 });
 
-test("a parsed address never contains anything but an address", () => {
+test("a parsed address never contains anything but an address", async () => {
   const text = fc.oneof(fc.string(), fc.ipV4(), fc.ipV6(), fc.ipV4Extended());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text), (texts) => {
       const { update, leftOut } = parse({
         peers: texts.map((addr, at) => peer(`n${at}`, { addr })),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { TaskStatus } from "../../shared/domain/objects.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
@@ -153,12 +153,12 @@ describe("the status reporter", () => {
     expect(reporter.next()).toBeUndefined();
   });
 
-  test("delivers every task's newest status despite lost messages", () => {
+  test("delivers every task's newest status despite lost messages", async () => {
     const event = fc.oneof(
       fc.record({ kind: fc.constant("note" as const), task: fc.constantFrom("a", "b", "c") }),
       fc.record({ kind: fc.constantFrom("send" as const, "deliver" as const, "break" as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(event, { maxLength: 60 }), (events) => {
         const reporter = new StatusReporter();
         const newest = new Map<string, number>();

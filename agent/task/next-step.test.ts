@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { readTaskText } from "../../shared/domain/migration/task-texts.ts";
 import {
@@ -275,7 +275,7 @@ test.each([
   });
 });
 
-test("a state only moves forward, and an ended task never starts anything", () => {
+test("a state only moves forward, and an ended task never starts anything", async () => {
   const states = Object.keys(TASK_STATES) as TaskState[];
   const observed = fc.oneof(
     fc.constant(undefined),
@@ -305,7 +305,7 @@ test("a state only moves forward, and an ended task never starts anything", () =
     ),
     withdrawn: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(anyView, (some) => {
       const step = nextStep(some);
       if (step.kind === "become") {

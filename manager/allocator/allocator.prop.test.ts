@@ -1,5 +1,5 @@
 /** Under random operations, no two objects share an address, and no address leaks. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -207,7 +207,7 @@ function change(tx: WriteTx, task: Task | undefined, to: Partial<Task>): void {
 
 it("never gives an address twice or leaks one, across leader changes", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 60 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 60 }), async (steps) => {
       const world = new World();
       await world.begin();
       for (const one of steps) {

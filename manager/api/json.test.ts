@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { timestamp } from "./json.ts";
 
-test("a timestamp is the date's ISO form, without zeros at the end", () => {
-  fc.assert(
+test("a timestamp is the date's ISO form, without zeros at the end", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 2 ** 43 }), (ms) => {
       expect(timestamp(ms)).toBe(new Date(ms).toISOString().replace(/\.?0*Z$/, "Z"));
     }),

@@ -2,7 +2,7 @@
  * Sends hostile requests to every route. Each gets an answer, and a refused one changes nothing.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { Method } from "../../proto/method.ts";
 import type { GrpcServer } from "../../shared/node/grpc/server.ts";
@@ -108,7 +108,7 @@ describe("hostile requests (safety)", () => {
 
   it("get an answer, and change nothing when refused", async () => {
     await fc.assert(
-      fc.asyncProperty(request, async ({ route, prefix, id, query, body, auth }) => {
+      fc.property(request, async ({ route, prefix, id, query, body, auth }) => {
         const path = route.path.replace(":id", encodeURIComponent(id));
         const text = new URLSearchParams(query).toString();
         const before = contents();
@@ -166,7 +166,7 @@ describe("hostile RPCs (safety)", () => {
       { requiredKeys: [] },
     );
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...handlers), message, caller, async (handler, m, who) => {
+      fc.property(fc.constantFrom(...handlers), message, caller, async (handler, m, who) => {
         const before = contents();
         const context = { caller: who, signal: new AbortController().signal };
         try {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { TaskState } from "../../shared/domain/task-state.ts";
@@ -68,7 +68,7 @@ function spec(
 
 test("safety: tasks only advance, a slot has one extra at most, canaries don't spread", async () => {
   await fc.assert(
-    fc.asyncProperty(setting, async (s) => {
+    fc.property(setting, async (s) => {
       const { model, checks } = await played(s);
       expect(checks.backward).toEqual([]);
       expect(checks.most).toBeLessThanOrEqual(s.order === "start-first" ? 2 : 1);
@@ -81,7 +81,7 @@ test("safety: tasks only advance, a slot has one extra at most, canaries don't s
 
 test("liveness: once faults end, every slot runs only the latest spec", async () => {
   await fc.assert(
-    fc.asyncProperty(setting, async (s) => {
+    fc.property(setting, async (s) => {
       const { model, replicas, image } = await played(s);
       model.fate = () => undefined;
       for (const n of [1, 2, 3]) await heal(model, n);

@@ -1,6 +1,6 @@
 /** What replaces a service's tasks, all at once: updates, canaries, rebalances, drains, failures. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isWanted } from "../../shared/domain/task-state.ts";
@@ -75,7 +75,7 @@ function setting(
 
 test("start-first: without a failure, a service never runs fewer tasks than wanted", async () => {
   await fc.assert(
-    fc.asyncProperty(setting([0], node("active", "pause", "drain")), async (s) => {
+    fc.property(setting([0], node("active", "pause", "drain")), async (s) => {
       const { counts } = await played(s);
       expect(counts.least).toBe(REPLICAS);
       // The third is the next task of a move that began when its node was drained.
@@ -88,7 +88,7 @@ test("start-first: without a failure, a service never runs fewer tasks than want
 test("once faults end, each slot has one task, and no new ones come", async () => {
   const events = [node("active", "pause", "drain", "down"), scale];
   await fc.assert(
-    fc.asyncProperty(setting([0, 0.1], ...events), async (s) => {
+    fc.property(setting([0, 0.1], ...events), async (s) => {
       const { model, counts } = await played(s);
       model.fate = () => undefined;
       for (const id of NODES) await changeNode(model, id, "active");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Task } from "../../shared/domain/objects.ts";
 import { node, service, task } from "../../test/lib/objects.ts";
@@ -28,8 +28,8 @@ const step = fc.oneof(
 );
 
 /** A plan on another manager, and the next leader, must choose as this one does. */
-test("a view's history does not matter, only its state", () => {
-  fc.assert(
+test("a view's history does not matter, only its state", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 20 }), name, (steps, last) => {
       const old = new Scheduling({ nodes: NODES, services: SERVICES, tasks: [] });
       let made = 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Task } from "../../shared/domain/objects.ts";
 import { isTerminal } from "../../shared/domain/task-state.ts";
@@ -89,8 +89,8 @@ function checkNodes(s: Scheduling, nodeList: Nodes, serviceList: Services): void
   }
 }
 
-test("safety: never over-commits a node, reuses a port or exceeds a limit", () => {
-  fc.assert(
+test("safety: never over-commits a node, reuses a port or exceeds a limit", async () => {
+  await fc.assert(
     fc.property(nodes, services, steps, fc.integer({ min: 1, max: 5 }), (ns, ss, acts, limit) => {
       const s = world(ns, ss);
       s.run(limit);
@@ -109,8 +109,8 @@ test("safety: never over-commits a node, reuses a port or exceeds a limit", () =
   );
 });
 
-test("liveness: a task waits only when no node fits, and has a reason", () => {
-  fc.assert(
+test("liveness: a task waits only when no node fits, and has a reason", async () => {
+  await fc.assert(
     fc.property(nodes, services, (ns, ss) => {
       const s = world(ns, ss);
       s.run();
@@ -139,8 +139,8 @@ test("liveness: a task waits only when no node fits, and has a reason", () => {
   );
 });
 
-test("identical nodes differ by at most one replica", () => {
-  fc.assert(
+test("identical nodes differ by at most one replica", async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 20 }),
       fc.array(fc.integer({ min: 1, max: 50 }), { minLength: 1, maxLength: 5 }),

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { RankedNodes } from "./ranked-nodes.ts";
 
 const SLOTS = 12;
 
-test("holds slots in the order of their ranks", () => {
-  fc.assert(
+test("holds slots in the order of their ranks", async () => {
+  await fc.assert(
     fc.property(
       // Few ranks, so that some are equal.
       fc.array(fc.nat(8), { minLength: SLOTS, maxLength: SLOTS }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -173,8 +173,8 @@ function worldOf(placed: number[][], zoneOf: string[], nanoCpus: number): World 
   return { nodes, services, tasks };
 }
 
-test("moves settle: a few repetitions move nothing more, whatever the cluster", () => {
-  fc.assert(
+test("moves settle: a few repetitions move nothing more, whatever the cluster", async () => {
+  await fc.assert(
     fc.property(REPLICAS, ZONES, fc.integer({ min: 1, max: 9 }), (placed, zoneOf, limit) => {
       let world = worldOf(placed, zoneOf, 9e9);
       let rounds = 0;
@@ -186,8 +186,8 @@ test("moves settle: a few repetitions move nothing more, whatever the cluster", 
   );
 });
 
-test("one plan is enough where nodes have room, and takes no detour", () => {
-  fc.assert(
+test("one plan is enough where nodes have room, and takes no detour", async () => {
+  await fc.assert(
     fc.property(REPLICAS, ZONES, (placed, zoneOf) => {
       const world = worldOf(placed, zoneOf, 1e12);
       const moves = plan(world);

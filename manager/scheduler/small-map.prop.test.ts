@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { SmallMap } from "./small-map.ts";
 
-test("behaves like a Map", () => {
+test("behaves like a Map", async () => {
   const step = fc.record({ set: fc.boolean(), key: fc.nat({ max: 3 }), value: fc.nat() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step), (steps) => {
       const small = new SmallMap<number, number>();
       const model = new Map<number, number>();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Task, TaskStatus } from "../../shared/domain/objects.ts";
 import { TASK_STATES, type TaskState } from "../../shared/domain/task-state.ts";
@@ -151,7 +151,7 @@ function imageBytes(store: RaftStore): Buffer {
 
 test("agrees with a naive model on contents, refusals and indexes", async () => {
   await fc.assert(
-    fc.asyncProperty(history, async (turns) => {
+    fc.property(history, async (turns) => {
       const { store } = storeForTest();
       let model: Model = new Map();
       for (const turn of turns) {
@@ -176,7 +176,7 @@ test("agrees with a naive model on contents, refusals and indexes", async () => 
 
 test("replicas are equal after the same entries, with or without a snapshot", async () => {
   await fc.assert(
-    fc.asyncProperty(history, fc.nat(), async (turns, cut) => {
+    fc.property(history, fc.nat(), async (turns, cut) => {
       const leader = storeForTest();
       for (const turn of turns) {
         await Promise.allSettled(turn.map((c) => leader.store.update((tx) => playOnStore(tx, c))));
@@ -208,7 +208,7 @@ test("replicas are equal after the same entries, with or without a snapshot", as
 
 test("a watcher that replays all changes holds the store's contents", async () => {
   await fc.assert(
-    fc.asyncProperty(history, fc.nat({ max: 4 }), async (turns, late) => {
+    fc.property(history, fc.nat({ max: 4 }), async (turns, late) => {
       const { store } = storeForTest();
       const replay = new State();
       const problems: string[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type BackupFacts, backupChunks, encodeBackup, verifyBackup } from "./backup-file.ts";
 
@@ -43,7 +43,7 @@ test.each<[string, Uint8Array, string]>([
 
 test("detects any flipped bit or missing byte", async () => {
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.nat(WHOLE.length - 1),
       fc.integer({ min: 0, max: 7 }),
       fc.boolean(),

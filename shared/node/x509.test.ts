@@ -4,7 +4,7 @@ import { rootCertificates } from "node:tls";
 import { CertificationRequest } from "@peculiar/asn1-csr";
 import { ECDSASigValue } from "@peculiar/asn1-ecc";
 import { AsnConvert } from "@peculiar/asn1-schema";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { needing } from "../../test/lib/later.ts";
 import {
@@ -122,7 +122,7 @@ test("a damaged signing request is refused, or still yields its owner's key", as
   };
   expect(keyIn(der)).toEqual(spki);
   const signedEnd = der.indexOf(spki) + spki.length;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(der.length - 1), fc.integer({ min: 1, max: 255 }), (at, bits) => {
       const damaged = Buffer.from(der);
       damaged.writeUInt8(der.readUInt8(at) ^ bits, at);

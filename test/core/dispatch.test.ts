@@ -1,5 +1,5 @@
 /** Dispatcher, session, tasks and logs on virtual time. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { LogItem } from "../../manager/api/log-types.ts";
 import { clusterForTest } from "../../manager/gateway/testing/gateway.ts";
@@ -359,7 +359,7 @@ test("task statuses are never lost and never go back, however often connections 
     { maxLength: 6 },
   );
   await fc.assert(
-    fc.asyncProperty(breaks, async (plan) => {
+    fc.property(breaks, async (plan) => {
       const { clock, leader, agent, state } = bench();
       await createNodes(leader, "n1");
       const last = new Map<string, Task["status"]["state"]>();

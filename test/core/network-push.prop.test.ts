@@ -2,7 +2,7 @@
  * Random changes, slow agents and new leaders: each agent must end up with the right network state,
  * and no task may stop while an agent still sends connections to it.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeNetworkState } from "../../agent/network/decode-state.ts";
 import {
@@ -264,8 +264,8 @@ class Cluster {
 }
 
 describe("the leader's network updates", () => {
-  test("always converge to the state in the store", () => {
-    fc.assert(
+  test("always converge to the state in the store", async () => {
+    await fc.assert(
       fc.property(fc.array(op, { maxLength: 60, size: "max" }), (ops) => {
         const cluster = new Cluster();
         for (const one of ops) cluster.do(one);

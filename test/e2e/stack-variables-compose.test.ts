@@ -4,7 +4,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test, vi } from "vitest";
 import { loginValueRemarks } from "../../cli/features/stacks/compose/login-values-driver.ts";
 import { readEnvFile } from "../../cli/features/stacks/env/input-driver.ts";

@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { connect } from "node:tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import * as services from "../../proto/gen/services.ts";
 import type { skep } from "../../proto/messages.ts";
@@ -184,7 +184,7 @@ test(
     const others = cluster.nodes.filter(({ name }) => name !== "worker-2");
     const watch = new Watch(others);
     const noise = fc.uint8Array({ maxLength: 2_000 });
-    const property = fc.asyncProperty(conversations(known), noise, async (words, bytes) => {
+    const property = fc.property(conversations(known), noise, async (words, bytes) => {
       for (const [method, said] of words) await speak(method, said);
       const [method] = words[0] ?? [];
       if (method !== undefined) await speak(inBytes(method) as unknown as AnyMethod, [{ bytes }]);

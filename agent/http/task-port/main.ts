@@ -5,5 +5,5 @@
 import { dialHere } from "./dial-driver.ts";
 
 const socket = await dialHere(Number(process.argv[2]));
-if (socket === undefined) process.send?.("refused", () => process.disconnect());
-else process.send?.("connected", socket, () => process.disconnect());
+if (socket === undefined) process.send?.("refused", () => process.disconnect?.());
+else process.send?.("connected", socket, () => process.disconnect?.());

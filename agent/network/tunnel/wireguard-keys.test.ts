@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { wireguardKey } from "../../../test/lib/network-values.ts";
 import {
@@ -84,8 +84,8 @@ test.each<[string, Keyring, number]>([
   expect(lookAt(ring, facts({}))).toBe(expected);
 });
 
-test("the keys of a ring never share a device", () => {
-  fc.assert(
+test("the keys of a ring never share a device", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...ROTATIONS), { maxLength: 12 }), (steps) => {
       let ring = newRing(pair(1), 0);
       for (const [at, step] of steps.entries()) {

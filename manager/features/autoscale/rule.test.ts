@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decide, freshMemory, type Reading, type Situation, wishOf } from "./rule.ts";
 
@@ -137,9 +137,9 @@ test("a wave of six hours with noise is followed without flapping", () => {
   expect(counts.filter((count, s) => s > 5 && wave(s) > count * 11)).toEqual([]);
 });
 
-test("whatever the load, the count stays in its range, and no fall comes within a window of a rise", () => {
+test("whatever the load, the count stays in its range, and no fall comes within a window of a rise", async () => {
   const stretch = fc.record({ load: fc.nat(400), seconds: fc.integer({ min: 1, max: 90 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(stretch, { maxLength: 12 }), (stretches) => {
       const loads = stretches.flatMap(({ load, seconds }) => Array<number>(seconds).fill(load));
       const range = { min: 2, max: 20 };

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { TASK_STATES, type TaskState } from "../../../shared/domain/task-state.ts";
 import { applyChanges, emptyMaps, liveState } from "../../../shared/features/live/live-tables.ts";
@@ -115,7 +115,7 @@ function play(tx: WriteTx, step: Write, now: number, names: Names): void {
 test("the state with all patches is the state projected from scratch", async () => {
   const entries = fc.array(fc.array(write, { minLength: 1, maxLength: 4 }), { maxLength: 12 });
   await fc.assert(
-    fc.asyncProperty(entries, async (all) => {
+    fc.property(entries, async (all) => {
       const { store } = storeForTest();
       const names = new Names();
       const maps = emptyMaps();
@@ -236,7 +236,7 @@ test("the history at a time is the state at that time, whatever restarted and ca
   };
   try {
     const entries = fc.array(entry, { maxLength: 15 });
-    await fc.assert(fc.asyncProperty(entries, record), { numRuns: 300 });
+    await fc.assert(fc.property(entries, record), { numRuns: 300 });
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -1,5 +1,5 @@
 import { createHmac } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { payloadOf } from "./formats.ts";
 import { news, problem } from "./testing.ts";
@@ -123,7 +123,7 @@ describe("a user's text", () => {
   });
 });
 
-test("every message fits the limits of ntfy, Slack and Discord, and says what it leaves out", () => {
+test("every message fits the limits of ntfy, Slack and Discord, and says what it leaves out", async () => {
   const text = fc
     .tuple(fc.constantFrom("a", "&", "_", "😀", "`", "@", "\n"), fc.constantFrom(0, 30, 600))
     .map(([unit, count]) => unit.repeat(count));
@@ -136,7 +136,7 @@ test("every message fits the limits of ntfy, Slack and Discord, and says what it
       evidence: { logLines: Array(10).fill(line), healthOutput: line },
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(one, { minLength: 1, maxLength: 50, size: "max" }),
       text,

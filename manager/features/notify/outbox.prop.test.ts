@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeOutbox, encodeOutbox } from "../../../shared/domain/gen/objects.ts";
 import { BURST, compose, emptyOutbox, INTERVAL_MS, observe, settle, waitingOf } from "./outbox.ts";
@@ -67,8 +67,8 @@ function believed(messages) {
   return open;
 }
 
-test("safety: no start is told twice, no end without its start, and within the rate", () => {
-  fc.assert(
+test("safety: no start is told twice, no end without its start, and within the rate", async () => {
+  await fc.assert(
     fc.property(steps, (given) => {
       const { messages } = play(given);
       believed(messages);
@@ -82,8 +82,8 @@ test("safety: no start is told twice, no end without its start, and within the r
   );
 });
 
-test("liveness: the receiver ends up believing what is, and every occurrence is counted", () => {
-  fc.assert(
+test("liveness: the receiver ends up believing what is, and every occurrence is counted", async () => {
+  await fc.assert(
     fc.property(steps, (given) => {
       const { outbox, problems, occurrences, messages } = play(given);
       const troubleOf = (id) => id.split("@")[0];

@@ -1,6 +1,6 @@
 import { existsSync, mkdtempSync, readdirSync, readlinkSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { AesGcmCipher } from "../../../shared/node/aes-gcm.ts";
 import { seededRng } from "../../../shared/util/rng.ts";
@@ -42,7 +42,7 @@ const chunksArb = fc.array(fc.uint8Array({ maxLength: 2000 }), { maxLength: 8 })
 
 test("a finished snapshot survives a crash, an unfinished one is discarded", () =>
   fc.assert(
-    fc.asyncProperty(chunksArb, fc.integer(), async (chunks, seed) => {
+    fc.property(chunksArb, fc.integer(), async (chunks, seed) => {
       const disk = new MemoryDisk();
       const store = await open(disk);
       await write(store, 5, chunks);
@@ -58,7 +58,7 @@ test("a finished snapshot survives a crash, an unfinished one is discarded", () 
 
 test("detects any flipped bit", () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       chunksArb,
       fc.double({ min: 0, max: 0.9999, noNaN: true }),
       fc.nat({ max: 7 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { AesGcmCipher } from "../../../shared/node/aes-gcm.ts";
 import type { Clock } from "../../../shared/util/clock.ts";
@@ -71,7 +71,7 @@ function recordsOf(
 describe("safety", () => {
   test("a crash keeps acknowledged records and perhaps a prefix of the rest", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(appendArb, { minLength: 1, maxLength: 25 }),
         fc.integer(),
         fc.nat({ max: 30 }),
@@ -112,7 +112,7 @@ describe("safety", () => {
 
   test("a flipped bit is detected or harmless", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(appendArb, { minLength: 1, maxLength: 12 }),
         fc.double({ min: 0, max: 0.9999, noNaN: true }),
         fc.nat({ max: 7 }),

@@ -2,7 +2,7 @@
  * A member sends arbitrary messages. The cluster may lose its leader, or a follower its log, but no
  * process may end.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { EntryType, MessageType } from "raft-ts";
 import { expect, test } from "vitest";
 import { skep } from "../../../proto/messages.ts";
@@ -103,7 +103,7 @@ function refused(error: unknown): void {
 
 test("arbitrary messages from a member stop no other manager", () =>
   fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(fc.record({ lie: lies, toLeader: fc.boolean(), waitMs: fc.nat({ max: 300 }) }), {
         minLength: 5,
         maxLength: 40,

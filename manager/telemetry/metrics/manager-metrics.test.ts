@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, describe, expect, test } from "vitest";
 import type { Task } from "../../../shared/domain/objects.ts";
 import { renderFamilies } from "../../../shared/node/metrics/render.ts";
@@ -152,7 +152,7 @@ test("incremental counts equal a full recount", async () => {
     of: fc.constantFrom("a", "b"),
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
       const { store } = storeForTest();
       const counted = new ClusterMetrics();
       store.watch(

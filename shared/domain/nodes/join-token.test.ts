@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { formatJoinToken, formatUnlockKey, parseJoinToken, parseUnlockKey } from "./join-token.ts";
 
@@ -9,8 +9,8 @@ const DIGEST = "0".repeat(50);
 const SECRET = "0".repeat(25);
 
 describe("join tokens", () => {
-  test("any digest and secret survive a round trip in Swarm's format", () => {
-    fc.assert(
+  test("any digest and secret survive a round trip in Swarm's format", async () => {
+    await fc.assert(
       fc.property(bytes(32), bytes(16), (rootDigest, secret) => {
         const token = formatJoinToken({ rootDigest, secret });
         expect(token).toMatch(/^SWMTKN-1-[0-9a-z]{50}-[0-9a-z]{25}$/);
@@ -38,8 +38,8 @@ describe("join tokens", () => {
 });
 
 describe("unlock keys", () => {
-  test("any key survives a round trip", () => {
-    fc.assert(
+  test("any key survives a round trip", async () => {
+    await fc.assert(
       fc.property(bytes(32), (key) => {
         const text = formatUnlockKey(key);
         expect(text).toBe(`SWMKEY-1-${Buffer.from(key).toString("base64").replace(/=+$/, "")}`);

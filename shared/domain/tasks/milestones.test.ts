@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { META, task } from "../../../test/lib/objects.ts";
 import type { Task } from "../objects.ts";
@@ -34,10 +34,10 @@ test("records nothing for a task that an earlier version has begun", () => {
   expect(milestonesAfter(begun, report({ running: 90 }), CREATED + 100)).toEqual([]);
 });
 
-test("no report can reorder, rewrite or multiply milestones, or put them into the future", () => {
+test("no report can reorder, rewrite or multiply milestones, or put them into the future", async () => {
   const state = fc.constantFrom(...(Object.keys(TASK_STATES) as TaskState[]));
   const timestampMs = fc.oneof(fc.maxSafeNat(), fc.integer({ min: CREATED, max: CREATED + 200 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(fc.record({ state, timestampMs }))), (reports) => {
       let current = ASSIGNED;
       for (const reported of reports) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { mergeLogs } from "./merge.ts";
 
@@ -22,7 +22,7 @@ async function merged(logs: number[][][], isSorted: boolean) {
 
 test("orders all lines by time, and keeps the order of each log", () =>
   fc.assert(
-    fc.asyncProperty(fc.array(batches, { maxLength: 4 }), async (logs) => {
+    fc.property(fc.array(batches, { maxLength: 4 }), async (logs) => {
       const { all, lines } = await merged(logs, true);
       expect(lines.map(({ time }) => time)).toEqual(all.map(({ time }) => time).sort());
       expect(lines.toSorted((a, b) => a.task - b.task)).toEqual(all);
@@ -31,7 +31,7 @@ test("orders all lines by time, and keeps the order of each log", () =>
 
 test("yields each line once, also if a clock was set back", () =>
   fc.assert(
-    fc.asyncProperty(fc.array(batches, { maxLength: 4 }), async (logs) => {
+    fc.property(fc.array(batches, { maxLength: 4 }), async (logs) => {
       const { all, lines } = await merged(logs, false);
       expect(lines.toSorted((a, b) => a.task - b.task || a.at - b.at)).toEqual(all);
     }),

@@ -4,7 +4,7 @@ import { connect, createServer, type Socket } from "node:net";
 import { type Duplex, duplexPair, Readable } from "node:stream";
 import { buffer, text } from "node:stream/consumers";
 import { createServer as createTlsServer } from "node:tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ClusterError } from "../../util/errors.ts";
 import { createRoot } from "../pki.ts";
@@ -108,7 +108,7 @@ describe("a direct stream", () => {
 
   test("yields the frames' data however they are split, and fails for every shorter input", () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.uint8Array({ minLength: 1, maxLength: 300 })),
         fc.integer({ min: 1, max: 40 }),
         fc.nat(5),

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { taskStreamsService } from "../../../proto/gen/services.ts";
 import { DataChunks } from "./data-chunks.ts";
@@ -8,7 +8,7 @@ import { LinkSpeed } from "./link-speed.ts";
 const { requestSerialize, requestDeserialize } = taskStreamsService.open;
 const KIB = 1 << 10;
 
-test("messages have the bytes that protobufjs would write, and at most 256 KB", () => {
+test("messages have the bytes that protobufjs would write, and at most 256 KB", async () => {
   const source = randomBytes(600_000);
   const edges = fc.constantFrom(0, 1, 127, 128, 16_383, 16_384, 262_143, 262_144, 262_145);
   const lengths = fc.array(fc.oneof(edges, fc.nat(source.length)), { maxLength: 4 });
@@ -24,7 +24,7 @@ test("messages have the bytes that protobufjs would write, and at most 256 KB", 
     });
     expect(Buffer.concat(datas).equals(Buffer.concat(pieces))).toBe(true);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("messages are large while the link is fast, and small while it is slow", () => {

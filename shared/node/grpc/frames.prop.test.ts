@@ -1,7 +1,7 @@
 /** No sequence of HTTP/2 frames may stop the server. */
 import { once } from "node:events";
 import { connect, type TLSSocket } from "node:tls";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { controlService, dispatcherService, logsService } from "../../../proto/gen/services.ts";
 import { SERVER_NAMES } from "../../domain/api/caller.ts";
@@ -152,7 +152,7 @@ test("no sequence of HTTP/2 frames stops the server", async () => {
     credentials: new TlsIdentity(root.certPem, await certify("n2")).channelCredentials(),
     serverName: SERVER_NAMES.manager,
   });
-  const property = fc.asyncProperty(conversation, fc.boolean(), async (frames, cuts) => {
+  const property = fc.property(conversation, fc.boolean(), async (frames, cuts) => {
     const socket = await connected();
     socket.write(PREFACE);
     socket.write(frame(TYPES.settings, 0, 0, Buffer.alloc(0)));

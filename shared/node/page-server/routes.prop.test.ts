@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ROUTE_TABLE } from "../../domain/gen/routes.ts";
 import { requireAllowed } from "./routes.ts";
@@ -12,9 +12,9 @@ const piece = fc.oneof(
 );
 const path = fc.array(piece, { maxLength: 6 }).map((pieces) => `/${pieces.join("/")}`);
 
-test("safety: no parser reads an allowed path differently", () => {
+test("safety: no parser reads an allowed path differently", async () => {
   let allowed = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(path, (text) => {
       try {
         requireAllowed("GET", text, "admin");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Chaos } from "../test/chaos.ts";
 
@@ -10,7 +10,7 @@ describe.each([
   { storage: "synchronous", async: false },
   { storage: "asynchronous", async: true },
 ])("under random faults, with $storage storage", ({ async }) => {
-  it("safety: one leader per term, one history, no stale read", () => {
+  it("safety: one leader per term, one history, no stale read", async () => {
     let applied = 0;
     let reads = 0;
     const run = (seed: number): void => {
@@ -19,15 +19,15 @@ describe.each([
       applied += chaos.highestApplied;
       reads += chaos.readsAnswered;
     };
-    fc.assert(fc.property(seeds, run), { numRuns: RUNS });
+    await fc.assert(fc.property(seeds, run), { numRuns: RUNS });
     expect(applied).toBeGreaterThan(RUNS * 10);
     expect(reads).toBeGreaterThan(RUNS);
   });
 
   // No removals: a leader that removes itself may leave no voter that can be elected
   // (docs/design.md).
-  it("liveness: after the faults, a leader commits proposals on every member", () => {
-    fc.assert(
+  it("liveness: after the faults, a leader commits proposals on every member", async () => {
+    await fc.assert(
       fc.property(seeds, (seed) => {
         const chaos = new Chaos(seed, { async, removals: false });
         for (let i = 0; i < STEPS; i++) chaos.step();

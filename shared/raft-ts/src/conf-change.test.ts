@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   ConfChangeTransition,
@@ -14,19 +14,19 @@ const nodeId = fc.nat(Number.MAX_SAFE_INTEGER);
 const context = fc.uint8Array({ maxLength: 300 });
 
 describe("an encoded membership change", () => {
-  it("survives a round trip in both forms", () => {
+  it("survives a round trip in both forms", async () => {
     const single = fc.record({ type, nodeId });
     const v2 = fc.record({
       transition: fc.constantFrom(...Object.values(ConfChangeTransition)),
       changes: fc.array(single, { maxLength: 4 }),
       context,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(v2, (change) => {
         expect(decodeConfChange(encodeConfChange(change))).toEqual(change);
       }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ type, nodeId, context }), ({ type: t, nodeId: id, context: c }) => {
         const decoded = decodeConfChange(encodeConfChange({ type: t, nodeId: id, context: c }));
         expect(decoded).toEqual({ changes: [{ type: t, nodeId: id }], context: c });
@@ -56,8 +56,8 @@ describe("an encoded membership change", () => {
     expect(() => decodeConfChange(entry)).toThrow("not a membership change");
   });
 
-  it("arbitrary bytes never crash the decoder", () => {
-    fc.assert(
+  it("arbitrary bytes never crash the decoder", async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), fc.constantFrom(...Object.values(EntryType)), (data, kind) => {
         tryDecodeConfChange({ term: 1, index: 1, type: kind, data });
       }),

@@ -1,15 +1,15 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Inflights } from "./inflights.ts";
 
 describe("inflights", () => {
-  it("match a naive implementation", () => {
+  it("match a naive implementation", async () => {
     const step = fc.oneof(
       fc.record({ add: fc.integer({ min: 1, max: 3 }), bytes: fc.nat(9) }),
       fc.record({ free: fc.nat(8) }),
       fc.constant("reset" as const),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 20 }),
         fc.nat(40),

@@ -1,5 +1,5 @@
 /** Compares membership changes with a naive implementation. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type ConfChangeSingle, ConfChangeType } from "./conf-change.ts";
 import {
@@ -132,8 +132,8 @@ function* walk(list: readonly Operation[]): Generator<[Group, Naive]> {
 }
 
 describe("membership changes", () => {
-  it("match a naive implementation", () => {
-    fc.assert(
+  it("match a naive implementation", async () => {
+    await fc.assert(
       fc.property(operations, (list) => {
         for (const [group, naive] of walk(list)) {
           expect(toConfState(group.members)).toEqual(naiveConfState(naive));
@@ -143,8 +143,8 @@ describe("membership changes", () => {
     );
   });
 
-  it("keep a progress for exactly the members and mark learners", () => {
-    fc.assert(
+  it("keep a progress for exactly the members and mark learners", async () => {
+    await fc.assert(
       fc.property(operations, (list) => {
         for (const [group] of walk(list)) {
           const { voters, learners } = group.members;
@@ -157,8 +157,8 @@ describe("membership changes", () => {
     );
   });
 
-  it("do not modify the group that they start from", () => {
-    fc.assert(
+  it("do not modify the group that they start from", async () => {
+    await fc.assert(
       fc.property(operations, operation, (list, one) => {
         const last = [...walk(list)].at(-1)?.[0] ?? EMPTY;
         const before = JSON.stringify([toConfState(last.members), [...last.progress]]);
@@ -168,8 +168,8 @@ describe("membership changes", () => {
     );
   });
 
-  it("a snapshot's ConfState restores the same group", () => {
-    fc.assert(
+  it("a snapshot's ConfState restores the same group", async () => {
+    await fc.assert(
       fc.property(operations, (list) => {
         for (const [group] of walk(list)) {
           const state = toConfState(group.members);

@@ -1,5 +1,5 @@
 /** Checks quorums against their definition, by counting. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { jointCommitted, jointVote } from "./joint-quorum.ts";
 import { EVERY_INDEX, majorityCommitted, majorityVote, type VoteResult } from "./majority.ts";
@@ -37,8 +37,8 @@ function naiveVote(
 }
 
 describe("majority", () => {
-  it("commits an index that more than half have stored", () => {
-    fc.assert(
+  it("commits an index that more than half have stored", async () => {
+    await fc.assert(
       fc.property(voters, acked, (ids, record) => {
         const stored = toMap(record);
         const result = majorityCommitted(new Set(ids), (id) => stored.get(id));
@@ -47,8 +47,8 @@ describe("majority", () => {
     );
   });
 
-  it("decides a vote as soon as the missing votes cannot change it", () => {
-    fc.assert(
+  it("decides a vote as soon as the missing votes cannot change it", async () => {
+    await fc.assert(
       fc.property(voters, votes, (ids, record) => {
         const cast = toMap(record);
         expect(majorityVote(new Set(ids), cast)).toBe(naiveVote([ids], cast));
@@ -58,8 +58,8 @@ describe("majority", () => {
 });
 
 describe("joint majority", () => {
-  it("commits an index that both majorities have stored", () => {
-    fc.assert(
+  it("commits an index that both majorities have stored", async () => {
+    await fc.assert(
       fc.property(voters, voters, acked, (incoming, outgoing, record) => {
         const stored = toMap(record);
         const joint = { incoming: new Set(incoming), outgoing: new Set(outgoing) };
@@ -73,8 +73,8 @@ describe("joint majority", () => {
     );
   });
 
-  it("decides a vote as soon as the missing votes cannot change it", () => {
-    fc.assert(
+  it("decides a vote as soon as the missing votes cannot change it", async () => {
+    await fc.assert(
       fc.property(voters, voters, votes, (incoming, outgoing, record) => {
         const cast = toMap(record);
         const joint = { incoming: new Set(incoming), outgoing: new Set(outgoing) };
@@ -83,8 +83,8 @@ describe("joint majority", () => {
     );
   });
 
-  it("two disjoint sets of voters never both win", () => {
-    fc.assert(
+  it("two disjoint sets of voters never both win", async () => {
+    await fc.assert(
       fc.property(voters, voters, votes, (incoming, outgoing, record) => {
         const cast = toMap(record);
         const joint = { incoming: new Set(incoming), outgoing: new Set(outgoing) };

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { mkdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { COARSE_TIME_MS } from "../../../agent/features/volume-backups/changed-files-driver.ts";
 import { fileSystemOf, flush, roomAt } from "../../../agent/volumes/folder-driver.ts";
@@ -137,7 +137,7 @@ describe.skipIf(unavailable("rsync") || !isRoot())("a mirror", { timeout: 600_00
       'setfattr -n user.n -v $RANDOM "$1"',
     );
     const changes = fc.array(fc.tuple(change, path, path), { minLength: 6, maxLength: 12 });
-    const property = fc.asyncProperty(changes, async (steps) => {
+    const property = fc.property(changes, async (steps) => {
       const lines = steps.map(([line, one, other]) => `set -- "${one}" "${other}"; ${line}`);
       shell(volume, `set +e; exec 2>/dev/null; ${lines.join("\n")}; true`);
       await expectEqualCopy();

@@ -2,7 +2,7 @@
  * Changes an allowed spec at random, sends it through the leader's write as a limited caller, and
  * looks at the container that a node would create. The verdict uses none of the leader's rules.
  */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { mountsWith, planSocket } from "../../../agent/features/api-sockets/plan-socket.ts";
 import { containerPlan } from "../../../agent/runtime/docker/container-plan.ts";
@@ -263,7 +263,7 @@ test("a limited caller's container has nothing of the host or of another stack w
     deploy: (spec) => jane.deploy({ Services: [spec] }),
   };
   await fc.assert(
-    fc.asyncProperty(
+    fc.property(
       fc.array(change, { minLength: 1, maxLength: 2 }),
       fc.constantFrom(...Object.keys(send)),
       async (changes, way) => {

@@ -1,5 +1,5 @@
 /** Every way by which a spec comes into effect leaves a protected site closed. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { returnToVersion } from "../../../manager/control/update-actions.ts";
 import { isProtected } from "../../../manager/features/sites/rules/in-force.ts";
@@ -155,7 +155,7 @@ test("no sequence of commands and failures publishes the routed port of a protec
     fc.oneof(spec, fc.constantFrom(...Object.keys(COMMANDS))),
     fc.constantFrom(1, 4, 40),
   );
-  const holds = fc.asyncProperty(spec, fc.array(step, { minLength: 8 }), async (first, steps) => {
+  const holds = fc.property(spec, fc.array(step, { minLength: 8 }), async (first, steps) => {
     const all = await shop();
     const { cluster } = all;
     await cluster.send(member("db", 1), first);

@@ -1,5 +1,5 @@
 /** Whatever happens to nodes and services, a task runs with its data, and alone. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { START_FIRST } from "../../lib/volume-cases.ts";
 import { mounting, VolumeCluster } from "../../lib/volume-cluster.ts";
@@ -36,7 +36,7 @@ const STEP = fc.record({
 
 test("safety: one volume and one writer; liveness: both services run in the end", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(STEP, { minLength: 4, maxLength: 16 }), async (steps) => {
+    fc.property(fc.array(STEP, { minLength: 4, maxLength: 16 }), async (steps) => {
       const cluster = await VolumeCluster.start();
       await cluster.create("db", DB);
       await cluster.create("reader", mounting(["data"]));

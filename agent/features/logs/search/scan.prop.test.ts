@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { RE2JS } from "re2js";
 import { expect, test } from "vitest";
 import { logTime, WHOLE_LOGS } from "../../../../shared/features/logs/search.ts";

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ip, ips, raw } from "../../../../test/lib/network-values.ts";
 import { diffTable, emptyTable } from "../nft/nft-table.ts";
@@ -92,8 +92,8 @@ test("an IPv6 virtual address leads to IPv6 backends", () => {
 const numbers = fc.uniqueArray(fc.integer({ min: 3, max: 40 }), { maxLength: 10 });
 const of = (all: readonly number[]): Topology => topology(all.map((n) => member(n)));
 
-test("the conntrack zone depends only on the current backends", () => {
-  fc.assert(
+test("the conntrack zone depends only on the current backends", async () => {
+  await fc.assert(
     fc.property(numbers, numbers, (first, second) => {
       const later = plan(of(second), plan(of(first)));
       expect(zone(later)).toBe(zone(plan(of(second))));
@@ -107,8 +107,8 @@ test("each set of backends has its own conntrack zone", () => {
   expect(new Set(zones).size).toBe(4);
 });
 
-test("every plan defines what it references, and replanning changes nothing", () => {
-  fc.assert(
+test("every plan defines what it references, and replanning changes nothing", async () => {
+  await fc.assert(
     fc.property(fc.array(numbers, { minLength: 1, maxLength: 5 }), (steps) => {
       let before = NO_VIRTUAL;
       for (const step of steps) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { PROTOCOLS, type Protocol } from "../../../../shared/domain/network/values.ts";
 import { ip, ips, mac, raw, subnet } from "../../../../test/lib/network-values.ts";
@@ -185,8 +185,8 @@ test.each<[string, Protocol, Record<string, string>, string, string]>([
 
 const numbers = fc.uniqueArray(fc.integer({ min: 4, max: 60 }), { maxLength: 20 });
 
-test("keeps a UDP client's backend and zone while other backends change", () => {
-  fc.assert(
+test("keeps a UDP client's backend and zone while other backends change", async () => {
+  await fc.assert(
     fc.property(numbers, numbers, (first, second) => {
       const of = (all: readonly number[]): Topology =>
         topology(
@@ -208,9 +208,9 @@ test("keeps a UDP client's backend and zone while other backends change", () => 
   );
 });
 
-test("every plan defines what it references, and replanning changes nothing", () => {
+test("every plan defines what it references, and replanning changes nothing", async () => {
   const pick = fc.record({ tasks: numbers, protocols: fc.subarray([...PROTOCOLS]) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(pick, { minLength: 1, maxLength: 5 }), (steps) => {
       let before: MeshPlan = { ...NO_MESH, table: emptyTable(NO_MESH.table.name) };
       for (const { tasks, protocols } of steps) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { assignSlots, Balancer, STICKY_SLOTS, slotMap, stickySlots } from "./balancer.ts";
@@ -11,8 +11,8 @@ const names = fc.uniqueArray(
   },
 );
 
-test("changes at most one slot per added or removed backend", () => {
-  fc.assert(
+test("changes at most one slot per added or removed backend", async () => {
+  await fc.assert(
     fc.property(names, names, (first, second) => {
       const before = assignSlots([], first, "salt");
       const after = assignSlots(before, second, "salt");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { raw } from "../../../../test/lib/network-values.ts";
 import { diffTable, emptyTable, type NftTable, nftMapInParts, renderTable } from "./nft-table.ts";
@@ -59,7 +59,7 @@ test("replaces an existing table of the same name", () => {
   );
 });
 
-test("the diff of two tables turns the first into the second", () => {
+test("the diff of two tables turns the first into the second", async () => {
   const arbitrary = fc
     .dictionary(
       fc.constantFrom("a", "b", "c", "d"),
@@ -73,7 +73,7 @@ test("the diff of two tables turns the first into the second", () => {
         )
         .map((elements) => table(elements, chains)),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(arbitrary, arbitrary, (before, after) => {
       expect(play(before, diffTable(before, after))).toEqual(shape(after));
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { ip, ips, mac, subnet, wireguardKey } from "../../../../test/lib/network-values.ts";
 import type { Overlay } from "../../segments.ts";
@@ -218,9 +218,9 @@ const members = fc.uniqueArray(
   { maxLength: 12, selector: ({ n }) => n },
 );
 
-test("restores the planned kernel entries from any earlier state", () => {
+test("restores the planned kernel entries from any earlier state", async () => {
   const removals = fc.array(fc.tuple(fc.integer({ min: 3, max: 99 }), fc.nat(2)), { maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(members, members, removals, (first, second, removed) => {
       const of = (all: readonly { n: number; node: number }[]): OverlayPlan =>
         plan(

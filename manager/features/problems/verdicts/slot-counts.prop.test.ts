@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { HandClock } from "../../../../test/lib/hand-clock.ts";
 import { node, service, task } from "../../../../test/lib/objects.ts";
@@ -55,7 +55,7 @@ function write(tx, { kind, id, nodeId, state, desiredState }): void {
 
 test("counting only the changed slots gives what a count from scratch gives", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 40, size: "max" }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 40, size: "max" }), async (steps) => {
       const { store, verdicts, countBy } = await counting();
       for (const one of steps) {
         if (one.kind === "count") expect(countBy(verdicts)).toEqual(countBy(new Verdicts()));

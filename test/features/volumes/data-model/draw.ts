@@ -1,5 +1,5 @@
 /** Draws three sequences from a seed: a volume's, a project's, and one of edits. */
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { seededRng } from "../../../../shared/util/rng.ts";
 import { EDITED, type EditSetup } from "./edits/file.ts";
 import { EDIT_ACTIONS } from "./edits/steps.ts";

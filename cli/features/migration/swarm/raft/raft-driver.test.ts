@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { gunzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { findHidden } from "./hidden.ts";
 import { dataKeysOf, decrypt } from "./keys.ts";
@@ -86,11 +86,11 @@ test("reads up to a torn tail", () => {
   expect(read(swarm).secrets).toEqual(earlier);
 });
 
-test("gives the right data or none, wherever the log is damaged", () => {
+test("gives the right data or none, wherever the log is damaged", async () => {
   const { files, wal, wanted } = load("docker-28");
   const { keys } = dataKeysOf(files[KEY_FILE].toString(), "");
   const place = fc.nat(files[wal].length - 1);
-  fc.assert(
+  await fc.assert(
     fc.property(place, place, fc.nat(255), (at, end, byte) => {
       const log = Buffer.from(files[wal]).fill(byte, at, at + 1);
       const logs = [log.subarray(0, Math.max(at, end))];
