@@ -31,9 +31,8 @@ test("healthy stacks are in the order of their names, before the services withou
 });
 
 test("a crashing service and its stack come first, also while its task runs", () => {
-  const problems = [
-    liveProblem({ services: [{ id: "s3", name: "shop_web" }], evidence: { exitCode: 3 } }),
-  ];
+  const crashing = { id: "s3", name: "shop_web", steadyReplicas: 0 };
+  const problems = [liveProblem({ services: [crashing], evidence: { exitCode: 3 } })];
   const failed = liveTask({ id: "t0", service: "s3", state: "failed", desired: "shutdown" });
   const [first] = summary([...tasks, failed], problems).stacks;
   expect(first).toMatchObject({ name: "shop", word: "1 down", tone: "critical" });
