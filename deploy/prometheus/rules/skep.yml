@@ -127,6 +127,7 @@ groups:
       - alert: SkepScaleAtMaximum
         expr: >-
           max by (service) (skep_scale_wished_replicas > skep_scale_max_replicas and skep_scale_pinned == 0)
+          unless on (service) skep:preview_service
         for: 15m
         labels: { severity: warning }
         annotations:
@@ -134,7 +135,9 @@ groups:
           description: Raise the range in skep.scale, or find the load's cause. `skep why` shows the signals.
 
       - alert: SkepScaleSignalDown
-        expr: max by (service, signal) (skep_scale_signal_up) == 0
+        expr: >-
+          max by (service, signal) (skep_scale_signal_up) == 0
+          unless on (service) skep:preview_service
         for: 10m
         labels: { severity: warning }
         annotations:
@@ -142,7 +145,9 @@ groups:
           description: The service cannot scale down, and misses this signal's load. `skep why` gives the cause.
 
       - alert: SkepJobFailed
-        expr: sum by (service, result) (increase(skep_job_runs_total{result=~"failed|lost|missed"}[1h])) > 0
+        expr: >-
+          sum by (service, result) (increase(skep_job_runs_total{result=~"failed|lost|missed"}[1h])) > 0
+          unless on (service) skep:preview_service
         labels: { severity: warning }
         annotations:
           summary: "The job {{ $labels.service }} has {{ $labels.result }} a run."

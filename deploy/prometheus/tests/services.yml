@@ -30,7 +30,7 @@ tests:
               summary: The update of web is paused.
               description: "It waits for a person: skep update promote, resume or abort."
 
-  - name: a preview's deploy crashes and is paused
+  - name: a preview crashes, its deploy is paused, its signal and its job fail
     interval: 1m
     input_series:
       - series: skep_service_preview{service="web"}
@@ -39,7 +39,13 @@ tests:
         values: 0x4 2+2x5
       - series: skep_service_update_state{service="web",state="paused"}
         values: _x5 1x5
+      - series: skep_scale_signal_up{service="web",signal="redis"}
+        values: 0x15
+      - series: skep_job_runs_total{service="web",result="failed"}
+        values: 0x4 1x5
     alert_rule_test:
+      - { eval_time: 12m, alertname: SkepScaleSignalDown, exp_alerts: [] }
+      - { eval_time: 7m30s, alertname: SkepJobFailed, exp_alerts: [] }
       - { eval_time: 7m30s, alertname: SkepServiceCrashLoop, exp_alerts: [] }
       - { eval_time: 7m30s, alertname: SkepUpdateStopped, exp_alerts: [] }
 

@@ -7,7 +7,7 @@ route:
   group_interval: 30s
   repeat_interval: 4h
   routes:
-    - { matchers: ['alertname =~ "Skep(Explained|Preview)"'], receiver: nobody }
+    - { matchers: [alertname = SkepExplained], receiver: nobody }
     - { matchers: ['alertname =~ "Skep.*"', severity = info], receiver: nobody }
 
 # A problem names the cause and what users notice, so its symptoms send no second message.
@@ -24,7 +24,3 @@ inhibit_rules:
   # This alert is about the whole cluster. Each further lost node gets a SkepProblem.
   - source_matchers: [alertname = SkepProblem, kind =~ "lost-node|quorum"]
     target_matchers: [alertname = SkepNodeDown]
-  # A preview wakes nobody.
-  - source_matchers: [alertname = SkepPreview]
-    target_matchers: [alertname != SkepPreview]
-    equal: [service]

@@ -10,7 +10,3 @@ groups:
           or max by (node, node_id) (label_replace(
             max_over_time(skep_problem_subject{node_id!="", kind=~"lost-node|quorum"}[35s]),
             "node", "$1", "hostname", "(.*)"))
-
-      # The same for all alerts about a service of a preview. It outlasts the preview's removal.
-      - alert: SkepPreview
-        expr: max by (service) (max_over_time(skep_service_preview[10m]))

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
-import { META, node, service } from "../../../test/lib/objects.ts";
+import { node } from "../../../test/lib/objects.ts";
 import { clusterForTest } from "../../gateway/testing/gateway.ts";
 import { storeForTest } from "../../store/testing.ts";
-import { ordersOf, previewFamily, withoutMetricsFamily } from "./feature.ts";
+import { ordersOf, withoutMetricsFamily } from "./feature.ts";
 
 async function cluster(Open: boolean) {
   const { store } = storeForTest();
@@ -40,16 +40,4 @@ test("keeps the port closed to a node that has missed the upgrade", async () => 
 
 test("counts the nodes that have turned their metrics off", async () => {
   expect((await cluster(true)).view(withoutMetricsFamily).samples).toMatchObject([{ value: 1 }]);
-});
-
-test("names the services of previews, and no others", async () => {
-  const { store } = storeForTest();
-  const preview = { parent: "shop", name: "pr", expiresMs: 1, volumes: [], inherited: [] };
-  await store.update((tx) => {
-    tx.create("ownedStack", { id: "shop", meta: META, owner: "team" });
-    tx.create("ownedStack", { id: "shop-pr", meta: META, owner: "branch", preview });
-    for (const owner of ["team", "branch", undefined])
-      tx.create("service", { ...service(`of-${owner}`), owner });
-  });
-  expect(store.view(previewFamily).samples).toMatchObject([{ labels: { service: "of-branch" } }]);
 });

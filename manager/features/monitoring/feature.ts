@@ -11,7 +11,6 @@ import { isSame } from "../../../shared/util/is-same.ts";
 import { gauge, type MetricFamily } from "../../../shared/util/metrics.ts";
 import type { ActingPorts, ManagerFeature } from "../../api/feature.ts";
 import { runDuty } from "../../store/duty.ts";
-import { isPreviewOwner } from "../../store/previews.ts";
 import { theCluster } from "../../store/the-cluster.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { followsMetricsPort } from "../../telemetry/prometheus-targets.ts";
@@ -57,17 +56,9 @@ export function withoutMetricsFamily(tx: ReadTx): MetricFamily {
   return gauge("skep_nodes_without_metrics", "Nodes whose metrics-addr is empty.", off.length);
 }
 
-/** Lets Alertmanager hold back the alerts about these services. */
-export function previewFamily(tx: ReadTx): MetricFamily {
-  const samples = [...tx.all("service")]
-    .filter(({ owner }) => isPreviewOwner(tx, owner))
-    .map(({ spec }) => ({ labels: { service: spec.Name ?? "" }, value: 1 }));
-  return gauge("skep_service_preview", "1 for each service of a preview.", samples);
-}
-
 export const MONITORING: ManagerFeature = {
   check: (tx, spec, stored) => scrapeWarnings(tx, spec, stored?.spec),
   checkUnchanged: (tx, { spec }) => scrapeWarnings(tx, spec, spec),
   actingDuty: orderPorts,
-  metrics: () => ({ families: (tx) => [withoutMetricsFamily(tx), previewFamily(tx)] }),
+  metrics: () => ({ families: (tx) => [withoutMetricsFamily(tx)] }),
 };
