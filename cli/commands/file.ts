@@ -2,7 +2,7 @@
 
 import type { Command } from "commander";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
-import { MAX_FILE_BYTES, SECRET_SPEC } from "../../shared/domain/spec.ts";
+import { MAX_FILE_BYTES, SECRET_SPEC, type SecretSpec } from "../../shared/domain/spec.ts";
 import { withoutValues } from "../../shared/domain/specs/private-fields.ts";
 import { FileTooLarge, readInputFile } from "../../shared/node/input-file.ts";
 import { matchOf } from "../api/find-named.ts";
@@ -42,7 +42,7 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
     columns: COLUMNS,
     hide: (one) => ({
       ...one,
-      Spec: { ...withoutValues(one.Spec, SECRET_SPEC), Name: one.Spec.Name },
+      Spec: { ...withoutValues<SecretSpec>(one.Spec, SECRET_SPEC), Name: one.Spec.Name },
     }),
     rowsOf: (files) =>
       files.map(({ ID, Spec, CreatedAt, UpdatedAt }) => ({

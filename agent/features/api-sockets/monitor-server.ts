@@ -4,8 +4,9 @@
  */
 import { once } from "node:events";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
-import { Duplex, PassThrough } from "node:stream";
+import { type Duplex, PassThrough } from "node:stream";
 import { ownErrors } from "../../../shared/node/owned/own-errors.ts";
+import { toDuplex } from "../../../shared/node/to-duplex.ts";
 import { mergeLines } from "../../engine-proxy/adapters/merge-lines.ts";
 import { relay, relayJson } from "../../http/forward-driver.ts";
 import { Upstream } from "../../http/upstream-driver.ts";
@@ -43,8 +44,8 @@ export function createMonitorServer(wholeApi: Server): Server {
 /** Returns the client's end of a connection within this process. Either end's close ends both. */
 function connectTo(server: Server): Duplex {
   const [up, down] = [new PassThrough(), new PassThrough()];
-  server.emit("connection", ownErrors(Duplex.from({ readable: up, writable: down })));
-  return ownErrors(Duplex.from({ readable: down, writable: up }));
+  server.emit("connection", ownErrors(toDuplex(up, down)));
+  return ownErrors(toDuplex(down, up));
 }
 
 async function relayEvents(

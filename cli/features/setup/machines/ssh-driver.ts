@@ -2,12 +2,13 @@
 import { once, setMaxListeners } from "node:events";
 import { rmSync } from "node:fs";
 import type { Socket } from "node:net";
-import { Duplex, PassThrough, type Readable } from "node:stream";
+import { type Duplex, PassThrough, type Readable } from "node:stream";
 import {
   type PipedProgram as Child,
   startProgram,
 } from "../../../../shared/node/programs/start.ts";
 import { Slots } from "../../../../shared/node/slots.ts";
+import { toDuplex } from "../../../../shared/node/to-duplex.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { poll, UNINTERRUPTED } from "../../../base/poll.ts";
 import { ApiClient } from "../../../connection/api-client.ts";
@@ -186,7 +187,7 @@ export class SshMachine implements Machine {
     // ssh's exit destroys its stdin, which would fail the stream before the answer has been read.
     const writable = new PassThrough();
     writable.pipe(child.stdin).once("close", () => writable.resume());
-    const stream = Duplex.from({ readable: child.stdout.pause(), writable });
+    const stream = toDuplex(child.stdout.pause(), writable);
     const socket = (child.stdout as Socket).on("timeout", () => stream.emit("timeout"));
     // A request reports errors itself. After Ctrl-C during the dial, none listens any more.
     stream.on("error", () => {}).once("close", () => stop(child));
