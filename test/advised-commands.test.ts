@@ -36,7 +36,7 @@ function matchesOf(
       pieces.push(value);
       return HOLE;
     };
-    for (let before = ""; before !== pieces[0]; ) {
+    for (let before = ""; before !== pieces[0];) {
       before = pieces[0];
       pieces[0] = before.replace(INNERMOST_VALUE, takeOut);
     }

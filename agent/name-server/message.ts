@@ -20,9 +20,7 @@ export interface Query {
 }
 
 type ReadResult =
-  | Query
-  | { readonly kind: "refused"; readonly reply: Buffer }
-  | { readonly kind: "ignored" };
+  Query | { readonly kind: "refused"; readonly reply: Buffer } | { readonly kind: "ignored" };
 
 type Code = "NOERROR" | "FORMERR" | "SERVFAIL" | "NXDOMAIN" | "NOTIMP" | "BADVERS";
 

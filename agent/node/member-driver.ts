@@ -66,8 +66,7 @@ export type ManagerAddresses = Pick<ManagerStart, "listenAddr" | "advertiseAddr"
 type ReturnCause = "second-cluster" | "expired" | "no-session";
 
 export type MemberEnd =
-  | { readonly kind: "refused"; readonly reason: string }
-  | { readonly kind: "locked" };
+  { readonly kind: "refused"; readonly reason: string } | { readonly kind: "locked" };
 
 const STEP_RETRY_MS = 1_000;
 /** In this time a running manager has asked its peers whether they belong to a new cluster. */

@@ -27,7 +27,7 @@ export function watchActivity<Result>(
 ): Promise<Result> {
   if (onActive === undefined) return done;
   const watch = async (signal: AbortSignal): Promise<void> => {
-    for (let before = 0, ticksBefore = 0, pid = 0; ; ) {
+    for (let before = 0, ticksBefore = 0, pid = 0; ;) {
       await sleep(clock, isClose ? CLOSE_PERIOD_MS : PERIOD_MS, signal);
       if (signal.aborted) return;
       pid ||= await pidOf();

@@ -59,7 +59,7 @@ export async function awaitNoObstacle(
   onWait: OnWait,
   signal: AbortSignal,
 ): Promise<void> {
-  for (let told: string | undefined; !signal.aborted; ) {
+  for (let told: string | undefined; !signal.aborted;) {
     const obstacle = await find()?.catch((error: unknown): undefined => {
       if (!signal.aborted) throw error;
     });

@@ -29,7 +29,7 @@ export async function awaitOwnDevices(
   { id, devices, isWanted, onReason }: DeviceWait,
   signal: AbortSignal,
 ): Promise<boolean> {
-  for (let told: TaskId | undefined; isWanted(); ) {
+  for (let told: TaskId | undefined; isWanted();) {
     const user = await host.userOf(id, devices);
     if (user === undefined) return true;
     if (user !== told) onReason(taskError({ kind: "device-in-use", task: user }));

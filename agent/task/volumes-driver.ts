@@ -59,7 +59,7 @@ export class TaskVolumes {
 
   /** @param onReason hears each new reason to wait, and undefined when the wait is over */
   async wait(onReason: (error: TaskError | undefined) => void, signal: AbortSignal): Promise<void> {
-    for (let told: string | undefined; ; ) {
+    for (let told: string | undefined; ;) {
       const reason = (await this.#look(signal)) ?? (await this.#writerReason());
       if (reason?.err !== told) onReason(reason);
       if (reason === undefined) return;
@@ -80,7 +80,7 @@ export class TaskVolumes {
     onReason: (error: TaskError) => void,
     signal: AbortSignal,
   ): Promise<boolean> {
-    for (let told: string | undefined; isWanted(); ) {
+    for (let told: string | undefined; isWanted();) {
       const own = await this.#writerReason();
       const reason = own ?? (await this.#leftoverReason(task, signal));
       if (reason === undefined) return true;

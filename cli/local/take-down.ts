@@ -74,7 +74,7 @@ function descendantsOf(pids: readonly number[]): readonly number[] {
   );
   const found = new Set(pids);
   // A child may have a lower pid than its parent.
-  for (let size = 0; size !== found.size; ) {
+  for (let size = 0; size !== found.size;) {
     size = found.size;
     for (const [pid, parent] of parents) if (found.has(parent)) found.add(pid);
   }

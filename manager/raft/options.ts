@@ -25,8 +25,7 @@ export type StartMode =
  * state.
  */
 export type SealingKey =
-  | { readonly kind: "local" }
-  | { readonly kind: "unlock-key"; readonly key: Uint8Array };
+  { readonly kind: "local" } | { readonly kind: "unlock-key"; readonly key: Uint8Array };
 
 export type KeyChange =
   /** Adds a data key; the previous sealing key still works. */

@@ -43,7 +43,7 @@ export function planMoves(
   const running = new Set(movable.flatMap(({ tasks }) => tasks));
   const services = movable.map(({ service, tasks }) => ({ service, tasks: new Set(tasks) }));
   // A move changes the number of tasks on two nodes, and so what other services would gain.
-  for (let before = -1; before < steps.length; ) {
+  for (let before = -1; before < steps.length;) {
     before = steps.length;
     for (const { service, tasks } of services) {
       const spread =

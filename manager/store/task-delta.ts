@@ -64,13 +64,7 @@ function sameGeneric(before: Task, after: Task): boolean {
 
 /** Fails to compile when Task has a field that is neither here nor compared above. */
 type Hot =
-  | "id"
-  | "meta"
-  | "status"
-  | "nodeId"
-  | "desiredState"
-  | "assignedGeneric"
-  | "milestonesMs";
+  "id" | "meta" | "status" | "nodeId" | "desiredState" | "assignedGeneric" | "milestonesMs";
 type Cold =
   | "serviceId"
   | "serviceName"

@@ -153,7 +153,9 @@ function answeringAdvice(
   homes: readonly VolumeHome[],
 ): VolumeAdvice | undefined {
   const node = homes.map(({ nodeId }) => records.nodeOf(nodeId)).find(isAnswering);
-  return node && pending(`The data are on ${hostnameOf(node)}, which still answers. ${SILENCE_IT}.`);
+  return (
+    node && pending(`The data are on ${hostnameOf(node)}, which still answers. ${SILENCE_IT}.`)
+  );
 }
 
 /** A replica copies newer data from the others than an old copy or a backup has. */

@@ -149,14 +149,7 @@ export type CopyFate = "delete" | "set-aside";
  * For 0.6.0: the last two are states and not fields, which its managers store without reading them.
  */
 export type MountState =
-  | "kept"
-  | "left"
-  | "unseen"
-  | "split"
-  | "spread"
-  | "forgotten"
-  | "released"
-  | "awaiting";
+  "kept" | "left" | "unseen" | "split" | "spread" | "forgotten" | "released" | "awaiting";
 
 export const MIGRATION_STAGES = ["held", "prepared", "standby", "serving"] as const;
 export type MigrationStage = (typeof MIGRATION_STAGES)[number];
@@ -188,14 +181,7 @@ export type CanaryPhase =
   | "promoted";
 /** A run that was `skipped` or `missed` did not start. A `lost` one's machine went away. */
 export type RunResult =
-  | "running"
-  | "complete"
-  | "failed"
-  | "lost"
-  | "replaced"
-  | "stopped"
-  | "skipped"
-  | "missed";
+  "running" | "complete" | "failed" | "lost" | "replaced" | "stopped" | "skipped" | "missed";
 /** What a login may do. The later ones may do more. */
 export const ACCESS_ROLES = ["read", "deploy", "admin"] as const;
 export type AccessRole = (typeof ACCESS_ROLES)[number];

@@ -45,7 +45,7 @@ function readStart(path: string): string {
   try {
     file = openSync(path, "r");
     // The kernel returns about one page for each call.
-    for (let length = 0; ; ) {
+    for (let length = 0; ;) {
       const count = readSync(file, buffer, length, MAX_BYTES - length, null);
       length += count;
       if (count === 0 || length === MAX_BYTES) return buffer.toString("latin1", 0, length);

@@ -21,7 +21,7 @@ export async function followLinks(root: string, path: string): Promise<string> {
   if (root === "") return path;
   const left = path.split("/");
   let done = "/";
-  for (let links = 0; left.length > 0; ) {
+  for (let links = 0; left.length > 0;) {
     const next = join(done, left.shift() ?? "");
     // A failure means that this is no link. The caller's own look names any other cause.
     const target = await readlink(root + next).catch(() => undefined);

@@ -27,7 +27,7 @@ export function readInputFile(path: string): Buffer {
   try {
     // Pages that are never written take no memory.
     const buffer = Buffer.allocUnsafe(MAX_INPUT_BYTES + 1);
-    for (let size = 0; size < buffer.length; ) {
+    for (let size = 0; size < buffer.length;) {
       const read = readSync(descriptor, buffer, size, buffer.length - size, null);
       if (read === 0) return Buffer.from(buffer.subarray(0, size));
       size += read;

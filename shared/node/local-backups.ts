@@ -69,7 +69,7 @@ export class LocalBackupFiles {
     const file = await open(this.#path(name, "data"), "r");
     try {
       const { size } = await file.stat();
-      for (let at = 0; at < size; ) {
+      for (let at = 0; at < size;) {
         const head = await file.read(Buffer.alloc(LENGTH_BYTES), 0, LENGTH_BYTES, at);
         const length = Math.min(head.buffer.readUInt32LE(), size - at);
         const { buffer } = await file.read(Buffer.alloc(length), 0, length, at + LENGTH_BYTES);

@@ -83,7 +83,7 @@ export class World implements Clock {
 
   /** Returns true as soon as `over` holds. */
   async run(untilMs: number, over: () => boolean = () => false): Promise<boolean> {
-    for (let atOnce = 0; ; ) {
+    for (let atOnce = 0; ;) {
       await settled();
       if (over()) return true;
       const event = this.#queue.take(untilMs);

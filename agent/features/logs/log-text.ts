@@ -60,7 +60,7 @@ class BlockWriter {
       const text = Buffer.from(data).toString().trim();
       if (isEngineError(text)) throw new Error(text);
     }
-    for (let at = 0; at < data.length; ) {
+    for (let at = 0; at < data.length;) {
       const newline = data.indexOf(NEWLINE, at);
       const piece = data.subarray(
         at,

@@ -10,8 +10,7 @@ import type { Clock, Timer } from "../../../shared/util/clock.ts";
 import { awaitAnswer, lookAt } from "../../paths/look-driver.ts";
 
 export type WatchedOrder =
-  | BackupOrder
-  | { readonly action: "list" | "back-up-cluster"; readonly access: RepositoryAccess };
+  BackupOrder | { readonly action: "list" | "back-up-cluster"; readonly access: RepositoryAccess };
 
 type Stall = Pick<BackupReport, "message" | "isPathSilent">;
 

@@ -64,7 +64,7 @@ async function chainsSince(records: string, sinceMs: Instant): Promise<readonly 
   for (const top of ids.filter((id) => /^[0-9a-f]{64}$/.test(id))) {
     if ((await stat(join(records, top))).mtimeMs < sinceMs) continue;
     const chain: string[] = [];
-    for (let id: string | undefined = top; id !== undefined; ) {
+    for (let id: string | undefined = top; id !== undefined;) {
       chain.unshift(await readFile(join(records, id, "diff"), "utf8"));
       id = (await readFileIfAny(join(records, id, "parent")))?.replace("sha256:", "");
       parents.add(id);

@@ -6,8 +6,7 @@ import type { NetCommands } from "../kernel/commands/commands-driver.ts";
 import type { TunnelKind } from "./plan-tunnel.ts";
 
 export type TunnelAbility =
-  | { readonly kind: TunnelKind }
-  | { readonly kind: "none"; readonly why: string };
+  { readonly kind: TunnelKind } | { readonly kind: "none"; readonly why: string };
 
 const TUN = "/dev/net/tun";
 export const USERSPACE = "wireguard-go";

@@ -46,7 +46,7 @@ test.each([
 
 function unhealthyAtMs(check): number {
   const plan = planHealth(check);
-  for (let state = startHealth(plan, 0); ; ) {
+  for (let state = startHealth(plan, 0); ;) {
     const atMs = state.nextProbeMs;
     state = applyProbe(plan, state, { beganMs: atMs, endedMs: atMs, exitCode: 1 });
     if (state.status === "unhealthy") return atMs;

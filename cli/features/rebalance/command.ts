@@ -69,7 +69,7 @@ async function move(
   let moved = 0;
   const printed = new Set<string>();
   const slotOf = ({ ServiceID, Task }: TaskMove): string => `${ServiceID} ${Task}`;
-  for (let moves = first.Moves; moves.length > 0; ) {
+  for (let moves = first.Moves; moves.length > 0;) {
     const ids = new Set(moves.map(({ ServiceID }) => ServiceID));
     for (const id of ids) await act(context, id, chosenOf(context, id, moves));
     if (detach) return;

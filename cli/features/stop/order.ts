@@ -7,7 +7,7 @@ export function stopOrder<Service extends { readonly Spec: ServiceSpec }>(
   services: readonly Service[],
 ): readonly (readonly Service[])[] {
   const groups: (readonly Service[])[] = [];
-  for (let left = services; left.length > 0; ) {
+  for (let left = services; left.length > 0;) {
     const needed = new Set(
       left.flatMap(({ Spec }) => dependenciesOf(Spec).map(({ service }) => service.toLowerCase())),
     );

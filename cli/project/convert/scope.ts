@@ -8,8 +8,7 @@ import type { Amount, Project, Service } from "../read/model.ts";
 import type { Remark, Verdict } from "../remark.ts";
 
 export type FileFact =
-  | { readonly data: Uint8Array; readonly isExecutable: boolean }
-  | { readonly error: string };
+  { readonly data: Uint8Array; readonly isExecutable: boolean } | { readonly error: string };
 
 export interface NodeFact {
   /** As the node reports it, such as `x86_64`. */

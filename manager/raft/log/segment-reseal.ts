@@ -54,7 +54,7 @@ async function copySegment(
   if (header === undefined || old === undefined) throw new Error("a segment can't be opened");
   await to.write([encodeHeader({ ...header, keyId: current.keyId })], 0);
   let synced = 0;
-  for (let at = HEADER_BYTES; at < end; ) {
+  for (let at = HEADER_BYTES; at < end;) {
     const block = await readFrames(from, at, end);
     await to.write(resealFrames(block, at, header.seq, old, current), at);
     at += block.length;
@@ -73,7 +73,7 @@ function resealFrames(
   current: Cipher,
 ): Uint8Array[] {
   const frames: Uint8Array[] = [];
-  for (let at = 0; at < block.length; ) {
+  for (let at = 0; at < block.length;) {
     const { length, batchStart } = frameHeadAt(block, at);
     const place = frameContext(seq, offset + at);
     const plain = old.open(block.subarray(at + FRAME_HEAD, at + FRAME_HEAD + length), place);

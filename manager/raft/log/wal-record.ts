@@ -72,7 +72,7 @@ export function encodeRecords(records: readonly WalRecord[]): Uint8Array {
 export function decodeRecords(bytes: Uint8Array): WalRecord[] | undefined {
   const records: WalRecord[] = [];
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const record = decodeRecord(bytes, view, at);
     if (record === undefined) return undefined;
     records.push(record);

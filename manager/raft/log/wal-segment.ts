@@ -140,7 +140,7 @@ function usedFrom(bytes: Uint8Array, at: number): number {
 function isTorn(bytes: Uint8Array, view: DataView, at: number, end: number, seq: number): boolean {
   // Neither a frame's magic nor sealed bytes are zeros.
   if (isZeros(bytes, at, Math.min(end, at + ALIGN))) return true;
-  for (let from = at; from < end; ) {
+  for (let from = at; from < end;) {
     const to = Math.min(end, (Math.floor(from / SECTOR_BYTES) + 1) * SECTOR_BYTES);
     if (isZeros(bytes, from, to)) return true;
     from = to;

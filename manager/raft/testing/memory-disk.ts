@@ -79,7 +79,7 @@ class Content {
         continue;
       }
       const end = position + data.length;
-      for (let at = position; at < end; ) {
+      for (let at = position; at < end;) {
         const sector = Math.floor(at / SECTOR_BYTES);
         const next = Math.min(end, (sector + 1) * SECTOR_BYTES);
         if (rng.below(3) === 0) stopped.add(sector);

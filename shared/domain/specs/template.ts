@@ -5,11 +5,7 @@
  */
 
 export type TemplateValue =
-  | string
-  | number
-  | boolean
-  | readonly TemplateValue[]
-  | { readonly [key: string]: TemplateValue };
+  string | number | boolean | readonly TemplateValue[] | { readonly [key: string]: TemplateValue };
 
 export type TemplateFunction = (args: readonly TemplateValue[]) => TemplateValue;
 

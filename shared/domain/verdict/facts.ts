@@ -22,13 +22,7 @@ import type { DesiredState, TaskState } from "../task-state.ts";
  * - `stopped`: from `skep stop` until its start.
  */
 export type ServiceRole =
-  | "server"
-  | "command"
-  | "one-off"
-  | "periodic"
-  | "scheduled"
-  | "elsewhere"
-  | "stopped";
+  "server" | "command" | "one-off" | "periodic" | "scheduled" | "elsewhere" | "stopped";
 
 export interface ServiceFacts {
   readonly id: string;

@@ -63,8 +63,7 @@ export interface CopyOrder {
 }
 
 export type ImageWork =
-  | CopyOrder
-  | { readonly kind: "send"; readonly id: string; readonly transferId: string };
+  CopyOrder | { readonly kind: "send"; readonly id: string; readonly transferId: string };
 
 export const MAX_LIST_ITEMS = 32;
 export const TRANSFER_TIMEOUT_MS: number = 30 * 60_000;

@@ -61,7 +61,7 @@ export class DirectStream extends Duplex {
   }
 
   #copyIn(chunk: Buffer): void {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const room = this.buffers.room();
       const bytes = chunk.copy(room, 0, at);
       this.#onRead(bytes, room);
@@ -85,7 +85,7 @@ export class DirectStream extends Duplex {
   /** Moves the frames' data to the start of `room`, and returns their length. */
   #dropHeads(room: Buffer, bytes: number): number {
     let kept = 0;
-    for (let at = 0; at < bytes && !this.#hasAll; ) {
+    for (let at = 0; at < bytes && !this.#hasAll;) {
       if (this.#missingBytes === 0) {
         this.#addToHead(room.readUInt8(at++));
         continue;

@@ -22,7 +22,7 @@ export class DataChunks {
     let length = 0;
     let limit = this.#limit();
     for (const piece of pieces) {
-      for (let at = 0; at < piece.length; ) {
+      for (let at = 0; at < piece.length;) {
         const part = piece.subarray(at, at + limit - length);
         parts.push(part);
         at += part.length;

@@ -54,7 +54,7 @@ export class MessageReader {
 
   push(piece: Buffer, onMessage: (message: Buffer) => void): void {
     this.#pieces++;
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       at += this.#message === undefined ? this.#readHead(piece, at) : this.#fill(piece, at);
       const message = this.#message;
       if (message === undefined || this.#filled < message.length) continue;

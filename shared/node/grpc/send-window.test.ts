@@ -23,7 +23,7 @@ function simulate(mbit: number, roundTripMs: number): { mbit: number; delayMs: n
     }
     window.onRoom(fill);
   };
-  for (fill(); nowMs < 60_000; ) {
+  for (fill(); nowMs < 60_000;) {
     const { atMs, answer } = answers.shift();
     nowMs = atMs;
     answer();

@@ -43,7 +43,7 @@ export class UnreadMemory {
         flush();
         return push(piece);
       }
-      for (let at = 0; at < piece.length; ) {
+      for (let at = 0; at < piece.length;) {
         block ??= Buffer.allocUnsafeSlow(BLOCK_BYTES);
         const copied = piece.copy(block, filled, at);
         at += copied;

@@ -186,7 +186,7 @@ export class Upload {
     let filled = 0;
     for await (const part of bytes) {
       batch ??= Buffer.allocUnsafeSlow(WRITE_BYTES);
-      for (let at = 0; at < part.length; ) {
+      for (let at = 0; at < part.length;) {
         const piece = part.subarray(at, at + WRITE_BYTES - filled);
         batch.set(piece, filled);
         at += piece.length;
@@ -240,7 +240,7 @@ export class Upload {
   async *follow(): AsyncIterable<Uint8Array> {
     let file = await found(open(this.#path, "r"));
     try {
-      for (let at = 0; ; ) {
+      for (let at = 0; ;) {
         const end = this.#end;
         if (end === "discarded") throw new ClusterError("CANCELLED", "the upload was given up");
         if (end !== undefined) file ??= await open(end.keptAt, "r");

@@ -87,7 +87,7 @@ async function lagOf(call: Call, key: string, told: unknown, lastId: string): Pr
 /** Redis knows no lag before version 7, or after entries were deleted from a stream's middle. */
 async function countAfter(call: Call, key: string, id: string): Promise<number> {
   let count = 0;
-  for (let last = id; count < MAX_COUNTED; ) {
+  for (let last = id; count < MAX_COUNTED;) {
     const entries = listIn(await call("XRANGE", key, `(${last}`, "+", "COUNT", PAGE));
     count += entries.length;
     if (entries.length < PAGE) break;

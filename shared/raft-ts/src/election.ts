@@ -70,7 +70,7 @@ export function voteResponse(type: MessageType): MessageType {
 
 function hasUnappliedConfChange(raft: Raft): boolean {
   const { log } = raft;
-  for (let lo = log.applied + 1; lo <= log.committed; ) {
+  for (let lo = log.applied + 1; lo <= log.committed;) {
     const page = log.slice(lo, log.committed + 1, log.maxApplyingSize);
     if (typeof page === "string" || page.length === 0) fail(`committed entries from ${lo} missing`);
     if (page.some(isConfChange)) return true;

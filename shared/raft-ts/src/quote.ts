@@ -16,7 +16,7 @@ const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
 
 export function quoteBytes(data: Uint8Array): string {
   let text = '"';
-  for (let at = 0; at < data.length; ) {
+  for (let at = 0; at < data.length;) {
     const { code, length } = decodeUtf8(data, at);
     text += code === undefined ? hexEscape("x", data[at] ?? 0, 2) : quoteCode(code);
     at += length;

@@ -132,7 +132,7 @@ export class Chaos {
   heal(rounds: number): void {
     for (let round = 0; round < rounds; round++) {
       for (const node of this.nodes) node.raw.tick();
-      for (let busy = true; busy; ) {
+      for (let busy = true; busy;) {
         busy = false;
         for (const node of this.nodes) {
           while (node.raw.hasReady()) {

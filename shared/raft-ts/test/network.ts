@@ -167,7 +167,7 @@ export class Network {
   }
 
   settle(): void {
-    for (let busy = true; busy; ) {
+    for (let busy = true; busy;) {
       busy = false;
       for (const peer of this.peers.values()) {
         for (const message of peer.flush()) {

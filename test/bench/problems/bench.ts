@@ -92,7 +92,7 @@ async function measureAll({ nodes, tasks, services }: Settings): Promise<void> {
         outputs: new Map(),
         commits: new CommitWatch(),
       };
-      for (let hasMore = true; hasMore; ) {
+      for (let hasMore = true; hasMore;) {
         turns.push(timed(() => (hasMore = store.view((tx) => judge.countAhead(tx)))));
       }
       turns.push(timed(() => (ledger = store.view((tx) => judge.pass(tx, seen)))));

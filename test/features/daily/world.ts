@@ -74,7 +74,7 @@ export class Side {
     const filters = ["-f", "type=container", "-f", `event=${event}`, "--format", "json"];
     const events = new Set<string>();
     // An engine keeps only its last 256 events, and each health check adds three.
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       isLast = await Promise.race([ended, setTimeout(10_000, false)]);
       const window = ["--since", since, "--until", String(Date.now() / 1000)];
       for (const one of await this.engines("events", ...window, ...filters)) events.add(one);

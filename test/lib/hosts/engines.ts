@@ -4,12 +4,7 @@ import { TOOLS } from "../machine.ts";
 import { CONDA } from "./conda-packages.ts";
 
 export type EngineName =
-  | "docker-20"
-  | "docker-28"
-  | "docker-28-containerd"
-  | "docker-29"
-  | "podman"
-  | "none";
+  "docker-20" | "docker-28" | "docker-28-containerd" | "docker-29" | "podman" | "none";
 
 export interface DebianRelease {
   readonly suite: string;

@@ -194,7 +194,7 @@ function processesOf(
 
 function ancestors(): readonly string[] {
   const pids: string[] = [];
-  for (let pid = String(process.pid); pid !== "" && pid !== "0"; ) {
+  for (let pid = String(process.pid); pid !== "" && pid !== "0";) {
     pids.push(pid);
     pid = /^PPid:\s+(\d+)$/m.exec(read(`/proc/${pid}/status`))?.[1] ?? "";
   }

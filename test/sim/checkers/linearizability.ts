@@ -45,7 +45,7 @@ export function checkHistory(history: readonly Operation[]): Verdict {
 function relevant(operations: readonly Operation[]): Operation[] {
   const kept = new Set(operations.filter(hasAnswer));
   const seen = new Set([...kept].map((one) => one.seen));
-  for (let before = -1; before < kept.size; ) {
+  for (let before = -1; before < kept.size;) {
     before = kept.size;
     for (const one of operations) {
       if (kept.has(one) || one.kind === "read" || !seen.has(one.value)) continue;

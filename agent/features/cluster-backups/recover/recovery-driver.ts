@@ -133,7 +133,7 @@ async function presentInventory(
   const obstacle = refusalOfSwarmRoute(status);
   if (obstacle !== undefined) throw obstacle;
   const manager = new LocalManager(life.apiSocket, clock);
-  for (const until = clock.now() + HEARING_MS; clock.now() < until; ) {
+  for (const until = clock.now() + HEARING_MS; clock.now() < until;) {
     const inventory = await inventoryOf(await manager.withState(buffer, signal), "present", signal);
     if (inventory.restored === undefined) throw refusal(IN_A_CLUSTER);
     if (inventory.nodes.some(({ ID, standing }) => ID === status.nodeId && standing === "heard"))

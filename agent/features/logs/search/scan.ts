@@ -28,7 +28,7 @@ export function createScan(search: LogSearch): Scan {
   return (task, block) => {
     const found: FoundLine[] = [];
     const seek = seekIn(block);
-    for (let hit = seek(0); hit >= 0 && hit < block.length; ) {
+    for (let hit = seek(0); hit >= 0 && hit < block.length;) {
       const start = block.lastIndexOf(NEWLINE, hit) + 1;
       const end = block.indexOf(NEWLINE, hit);
       if (end < 0) break;

@@ -61,7 +61,7 @@ export class Receiver implements Filler<unknown> {
   /** Tries again for as long as the stream breaks, because the leader knows when to give up. */
   async fill(job: Job, signal: AbortSignal): Promise<Filled> {
     const copy = await this.#copyOf(job, signal);
-    for (let breaks = 0, failures = 0; ; ) {
+    for (let breaks = 0, failures = 0; ;) {
       try {
         const { plan, verdict } = await this.#pass(job, copy, signal);
         if (verdict.kind === "copied") {

@@ -71,7 +71,7 @@ export class Sender {
     const { connect, clock, logger } = this.#ports;
     const watch = setInterval(() => this.#clockSteps(), WATCH_CLOCK_MS);
     try {
-      for (let failures = 0; ; ) {
+      for (let failures = 0; ;) {
         signal.throwIfAborted();
         let peer: PeerStream | undefined;
         try {

@@ -12,13 +12,7 @@ declare const brand: unique symbol;
 export type CommandText = string & { readonly [brand]: "CommandText" };
 
 export type CommandPart =
-  | CommandText
-  | IpAddress
-  | IpSubnet
-  | MacAddress
-  | Protocol
-  | WireguardKey
-  | number;
+  CommandText | IpAddress | IpSubnet | MacAddress | Protocol | WireguardKey | number;
 
 /** Builds command text from a template, such as cmd`ip daddr ${address} drop`. */
 export function cmd(words: TemplateStringsArray, ...parts: readonly CommandPart[]): CommandText {

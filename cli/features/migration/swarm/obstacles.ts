@@ -15,13 +15,7 @@ import {
 } from "./snapshot.ts";
 
 export type ObjectKind =
-  | "cluster"
-  | "node"
-  | "network"
-  | "volume"
-  | "secret"
-  | "config"
-  | "service";
+  "cluster" | "node" | "network" | "volume" | "secret" | "config" | "service";
 
 export interface Remark {
   readonly kind: ObjectKind;

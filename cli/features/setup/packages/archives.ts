@@ -5,8 +5,7 @@ import { gzip } from "node:zlib";
 import { packTar, type TarEntry, unpackTar } from "modern-tar";
 
 export type Entry =
-  | { readonly data: Buffer; readonly isProgram?: boolean }
-  | { readonly linkTo: string };
+  { readonly data: Buffer; readonly isProgram?: boolean } | { readonly linkTo: string };
 
 /** By path, without a leading slash. The folders follow from the paths. */
 export type Tree = ReadonlyMap<string, Entry>;
@@ -79,7 +78,7 @@ export function encodeAr(members: ReadonlyMap<string, Buffer>, mtime: Date): Buf
 export function decodeAr(file: Buffer): ReadonlyMap<string, Buffer> | undefined {
   if (file.toString("latin1", 0, AR_MAGIC.length) !== AR_MAGIC) return undefined;
   const members = new Map<string, Buffer>();
-  for (let at = AR_MAGIC.length; at < file.length; ) {
+  for (let at = AR_MAGIC.length; at < file.length;) {
     const start = at + AR_HEADER_BYTES;
     const header = /^(.{16}).{32}(\d+) *`\n$/.exec(file.toString("latin1", at, start));
     const size = Number(header?.[2]);

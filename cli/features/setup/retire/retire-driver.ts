@@ -232,7 +232,7 @@ class Run {
   async finish(): Promise<void> {
     try {
       // Each step comes after a new look, so the removal follows one that has found nothing left.
-      for (let isDone = false; !isDone; ) isDone = await this.#step(await this.#examine());
+      for (let isDone = false; !isDone;) isDone = await this.#step(await this.#examine());
     } catch (error) {
       if (this.#context.signal.aborted)
         throw new CliError(EXIT.interrupted, `interrupted; ${AGAIN}`);

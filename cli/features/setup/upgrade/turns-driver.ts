@@ -36,7 +36,7 @@ export async function oneAtATime<Cluster extends SitesView>(
   const namesOf = (turns: readonly Turn<Cluster>[]): string[] =>
     turns.map(({ node }) => nameOf(node));
   const progress = new MachineProgress(context, namesOf(pending(first)));
-  for (let cluster = first; ; ) {
+  for (let cluster = first; ;) {
     const [turn, ...later] = pending(cluster);
     if (turn === undefined) {
       progress.finish();

@@ -12,8 +12,7 @@ import { sitesIn } from "../../../store/sites.ts";
 import type { ReadTx } from "../../../store/types.ts";
 
 export type Want =
-  | { readonly source: "acme" | "local" }
-  | { readonly source: "secret"; readonly secret: string };
+  { readonly source: "acme" | "local" } | { readonly source: "secret"; readonly secret: string };
 
 export type Wanted = ReadonlyMap<HostName, Want>;
 

@@ -60,7 +60,15 @@ export class Recorder {
       const { code: exitCode, stdout } = await host.skep("status", "--json");
       const { problems = [], notices = [], services = [] } = JSON.parse(stdout || "{}");
       const endMs = Date.now();
-      this.#readings.push({ host: host.name, startMs, endMs, exitCode, problems, notices, services });
+      this.#readings.push({
+        host: host.name,
+        startMs,
+        endMs,
+        exitCode,
+        problems,
+        notices,
+        services,
+      });
       await pause(STATUS_PAUSE_MS);
     }
   }

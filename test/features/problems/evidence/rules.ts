@@ -164,7 +164,10 @@ export function acknowledged(outcomes: readonly Outcome[], check: Check): readon
 }
 
 /** Returns the readings that began this long into an outage, and that the outage outlasted. */
-function readingsInLongOutage({ outcomes, readings }: Trace, limitMs = LIMIT_MS): readonly Reading[] {
+function readingsInLongOutage(
+  { outcomes, readings }: Trace,
+  limitMs = LIMIT_MS,
+): readonly Reading[] {
   const outages: Outcome[][] = [];
   for (const failure of outcomes.filter(isFailure)) {
     const outage = outages.at(-1);

@@ -132,7 +132,7 @@ export async function followAdvice(operator: Operator): Promise<void> {
     chosen: ledger.choicesFor(volume).map(lastOf),
   }));
   let failure: string | undefined;
-  for (let wait = first; ; ) {
+  for (let wait = first; ;) {
     const [reason, line] = wait;
     if (!line) return ledger.violate("advice", "a task waits without advice", reason);
     failure = await failureOf(operator, line);

@@ -120,7 +120,7 @@ export async function shrink(failure: Failure): Promise<Failure> {
     if (found?.violation.kind === kind) best = found;
   };
   await attempt(best.acted);
-  for (let before: Failure | undefined; before !== best; ) {
+  for (let before: Failure | undefined; before !== best;) {
     before = best;
     for (let at = best.sequence.steps.length - 1; at >= 0; at--) {
       const { steps } = best.sequence;

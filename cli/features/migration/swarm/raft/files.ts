@@ -25,7 +25,7 @@ const WORD = 8;
  */
 export function* entriesOf(wal: Uint8Array): Generator<Encrypted> {
   const view = new DataView(wal.buffer, wal.byteOffset, wal.byteLength);
-  for (let at = 0; at + WORD <= wal.length; ) {
+  for (let at = 0; at + WORD <= wal.length;) {
     const word = view.getBigUint64(at, true);
     const length = Number(BigInt.asUintN(56, word));
     const padding = word >> 63n === 1n ? Number((word >> 56n) & 7n) : 0;
