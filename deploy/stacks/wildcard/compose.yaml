@@ -1,5 +1,5 @@
 # Keeps a certificate for DOMAIN and *.DOMAIN in the secret `wildcard`, by DNS-01.
-# The steps are in docs/guides/certificates.md, under "A wildcard by DNS-01".
+# The steps are in docs/guides/https.md, under "A wildcard by DNS-01".
 name: wildcard
 
 services:

@@ -16,7 +16,8 @@ export const EXCEPT_LABEL: Label<readonly Network[]> = {
   parse: (text) => (/\/0+(?:,|$)/.test(text) ? undefined : NETWORKS.parse(text)),
   misplaced,
   otherWords: ["httpauthskip", "httpauthbypass", "httpauthallow", "httpsatisfy"],
-  about: "Visitors from these networks [need no password](../guides/site-rules.md#webhooks).",
+  about:
+    "Visitors from these networks [need no password](../guides/https.md#exceptions-to-the-password).",
 };
 
 export const COOKIE_LABEL: Label<"on" | "off"> = {
@@ -25,7 +26,7 @@ export const COOKIE_LABEL: Label<"on" | "off"> = {
   misplaced,
   otherWords: ["httpauthbearer", "httpauthsession", "httpbearer"],
   about:
-    "With `on`, a cookie proves the password, so that a page can send [its own `Authorization` header](../guides/site-rules.md#single-page-applications).",
+    "With `on`, a cookie proves the password, so that a page can send [its own `Authorization` header](../guides/https.md#exceptions-to-the-password).",
 };
 
 /** INVARIANT: what a browser sends in the header `Origin`, like `https://app.example.com`. */
@@ -65,7 +66,7 @@ export const ORIGINS_LABEL: Label<readonly Origin[]> = {
   misplaced,
   otherWords: ["cors", "httpcors", "httpauthcors", "httpauthpreflight"],
   about:
-    "The edges answer [the preflights of these origins](../guides/site-rules.md#pages-of-another-origin), which have no password.",
+    "The edges answer [the preflights of these origins](../guides/https.md#exceptions-to-the-password), which have no password.",
 };
 
 export const EXCEPTION_LABELS: readonly Label[] = [EXCEPT_LABEL, COOKIE_LABEL, ORIGINS_LABEL];

@@ -55,8 +55,7 @@ export const TLS_LABEL: Label<string> = {
   respell: (text) => text.replace(/^secret *[:=] */i, "secret:"),
   misplaced: (spec) => lacks(spec, HTTP_LABEL.name),
   otherWords: ["cert", "certificate", "ssl", "httpcert", "httpcertificate", "httpssl"],
-  about:
-    "The service's hosts use [your own certificate](../guides/certificates.md#your-own-certificate).",
+  about: "The service's hosts use [your own certificate](../guides/https.md#your-own-certificate).",
 };
 
 /** The value is a percentage. */

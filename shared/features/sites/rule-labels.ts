@@ -20,7 +20,7 @@ export const ALLOW_LABEL: Label<readonly Network[]> = {
   misplaced,
   isProtection: true,
   otherWords: ["httpallowlist", "httpwhitelist", "httpipallowlist", "httpips", "allowlist"],
-  about: "Only visitors from [these networks](../guides/site-rules.md#an-allow-list) may enter.",
+  about: "Only visitors from [these networks](../guides/https.md#who-may-enter) may enter.",
 };
 
 /** The value is the secret's name as the label has it, which may lack its stack's prefix. */
@@ -33,7 +33,7 @@ export const AUTH_LABEL: Label<string> = {
   misplaced,
   isProtection: true,
   otherWords: ["basicauth", "httpbasicauth", "httppassword", "httpusers", "htpasswd"],
-  about: "Visitors need [a password](../guides/site-rules.md#a-password) from that secret.",
+  about: "Visitors need [a password](../guides/https.md#a-password) from that secret.",
 };
 
 export interface Rate {
@@ -53,7 +53,7 @@ export const RATE_LABEL: Label<Rate> = {
   misplaced,
   isProtection: true,
   otherWords: ["ratelimit", "httpratelimit", "httplimit", "httpthrottle"],
-  about: "Each visitor may send [that many requests](../guides/site-rules.md#a-rate-limit).",
+  about: "Each visitor may send [that many requests](../guides/https.md#who-may-enter).",
 };
 
 function parseRate(text: string): Rate | undefined {

@@ -1,4 +1,4 @@
-/** Runs the recipes of docs/guides/proxies.md. A second HAProxy on the worker is the stand-in. */
+/** Runs the recipes for proxies in docs/guides/https.md. A second HAProxy is the stand-in. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test } from "vitest";
