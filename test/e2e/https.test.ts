@@ -50,5 +50,5 @@ describe.skipIf(unavailable(...HOSTS_NEED, "openssl"))("https:", () => {
   }
 });
 
-describe.skipIf(unavailable(...HOSTS_NEED))("https:", oneHost);
-describe.skipIf(unavailable(...HOSTS_NEED))("https:", floating);
+describe.skipIf(unavailable(...HOSTS_NEED))("https, one host:", oneHost);
+describe.skipIf(unavailable(...HOSTS_NEED))("https, floating:", floating);

@@ -131,13 +131,13 @@ const MORE = ["{{", "}}", "{{.Task.Slot}}", "=", "a", "é", "😀", "\u00a0", "\
 const texts = fc
   .array(fc.constantFrom(...PIECES, ...MORE), { maxLength: 6 })
   .map((one) => one.join(""));
-const sample = (count: number, seed: number) =>
+const sample = async (count: number, seed: number) =>
   Object.fromEntries(
-    fc.sample(texts, { numRuns: count, seed }).map((text, at) => [`V${at}`, text]),
+    (await fc.sample(texts, { numRuns: count, seed })).map((text, at) => [`V${at}`, text]),
   );
 
 test("any text survives an export and an import", async () => {
-  const values = sample(900, 1);
+  const values = await sample(900, 1);
   checkout({ "all.env": envFileText(new Map(Object.entries(values))) });
   const read = await readEnvFile(context, "all.env");
   expect(Object.fromEntries(read.map(({ Name, Value }) => [Name, Value]))).toEqual(values);
@@ -166,7 +166,7 @@ test("the leader gives a service the environment that Compose would, and any val
     "{{x}} ${N}",
     null,
   ];
-  const [before, after] = [sample(200, 2), sample(200, 3)];
+  const [before, after] = [await sample(200, 2), await sample(200, 3)];
   const entries = Object.keys(before).map((name, at) => {
     const form = forms[at % forms.length];
     return [form === null ? name : `E${at}`, form?.replace(/\bN\b/g, name) ?? null];

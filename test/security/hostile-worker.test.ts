@@ -193,7 +193,7 @@ test(
     });
     await fc.assert(property, {
       numRuns: 1_000_000,
-      interruptAfterTimeLimit: SECONDS * 1_000,
+      plugins: [fc.interruptAfterTimeLimit(SECONDS * 1_000)],
       endOnFailure: true,
     });
     await watch.end();

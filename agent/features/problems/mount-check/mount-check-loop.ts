@@ -1,9 +1,9 @@
 /** Looks now and then for running tasks' mounts that are silent or full. Without mounts it has no timer. */
 import type { Mount } from "../../../../shared/domain/spec.ts";
 import {
+  type FaultyMount,
   MAX_MOUNT_PATH,
   MAX_MOUNT_TASKS,
-  type FaultyMount,
 } from "../../../../shared/features/problems/mounts-topic.ts";
 import type { Timer } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";

@@ -45,7 +45,10 @@ export class Outage {
     const isTelling = this.#cause === undefined || minute.good >= MIN_GOOD;
     const isRepaired = round.good >= MIN_GOOD && round.good > round.asked / 2;
     const works = isRepaired || (isTelling && minute.good > MAX_GOOD_SHARE * minute.asked);
-    if (works || servers.length === 0) return this.#end();
+    if (works || servers.length === 0) {
+      this.#end();
+      return;
+    }
     if (!this.isSuspected && round.asked === 0) return;
     if (!this.isSuspected) this.#roundsToAsking = MINUTE_ROUNDS - ASKING_ROUNDS;
     this.#roundsToAsking--;
@@ -69,7 +72,10 @@ export class Outage {
   noteReplies(replies: ReadonlyMap<string, Reply>): void {
     const has = (reply: Reply): boolean => [...replies.values()].includes(reply);
     const isUnproven = has("absent") && sumOf(this.#rounds).errors < MANY_ERRORS;
-    if (has("works") || isUnproven || !this.isSuspected) return this.#end();
+    if (has("works") || isUnproven || !this.isSuspected) {
+      this.#end();
+      return;
+    }
     for (const name of replies.keys()) this.#failed.add(name);
     const failure = has("error") || has("absent") ? "all-errors" : "all-waiting";
     this.#cause = has("maintenance") ? "maintenance" : failure;

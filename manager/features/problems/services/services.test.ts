@@ -2,9 +2,9 @@
 import { describe, expect, test } from "vitest";
 import { TaskRejected } from "../../../../agent/runtime/runtime.ts";
 import { noticesOf } from "../../../../shared/domain/verdict/notices.ts";
-import { newMeta } from "../../../store/new-meta.ts";
 import { on, ProblemCluster } from "../../../../test/features/problems/problem-cluster.ts";
 import { mounting } from "../../../../test/lib/volume-cluster.ts";
+import { newMeta } from "../../../store/new-meta.ts";
 
 const SECOND_NS = 1e9;
 const image = (Image: string) => ({ TaskTemplate: { ContainerSpec: { Image } } });

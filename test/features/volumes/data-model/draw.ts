@@ -54,7 +54,7 @@ const PROJECT_THEMES: Themes = [
   ["crash", "kill-skepd", "election", "jump"],
 ];
 
-export function drawVolumeSequence(seed: number): Sequence {
+export async function drawVolumeSequence(seed: number): Promise<Sequence> {
   const rng = seededRng(seed);
   const setups = ["plain", ...Object.keys(SETUPS)] as Setup[];
   const setup = setups[rng.below(setups.length)] as Setup;
@@ -67,33 +67,33 @@ export function drawVolumeSequence(seed: number): Sequence {
     ...(setup === "swarm" ? MIGRATION : []),
     ...(setup === "restore-on-loss" ? LOSSES : []),
   ];
-  return { setup, steps: drawSteps(seed, actions, LENGTH) };
+  return { setup, steps: await drawSteps(seed, actions, LENGTH) };
 }
 
-export function drawProjectSequence(seed: number): Sequence {
+export async function drawProjectSequence(seed: number): Promise<Sequence> {
   const rng = seededRng(seed);
   const setups = Object.keys(PROJECTS) as ProjectSetup[];
   const setup = setups[rng.below(setups.length)] as ProjectSetup;
   const themes = PROJECT_THEMES.filter(() => rng.fraction() < THEME_SHARE);
   const actions = ["up", "yes", "accept-data", ...themes.flat()];
-  return { setup, steps: drawSteps(seed, actions, PROJECT_LENGTH) };
+  return { setup, steps: await drawSteps(seed, actions, PROJECT_LENGTH) };
 }
 
-export function drawEditSequence(seed: number): Sequence {
+export async function drawEditSequence(seed: number): Promise<Sequence> {
   const setups = Object.keys(EDITED) as EditSetup[];
   const setup = setups[seededRng(seed).below(setups.length)] as EditSetup;
   const frequent = ["write", "write", "answer", "roll-back"];
   const actions = [...Object.keys(EDIT_ACTIONS), ...frequent, "kill-skepd", "election", "jump"];
+  const steps = await drawSteps(seed, actions, EDIT_LENGTH);
   // Each edit waits for its own outcome.
-  const steps = drawSteps(seed, actions, EDIT_LENGTH).map((step) => ({ ...step, seconds: 1 }));
-  return { setup, steps };
+  return { setup, steps: steps.map((step) => ({ ...step, seconds: 1 })) };
 }
 
-function drawSteps(
+async function drawSteps(
   seed: number,
   actions: readonly string[],
   length: fc.ArrayConstraints,
-): readonly Step[] {
+): Promise<readonly Step[]> {
   const step = fc.record({
     action: fc.constantFrom(...actions),
     place: fc.constantFrom("home", "away", ...PLACES),
@@ -104,5 +104,6 @@ function drawSteps(
     ),
   });
   const steps = fc.array(step, { ...length, size: "max" });
-  return fc.sample(steps, { seed, numRuns: 1, unbiased: true })[0];
+  const [drawn] = await fc.sample(steps, { seed, numRuns: 1, plugins: [fc.unbiased()] });
+  return drawn;
 }

@@ -100,7 +100,7 @@ export async function playSeed(
 ): Promise<Failure | undefined> {
   let failure: Failure | undefined;
   for (const draw of [drawVolumeSequence, drawProjectSequence, drawEditSequence]) {
-    const sequence = draw(seed);
+    const sequence = await draw(seed);
     failure ??= await play(sequence, options).catch((cause) => {
       throw new Error(`seed ${seed}: ${formatSequence(sequence)}`, { cause });
     });
