@@ -16,7 +16,9 @@ import { Restic, ResticError, type ResticHost } from "../volume-backups/restic-d
 import { Series } from "../volume-backups/series-driver.ts";
 import { checkFolder } from "./folder-driver.ts";
 
-const SCAN_SECONDS = 20;
+const SCAN_SECONDS = 10;
+/** Each type takes a connection without a login, and OpenSSH 9.8 shuts a client out after a few. */
+const KEY_TYPES = ["ed25519", "ecdsa,rsa"];
 const FOLDER_MS = 30_000;
 /** ssh says so, with the methods that the server offers. */
 const REFUSED_LOGIN = /Permission denied \(/;
@@ -81,11 +83,14 @@ function isWritableShare(
 }
 
 async function scanHost({ host, port }: SshAccess, signal: AbortSignal): Promise<string> {
-  const words = ["ssh-keyscan", "-T", `${SCAN_SECONDS}`, "-p", port, host];
-  const { stdout, stderr } = await runProgram(words, { signal });
   const isText = (line: string): boolean => line !== "" && !line.startsWith("#");
-  const keys = stdout.split("\n").filter(isText).sort();
-  if (keys.length > 0) return `${keys.join("\n")}\n`;
-  const [said] = stderr.split("\n").filter(isText);
+  let said: string | undefined;
+  for (const types of KEY_TYPES) {
+    const words = ["ssh-keyscan", "-T", `${SCAN_SECONDS}`, "-t", types, "-p", port, host];
+    const { stdout, stderr } = await runProgram(words, { signal });
+    const keys = stdout.split("\n").filter(isText).sort();
+    if (keys.length > 0) return `${keys.join("\n")}\n`;
+    said ??= stderr.split("\n").find(isText);
+  }
   throw new ResticError(`no ssh server answers at port ${port}${said ? `: ${said}` : ""}`);
 }
