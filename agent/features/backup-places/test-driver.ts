@@ -13,6 +13,7 @@ import { runProgram } from "../../../shared/node/programs/run.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { Restic, ResticError, type ResticHost } from "../volume-backups/restic-driver.ts";
+import { SecretFiles } from "../volume-backups/secret-files-driver.ts";
 import { Series } from "../volume-backups/series-driver.ts";
 import { checkFolder } from "./folder-driver.ts";
 
@@ -20,6 +21,7 @@ const SCAN_SECONDS = 10;
 /** Each type takes a connection without a login, and OpenSSH 9.8 shuts a client out after a few. */
 const KEY_TYPES = ["ed25519", "ecdsa,rsa"];
 const FOLDER_MS = 30_000;
+const LOGIN_MS = 30_000;
 /** ssh says so, with the methods that the server offers. */
 const REFUSED_LOGIN = /Permission denied \(/;
 
@@ -44,6 +46,7 @@ export async function testPlace(
       const knownHosts = await scanHost(access.ssh, signal);
       [found, access] = [{ knownHosts }, { ...access, ssh: { ...access.ssh, knownHosts } }];
     }
+    if (access.ssh !== undefined) await checkLogin(access.ssh, signal);
     const held = order.heldSeries !== undefined && { heldSeries: order.heldSeries };
     const target = { name: CLUSTER_REPOSITORY, series: "", access, deadHosts: [], ...held };
     await Series.open(host, target, signal);
@@ -80,6 +83,22 @@ function isWritableShare(
       throw bound.aborted ? new ResticError("the folder does not answer. Check its mount") : error;
     }),
   );
+}
+
+/**
+ * restic sometimes ends before it has passed on that ssh was refused. ssh's exit code proves
+ * nothing, because it is also 255 if a server ends a good session without a status.
+ */
+async function checkLogin(ssh: SshAccess, signal: AbortSignal): Promise<void> {
+  const files = new SecretFiles();
+  try {
+    const words = await files.sftpCommand(ssh);
+    const { stderr } = await runProgram(words, { signal, limitMs: LOGIN_MS });
+    const refusal = stderr.split(/\r?\n/).find((line) => REFUSED_LOGIN.test(line));
+    if (refusal !== undefined) throw new ResticError(refusal);
+  } finally {
+    await files.close();
+  }
 }
 
 async function scanHost({ host, port }: SshAccess, signal: AbortSignal): Promise<string> {

@@ -7,6 +7,7 @@ import { type FileHandle, open, statfs, unlink } from "node:fs/promises";
 import {
   type RepositoryAccess,
   SSH_ALIAS,
+  type SshAccess,
 } from "../../../shared/features/volume-backups/repository.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 
@@ -30,6 +31,11 @@ export class SecretFiles {
     if (googleKey !== undefined)
       env["GOOGLE_APPLICATION_CREDENTIALS"] = await this.#file(googleKey);
     if (ssh === undefined) return { flags, env };
+    const command = (await this.sftpCommand(ssh)).join(" ");
+    return { flags: [...flags, "--option", `sftp.command=${command}`], env };
+  }
+
+  async sftpCommand(ssh: SshAccess): Promise<readonly string[]> {
     const settings = {
       HostName: ssh.host,
       Port: ssh.port,
@@ -45,8 +51,7 @@ export class SecretFiles {
       ServerAliveInterval: "30",
     };
     const lines = Object.entries(settings).map(([name, value]) => `${name} ${value}\n`);
-    const command = `ssh -F ${await this.#file(lines.join(""))} ${SSH_ALIAS} -s sftp`;
-    return { flags: [...flags, "--option", `sftp.command=${command}`], env };
+    return ["ssh", "-F", await this.#file(lines.join("")), SSH_ALIAS, "-s", "sftp"];
   }
 
   async close(): Promise<void> {
