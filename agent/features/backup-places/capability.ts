@@ -14,6 +14,7 @@ import { messageOf } from "../../../shared/util/errors.ts";
 import type { Capability } from "../../capability/capability.ts";
 import { lookAt } from "../../paths/look-driver.ts";
 import { carryOutOrders, type Work } from "../../session/orders-loop.ts";
+import { hasBackupsOnShare } from "./folder-driver.ts";
 import { testPlace } from "./test-driver.ts";
 
 const LOOK_EVERY_MS = 20_000;
@@ -22,10 +23,11 @@ export const backupPlaces: Capability = {
   name: "backup-places",
   start(node) {
     const { session, clock, logger, signal } = node;
-    const watch: Work<FolderOrder, FolderReport> = async ({ path }, end, report) => {
+    const watch: Work<FolderOrder, FolderReport> = async (order, end, report) => {
+      const look = (path: string) => lookAt({ root: hostRoot(), path }, end);
       while (!end.aborted) {
         try {
-          report({ isShare: (await lookAt({ root: hostRoot(), path }, end)).IsShared });
+          report({ isShare: await hasBackupsOnShare(order, look) });
         } catch (error) {
           // The last report stands, and the next backup says what is wrong with the folder.
           logger.debug({ err: messageOf(error) }, "cannot look at a folder of backups");

@@ -93,7 +93,7 @@ test("a folder counts while the home reports a share there, also across an elect
   followShares({ store, clock, logger: silentLogger, topics, views }, lead.signal);
   await clock.advance(1);
   const [[key, order]] = orders.get(home);
-  expect([orders.size, order]).toEqual([1, { path: "/mnt/b" }]);
+  expect([orders.size, order]).toEqual([1, { path: "/mnt/b", repositories: ["data"] }]);
   const sharesAfter = (isShare, known = []) => {
     const rowOf = () => BACKUP_FOLDERS.parseReport({ isShare }, key);
     reports = isShare === undefined ? undefined : new Map([[key, rowOf()]]);
@@ -104,5 +104,13 @@ test("a folder counts while the home reports a share there, also across an elect
   expect(notices(shares)).toEqual([]);
   expect(notices(sharesAfter(undefined, shares))).toEqual([]);
   expect(notices(sharesAfter(false, shares))).toHaveLength(1);
+  await cluster.create("new", mounting(["logs"], { Labels: LABELS }));
+  await cluster.run();
+  const asked = () => [...orders.values()].flatMap((rows) => [...rows.values()]);
+  expect(asked().flatMap(({ repositories }) => repositories)).toEqual(["data"]);
+  await setSecret("url", "/mnt/c");
+  await clock.advance(1);
+  expect(asked()).toContainEqual({ path: "/mnt/c", repositories: [] });
+  expect(orders.get(home).has(key)).toBe(false);
   lead.abort();
 });

@@ -71,5 +71,5 @@ const STEPS: Readonly<Record<ExposedVolume["lacks"], (volumes: Some, tx: ReadTx)
   },
   distance: (volumes) =>
     `The backups of ${volumeNames(volumes)} go to the machine that has the data, and would be lost with it. ` +
-    "Send them to another server, or to a mounted share.",
+    "Send them to another server, or to a mounted share. A share that is mounted later must get the folder's files.",
 };

@@ -2,12 +2,15 @@
 import type { Topic } from "../../domain/topic.ts";
 import { boolean, conform, object } from "../../util/document.ts";
 
-/** Its key is the place's hash. The node looks again and again, until the order is withdrawn. */
+/** The node looks again and again, until the order is withdrawn. */
 export interface FolderOrder {
   readonly path: string;
+  /** The repositories in it that have this node's backups. A share that is mounted later hides them. */
+  readonly repositories: readonly string[];
 }
 
 export interface FolderReport {
+  /** True if the folder is a share, and has all of those repositories. */
   readonly isShare: boolean;
 }
 
