@@ -10,7 +10,7 @@ import type { ReadTx } from "../../store/types.ts";
 import { dueMs, isFromFuture } from "../volume-backups/due.ts";
 import { keepRuleOf, MANUAL } from "../volume-backups/labels.ts";
 import { heldSeriesOf, isInFolder, neighboursOf, placeOf } from "../volume-backups/place.ts";
-import { retestMs } from "../volume-backups/retest.ts";
+import { retestMs, withRetest } from "../volume-backups/retest.ts";
 import { type Ending, endingOf, rescheduled, resultOf } from "../volume-backups/runs.ts";
 import { clusterAccess, inOptions, lastInPlace, seriesOf, volumesHash } from "./record.ts";
 
@@ -63,6 +63,8 @@ function followRun(
 ): ClusterBackupOrder | ClusterBackup {
   const node = tx.get("node", run.nodeId);
   const ending = node && endingOf(node, report, [seriesOf(onlyCluster(tx))]);
+  if (ending?.kind === "good")
+    return withRetest(tx, ended(record, run, ending, now), run, record.secrets);
   if (ending !== undefined) return ended(record, run, ending, now);
   if (run.place !== placeOf(tx, record.secrets))
     return ended(record, run, { kind: "cancelled", error: "its repository has changed" }, now);

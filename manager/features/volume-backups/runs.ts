@@ -12,6 +12,7 @@ import { secretsOfService } from "../../volumes/repository-access.ts";
 import { retryAt, scheduleOf } from "./due.ts";
 import { type BackupJob, isStill } from "./jobs.ts";
 import { noteRepository, placeOf } from "./place.ts";
+import { withRetest } from "./retest.ts";
 
 export type Ending =
   /** The report has a snapshot for each of the names. */
@@ -124,7 +125,9 @@ export function endRun(
       tx.update("volumeBackup", next);
       continue;
     }
-    const { drop: _, ...sound } = next;
+    const service = stored.serviceId && tx.get("service", stored.serviceId);
+    const secrets = service ? secretsOfService(tx, service) : {};
+    const { drop: _, ...sound } = withRetest(tx, next, run, secrets);
     const drop = ending.report.drops?.find((one) => one.snapshot === snapshot.id);
     tx.update("volumeBackup", drop === undefined ? sound : { ...sound, drop });
     noteRepository(tx, next, run.nodeId);

@@ -3083,7 +3083,7 @@ export interface BackupOutcome {
   readonly warning?: string;
   /** in a row */
   readonly failures: number;
-  /** when a failed run is tried again */
+  /** when a run is repeated, after its failure or a change of its secrets */
   readonly retryMs?: Instant;
 }
 

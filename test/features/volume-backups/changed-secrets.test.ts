@@ -1,6 +1,7 @@
 /** A change of the place or of a secret is tried soon, and a backup that can't run is a problem at once. */
 import { beforeEach, expect, test } from "vitest";
 import {
+  act,
   backUp,
   cluster,
   createSecret,
@@ -31,6 +32,27 @@ test("a backup runs once, a minute after the last change of its secrets", async 
   await cluster.clock.advance(600_000);
   expect(ordered()).toEqual([]);
 });
+
+test.each([
+  ["0 3 * * *", 1],
+  ["manual", 0],
+])(
+  "with the schedule %s, a secret that changes during a run starts %i more",
+  async (cron, count) => {
+    await deploy({ "skep.backup": cron });
+    await act("back-up-volume", { Name: "data" });
+    await cluster.clock.advance(1_000);
+    await setSecret("password", "second");
+    await cluster.clock.advance(1_000);
+    await succeed();
+    expect([ordered(), problems()]).toEqual([[], []]);
+    await cluster.clock.advance(70_000);
+    expect(ordered()).toHaveLength(count);
+    if (count > 0) await succeed();
+    await cluster.clock.advance(600_000);
+    expect(ordered()).toEqual([]);
+  },
+);
 
 test("a new password that opens nothing is a problem within minutes", async () => {
   await deploy();
