@@ -1,5 +1,7 @@
 /** Where the label skep.backup.restore is refused, and where it only causes a warning. */
 import { beforeEach, expect, test } from "vitest";
+import { parseServiceSpec } from "../../../manager/control/service-spec.ts";
+import { SERVICE_LABELS } from "../../../manager/process/features.ts";
 import { mounting } from "../../lib/volume-cluster.ts";
 import { cluster, createSecret, startLeader } from "../volume-backups/backup-leader.ts";
 
@@ -58,18 +60,19 @@ test.each([
   expect(await create("db", mounts, labels)).toEqual([]);
 });
 
-test.each(["off", "False"])("%s removes the label, also beside skep.backup=none", async (off) => {
-  const labelsOf = () => cluster.store.view((tx) => [...tx.all("service")][0].spec.Labels);
-  await create("db", ["data"], BOTH);
-  await cluster.update("db", { Labels: { ...BACKUPS, "skep.backup.restore": off } });
-  expect(labelsOf()).toEqual(BACKUPS);
-  await cluster.update("db", { Labels: { "skep.backup": "none", "skep.backup.restore": off } });
-  expect(labelsOf()).toEqual({ "skep.backup": "none" });
+/** Returns the labels that a request stores in the place of `BOTH`. */
+function storedFor(labels: object) {
+  const specOf = (Labels) => mounting(["data"], { Name: "db", Labels });
+  return parseServiceSpec(specOf(labels), SERVICE_LABELS, specOf(BOTH)).Labels;
+}
+
+test.each(["off", "False"])("%s removes the label, also beside skep.backup=none", (off) => {
+  for (const others of [BACKUPS, { "skep.backup": "none" }])
+    expect(storedFor({ ...others, "skep.backup.restore": off })).toEqual(others);
 });
 
-test("refuses an empty value, as of an unset variable, and names off", async () => {
-  const labels = { ...BACKUPS, "skep.backup.restore": "" };
-  await expect(create("db", ["data"], labels)).rejects.toThrow("like 10m, or off");
+test("refuses an empty value, as of an unset variable, and names off", () => {
+  expect(() => storedFor({ ...BACKUPS, "skep.backup.restore": "" })).toThrow("like 10m, or off");
 });
 
 test("refuses a second replica on the same volume's name", async () => {
