@@ -113,6 +113,12 @@ describe.skipIf(skipBecause(findCommand("python3") ? undefined : "python3 is not
       expect(python(code, "1:4")).toBe("read");
     });
 
+    test("in a bucket with a dot in its name says why it can't be read", () => {
+      const said = "ERROR: [029]: bucket names with dots fail TLS verification: see RFC-2818";
+      const code = `from repository import summary; print(summary("${said}"))`;
+      expect(python(code, "1:4")).toContain("no bucket with a dot");
+    });
+
     test("whose old backups stay is pruned again, and is a problem after three failures", () => {
       const code = `check = Check(None); time.time = lambda: 300; check.has_seen_commit = True
 for has_failed in (True, True, True, False):
