@@ -10,7 +10,7 @@ import {
   TypeFlags,
   type TypeReference,
   type Symbol as TypeSymbol,
-} from "typescript/unstable/sync";
+} from "typescript/sync";
 
 export interface Schema {
   readonly $ref?: string;
@@ -159,7 +159,7 @@ export class SchemaWriter {
       .getTypeArguments(type)
       .map((item) => this.schemaOf(membersOf(item), `${place}[]`));
     const target = type.getTarget();
-    if (!target.isTupleType()) return { type: "array", items: items[0] };
+    if (!target.isTupleTypeTarget()) return { type: "array", items: items[0] };
     const minItems = target.elementFlags.filter((flag) => flag === ElementFlags.Required).length;
     const prefixItems = items.slice(0, target.fixedLength);
     const rest = items[target.fixedLength];

@@ -1,6 +1,6 @@
 /** Asks the compiler what the routes of shared/contract take and return, in OpenAPI's terms. */
 import { fileURLToPath } from "node:url";
-import { API, type Project, SymbolFlags, type Type } from "typescript/unstable/sync";
+import { API, type Project, SymbolFlags, type Type } from "typescript/sync";
 import { described, type Field, membersOf, type Schema, SchemaWriter } from "./json-schema.ts";
 
 /** By media type. Bytes have no schema, and that of a stream of JSON documents is a line's. */
@@ -43,7 +43,9 @@ export function readContract(): Contract {
   const compiler = new API();
   try {
     const config = beside("published-types.tsconfig.json");
-    const [project] = compiler.updateSnapshot({ openProjects: [config] }).getProjects();
+    const project = compiler
+      .createSnapshot({ openProjects: [config] })
+      .getConfiguredProject(config);
     if (project === undefined) throw new Error(`the compiler did not open ${config}`);
     return contractIn(project);
   } finally {
