@@ -1,4 +1,4 @@
-/** The audit's routes and their documents (docs/guides/audit.md). */
+/** The audit's routes and their documents (docs/guides/teams.md#the-audit). */
 
 export const AUDIT_PATH = "/skep/v1/audit";
 /** skepd tells its manager here what no request of the manager shows. */
