@@ -100,6 +100,17 @@ test("an upload that hangs at SIGTERM does not keep a member from stopping", () 
   expect(memberWith({ files }).run("push", "pg_wal/1")).toBe(1);
 });
 
+test("a restore whose files fail to arrive tries three times, and starts no server", () => {
+  const files = {
+    "bin/curl": "#!/bin/sh\necho pg latest",
+    "bin/sleep": "#!/bin/sh",
+    "bin/postgres": "#!/bin/sh\necho server >>uploaded",
+  };
+  const member = memberWith({ exitCode: 39, files });
+  expect(member.run("restore-if-asked")).toBe(39);
+  expect(member.uploads()).toEqual(["restore", "restore", "restore"]);
+});
+
 test("a recovery does not take a failing repository for the archive's end", () => {
   const fetch = (exitCode: number) =>
     memberWith({ exitCode, files: { "bin/sleep": "#!/bin/sh" } }).run("fetch", "pg", "1", "to");

@@ -308,6 +308,14 @@ describe("nothing is restored", () => {
     await expectNoRestore("allows an age of 30s");
   });
 
+  test("after backups that a lock has failed, and the advice names the lock", async () => {
+    cluster.programs.backupError = "another restic has locked the repository";
+    await cluster.run(50);
+    const advice = cluster.problems.list().problems.map(({ next }) => next.text);
+    expect(advice).toContainEqual(expect.stringMatching(/last backup failed.*has locked/));
+    await expectNoRestore("allows an age of 30s");
+  });
+
   test("from a folder that only the home has", async () => {
     cluster.sharesFolders = false;
     await expectProblem("The backups are stored on host-b: host-c does not see them");

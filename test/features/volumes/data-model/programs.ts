@@ -41,6 +41,8 @@ interface Offer {
 export class Programs {
   /** Of all repositories, oldest first. */
   snapshots: readonly StoredSnapshot[] = [];
+  /** While this is set, each backup fails with it. */
+  backupError: string | undefined;
   readonly #offers = new Map<string, Offer>();
   readonly #ledger: Ledger;
   #taken = 0;
@@ -138,6 +140,7 @@ export class Programs {
   ): Work<BackupOrder | ListOrder, BackupReport> {
     const backUp = async (order: BackupOrder, signal: AbortSignal): Promise<Snapshot[]> => {
       await pause(clock, WORK_MS, signal);
+      if (this.backupError !== undefined) throw new Error(this.backupError);
       const opened = order.volumes.map(({ name, identity }) => store.open(name, identity, signal));
       const folders = (await Promise.all(opened)).map(({ path }) => machine.folderAt(path));
       return order.volumes.map(({ series, access: { location } }, at) => {
