@@ -123,7 +123,7 @@ function folderOf(part: "meta" | "tls", name: string, env: NodeJS.ProcessEnv): s
   return join(configFolder(env), "contexts", part, id);
 }
 
-function configFolder(env: NodeJS.ProcessEnv): string {
+export function configFolder(env: NodeJS.ProcessEnv): string {
   return env["DOCKER_CONFIG"] || join(homedir(), ".docker");
 }
 

@@ -20,6 +20,8 @@ import type { ResolvedProject } from "./read/project-driver.ts";
 
 export interface EngineImage {
   readonly Id: string;
+  readonly Architecture?: string;
+  readonly Metadata?: { readonly LastTagTime?: string };
   readonly RepoDigests?: readonly string[] | null;
   readonly RootFS?: { readonly Layers?: readonly string[] };
   readonly Config?: {
@@ -52,9 +54,28 @@ export interface Build {
   /** For `docker compose build`. */
   readonly flags: readonly string[];
   readonly holds: Holds;
+  /** Without it, every image is built. */
+  readonly compare?: ((recipe: Recipe) => Promise<Comparison | undefined>) | undefined;
 }
 
-/** Each function ends one hold. */
+export interface Recipe {
+  /** The service's name in the file. */
+  readonly key: string;
+  readonly name: string;
+  /** Those that the engine has chosen from several. */
+  readonly platforms: readonly string[];
+  /** The image that has the name before the build. */
+  readonly present: Promise<EngineImage | undefined>;
+}
+
+export interface Comparison {
+  /** True if the present image was built from the very same inputs. */
+  readonly isUnchanged: boolean;
+  /** Notes that the build which follows the comparison has made this image. */
+  readonly remember: (image: EngineImage) => Promise<void>;
+}
+
+/** Each function ends one hold, or does other work that the deploy need not wait for. */
 export type Holds = (() => Promise<unknown>)[];
 
 /**
@@ -86,9 +107,11 @@ export async function withHolds<Result>(
 export async function buildOn(
   context: CliContext,
   engine: BuildEngine,
-  { resolved: { project, compose }, flags, holds }: Build,
+  wanted: Build,
   keys: readonly string[],
 ): Promise<ReadonlyMap<string, BuiltImage>> {
+  const { resolved, holds, compare } = wanted;
+  const { project } = resolved;
   const images = new Map<string, BuiltImage>();
   const recipeOf = (key: string) => {
     const service = project.services?.[key] ?? {};
@@ -101,7 +124,18 @@ export async function buildOn(
   const distinct = keys.filter((key) => twinsOf(key)[0] === key);
   const prepare = async (key: string) => {
     const { name, build, platform } = recipeOf(key);
-    const before = engine.mark && (await engine.find(name))?.Id;
+    const platforms = await platformsFor(engine, build?.platforms, platform);
+    const present = engine.mark ? engine.find(name) : Promise.resolve(undefined);
+    const [found, compared] = await Promise.all([
+      present,
+      compare?.({ key, name, platforms, present }),
+    ]);
+    if (found !== undefined && compared?.isUnchanged) {
+      for (const twin of twinsOf(key)) images.set(twin, { ...found, name });
+      context.note(`${key} is not built again, because its inputs are unchanged.\n`);
+      return [];
+    }
+    const before = found?.Id;
     const hold = holdOf(name, before, randomBytes(8).toString("hex"));
     holds.push(async () => {
       // A build that fails may have finished some images.
@@ -110,38 +144,45 @@ export async function buildOn(
       if (image.Id !== before) await engine.mark?.({ ...image, name });
       await engine.untag(hold);
     });
-    return {
-      key,
-      name,
-      hold,
-      fields: overrideOf(hold, await platformsFor(engine, build?.platforms, platform)),
-    };
+    return [{ key, name, hold, fields: overrideOf(hold, platforms), compared }];
   };
-  const builds = await Promise.all(distinct.map(prepare));
-  const entries = builds.map(({ key, fields }) => `  ${JSON.stringify(key)}: ${fields}\n`);
-  const env = { ...VARIABLES, ...engine.run.env };
-  const run = { ...engine.run, env, shown: true, hidden: buildArgumentNames(project) };
-  const beganMs = context.now();
-  await compose(["build", ...flags, ...distinct], run, `services:\n${entries.join("")}`).catch(
-    async (error: unknown) => {
-      if (!isBecause(error, "docker-failed")) throw error;
-      if (await engine.ranOutOfMemory?.(context.now() - beganMs))
-        throw new CliError(EXIT.failed, OUT_OF_MEMORY, { kind: "docker-failed" });
-      const files = await Promise.all(
-        distinct.map((key) => readDockerfile(recipeOf(key).build ?? {})),
-      );
-      if (!files.some((text = "") => needsNewerSyntax(text))) throw error;
-      throw (await oldEngineError(context, engine)) ?? error;
-    },
-  );
-  const read = async ({ key, name, hold }: (typeof builds)[number]): Promise<void> => {
+  const builds = (await Promise.all(distinct.map(prepare))).flat();
+  if (builds.length === 0) return images;
+  await runBuilds(context, engine, wanted, builds);
+  const read = async ({ key, name, hold, compared }: (typeof builds)[number]): Promise<void> => {
     const image = await engine.find(hold);
     const message = `${key}: the build left no image in the engine. Does the builder load its images?`;
     if (image === undefined) throw new CliError(EXIT.failed, message);
     for (const twin of twinsOf(key)) images.set(twin, { ...image, name });
+    if (compared) holds.push(() => compared.remember(image));
   };
   await Promise.all(builds.map(read));
   return images;
+}
+
+async function runBuilds(
+  context: CliContext,
+  engine: BuildEngine,
+  { resolved: { project, compose }, flags }: Build,
+  builds: readonly { readonly key: string; readonly fields: string }[],
+): Promise<void> {
+  const keys = builds.map(({ key }) => key);
+  const entries = builds.map(({ key, fields }) => `  ${JSON.stringify(key)}: ${fields}\n`);
+  const env = { ...VARIABLES, ...engine.run.env };
+  const run = { ...engine.run, env, shown: true, hidden: buildArgumentNames(project) };
+  const beganMs = context.now();
+  try {
+    await compose(["build", ...flags, ...keys], run, `services:\n${entries.join("")}`);
+  } catch (error) {
+    if (!isBecause(error, "docker-failed")) throw error;
+    if (await engine.ranOutOfMemory?.(context.now() - beganMs))
+      throw new CliError(EXIT.failed, OUT_OF_MEMORY, { kind: "docker-failed" });
+    const files = await Promise.all(
+      keys.map((key) => readDockerfile(project.services?.[key]?.build ?? {})),
+    );
+    if (!files.some((text = "") => needsNewerSyntax(text))) throw error;
+    throw (await oldEngineError(context, engine)) ?? error;
+  }
 }
 
 /** `docker compose build` would build all of `build.platforms`. */

@@ -3,7 +3,7 @@ import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { digestOfSources } from "./build-sources-driver.ts";
-import { imagesReadBy, needsNewerSyntax } from "./dockerfile.ts";
+import { allImagesReadBy, imagesReadBy, needsNewerSyntax } from "./dockerfile.ts";
 
 function digestWith(files: Record<string, string>, build = {}) {
   const context = tempFolder();
@@ -27,6 +27,9 @@ test.each([
   ["COPY . .", "*.sql", "sql/a.sql", true],
   ["COPY . .", "*\n!sql/a.sql", "sql/a.sql", true],
   ["COPY . .", "sql\n!s[pq]l/a.sql", "sql/a.sql", true],
+  ["COPY . .", "sql\n!sql/a.sql\nsql", "sql/a.sql", true],
+  ["COPY . .", "s**.txt", "sql/a.txt", true],
+  ["COPY . .", "??", "😀", true],
   ["copy --chown=1 x \\\r\n# why\r\n\r\n  ./sql/ /sql", "", "sql/a.sql", true],
   ['COPY ["sql/a b.sql", "/"]', "", "sql/a b.sql", true],
   ["COPY $FOLDER/a.sql /", "", "sql/a.sql", true],
@@ -73,4 +76,22 @@ test.each([
   ["ARG V=16\r\nFROM --platform=x db:$V\r\nRUN --mount=from=tools,dst=/t a", ["db:16", "tools"]],
 ])("%j reads the images %j", (dockerfile, images) => {
   expect(imagesReadBy(dockerfile)).toEqual(images);
+});
+
+test.each([
+  ["FROM db AS Build\nFROM build\nFROM scratch\nCOPY --from=0 a b\nCOPY --from=BUILD a b", ["db"]],
+  ['ARG V="16"\nARG GIVEN=a\nFROM db:$V\nARG V=17\nFROM $GIVEN:$V', ["db:16", "b:16"]],
+  ["# syntax=docker/dockerfile:1\nFROM db", ["docker/dockerfile:1", "db"]],
+  ["FROM db\nRUN --mount=type=bind,from=tools,dst=/t a\nADD --chown=1:1 a /a", ["db", "tools"]],
+  ["# syntax=example/frontend\nFROM db", undefined],
+  ["# escape=`\nFROM db", undefined],
+  ["FROM db-$TARGETARCH", undefined],
+  ["ARG A=1\nARG V=$A\nFROM db:$V", undefined],
+  ["ARG V=1\nARG A=1 V=2\nFROM db:$V", undefined],
+  ['FROM db\nCOPY --from="tools" a b', undefined],
+  ["FROM db\nADD --link https://a.example/file /", undefined],
+  ["FROM db\nADD me@a.example:shop.git /", undefined],
+  ["FROM db\nADD $SOURCE /", undefined],
+])("all images of %j are %j", (dockerfile, images) => {
+  expect(allImagesReadBy(dockerfile, { GIVEN: "b" })).toEqual(images);
 });

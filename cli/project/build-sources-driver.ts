@@ -13,12 +13,12 @@ const LOCAL_FIELDS = ["context", "dockerfile", "cache_from", "cache_to", "ssh", 
 /** Leaves out the bits that depend on the usual umasks. */
 const MODE_MASK = ~0o022;
 
-function dockerfileOf({ context = ".", dockerfile = "Dockerfile" }: Build): string {
+export function dockerfileOf({ context = ".", dockerfile = "Dockerfile" }: Build): string {
   return resolve(context, dockerfile);
 }
 
 /** A context may be a URL, or have a database's folder that only root can read. */
-function ifUnreadable(error: NodeJS.ErrnoException): undefined {
+export function ifUnreadable(error: NodeJS.ErrnoException): undefined {
   if (error.syscall === undefined && !(error instanceof FileTooLarge)) throw error;
   return undefined;
 }

@@ -48,6 +48,60 @@ export function imagesReadBy(dockerfile: string, args: Build["args"] = {}): read
   });
 }
 
+/**
+ * Returns every image that a build can read, its frontend too. Unlike `imagesReadBy`, it guesses
+ * nothing: it returns undefined if a name is unclear, or if the build may read a URL.
+ */
+export function allImagesReadBy(
+  dockerfile: string,
+  args: Build["args"] = {},
+): readonly string[] | undefined {
+  const [, frontend] = /^\s*(?:#|\/\/)\s*syntax\s*=\s*(\S*)/im.exec(dockerfile) ?? [];
+  const isOfficial = frontend === undefined || /^(docker\.io\/)?docker\/dockerfile:/.test(frontend);
+  if (!isOfficial || "BUILDKIT_SYNTAX" in args || /^\s*#\s*escape\s*=/im.test(dockerfile))
+    return undefined;
+  const lines = instructionsOf(dockerfile);
+  if (lines.some((line) => /^ADD\s+(?!\s)(--\S+\s+)*(?!--|\s).*[:$\\]/i.test(line)))
+    return undefined;
+  const values = globalArguments(lines, args);
+  const expand = (word: string): string =>
+    word.replace(/\$(?:(\w+)|\{(\w+)\})/g, (all, a, b) => values.get(a ?? b) ?? all);
+  const stages = new Set(["scratch"]);
+  const images = frontend === undefined ? [] : [frontend];
+  for (const line of lines) {
+    if (/^FROM\s/i.test(line)) {
+      const [, word = "", stage] =
+        /^FROM\s+(?:--\S+\s+)*(\S+)(?:\s+AS\s+(\S+))?$/i.exec(line) ?? [];
+      if (!stages.has(expand(word))) images.push(expand(word));
+      if (stage !== undefined) stages.add(stage.toLowerCase());
+    } else if (/^(COPY|RUN)\s+--/i.test(line)) {
+      for (const [, source = ""] of line.matchAll(/\bfrom=([^\s,]*)/gi))
+        if (!stages.has(source.toLowerCase()) && !/^\d+$/.test(source)) images.push(source);
+    }
+  }
+  return images.every((image) => /^[a-z\d][\w./:@-]*$/.test(image))
+    ? [...new Set(images)]
+    : undefined;
+}
+
+/** The values that `FROM` can use. A value with quotes or variables stays as it is written. */
+function globalArguments(
+  lines: readonly string[],
+  args: NonNullable<Build["args"]>,
+): ReadonlyMap<string, string> {
+  const values = new Map<string, string>();
+  for (const line of lines) {
+    if (/^FROM\s/i.test(line)) break;
+    if (!/^ARG\s/i.test(line)) continue;
+    const [, name, written] = /^ARG\s+(\w+)(?:=(\S*))?$/i.exec(line) ?? [];
+    if (name === undefined) return new Map();
+    const value = args[name] ?? written?.replace(/^"(.*)"$/, "$1");
+    if (value === undefined) values.delete(name);
+    else values.set(name, value);
+  }
+  return values;
+}
+
 function pathsOf(instruction: string): readonly string[] {
   const [verb = "", ...words] = instruction.split(/\s+/);
   if (/^RUN$/i.test(verb)) {
@@ -80,19 +134,32 @@ const WILDCARDS: Readonly<Record<string, string>> = {
   "?": "[^/]",
 };
 
+/** A class, an escape, `..`, `**` within a name, or a sign that Docker takes as a regular expression's. */
+const UNCLEAR_PATTERN = /[[\\^]|\.\.\/|[^/]\*\*|\*\*[^/]/;
+
 /** The last line that matches a path or one of its folders decides. In doubt, a path is not ignored. */
 export function parseIgnoreFile(text: string): IgnoreRules {
   const rules = text.split("\n").flatMap((raw) => {
     const line = raw.trim();
     const keeps = line.startsWith("!");
-    const isPlain = !/[[\\]|\.\.\//.test(line);
+    const isPlain = !UNCLEAR_PATTERN.test(line.replace(/^!\s*/, ""));
     if (line === "" || line.startsWith("#") || !(isPlain || keeps)) return [];
     const glob = isPlain ? withinContext(line.replace(/^!\s*/, "")) : "**";
-    const source = glob.replace(/\*\*\/?|\W/g, (sign) => WILDCARDS[sign] ?? `\\${sign}`);
-    return { keeps, glob, pattern: new RegExp(`^${source}(/|$)`) };
+    const source = glob.replace(/\*\*\/?|\W/gu, (sign) => WILDCARDS[sign] ?? RegExp.escape(sign));
+    const [itself, pattern] = [
+      new RegExp(`^${source}$`, "su"),
+      new RegExp(`^${source}(/|$)`, "su"),
+    ];
+    return { keeps, glob, itself, pattern };
   });
   return {
-    ignores: (path) => rules.findLast(({ pattern }) => pattern.test(path))?.keeps === false,
+    ignores: (path) => {
+      const matching = rules.filter(({ pattern }) => pattern.test(path));
+      const last = matching.at(-1);
+      if (last?.keeps !== false) return false;
+      // The builder passes over a line that ignores a folder for the second time, so an earlier `!` may hold.
+      return last.itself.test(path) || !matching.some(({ keeps }) => keeps);
+    },
     mayKeepBelow: (folder) =>
       rules.some(
         ({ keeps, glob }) => keeps && (glob.startsWith(`${folder}/`) || /\*\*|[*?].*\//.test(glob)),

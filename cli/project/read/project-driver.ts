@@ -55,6 +55,8 @@ export interface ResolvedProject
   readonly sources: readonly Source[];
   /** False if a file is a pipe or a URL. */
   readonly hasAllSources: boolean;
+  /** The paths that Compose reads again for a build. Absent if they are not all known. */
+  readonly readPaths?: readonly string[] | undefined;
   /** Absent if the project has this machine's variables. */
   readonly stored?: StoredVariables;
 }
@@ -126,9 +128,19 @@ export async function resolveProject(
     },
     sources,
     hasAllSources: sources.length > 0 && sources.length === paths.length,
+    readPaths: readPathsOf(files),
     compose,
     ...(stored && { stored }),
   };
+}
+
+/** Has the folders too, in which an override file or a `.env` may appear. */
+function readPathsOf({ paths, folder, sources, envFiles }: Files): readonly string[] | undefined {
+  const namesOthers = sources.some(({ text }) => /\b(include|extends)["']?\s*:/.test(text));
+  if (namesOthers || sources.length < paths.length || process.env["COMPOSE_ENV_FILES"])
+    return undefined;
+  const folders = [folder, process.cwd()].flatMap((one) => [one, join(one, ".env")]);
+  return [...paths.filter((path) => path !== STDIN), ...envFiles, ...folders];
 }
 
 interface Opened {

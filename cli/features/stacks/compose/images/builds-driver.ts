@@ -14,6 +14,7 @@ import type { ClusterFacts } from "../../../../project/convert/scope.ts";
 import {
   architectureFor,
   imageArchitectureOf,
+  orNothing,
   platformsOfNodes,
 } from "../../../access/images/own-engine.ts";
 import { architecturesOf } from "../../../access/images/project-images.ts";
@@ -22,6 +23,15 @@ export interface Pin {
   readonly image: string;
   readonly platforms: SharedBuild["Platforms"];
 }
+
+interface Distribution {
+  readonly Descriptor?: { readonly digest?: string };
+  /** The host that has built the image, if it is not the registry's. */
+  readonly Source?: string;
+}
+
+/** After this, a build from the cache is the quicker way. */
+const REGISTRY_TIMEOUT_MS = 3_000;
 
 export function managersEngine(context: CliContext, cluster: ClusterFacts): BuildEngine {
   const api = context.api();
@@ -52,6 +62,19 @@ export function managersEngine(context: CliContext, cluster: ClusterFacts): Buil
       ),
     untag: (name) => api.call(`/images/${name}`, { method: "DELETE", query: { noprune: true } }),
   };
+}
+
+/** Returns undefined unless the registry answers soon, and the name means its image in the cluster. */
+export async function registryDigestOf(
+  context: CliContext,
+  image: string,
+): Promise<string | undefined> {
+  const options = { signal: context.signal, timeoutMs: REGISTRY_TIMEOUT_MS };
+  const answer = await context
+    .api()
+    .call<Distribution>(`/distribution/${image}/json`, options)
+    .catch(orNothing(context));
+  return answer?.Source === undefined ? answer?.Descriptor?.digest : undefined;
 }
 
 export async function yieldBuild(

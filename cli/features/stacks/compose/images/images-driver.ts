@@ -33,7 +33,14 @@ import {
 } from "../../../access/images/project-images.ts";
 import { yieldUpload } from "../../../access/images/upload-driver.ts";
 import { isPromoted } from "./build-record.ts";
-import { managersEngine, type Pin, shareBuild, yieldBuild } from "./builds-driver.ts";
+import {
+  managersEngine,
+  type Pin,
+  registryDigestOf,
+  shareBuild,
+  yieldBuild,
+} from "./builds-driver.ts";
+import { comparerOf } from "./unchanged-builds-driver.ts";
 
 export const RESOLVE_CHOICES = ["always", "changed", "never"] as const;
 
@@ -125,9 +132,23 @@ export async function buildImages(
   const built = await pullOrBuild(context, resolved, cluster, options);
   if (built.length === 0) return { built };
   const keys = await makersFirst(context, cluster, built);
+  const engine = managersEngine(context, cluster);
+  const isAskedFor = options.build === true || flags.length > 0;
+  const compare = comparerOf({
+    resolved,
+    cluster: context.api().target.name,
+    ownImages: buildableImages(project),
+    runningIds: isAskedFor ? [] : cluster.running.flatMap((spec) => idOf(spec) ?? []),
+    find: engine.find,
+    askRegistry: (image) => registryDigestOf(context, image),
+    env: process.env,
+    readSinceMs: performance.timeOrigin,
+  });
+  // With --pull, the builder takes other base images than those of the engine.
+  const comparing = { ...build, compare: options.pull === true ? undefined : compare };
   const [uploaded, images] = await Promise.all([
     uploadedNames(context, project.name),
-    buildOn(context, managersEngine(context, cluster), build, keys),
+    buildOn(context, engine, comparing, keys),
   ]);
   const uploads = await replaceUploads(context, resolved, cluster, images, uploaded);
   const pins = new Map<string, Pin>();
