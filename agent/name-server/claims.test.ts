@@ -36,6 +36,10 @@ function ask(question: string, rows: Record<number, Row>, checkedNames: string[]
           ...{ id: `s${n}`, name: `s${n}`, hostname: "shop", networkIds: ["b"] },
           virtualIps: [{ networkId: "b", addr: `10.0.1.${n}/24` }],
         })),
+        {
+          ...{ id: "mail", name: "mail", hostname: "mail.org", networkIds: ["b"] },
+          virtualIps: [{ networkId: "b", addr: "10.0.1.92/24" }],
+        },
         ...["prod", "test"].map((stack) => ({
           ...{ id: stack, name: `${stack}_api`, stack, networkIds: ["a", "b"] },
           aliases: ["a", "b"].map((networkId) => ({ networkId, names: ["api"] })),
@@ -59,6 +63,7 @@ function ask(question: string, rows: Record<number, Row>, checkedNames: string[]
 
 const P = { hostname: "p" };
 const SHOP = { serviceId: "s90", hostname: "shop" };
+const MAIL = { serviceId: "mail", hostname: "mail.org" };
 const DB = { serviceId: "db" };
 const [PROD, TEST] = [{ serviceId: "prod" }, { serviceId: "test" }];
 /** Task 1 belongs to the stack `test`, and is not ready, so that no answer has it. */
@@ -83,6 +88,11 @@ test.each<[string, string, Record<number, Row>, string]>([
   ["the same without any task", "shop", {}, "90 91"],
   ["the same beside another task's", "shop", { 2: SHOP, 3: { hostname: "shop" } }, "90 3"],
   ["the same with its tasks to its own tasks", "shop", { 1: SHOP, 2: SHOP }, "1 2"],
+  ["a service's public host name while it has a task", "mail.org", { 2: MAIL }, "92"],
+  ["the same while its task starts", "mail.org", { 2: { ...MAIL, ...STARTING } }, "92"],
+  ["the same while its task stops", "mail.org", { 2: { ...MAIL, ...LEAVING } }, "92"],
+  ["the same from outside while it has none", "mail.org", {}, "outside, else 92"],
+  ["the same on its network while it has none", "mail.org.b", {}, "92"],
   ["a container's id", ID, { 2: { containerId: ID } }, "2"],
   [
     "no id that two nodes report",

@@ -26,6 +26,8 @@ export interface Claim {
   readonly virtualIps?: readonly string[];
   readonly members?: readonly NetworkMember[];
   readonly local?: readonly string[];
+  /** True for a service's host name that no task has now, as after a stop. */
+  readonly isVacant?: boolean;
 }
 
 export interface Self {
@@ -106,6 +108,7 @@ function hostnameClaim(
     kind: "host name",
     virtualIps: services.flatMap((service) => virtualIpsOf(service, networkId)),
     members: holders.filter((member) => !hasName(member)),
+    isVacant: ofMembers?.kind !== "host name",
   };
 }
 

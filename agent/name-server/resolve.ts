@@ -123,9 +123,9 @@ function resolveName(
     name.includes(".") &&
     !asker.confined &&
     winners.every(({ isQualified, kind }) => !isQualified && kind !== "tasks" && kind !== "task");
-  // A node that calls itself example.com must not get the connections to that site.
-  const isFromNode = winners.every(({ kind }) => kind === "node's host name");
-  if (mayBeOutside && (isFromNode || !OWN_TYPES.has(type))) {
+  // Neither a node nor a stopped service that calls itself example.com may hide that site.
+  const yields = winners.every(({ kind, isVacant }) => kind === "node's host name" || isVacant);
+  if (mayBeOutside && (yields || !OWN_TYPES.has(type))) {
     return { kind: "forward", otherwise: records };
   }
   return records.length > 0 ? { kind: "answer", records } : NO_DATA;
