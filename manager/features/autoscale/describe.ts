@@ -86,6 +86,8 @@ function verdictOf(
       return ["no task", `${asks}, but the count does not rise until a task runs.`];
     case "starting":
       return ["starting", `${asks}, but the count does not fall until the task has started.`];
+    case "maybe-starting":
+      return ["starting", `${asks}, but a busy task may still be starting, so another one stays.`];
     case "no-room":
       return ["no room", `A task has no node, so the count does not rise: ${obstacle.text}.`];
     case "update":

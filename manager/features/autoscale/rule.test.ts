@@ -26,6 +26,7 @@ function replay(first: number, seconds: number, at: (second: number) => Partial<
       isPinned: false,
       isUpdating: false,
       isStarting: false,
+      maybeStarting: 0,
       noRoom: undefined,
       ...at(second),
     };
@@ -48,6 +49,8 @@ test.each<[string, Reading, number, number | undefined]>([
   ["is not raised by a rounding error", cpu(2.1), 1, 3],
   ["takes starting tasks as idle on the way up", cpu(2, 2), 4, 4],
   ["takes starting tasks as busy on the way down", cpu(0.1, 3), 8, 4],
+  ["counts discounted load on the way down", { ...cpu(0.1, 1), discounted: 2 }, 8, 3],
+  ["ignores discounted load on the way up", { ...cpu(0.1, 1), discounted: 9 }, 2, 2],
   ["keeps no last task for its idle CPU", cpu(0.01), 1, 0],
   ["keeps the last task for one entry", queue(1), 1, 1],
   [

@@ -27,6 +27,8 @@ export interface Reading {
   readonly total?: number;
   /** So many running tasks are not wholly in `total`, because they start or have sent no sample. */
   readonly uncounted?: number;
+  /** The load of tasks whose start should be over that is not in `total`. It only keeps replicas. */
+  readonly discounted?: number;
   /** True if there is work that `total` does not show, such as a request between two samples. */
   readonly isActive?: boolean;
   /** Says why the load is unknown, or may be higher than `total`. */
@@ -44,6 +46,8 @@ export interface Situation {
   readonly isUpdating: boolean;
   /** True if the service has tasks, and none of them has run or failed yet. */
   readonly isStarting: boolean;
+  /** So many running tasks are busy, and nothing tells whether with their start or with a job. */
+  readonly maybeStarting: number;
   /** Says why no node takes one of the service's tasks. */
   readonly noRoom: string | undefined;
 }
@@ -69,7 +73,7 @@ export interface Memory {
 /** What keeps the count from following the load. */
 export type Obstacle =
   | { readonly kind: "pinned" | "update" | "no-task" | "maximum" | "minimum" | "confirming" }
-  | { readonly kind: "starting" }
+  | { readonly kind: "starting" | "maybe-starting" }
   | { readonly kind: "signal"; readonly text: string }
   | { readonly kind: "no-room"; readonly text: string }
   | { readonly kind: "window"; readonly untilMs: Instant };
@@ -91,10 +95,10 @@ export function freshMemory(now: Instant, replicas: number): Memory {
 
 /** An uncounted task is taken as idle on the way up, and as fully used on the way down. */
 export function wishOf(reading: Reading, replicas: number): number | undefined {
-  const { signal, target, total, uncounted = 0, isActive = false } = reading;
+  const { signal, target, total, uncounted = 0, discounted = 0, isActive = false } = reading;
   if (total === undefined) return undefined;
   const least = total / target;
-  const most = least + uncounted;
+  const most = least + Math.max(uncounted, discounted / target);
   if (least > replicas * (1 + TOLERANCE)) return roundedUp(least);
   if (most >= replicas * (1 - TOLERANCE) && most > 0) return replicas;
   // An idle task uses CPU and memory too, so these two never keep the last task.
@@ -200,7 +204,7 @@ function stepUp(situation: Situation, before: Wish | undefined, wanted: number):
 }
 
 function stepDown(
-  { windowMs, replicas, noRoom, isStarting }: Situation,
+  { windowMs, replicas, noRoom, isStarting, maybeStarting }: Situation,
   peaks: readonly Wish[],
   wanted: number,
   doubt: Obstacle | undefined,
@@ -212,6 +216,11 @@ function stepDown(
   if (doubt !== undefined) return { replicas, obstacle: doubt };
   if (isStarting && replicas === 1) return { replicas, obstacle: { kind: "starting" } };
   const next = Math.min(replicas, Math.max(wanted, peaks[0]?.replicas ?? 0));
+  // To stop such a task may end a job, and to stop all others may leave none that serves.
+  if (maybeStarting > 0 && next <= maybeStarting && next < replicas) {
+    const obstacle = { kind: "maybe-starting" } as const;
+    return { replicas: Math.min(replicas, maybeStarting + 1), obstacle };
+  }
   const holding = peaks.findLast((peak) => peak.replicas >= next);
   if (next === wanted || holding === undefined) return { replicas: next };
   return { replicas: next, obstacle: { kind: "window", untilMs: holding.atMs + windowMs } };

@@ -62,6 +62,7 @@ export class ScaledService {
       isPinned: service.scale?.isPinned === true,
       isUpdating: isUpdating(service),
       isStarting: isStarting(tasks),
+      maybeStarting: this.usage.maybeStarting,
       noRoom: tasks.find(waitsForNode)?.status.err,
     };
     const gapMs = now - (this.last?.situation.now ?? now);

@@ -39,8 +39,6 @@ interface Past {
   readonly wasCalm: boolean;
   /** Since its last busy second. */
   readonly calmSeconds: number;
-  /** Before it was calm. */
-  readonly busySeconds: number;
   readonly trafficSeconds: number;
   /** Comparable only within the service. */
   readonly recentLoad: number;
@@ -51,22 +49,24 @@ interface Measured {
   readonly stage: Stage;
   /** False if the task may be busy without having any share of the demand. */
   readonly hasShare: boolean;
+  /** True if nothing has shown that the task's start is over. */
+  readonly mayBeStarting: boolean;
 }
 
 export class UsageMeter {
   #past: ReadonlyMap<TaskId, Past> = new Map();
-  /** How the tasks of the newest spec start. One quick start shows that a slow one was load. */
-  #start: { readonly specVersion: number; readonly isQuick: boolean } | undefined;
+  /** The spec that last had a quick start. One quick start shows that a slow one was load. */
+  #quickVersion: number | undefined;
+  #maybeStarting = 0;
 
-  /** Undefined for a task that has sent no usage. One that is busy with a slow start has none. */
-  recentLoadOf(task: Task): number | undefined {
-    const past = this.#past.get(task.id);
-    const isStarting = past && this.#startsQuickly(task) === false && !past.wasCalm;
-    return isStarting && past.trafficSeconds < TRAFFIC_SECONDS ? 0 : past?.recentLoad;
+  /** How many tasks have been busy since their start, with either that start or a job. */
+  get maybeStarting(): number {
+    return this.#maybeStarting;
   }
 
-  #startsQuickly({ specVersion }: Task): boolean | undefined {
-    return this.#start?.specVersion === specVersion ? this.#start.isQuick : undefined;
+  /** Undefined for a task that has sent no usage. */
+  recentLoadOf(task: Task): number | undefined {
+    return this.#past.get(task.id)?.recentLoad;
   }
 
   /** @param usageOf returns the task's fresh sample from its own node */
@@ -91,27 +91,22 @@ export class UsageMeter {
       }
       const past = pastAfter(before, usage, ageMs, policy);
       pasts.set(task.id, past);
-      if (past.wasCalm && !before?.wasCalm) this.#noteStart(task, past, ageMs);
-      const isQuick = this.#startsQuickly(task) === true;
+      if (past.wasCalm && ageMs < START_MS.short) this.#quickVersion = task.specVersion;
+      const isQuick = this.#quickVersion === task.specVersion;
       measured.push({ usage, ...judge(policy, usage, past, ageMs, isQuick) });
     }
     this.#past = pasts;
+    this.#maybeStarting = measured.filter(({ mayBeStarting }) => mayBeStarting).length;
     const problem = `${silent} of ${running.length} tasks have sent no usage`;
     return policy.usage.map(({ signal, target }) => {
-      const { total, whole } = addUp(measured, signal === "cpu" ? 0 : 1, target);
+      const { total, whole, discounted } = addUp(measured, signal === "cpu" ? 0 : 1, target);
       return {
         signal,
         target,
-        ...(running.length > 0 && { total, uncounted: running.length - whole }),
+        ...(running.length > 0 && { total, discounted, uncounted: running.length - whole }),
         ...(silent > 0 && { problem }),
       };
     });
-  }
-
-  #noteStart(task: Task, { busySeconds }: Past, ageMs: number): void {
-    const isQuick = ageMs < START_MS.short;
-    const isSlow = busySeconds * 1_000 >= START_MS.short && !this.#startsQuickly(task);
-    if (isQuick || isSlow) this.#start = { specVersion: task.specVersion, isQuick };
   }
 }
 
@@ -133,7 +128,6 @@ function pastAfter(
     // A new leader has not seen the task's start.
     wasCalm: ageMs >= START_MS.long,
     calmSeconds: 0,
-    busySeconds: 0,
     trafficSeconds: 0,
     recentLoad: load,
   };
@@ -142,7 +136,6 @@ function pastAfter(
   return {
     wasCalm: past.wasCalm || calmSeconds >= CALM_SECONDS,
     calmSeconds,
-    busySeconds: past.busySeconds + Number(!past.wasCalm && calmSeconds === 0),
     trafficSeconds: Math.max(0, Math.min(trafficSeconds, 2 * TRAFFIC_SECONDS)),
     recentLoad: past.recentLoad + (load - past.recentLoad) * RECENT_WEIGHT,
   };
@@ -158,25 +151,28 @@ function judge(
 ): Omit<Measured, "usage"> {
   const { warmupMs, checksReadiness } = policy;
   const provenMs = warmupMs ?? (wasCalm || isQuick ? START_MS.long : START_MS.longest);
-  if (ageMs >= provenMs) return { stage: "proven", hasShare: true };
-  if (warmupMs !== undefined) return { stage: "starting", hasShare: false };
-  const startMs = isQuick || trafficSeconds >= TRAFFIC_SECONDS ? START_MS.short : START_MS.long;
-  const isServing = ageMs >= startMs;
+  if (ageMs >= provenMs) return { stage: "proven", hasShare: true, mayBeStarting: false };
+  const hasClients = trafficSeconds >= TRAFFIC_SECONDS;
+  const mayBeStarting = !(wasCalm || isQuick || hasClients);
+  if (warmupMs !== undefined) return { stage: "starting", hasShare: false, mayBeStarting };
+  const isServing = ageMs >= (isQuick || hasClients ? START_MS.short : START_MS.long);
   const isReady = checksReadiness || cores <= targetsOf(policy).cores;
   return {
     stage: wasCalm ? "calm" : isServing ? "serving" : "starting",
     hasShare: isServing || (isReady && ageMs >= FIRST_SAMPLE_MS),
+    mayBeStarting,
   };
 }
 
-/** @returns the sum, and how many tasks are in it with all of their usage */
+/** @returns the sum, how many tasks are in it with all of their usage, and what it leaves out */
 function addUp(measured: readonly Measured[], field: 0 | 1, target: number) {
   const best = YARDSTICKS.find((stage) => measured.some((one) => one.stage === stage));
   const own = measured.filter(({ stage }) => stage === best).map(({ usage }) => usage[field]);
   let total = own.reduce((sum, amount) => sum + amount, 0);
   let whole = own.length;
+  let discounted = 0;
   // A serving task may still be starting, and its successors would each double that error.
-  if (best === undefined || best === "serving") return { total, whole };
+  if (best === undefined || best === "serving") return { total, whole, discounted };
   const mean = total / own.length;
   for (const { usage, stage, hasShare } of measured) {
     if (stage === best || !hasShare) continue;
@@ -184,6 +180,7 @@ function addUp(measured: readonly Measured[], field: 0 | 1, target: number) {
     const isWhole = usage[field] <= Math.max(mean, target);
     total += isWhole ? usage[field] : mean;
     if (isWhole) whole++;
+    else if (stage !== "starting") discounted += usage[field] - mean;
   }
-  return { total, whole };
+  return { total, whole, discounted };
 }

@@ -33,6 +33,7 @@ const reserving = (mib: number) => ({ Resources: { Reservations: { MemoryBytes: 
 export interface Outcome {
   readonly program: string;
   readonly load: string;
+  readonly loadAt: (second: number) => number;
   /** For each second: the replicas that the load needs, the count, and the tasks that serve. */
   readonly seconds: { need: number; count: number; serving: number }[];
   /** How many tasks were stopped during a job, although an idle one ran on their node. */
@@ -42,7 +43,6 @@ export interface Outcome {
 interface Played extends Outcome {
   readonly name: string;
   readonly model: Program;
-  readonly loadAt: (second: number) => number;
   busy: readonly Task[];
 }
 

@@ -36,6 +36,7 @@ export const PROGRAMS: Readonly<Record<string, (rng: Rng) => Program>> = {
     }),
   }),
   "long jobs": () => ({ labels: BY_CPU, startS: 2, hasJobs: true }),
+  "slow worker": (rng) => ({ labels: BY_CPU, startS: between(rng, 35, 110), hasJobs: true }),
 };
 
 /** A load has its peak at this time, and has had it for long enough to be met. */

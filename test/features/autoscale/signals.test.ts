@@ -146,6 +146,36 @@ describe("a scale-down", () => {
     expect(await survivors("1..3", 3, isThird)).toMatchObject([{ slot: 3 }]);
   });
 
+  /** Two more workers come for a backlog of one minute. Each is busy for its first 50 s. */
+  async function slowWorkers(isThirdBusy: (ageMs: number) => boolean) {
+    const cluster = await ScaleCluster.start(member("queue", 1), scaled("1..3", REDIS));
+    cluster.traffic = 0;
+    cluster.coresOf = (ageMs, { slot }) =>
+      ageMs < 50_000 || (slot === 3 && isThirdBusy(ageMs)) ? 1 : 0.001;
+    await cluster.run(130);
+    cluster.answer = { value: 1_000 };
+    await cluster.run(60);
+    cluster.answer = { value: 0 };
+    const slotsAfter = async (seconds: number) => {
+      await cluster.run(seconds);
+      return cluster.running("web").map(({ slot }) => slot);
+    };
+    return { cluster, slotsAfter };
+  }
+
+  test("keeps a worker that has gone from a slow start straight into a job", async () => {
+    const { slotsAfter } = await slowWorkers(() => true);
+    expect(await slotsAfter(40)).toContain(3);
+    expect(await slotsAfter(520)).toEqual([3]);
+  });
+
+  test("keeps a replica that has started beside one that may still be starting", async () => {
+    const { cluster, slotsAfter } = await slowWorkers((ageMs) => ageMs < 110_000);
+    expect(await slotsAfter(40)).toHaveLength(2);
+    expect(JSON.stringify(cluster.report())).toContain("may still be starting");
+    expect(await slotsAfter(20)).toHaveLength(1);
+  });
+
   test.each([
     ["have data", { Mounts: [{ Type: "volume", Source: "v{{.Task.Slot}}", Target: "/v" }] }],
     ["know their slots", { Env: ["SHARD={{.Task.Slot}}"] }],
