@@ -1,6 +1,7 @@
 /**
  * Sets room aside for the replicas that are between two tasks (`places.ts`), so that a task which
- * waits does not take it. It follows from the stored tasks alone, so a new leader keeps the same.
+ * waits does not take it. It follows from the stored tasks, so a new leader keeps the same, except
+ * for `restore-stops.ts`.
  *
  * INVARIANT: a place is kept only in room that is free. Of two places in the same room, the one
  * that was left last is kept: the other one had been lost before, as after a stop.

@@ -7,6 +7,7 @@ import { isOnNode, isTerminal, isWanted } from "../../shared/domain/task-state.t
 import { needsOf } from "../volumes/claim.ts";
 import { isAt } from "../volumes/home.ts";
 import { lacksRoom, type Room } from "./filters.ts";
+import { isStoppedForRestore } from "./restore-stops.ts";
 import type { SchedulerNode } from "./scheduler-node.ts";
 import type { SchedulerView } from "./scheduler-view.ts";
 import { bondsOf } from "./volume-choice.ts";
@@ -40,7 +41,7 @@ export function byLatestEnd(a: Task, b: Task): number {
 /**
  * |   | the slot                                    | keeps                                          |
  * |---|---------------------------------------------|------------------------------------------------|
- * | A | is stopped, or gets no further task         | nothing                                        |
+ * | A | is stopped by a user, or gets no more tasks | nothing                                        |
  * | B | waits for its data, and is being updated    | what its earlier tasks had, for a rollback     |
  * | C | has a task on a node                        | nothing more                                   |
  * | D | waits for its data                          | what its last task had, if the data are there  |
@@ -50,7 +51,8 @@ export function byLatestEnd(a: Task, b: Task): number {
  */
 export function placesOf(view: SchedulerView, service: Service, tasks: readonly Task[]): Place[] {
   const isUpdating = service.updateStatus?.state.endsWith("completed") === false;
-  if (isStopped(service) || (!isUpdating && tasks.some(isOnNode))) return [];
+  const hasGivenUp = isStopped(service) && !isStoppedForRestore(view.dutyViews, service);
+  if (hasGivenUp || (!isUpdating && tasks.some(isOnNode))) return [];
   const ended = tasks.filter(hasLeftRoom).sort(byLatestEnd);
   const [last] = ended;
   if (last === undefined) return [];

@@ -12,6 +12,7 @@ import { messageOf } from "../../shared/util/errors.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
 import { CHANGES_A_WRITE, type ReadTx, SMALL_WRITE, type WriteTx } from "../store/types.ts";
 import { updateInParts } from "../store/update-in-parts.ts";
+import type { ViewReader } from "../topics/duty-views.ts";
 import { commitClaims } from "../volumes/claim.ts";
 import { isHeldByMove } from "../volumes/moving.ts";
 import { decideNew, type NewTaskPlacer, type WithNode, withNodeOf } from "./new-tasks.ts";
@@ -28,6 +29,10 @@ const SLICE_MS = 12;
 /** Limits updates of waiting tasks' reasons, to save log entries. */
 const RETELL_MS = 5_000;
 const RETRY_MS = 200;
+
+interface SchedulerOptions extends DutyOptions {
+  readonly views?: ViewReader;
+}
 
 export interface SchedulerCounters {
   readonly placed: number;
@@ -68,7 +73,7 @@ function commitOne(tx: WriteTx, decision: Decision): boolean {
 }
 
 export class SchedulerLoop implements NewTaskPlacer {
-  readonly #options: DutyOptions;
+  readonly #options: SchedulerOptions;
   #view = new SchedulerView();
   #placer = new Placer(this.#view);
   #signal: AbortSignal | undefined;
@@ -84,7 +89,7 @@ export class SchedulerLoop implements NewTaskPlacer {
   #conflicts = 0;
   #passes = 0;
 
-  constructor(options: DutyOptions) {
+  constructor(options: SchedulerOptions) {
     this.#options = options;
   }
 
@@ -141,7 +146,7 @@ export class SchedulerLoop implements NewTaskPlacer {
   }
 
   #load(tx: ReadTx): void {
-    this.#view = SchedulerView.of(tx, this.#options.clock.now());
+    this.#view = SchedulerView.of(tx, this.#options.clock.now(), this.#options.views);
     this.#placer = new Placer(this.#view);
     this.#triedAt = -1;
   }

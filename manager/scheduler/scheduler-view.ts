@@ -15,6 +15,7 @@ import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import type { Change, ReadTx } from "../store/types.ts";
+import { NO_VIEWS, type ViewReader } from "../topics/duty-views.ts";
 import { VolumeView } from "../volumes/volume-view.ts";
 import { GroupQueue } from "./group-queue.ts";
 import { Journal } from "./journal.ts";
@@ -44,6 +45,7 @@ export class SchedulerView {
   readonly failures: FailureHistory = new FailureHistory();
   readonly volumes: VolumeView = new VolumeView();
   readonly kept: KeptRoom = new KeptRoom(this);
+  readonly dutyViews: ViewReader;
   readonly sickNodes: Set<NodeId> = new Set();
   /** Rises with each change of a node. */
   topology = 0;
@@ -58,8 +60,12 @@ export class SchedulerView {
   /** Holding tasks whose node or spec is unknown. */
   #unresolved = 0;
 
-  static of(tx: ReadTx, now: Instant): SchedulerView {
-    const view = new SchedulerView();
+  constructor(dutyViews: ViewReader = NO_VIEWS) {
+    this.dutyViews = dutyViews;
+  }
+
+  static of(tx: ReadTx, now: Instant, dutyViews?: ViewReader): SchedulerView {
+    const view = new SchedulerView(dutyViews);
     view.volumes.load(tx);
     for (const network of tx.all("network")) view.putNetwork(network);
     tx.each("service", (service) => view.putService(service));

@@ -32,6 +32,7 @@ import { isOnlyRestarted } from "../../orchestrator/history.ts";
 import { restartedService } from "../../orchestrator/next-spec.ts";
 import { isPaused } from "../../orchestrator/policy.ts";
 import { isUpToDate } from "../../orchestrator/up-to-date.ts";
+import { isStoppedForRestore, RESTORE_STOPS } from "../../scheduler/restore-stops.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { endedRun } from "../cron/schedule.ts";
 import { membersOf, nameOf, stackOf } from "../stacks/members.ts";
@@ -131,13 +132,17 @@ function obstacleOf(service: Service): string | undefined {
 }
 
 export const stopServices: ClusterAction = action("stop", (tx, services, context) => {
-  const { now, request, kept } = context;
+  const { now, request, kept, views } = context;
+  const isForRestore = request.Before === "restore";
   const running = services.filter((service) => !isStopped(service));
   for (const { hasUncheckedVolumes: was = false, ...service } of services) {
     const hasUncheckedVolumes = !request.Discard && (was || kept.unchecked.includes(service.id));
-    if (isStopped(service) && hasUncheckedVolumes === was) continue;
+    // A user's stop replaces that of a restore which has failed, and so gives the room up.
+    const isNew = !isStopped(service) || (!isForRestore && isStoppedForRestore(views, service));
+    if (!isNew && hasUncheckedVolumes === was) continue;
+    if (isNew && isForRestore) views.read(RESTORE_STOPS)?.set(service.id, now);
     const schedule = service.schedule && endedRun(service.schedule, "stopped", now);
-    const stopped = { stoppedMs: now, ...service, ...(schedule && { schedule }) };
+    const stopped = { ...service, ...(isNew && { stoppedMs: now }), ...(schedule && { schedule }) };
     tx.update("service", { ...stopped, ...(hasUncheckedVolumes && { hasUncheckedVolumes }) });
   }
   return new Map(running.map(({ id }) => [id, "stop"]));

@@ -3,6 +3,7 @@ import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { asking } from "../../api/ask-leader.ts";
 import { changeOf } from "../../api/event.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
+import { RESTORE_STOPS } from "../../scheduler/restore-stops.ts";
 import {
   restartService,
   restartServices,
@@ -15,6 +16,7 @@ import { startDeployed } from "./start.ts";
 export const STOP: ManagerFeature = {
   admit: staysStopped,
   startDeployed,
+  actingDuty: ({ views }, signal) => views.publish(RESTORE_STOPS, new Map(), signal),
   routes: [
     {
       method: "POST",

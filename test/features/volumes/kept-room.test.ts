@@ -1,6 +1,8 @@
 /** A replica keeps its room between two tasks, while another task waits for that room. */
 import { describe, expect, test } from "vitest";
 import { explainName } from "../../../manager/features/plan/why.ts";
+import { startServices, stopServices } from "../../../manager/features/stop/actions.ts";
+import { STOP } from "../../../manager/features/stop/feature.ts";
 import { describeHolders } from "../../../manager/scheduler/room-holders.ts";
 import { node, service, task } from "../../lib/objects.ts";
 import { Scheduling } from "../../lib/scheduling.ts";
@@ -30,9 +32,22 @@ const KINDS = {
   "of a global service": (room) => mounting([], { ...room, Mode: { Global: {} } }),
 };
 
+class StopCluster extends VolumeCluster {
+  protected override startMore(ports, signal): void {
+    STOP.actingDuty({ ...ports, views: this.views }, signal);
+  }
+
+  async ask(action, more = {}): Promise<void> {
+    const act = action({ Services: ["db"], ...more });
+    const context = { ...this.context, subject: "", client: "", views: this.views };
+    await this.store.update((tx) => act(tx, context.now, context));
+    await this.run(12);
+  }
+}
+
 /** Only the node `a` takes tasks. `db` runs there, and `web` waits for the same room. */
 async function crowded(db, web) {
-  const cluster = await VolumeCluster.start();
+  const cluster = await StopCluster.start();
   const generic = [{ kind: "gpu", value: "GPU-0", count: 1 }];
   const resources = { nanoCpus: 4e9, memoryBytes: 8 * GIB, generic };
   await cluster.changeNode("a", described({ resources }));
@@ -81,6 +96,14 @@ describe.each(Object.keys(KINDS))("a replica %s", (kind) => {
     }
   });
 
+  test.each(Object.keys(ROOMS))("keeps its %s while a restore has stopped it", async (name) => {
+    const cluster = await crowded(KINDS[kind](ROOMS[name]), ROOMS[name]);
+    await cluster.ask(stopServices, { Before: "restore" });
+    expect(running(cluster)).toEqual([]);
+    await cluster.ask(startServices, { OnlyResume: true });
+    expect(running(cluster)).toEqual(["db"]);
+  });
+
   test.each(Object.keys(ROOMS))("is told who has taken its %s during a stop", async (name) => {
     const cluster = await crowded(KINDS[kind](ROOMS[name]), ROOMS[name]);
     await setStopped(cluster, "db", true);
@@ -103,6 +126,16 @@ describe.each(Object.keys(KINDS))("a replica %s", (kind) => {
     await cluster.run(8);
     expect(running(cluster)).toEqual(["db"]);
   });
+});
+
+test.each([
+  ["has failed", []],
+  ["has ended", [startServices]],
+])("a user's stop gives the room up after a restore that %s", async (_name, actions) => {
+  const cluster = await crowded(mounting(["data"], memory(6)), memory(6));
+  await cluster.ask(stopServices, { Before: "restore" });
+  for (const action of [...actions, stopServices]) await cluster.ask(action);
+  expect(running(cluster)).toEqual(["web"]);
 });
 
 test("the room is kept without a history of tasks too", async () => {
