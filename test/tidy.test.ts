@@ -370,6 +370,11 @@ test("no daemon uses AbortSignal.any, which leaks: see abort-with.ts", () => {
   expect(daemons.filter((file) => read(file).includes("AbortSignal.any("))).toEqual([]);
 });
 
+test("no script for a host says `sync FILE`, which syncs all file systems on Ubuntu 26.04", () => {
+  const bare = /(?:^|&&|\|\||[;=`'"])[ \t]*sync +(?!-[df] )["$/\w-]/m;
+  expect(product.filter((file) => bare.test(read(file)))).toEqual([]);
+});
+
 test("modules find other files with packageFile(), which works in a bundle too", () => {
   const wrong = product.filter((file) => read(file).includes("import.meta."));
   expect(wrong).toEqual(["shared/node/package-file.ts", "vitest.config.ts"]);
