@@ -9,11 +9,15 @@ function blocksIn(markdown: string): readonly string[] {
   return [...markdown.matchAll(/^ *```\w*\n([\s\S]*?)^ *```/gm)].map(([, text = ""]) => text);
 }
 
-/** Returns the blocks of a page, or of its section with that heading. `page` counts from the root. */
+/**
+ * Returns the blocks of a page, or of its section or subsection with that heading. `page` counts
+ * from the root.
+ */
 export function blocksOf(page: string, heading?: string): readonly string[] {
   const text = readFileSync(`${CHECKOUT}${page}`, "utf8");
   if (heading === undefined) return blocksIn(text);
-  const section = text.split(/^## /m).find((one) => one.startsWith(`${heading}\n`));
+  const sections = [...text.split(/^## /m), ...text.split(/^###? /m)];
+  const section = sections.find((one) => one.startsWith(`${heading}\n`));
   const blocks = blocksIn(section ?? "");
   if (blocks.length === 0) throw new Error(`${page} has no commands below "${heading}"`);
   return blocks;

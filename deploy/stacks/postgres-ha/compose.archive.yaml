@@ -1,4 +1,4 @@
-# Adds recovery to a point in time, with pgBackRest. See docs/guides/postgres-archive.md.
+# Adds recovery to a point in time, with pgBackRest. See docs/guides/postgres-ha.md.
 
 x-repository: &repository
   configs:

@@ -1,4 +1,4 @@
-/** An application moves onto the stack, and its clients die: docs/guides/postgres-applications.md. */
+/** An application moves onto the stack, and its clients die: docs/guides/postgres-moves.md. */
 import assert from "node:assert/strict";
 import { eventually } from "../../lib/wait.ts";
 import { ok } from "../volumes/sequences/stage.ts";

@@ -1,4 +1,4 @@
-/** The promises of docs/guides/postgres-archive.md, with an S3 server beside the hosts. */
+/** The archive's promises in docs/guides/postgres-ha.md, with an S3 server beside the hosts. */
 import assert from "node:assert/strict";
 import { appendFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";

@@ -1,4 +1,4 @@
-/** docs/guides/postgres-upgrade.md, with its commands and its changes of the file. */
+/** The new major version of docs/guides/postgres-moves.md, with its commands and files. */
 import assert from "node:assert/strict";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -12,7 +12,7 @@ import { eventually } from "../../../lib/wait.ts";
 import { BASE_SYSTEM } from "../../postgres-ha/stack.ts";
 import { ok, type Sequences, SOON_MS, type Stage } from "./stage.ts";
 
-const GUIDE = "docs/guides/postgres-upgrade.md";
+const GUIDE = "docs/guides/postgres-moves.md";
 const DATA = "/var/lib/postgresql/data";
 const COMMAND_MS = 180_000;
 const PROGRAMS = ["postgres", "initdb", "psql", "pg_isready", "pg_dump", "pg_restore"];
@@ -151,7 +151,7 @@ export const RECIPES: Sequences = {
       await type("Start the new version");
       const { copied, later } = await upgrade();
 
-      await type("Go back");
+      await type("Go back to the old version");
       await serves(15, copied);
       assert.deepEqual((await ids("shop_db17")).slice(0, later.length), later);
 
