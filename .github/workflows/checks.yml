@@ -13,40 +13,39 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 jobs:
-  # What a new contributor runs: no root, and the Node.js that the packages include.
+  # What a new contributor runs: it needs no root.
   test:
     runs-on: ubuntu-latest
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v6
+      - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: npm ci
       - run: npm test
 
-  # All checks, on the oldest Node.js that Skep supports.
   verify:
     runs-on: ubuntu-latest
     timeout-minutes: 90
     container:
       # The tests need root on Debian, and start container engines of their own.
-      image: node:20-bookworm
+      image: node:26-bookworm
       options: --privileged --init --cgroupns=host
       # The tests mount overlays there, which the container's own overlay cannot hold.
       volumes:
         - /tmp
         - /var/cache/skep-test
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           # The tests build the earlier releases from their commits.
           fetch-depth: 0
           persist-credentials: false
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
           init-shell: none

@@ -15,10 +15,10 @@ jobs:
     timeout-minutes: 30
     container:
       # mmdebstrap builds the container image from the mirror that Debian's apt uses.
-      image: node:24-trixie
+      image: node:26-trixie
       options: --privileged
     steps:
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: git config --system --add safe.directory "$GITHUB_WORKSPACE"

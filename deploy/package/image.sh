@@ -32,7 +32,7 @@ mmdebstrap --quiet --variant=apt --include=./skep.deb --include=haproxy,iptables
 layer=$(sha256sum layer.tar | cut -d ' ' -f 1)
 created=$(date -u -d "@$SOURCE_DATE_EPOCH" +%Y-%m-%dT%H:%M:%SZ)
 cat >config.json <<JSON
-{"architecture":"$(node -p 'process.arch.replace("x64", "amd64")')","os":"linux","created":"$created",
+{"architecture":"$(dpkg-deb --field "$deb" Architecture)","os":"linux","created":"$created",
 "config":{"Entrypoint":["skepd"],"Cmd":["--config-file","/etc/skep/skepd.json"],
 "Env":["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
 "Healthcheck":{"Test":["CMD","skep","info"],"Interval":10000000000,"Timeout":5000000000}},

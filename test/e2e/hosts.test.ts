@@ -1,14 +1,12 @@
 /** The simulated hosts can be cut off, healed and rebooted. */
 import { spawn } from "node:child_process";
-import { existsSync, readdirSync, readlinkSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { basename } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { BUSYBOX_IMAGE, WEB_IMAGE } from "../lib/engine.ts";
 import { formFirstCluster, useFirstCluster } from "../lib/first-cluster.ts";
-import { lacksConda } from "../lib/hosts/conda.ts";
-import { PACKAGED_MAJOR } from "../lib/hosts/conda-packages.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
@@ -41,15 +39,6 @@ describe.skipIf(unavailable(...HOSTS_NEED))("simulated hosts", { timeout: 6 * BO
 
   test("run the commands of the manual's start pages as they are written", () =>
     useFirstCluster(hosts));
-
-  test.skipIf(lacksConda("node-lts"))(
-    "run skepd on a Node.js as new as the packages'",
-    async () => {
-      const { first } = hosts;
-      const version = await first.runOk(readlinkSync(`/proc/${first.pid}/exe`), "--version");
-      expect(Number.parseInt(version.slice(1), 10)).toBeGreaterThanOrEqual(PACKAGED_MAJOR);
-    },
-  );
 
   test("each have their own engine, which limits memory", async () => {
     for (const host of hosts.nodes) {

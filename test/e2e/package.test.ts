@@ -1,7 +1,16 @@
 /** Checks, installs and runs the files of a release, which `npm run package` builds. */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -203,10 +212,16 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     (await machine.run("test", "-e", path)).code === 0;
   const containers = (): Promise<string> => machine.runOk("docker", "ps", "--quiet", "--no-trunc");
 
+  test("apt refuses the package without a runtime beside Debian's Node.js", async () => {
+    const { code, stdout, stderr } = await machine.run("apt-get", "install", "--yes", deb);
+    expect(code).not.toBe(0);
+    expect(stdout + stderr).toContain("Depends: nodejs (>= 26)");
+  });
+
   test("the deb package starts skepd after the engine, and at every boot", async () => {
     await machine.runOk("systemctl", "stop", "docker.socket", "docker.service");
     await machine.runOk("rm", "-f", "/run/docker.sock");
-    await install(deb, await lateEngine());
+    await install(await newNodejs(), deb, await lateEngine());
     expect(await machine.runOk("skep", "--version")).toBe(SKEP_VERSION);
     expect(await machine.runOk("find", "/usr/lib/skep", "-name", "*.cache")).toContain("manager");
     const { address } = machine.station;
@@ -333,6 +348,18 @@ describe.skipIf(unavailable(...HOSTS_NEED))("on a stock machine", { timeout: 300
     writeFileSync(join(tree, "DEBIAN/control"), `${control}Maintainer: test\nDescription: test\n`);
     const postinst = "#!/bin/sh\nsystemctl start docker.service\n";
     writeFileSync(join(tree, "DEBIAN/postinst"), postinst, { mode: 0o755 });
+    await here("dpkg-deb", "-Znone", "--build", tree, `${tree}.deb`);
+    return `${tree}.deb`;
+  }
+
+  /** Replaces Debian's `nodejs`, as NodeSource's package does. */
+  async function newNodejs(): Promise<string> {
+    const tree = join(machine.folder, "nodejs");
+    const control = "Package: nodejs\nVersion: 26.0.0\nArchitecture: amd64\n";
+    for (const name of ["DEBIAN", "usr/bin"]) mkdirSync(join(tree, name), { recursive: true });
+    writeFileSync(join(tree, "DEBIAN/control"), `${control}Maintainer: test\nDescription: test\n`);
+    cpSync(await condaRuntime(), join(tree, "opt/nodejs"), { recursive: true });
+    symlinkSync("/opt/nodejs/bin/node", join(tree, "usr/bin/node"));
     await here("dpkg-deb", "-Znone", "--build", tree, `${tree}.deb`);
     return `${tree}.deb`;
   }

@@ -30,7 +30,7 @@ export function bundledPackage(): Promise<string> {
 }
 
 /** Returns a folder for `npm run package -- --runtime`: Node.js, its libraries and its licence. */
-export async function condaRuntime(node: CondaPackage = CONDA["node-lts"]): Promise<string> {
+export async function condaRuntime(node: CondaPackage = CONDA.node): Promise<string> {
   const prefix = dirname(dirname(await installConda(node)));
   const runtime = join(prefix, "runtime");
   if (existsSync(runtime)) return runtime;

@@ -18,7 +18,8 @@ while [ "$folder" != / ]; do
     refuse "others than root can change $folder. Unpack the archive as root, in /opt"
   folder=$(dirname "$folder")
 done
-"$root/bin/skepd" --version >/dev/null || refuse "this archive's Node.js does not run on this machine"
+"$root/bin/skepd" --version >/dev/null ||
+  refuse "this archive's Node.js does not run on this machine. It needs glibc 2.28, libstdc++ and libatomic"
 
 # Bytecode, with which the programs start faster.
 "$root/runtime/bin/node" -e 'require(`${process.argv[1]}/code-cache.js`).writeCaches(`${process.argv[1]}/bundles`)' "$root/dist"

@@ -6,6 +6,7 @@ import { buildSync } from "esbuild";
 import { INSTALLED } from "../../../cli/features/setup/packages/layout.ts";
 import { condaRuntime } from "../../lib/bundled-package.ts";
 import { runCommand } from "../../lib/cluster.ts";
+import { CONDA } from "../../lib/hosts/conda-packages.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Machine } from "../../lib/hosts/machines.ts";
 import { CHECKOUT } from "../../lib/manual.ts";
@@ -34,7 +35,7 @@ export async function releasedPackage(folder: string): Promise<string> {
   const pack = [
     process.execPath,
     packerOf(built, folder),
-    await condaRuntime(),
+    await condaRuntime(CONDA["node-24"]),
     join(built, "debs"),
   ];
   const file = join(folder, `${RELEASE}.deb`);

@@ -2,7 +2,7 @@
 import { NODE_RELEASE } from "../../../cli/features/setup/packages/node-release.ts";
 
 /** The major version of the Node.js that the packages include. */
-export const PACKAGED_MAJOR: number = Number.parseInt(NODE_RELEASE.version, 10);
+const PACKAGED_MAJOR = Number.parseInt(NODE_RELEASE.version, 10);
 
 export interface CondaPackage {
   /** What micromamba is asked for. */
@@ -18,8 +18,9 @@ export const CONDA = {
   // Debian's build of it starts three times as slowly, and the tests start it thousands of times.
   "docker-cli-28": { spec: "docker-cli=28", folder: "docker-cli-28", command: "docker" },
   "docker-cli": { spec: "docker-cli=29", folder: "docker-cli-29", command: "docker" },
-  node: { spec: "nodejs=26", folder: "conda-node-26", command: "node" },
-  "node-lts": {
+  // What the packages of 0.6.0 include.
+  "node-24": { spec: "nodejs=24", folder: "conda-node-24", command: "node" },
+  node: {
     spec: `nodejs=${PACKAGED_MAJOR}`,
     folder: `conda-node-${PACKAGED_MAJOR}`,
     command: "node",

@@ -74,8 +74,8 @@ export const FOR_SKEP: readonly string[] = [
 ];
 
 /**
- * A machine before Skep's installation, with its package's dependencies, and the Node.js that older
- * releases need: Docker 26.1, nftables 1.1.3.
+ * A machine before Skep's installation, with its package's dependencies, and Debian's Node.js,
+ * which is too old for Skep: Docker 26.1, nftables 1.1.3.
  */
 export const TRIXIE: DebianRelease = {
   suite: "trixie",

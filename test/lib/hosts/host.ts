@@ -12,7 +12,6 @@ import { CACHE, debianRoot } from "./debian.ts";
 import { type Disk, type DiskLayout, type DiskUser, planDisks } from "./disk.ts";
 import { ENGINES, type EngineName } from "./engines.ts";
 import { type Lan, outputOf, Station } from "./lan.ts";
-import { hostRuntime } from "./runtime.ts";
 import { powerOff, type Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
 
@@ -40,7 +39,6 @@ export class Host extends TestNode {
   readonly #engine: EngineName;
   readonly #orchestrator: Orchestrator;
   readonly #disks: Readonly<Partial<Record<DiskUser, Disk>>>;
-  readonly #runtime = hostRuntime();
   #system: System | undefined;
   #daemon: ChildProcess | undefined;
 
@@ -74,10 +72,6 @@ export class Host extends TestNode {
   override get enter(): readonly string[] {
     const path = [...this.#programs, STANDARD_PATH].join(":");
     return [...this.#running.enter, "env", "-i", `PATH=${path}`, ...ENVIRONMENT];
-  }
-
-  override get runtime(): string {
-    return this.#runtime.program;
   }
 
   get isOn(): boolean {
@@ -140,7 +134,7 @@ export class Host extends TestNode {
       name: this.name,
       base,
       disk: join(this.folder, "disk"),
-      shared: [dirname(this.folder), ...this.#programs, ...this.#runtime.folders, RELEASES_FOLDER],
+      shared: [dirname(this.folder), ...this.#programs, RELEASES_FOLDER],
       network: this.station.enter,
       resolver: this.#lan.resolver,
     });

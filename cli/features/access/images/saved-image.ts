@@ -5,7 +5,7 @@
 import { createReadStream, createWriteStream } from "node:fs";
 import { open, readFile } from "node:fs/promises";
 import { join, posix } from "node:path";
-import { Readable, type Transform } from "node:stream";
+import { Readable } from "node:stream";
 import { pipeline } from "node:stream/promises";
 import zlib from "node:zlib";
 import { createTarDecoder } from "modern-tar";
@@ -82,17 +82,10 @@ export async function gzipOf(
   };
   if (head.subarray(0, GZIP.length).equals(GZIP))
     return Readable.from(parts(), { objectMode: false });
-  const steps = head.equals(ZSTD) ? [zstdReader()] : [];
+  const steps = head.equals(ZSTD) ? [zlib.createZstdDecompress()] : [];
   const gzip = zlib.createGzip({ level: 3, chunkSize: CHUNK_BYTES });
   pipeline([Readable.from(parts(), { objectMode: false }), ...steps, gzip]).catch(() => {
     // The reader of `gzip` gets the error.
   });
   return gzip;
-}
-
-function zstdReader(): Transform {
-  const { createZstdDecompress } = zlib as { createZstdDecompress?: () => Transform };
-  return (
-    createZstdDecompress?.() ?? unreadable("a layer is zstd, which needs Node.js 22.15 or newer")
-  );
 }

@@ -34,9 +34,12 @@ export interface DebianContents {
   readonly data: Tree;
 }
 
-const SYSTEM_NODE = { node: "/usr/bin/node", depends: "nodejs (>= 20.11)" };
+const SYSTEM_NODE = { node: "/usr/bin/node", depends: "nodejs (>= 26)" };
 /** What Node's own builds are linked to. */
-const BUNDLED_NODE = { node: INSTALLED.node, depends: "libc6 (>= 2.28), libgcc-s1, libstdc++6" };
+const BUNDLED_NODE = {
+  node: INSTALLED.node,
+  depends: "libc6 (>= 2.28), libatomic1, libgcc-s1, libstdc++6",
+};
 const DOC = "usr/share/doc/skep";
 
 const text = (content: string): Entry => ({ data: Buffer.from(content) });

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { readFile, stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { promisify } from "node:util";
-import { gunzip } from "node:zlib";
+import { gunzip, zstdDecompress } from "node:zlib";
 import { startProgram } from "../../../../shared/node/programs/start.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { reasonOf } from "../../../base/system-errors.ts";
@@ -16,8 +16,6 @@ import { ARCHITECTURES, type Architecture, INSTALLED } from "./layout.ts";
 const MAX_BYTES = 2 ** 30;
 const UNPACK_TIMEOUT_MS = 120_000;
 const START_OF_SKEPD = `${INSTALLED.root.slice(1)}/cli/bin/skepd.js`;
-/** dpkg-deb compresses with them, and Node.js 20 can read neither. */
-const UNPACKERS: Readonly<Record<string, string>> = { xz: "xz", zst: "zstd" };
 
 export interface ServerPackage {
   /** An absolute path. */
@@ -103,9 +101,17 @@ async function decompress(
 ): Promise<Buffer> {
   if (ending === "") return packed;
   if (ending === "gz") return promisify(gunzip)(packed, { maxOutputLength: MAX_BYTES });
-  const program = Object.hasOwn(UNPACKERS, ending) ? UNPACKERS[ending] : undefined;
-  if (program === undefined) throw refusal(`it is compressed as ${ending}, expected gz, xz or zst`);
-  const child = startProgram([program, "--decompress", "--stdout"], {
+  if (ending === "zst") return promisify(zstdDecompress)(packed, { maxOutputLength: MAX_BYTES });
+  if (ending === "xz") return decompressXz(packed, refusal);
+  throw refusal(`it is compressed as ${ending}, expected gz, xz or zst`);
+}
+
+/** dpkg-deb compresses with xz by default, which Node.js cannot read. */
+async function decompressXz(
+  packed: Buffer,
+  refusal: (reason: string) => CliError,
+): Promise<Buffer> {
+  const child = startProgram(["xz", "--decompress", "--stdout"], {
     stdio: ["pipe", "pipe", "ignore"],
     limitMs: UNPACK_TIMEOUT_MS,
   });
@@ -120,8 +126,8 @@ async function decompress(
   });
   const [code] = await once(child, "close").catch((error: NodeJS.ErrnoException) => {
     if (error.code !== "ENOENT") return [];
-    throw refusal(`it is compressed with ${program}. Install ${program} on this machine`);
+    throw refusal("it is compressed with xz. Install xz on this machine");
   });
-  if (code !== 0 || bytes > MAX_BYTES) throw new Error(`${program} cannot unpack it`);
+  if (code !== 0 || bytes > MAX_BYTES) throw new Error("xz cannot unpack it");
   return Buffer.concat(parts);
 }

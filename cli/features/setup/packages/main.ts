@@ -1,7 +1,8 @@
 /** `npm run package`: builds the files of a release in a checkout, and prints the packages' paths. */
 
 import { once } from "node:events";
-import { mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 import { Command, InvalidArgumentError } from "commander";
@@ -12,6 +13,7 @@ import { asCliError, CliError, EXIT } from "../../../base/exit.ts";
 import { writeArchive, writeDebian } from "./build-driver.ts";
 import { sha256Of } from "./cache-driver.ts";
 import { debianContents, type Runtime } from "./contents.ts";
+import type { Surroundings } from "./download-driver.ts";
 import { type Architecture, architectureOf } from "./layout.ts";
 import { readOwnFiles } from "./own-files-driver.ts";
 import { officialRuntime, readRuntime } from "./runtime-driver.ts";
@@ -70,6 +72,7 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
   if (twice !== undefined) throw new CliError(EXIT.usage, `two runtimes are for ${twice}`);
   const surroundings = { env: process.env, note, signal: new AbortController().signal };
   for (const one of arch) runtimes.push(await officialRuntime(one, surroundings));
+  const ofImage = await imageRuntime(runtimes, surroundings);
 
   const out = resolve(folder);
   mkdirSync(out, { recursive: true });
@@ -78,10 +81,9 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
   const tarball = join(out, await lastLineOf("npm", "pack", "--silent", "--pack-destination", out));
   // Scripts read the packages' paths by their lines' numbers, so no other file is named.
   console.log(tarball);
-  const files = [tarball];
-  if (await hasNpmSbom()) files.push(await writeSbom(runtimes, join(out, SBOM), mtime));
-  else note("There is no SBOM, because that needs npm 10.2 or later.\n");
-  for await (const file of writePackages(runtimes, out, mtime)) {
+  const included = new Set(ofImage === undefined ? runtimes : [...runtimes, ofImage]);
+  const files = [tarball, await writeSbom([...included], join(out, SBOM), mtime)];
+  for await (const file of writePackages(runtimes, ofImage, out, mtime)) {
     files.push(file);
     console.log(file);
   }
@@ -89,27 +91,37 @@ async function build(folder: string, { arch = [], runtime = [] }: Options): Prom
   writeFileSync(join(out, SUMS), sums.join(""));
 }
 
+/** The image is for this machine's architecture. Returns nothing if no image is to be built. */
+async function imageRuntime(
+  runtimes: readonly Runtime[],
+  surroundings: Surroundings,
+): Promise<Runtime | undefined> {
+  if (process.env["WITHOUT_IMAGE"]) return undefined;
+  const own = architectureOf(process.arch);
+  if (process.platform !== "linux" || own === undefined) {
+    note("The image can be built only on Linux, on amd64 or arm64.\n");
+    return undefined;
+  }
+  return runtimes.find((one) => one.architecture === own) ?? officialRuntime(own, surroundings);
+}
+
 /** Yields the path of each file as soon as the file is complete. */
 async function* writePackages(
   runtimes: readonly Runtime[],
+  ofImage: Runtime | undefined,
   out: string,
   mtime: Date,
 ): AsyncIterable<string> {
   const skep = await readOwnFiles();
-  const deb = await writeDebian(debianContents(skep, undefined), out, mtime);
-  yield deb;
+  yield await writeDebian(debianContents(skep, undefined), out, mtime);
   for (const one of runtimes) {
     yield await writeDebian(debianContents(skep, one), out, mtime);
     yield await writeArchive(skep, one, out, mtime);
   }
-  if (process.env["WITHOUT_IMAGE"]) return;
-  if (process.platform !== "linux") return note("The image can be built only on Linux.\n");
+  if (ofImage === undefined) return;
+  using folder = mkdtempDisposableSync(join(tmpdir(), "skep-image-"));
+  const deb = await writeDebian(debianContents(skep, ofImage), folder.path, mtime);
   yield await lastLineOf(packageFile("deploy/package/image.sh"), deb, out);
-}
-
-async function hasNpmSbom(): Promise<boolean> {
-  const version = await lastLineOf("npm", "--version");
-  return version.localeCompare("10.2", "en", { numeric: true }) >= 0;
 }
 
 async function writeSbom(runtimes: readonly Runtime[], file: string, date: Date): Promise<string> {

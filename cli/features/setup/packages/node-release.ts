@@ -8,14 +8,14 @@ export interface NodeRelease {
 }
 
 /**
- * From the section SHASUMS of the post "Node.js 24.22.3 (LTS)" of 2026-11-11:
- * apps/site/pages/en/blog/release/v24.22.3.md in the repository nodejs/nodejs.org.
+ * From the section SHASUMS of the post "Node.js 26.15.1 (LTS)" of 2026-12-17:
+ * apps/site/pages/en/blog/release/v26.15.1.md in the repository nodejs/nodejs.org.
  */
 export const NODE_RELEASE: NodeRelease = {
-  version: "24.22.3",
+  version: "26.15.1",
   sha256: {
-    amd64: "061ec3e3062115705b56b51fa9cc330ab50d34b6969387d4e4b1a50c6809acc2",
-    arm64: "261af2af250dfd7e9f25cf151d1b2713a0adf8f10a9ad116c4947f68627affe8",
+    amd64: "1866b4e5a0116e006cdffd40c32980429760613406df18fa5e8900efd0a662cd",
+    arm64: "445cbe20f8dd106dabd470c81bcb0f7758684dac81dc2b68dffcb8af6de927b5",
   },
 };
 

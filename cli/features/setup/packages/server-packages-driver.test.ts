@@ -1,8 +1,9 @@
 import { readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
+import { constants, gunzipSync, zstdCompressSync } from "node:zlib";
 import { describe, expect, test } from "vitest";
 import { tempFolder } from "../../../../test/lib/temp-folder.ts";
-import { textOf } from "./archives.ts";
+import { decodeAr, encodeAr, textOf } from "./archives.ts";
 import { ensureDebian, writeDebian } from "./build-driver.ts";
 import { debianContents } from "./contents.ts";
 import type { Architecture } from "./layout.ts";
@@ -47,6 +48,22 @@ describe("of the user's packages", () => {
   const edited = (from: string, to: string) =>
     deb("amd64", "0.4.0", (all) => all.replace(from, to));
 
+  const withZstd = (change = (packed: Buffer): Uint8Array => packed): Promise<string> =>
+    changed((all) => {
+      const params = { [constants.ZSTD_c_checksumFlag]: 1 };
+      const members = [...decodeAr(all)].map(([name, bytes]) =>
+        name.endsWith(".gz")
+          ? [name.replace(".gz", ".zst"), change(zstdCompressSync(gunzipSync(bytes), { params }))]
+          : [name, bytes],
+      );
+      return encodeAr(new Map(members), new Date(0));
+    });
+
+  test("one that is compressed with zstd is read too", async () => {
+    const chosen = await choose(["amd64"], [await withZstd()]);
+    expect(chosen.get("amd64")).toMatchObject({ version: "0.4.0" });
+  });
+
   test.each<[string, () => (string | Promise<string>)[], RegExp]>([
     ["another architecture", () => [deb("arm64")], /no package is for amd64.* is for arm64/],
     ["two versions", () => [deb("amd64"), deb("arm64", "0.5.0")], /versions 0.4.0 and 0.5.0/],
@@ -61,6 +78,7 @@ describe("of the user's packages", () => {
       () => [changed((all) => all.map((byte, at) => (at === all.length - 200 ? ~byte : byte)))],
       /it is damaged/,
     ],
+    ["a cut zstd stream", () => [withZstd((all) => all.subarray(0, -2))], /it is damaged/],
     ["another program", () => [edited(": skep", ": vim")], /Package is "vim", expected "skep"/],
     ["i386", () => [edited("amd64", "i386")], /Architecture is "i386", expected amd64/],
     ["a command as the version", () => [edited("0.4.0", "1;id")], /Version is "1;id"/],
@@ -77,6 +95,7 @@ test("a package with a runtime needs no other, and has its licence", () => {
   const { control, data } = debianContents(smallSkep(), smallRuntime("arm64"));
   const node = "/usr/lib/skep/runtime/bin/node";
   expect(textOf(control, "control")).not.toMatch(/nodejs|@[A-Z_]+@/);
+  expect(textOf(control, "control")).toMatch(/^Depends: .*\blibatomic1\b/m);
   expect(textOf(control, "postinst")).toContain(`\n${node} -e`);
   expect(textOf(data, "usr/lib/skep/cli/bin/skepd.js").split("\n")[0]).toBe(`#!${node}`);
   expect(data.get(node.slice(1))).toMatchObject({ isProgram: true });

@@ -130,7 +130,8 @@ fi
 say installing
 began=$(date +%s)
 [ -z "$(ls /var/lib/dpkg/updates)" ] || patiently dpkg $keep --configure -a
-"\${install[@]}" --simulate > /dev/null 2>&1 || patiently "\${apt[@]}" update
+# Old lists may name a version of a new dependency that the mirror no longer has.
+"\${install[@]}" --download-only > /dev/null 2>&1 || patiently "\${apt[@]}" update
 if patiently "\${install[@]}"; then
   say starting
   # dpkg restarts nothing where policy-rc.d forbids it.

@@ -6,7 +6,7 @@ export const VIRTUAL_MACHINE: DebianRelease = {
   packages: [
     ...["linux-image-cloud-amd64", "initramfs-tools", "kmod", "e2fsprogs", "qemu-system-x86"],
     ...["busybox-static", "ca-certificates", "curl", "docker.io", "docker-cli", "iproute2"],
-    ...["iptables", "libstdc++6", "mount", "nftables", "procps", "util-linux"],
+    ...["iptables", "libatomic1", "libstdc++6", "mount", "nftables", "procps", "util-linux"],
   ],
   works: "qemu-system-x86_64 --version && dockerd --version && test -e /initrd.img",
 };
