@@ -67,7 +67,7 @@ async function copyByMirrors(
   let flushedMs = 0;
   for (let passes = 0, beforeMs = Infinity; passes < MAX_LIVE_PASSES; passes++) {
     flushedMs = await flushAll(job, backups, signal);
-    for (const mirror of mirrors) await (await mirror.prepare(flushedMs, signal))(false);
+    for (const mirror of mirrors) await mirror.updateLive(flushedMs, signal);
     const tookMs = clock.now() - flushedMs;
     if (tookMs < LONG_UPDATE_MS || tookMs > beforeMs / 2) break;
     beforeMs = tookMs;

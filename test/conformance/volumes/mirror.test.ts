@@ -35,8 +35,11 @@ function use(work: (mirror, during: AbortSignal) => Promise<unknown>, path = vol
 function update(isStill = true): Promise<string> {
   return use(async (mirror, during) => {
     await pause(20);
-    await (await mirror.prepare(Date.now() + COARSE_TIME_MS, during))(isStill);
-    if (isStill) await mirror.check(during);
+    const flushedMs = Date.now() + COARSE_TIME_MS;
+    if (isStill) {
+      await (await mirror.prepare(flushedMs, during))(true);
+      await mirror.check(during);
+    } else await mirror.updateLive(flushedMs, during);
     return mirror.path;
   });
 }

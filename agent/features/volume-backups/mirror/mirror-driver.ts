@@ -32,6 +32,19 @@ export interface MirrorHost {
 /** @param isStill true if no task writes the volume, so that no file may vanish */
 export type Update = (isStill: boolean) => Promise<void>;
 
+const LIVE_TRIES = 3;
+
+/** A program that walks a volume may crash if a task replaces a folder at that moment. */
+export async function despiteRaces<T>(walk: () => Promise<T>, signal: AbortSignal): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await walk();
+    } catch (error) {
+      if (tries === LIVE_TRIES || signal.aborted) throw error;
+    }
+  }
+}
+
 export class Mirror {
   /** The copy of the volume's folder. */
   readonly path: string;
@@ -61,6 +74,11 @@ export class Mirror {
       stdin.end("\n");
       requireSuccess(await ended, isStill, signal);
     };
+  }
+
+  /** Updates the mirror while tasks write the volume. */
+  updateLive(flushedMs: Instant, signal: AbortSignal): Promise<void> {
+    return despiteRaces(async () => (await this.prepare(flushedMs, signal))(false), signal);
   }
 
   /** restic can't tell if something has deleted files of the mirror before it came to them. */

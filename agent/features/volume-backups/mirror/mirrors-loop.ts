@@ -31,7 +31,7 @@ import { reach } from "../../../paths/look-driver.ts";
 import type { NodeTopic } from "../../../session/node-topic.ts";
 import { deviceOf, folderIdOf, SPARE_COPIES } from "../../../volumes/folder-driver.ts";
 import { Sandbox } from "../../volume-moves/rsync/sandbox-driver.ts";
-import { Mirror, NoMirror } from "./mirror-driver.ts";
+import { despiteRaces, Mirror, NoMirror } from "./mirror-driver.ts";
 import { isCrowded, lackingBytes, type Size } from "./room.ts";
 import { MIRROR } from "./scripts.ts";
 
@@ -170,7 +170,8 @@ export class Mirrors {
       if (isAtOrIn(place, path) || (await deviceOf(dirname(place), signal)) !== device) continue;
       const folder = join(place, createHash("sha256").update(name).digest("hex").slice(0, 24));
       const folderId = await folderIdOf(path, signal);
-      return { name, path, folder, device, folderId, ...(await sizeOf(path, signal)) };
+      const size = await despiteRaces(() => sizeOf(path, signal), signal);
+      return { name, path, folder, device, folderId, ...size };
     }
     throw new NoMirror("its file system holds neither the engine's data nor skepd's");
   }
