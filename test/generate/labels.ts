@@ -75,6 +75,6 @@ spelling again changes nothing.
 
 \`docker node update --label-add skep.builder=on NODE\` trusts [the images of a worker](../guides/images.md#which-image-a-name-means).
 \`skep.edge=on\` makes a worker [an edge](../guides/https.md#edges), and \`skep.edge=off\` keeps a manager from being one.
-\`skep node reboot\` keeps [its progress](../guides/reboots.md#when-it-stops) in \`skep.reboot\`.
+\`skep node reboot\` keeps [its progress](../guides/machines.md#when-a-reboot-stops) in \`skep.reboot\`.
 `;
 }

@@ -4,6 +4,5 @@ import { type Label, switchOf } from "../../../shared/domain/labels/service-labe
 export const REBALANCE_LABEL: Label<"auto" | "off"> = {
   name: "skep.rebalance",
   ...switchOf("auto", "off"),
-  about:
-    "With `auto`, tasks spread [to new nodes](../guides/order-and-balance.md#spread-to-new-nodes).",
+  about: "With `auto`, tasks spread [to new nodes](../guides/machines.md#spread-to-new-nodes).",
 };
