@@ -12,16 +12,14 @@ export const AFTER_LABEL: Label<readonly Dependency[]> = {
   examples: ["db:healthy", "db:started,migrate:completed"],
   parse: parseAfter,
   respell: respellAfter,
-  about:
-    "The service starts only after [these services](../guides/order-and-balance.md#start-in-order).",
+  about: "The service starts only after [these services](../guides/updates.md#start-in-order).",
 };
 
 /** The label is valid without `skep.after`, so that `--label-rm skep.after` releases a service. */
 export const AFTER_UPDATES_LABEL: Label<"on" | "off"> = {
   name: "skep.after.updates",
   ...SWITCH,
-  about:
-    "[Updates wait too](../guides/order-and-balance.md#update-in-order) for what `skep.after` names.",
+  about: "[Updates wait too](../guides/updates.md#update-in-order) for what `skep.after` names.",
 };
 
 /** Returns what the service waits for, with its stack's name before each service's. */
