@@ -21,7 +21,7 @@ and Skep keeps fields that it does not know. Durations are nanoseconds, memory i
   [schedule](../guides/jobs.md) restarts a task at most 3 times unless \`MaxAttempts\` is given, and \`TotalCompletions\` defaults to
   \`MaxConcurrent\`.
 - **needs**: some values of the field take [this grant](../guides/teams.md#grants) from a login with the role \`deploy\`.
-- Managers write \`FromLabels\` from [the labels for devices](../guides/devices.md). They ignore it in a request, and leave it out of answers.
+- Managers write \`FromLabels\` from [the labels for devices](../guides/host-access.md#hardware-and-privileges). They ignore it in a request, and leave it out of answers.
 
 ${table(["field", "type", "limits", "since API", "default", "needs"], rowsOf(SERVICE_SPEC.fields, "", SERVICE_RULES))}
 `;

@@ -149,7 +149,7 @@ const SERVICE: Fields = {
   volumes_from: appliedSo("the mounts that the file gives the other service; not `container:`"),
   tmpfs: APPLIED,
   use_api_socket: appliedSo(
-    "the task gets [the socket](../guides/docker-socket.md), but no logins",
+    "the task gets [the socket](../guides/host-access.md#the-docker-socket), but no logins",
   ),
   configs: FILE_USE,
   secrets: FILE_USE,

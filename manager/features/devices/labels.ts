@@ -15,14 +15,16 @@ import { parseSwitch, respellList } from "../../../shared/util/typed-text.ts";
 export const PRIVILEGED_LABEL: Label<"on" | "off"> = {
   name: "skep.privileged",
   ...SWITCH,
-  about: "The containers are [privileged](../guides/devices.md), and so are root on their nodes.",
+  about:
+    "The containers are [privileged](../guides/host-access.md#hardware-and-privileges), and so are root on their nodes.",
 };
 
 export const SHM_SIZE_LABEL: Label<number> = {
   name: "skep.shm-size",
   otherWords: ["shm"],
   ...SIZE,
-  about: "The size of each container's [`/dev/shm`](../guides/devices.md).",
+  about:
+    "The size of each container's [`/dev/shm`](../guides/host-access.md#hardware-and-privileges).",
 };
 
 /** The value has each path as `ON_HOST:IN_CONTAINER:PERMISSIONS`, and each CDI name as it is. */
@@ -37,7 +39,7 @@ export const DEVICE_LABEL: Label<readonly string[]> = {
     }),
   respell: respellList,
   about:
-    "The tasks run on nodes that have [these devices](../guides/devices.md#devices), and share them.",
+    "The tasks run on nodes that have [these devices](../guides/host-access.md#devices), and share them.",
 };
 
 export const GPUS_LABEL: Label<readonly string[]> = {
@@ -56,7 +58,7 @@ export const GPUS_LABEL: Label<readonly string[]> = {
     return isNone ? { problem: "remove the label for tasks without a GPU" } : respellList(text);
   },
   about:
-    "The tasks run on nodes that have [these GPUs](../guides/devices.md#gpus), and share them.",
+    "The tasks run on nodes that have [these GPUs](../guides/host-access.md#gpus), and share them.",
 };
 
 export const ENGINE_OPTIONS_LABEL: Label<EngineOptions> = {
@@ -72,7 +74,7 @@ export const ENGINE_OPTIONS_LABEL: Label<EngineOptions> = {
     return "problem" in options ? options : text;
   },
   about:
-    "The containers get [these options of the engine](../guides/devices.md#options-of-the-engine).",
+    "The containers get [these options of the engine](../guides/host-access.md#hardware-and-privileges).",
 };
 
 /** Sorts the items, so that another order replaces no task. Returns undefined if one is invalid. */

@@ -20,7 +20,8 @@ export const API_LABEL: Label<ApiAccess> = {
   name: "skep.api",
   laterValues: { monitor: MONITOR_LEVEL, full: MONITOR_LEVEL },
   ...withSynonyms(oneOf("read", "monitor", "full", "engine"), { readonly: "read", ro: "read" }),
-  about: "The tasks get this API at [`/var/run/docker.sock`](../guides/docker-socket.md).",
+  about:
+    "The tasks get this API at [`/var/run/docker.sock`](../guides/host-access.md#the-docker-socket).",
 };
 
 /** Programs look for the Docker API there. */

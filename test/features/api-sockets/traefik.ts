@@ -17,7 +17,7 @@ export function traefikUpdates(hosts: () => Hosts): void {
     "an update behind the guide's Traefik fails no request",
     async ({ annotate }) => {
       const { nodes, first } = hosts();
-      const [example] = blocksOf("docs/guides/docker-socket.md", "Read-only, on any node");
+      const [example] = blocksOf("docs/guides/host-access.md", "Read-only, on any node");
       const { proxy, web } = parse(example).services;
       // Traefik needs the dynamic loader, which ldd names only for the other program.
       const programs = [condaProgram("traefik"), "true"];
