@@ -357,14 +357,6 @@ test("cores read no clock and no random source", () => {
   expect(wrong).toEqual([]);
 });
 
-test("no file combines AbortSignal.any with AbortSignal.timeout, which may never fire", () => {
-  // Node 20 collects the timeout before it fires; with-timeout.ts prevents that.
-  const lost = product.filter((file) =>
-    /AbortSignal\.any\(\[[^\]]*AbortSignal\.timeout/.test(read(file)),
-  );
-  expect(lost).toEqual([]);
-});
-
 test("no daemon uses AbortSignal.any, which leaks: see abort-with.ts", () => {
   const daemons = product.filter((file) => /^(agent|manager|shared)\//.test(file));
   expect(daemons.filter((file) => read(file).includes("AbortSignal.any("))).toEqual([]);

@@ -1,6 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { groupBy } from "../shared/util/group-by.ts";
 
 const folder = new URL(".", import.meta.url);
 
@@ -13,6 +12,8 @@ test("no two style sheets define one class, because the browser gets them as one
       return [...new Set(names)].map((name) => ({ name, file }));
     });
   expect(defined.length).toBeGreaterThan(50);
-  const twice = [...groupBy(defined, ({ name }) => name).values()].filter((all) => all.length > 1);
+  const twice = [...Map.groupBy(defined, ({ name }) => name).values()].filter(
+    (all) => all.length > 1,
+  );
   expect(twice).toEqual([]);
 });

@@ -32,5 +32,5 @@ export function decodeNetworkState(parts: readonly NetworkState[]): Unchecked<Ne
 const KEY_BYTES = 32;
 
 function base64(bytes: Uint8Array | null | undefined): string {
-  return bytes?.length === KEY_BYTES ? btoa(String.fromCharCode(...bytes)) : "";
+  return bytes?.length === KEY_BYTES ? bytes.toBase64() : "";
 }

@@ -4,7 +4,6 @@
  */
 import { readdirSync, readFileSync, readlinkSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { groupBy } from "../../shared/util/group-by.ts";
 import { listeningInodes, networkNamespaceId, typicalThread } from "./network-namespace.ts";
 
 export interface NetworkNamespace {
@@ -49,7 +48,7 @@ function ifAny<T>(read: () => T): T | undefined {
 function processListeningOn(path: string): string | undefined {
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   const names = namesOf(path);
-  for (const [inode, members] of groupBy(pids, namespaceInode)) {
+  for (const [inode, members] of Map.groupBy(pids, namespaceInode)) {
     if (inode === undefined) continue;
     const sockets = listeningInodes(firstTable(members), names).map((one) => `socket:[${one}]`);
     if (sockets.length === 0) continue;

@@ -1,5 +1,4 @@
 /** Parses the kernel's data for network-namespace-driver.ts. */
-import { groupBy } from "../../shared/util/group-by.ts";
 
 /** Boot id and inode of the network namespace. */
 export function networkNamespaceId(bootId: string, namespaceInode: number): string {
@@ -27,7 +26,7 @@ export function typicalThread(
   threads: readonly string[],
   namespaceOf: (thread: string) => number | undefined,
 ): string {
-  const byNamespace = groupBy(new Set([pid, ...threads]), namespaceOf);
+  const byNamespace = Map.groupBy(new Set([pid, ...threads]), namespaceOf);
   const living = [...byNamespace].filter(([inode]) => inode !== undefined).map(([, some]) => some);
   return living.sort((a, b) => b.length - a.length)[0]?.[0] ?? pid;
 }

@@ -305,7 +305,7 @@ function parsePorts(given: Unchecked<readonly Port[]> | null | undefined): reado
 /** Without a valid key, no encrypted network leads to the peer. */
 function parseKey(base64: string | null | undefined): WireguardKey | "" {
   if (!base64 || !/^[A-Za-z0-9+/]+=*$/.test(base64)) return "";
-  return parseWireguardKey(Uint8Array.from(atob(base64), (byte) => byte.charCodeAt(0))) ?? "";
+  return parseWireguardKey(Uint8Array.fromBase64(base64)) ?? "";
 }
 
 /** Rows are compared as JSON. */

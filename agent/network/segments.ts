@@ -9,7 +9,6 @@ import {
   segmentsOf,
   vnisOf,
 } from "../../shared/domain/network/segments.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import type { IpAddress } from "../../shared/util/ip.ts";
 import type { NetworkSubnet, OverlayNetwork } from "./model.ts";
 
@@ -74,7 +73,7 @@ export class SegmentIndex {
     addresses: readonly IpAddress[],
   ): readonly { readonly overlayId: string; readonly addresses: readonly IpAddress[] }[] {
     if (!this.#cut.has(networkId)) return [{ overlayId: networkId, addresses }];
-    const groups = groupBy(addresses, (address) => this.overlayId(networkId, [address]));
+    const groups = Map.groupBy(addresses, (address) => this.overlayId(networkId, [address]));
     return [...groups].map(([overlayId, own]) => ({ overlayId, addresses: own }));
   }
 }

@@ -125,7 +125,7 @@ export class PathHelpers {
 }
 
 const JOBS = new Map<string, Work<never, unknown>>();
-/** Undefined in the helper itself, and where the sources run, since Node.js does not run TypeScript. */
+/** Undefined in the helper itself, and where the sources run, because the helper is built. */
 let helpers = IS_BUILT
   ? new PathHelpers(packageFile("dist/agent/daemon/path-jobs/main.js"))
   : undefined;

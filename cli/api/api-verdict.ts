@@ -22,7 +22,6 @@ import { type NodeOf, replicasOf } from "../../shared/domain/verdict/replicas.ts
 import { roleOf } from "../../shared/domain/verdict/role.ts";
 import { type Verdict, verdictOf } from "../../shared/domain/verdict/verdict.ts";
 import { cached } from "../../shared/util/cached.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 
 /** A Swarm sends no reasons. The releases of Skep have stored the same words, so the migration reads them. */
 export function apiReason({ Status }: Pick<ApiTask, "Status">): TaskReason | undefined {
@@ -47,7 +46,7 @@ export function wasStopped(tasks: readonly ApiTask[]): boolean {
   const isStopped = ({ Status }: ApiTask): boolean =>
     Status.State === "complete" && Status.Message === KILLED;
   if (!tasks.some(isStopped)) return false;
-  return [...groupBy(tasks, ({ Slot, NodeID }) => Slot || NodeID).values()].some((own) =>
+  return [...Map.groupBy(tasks, ({ Slot, NodeID }) => Slot || NodeID).values()].some((own) =>
     isStopped(own.reduce((a, b) => (createdMs(b) >= createdMs(a) ? b : a))),
   );
 }
@@ -153,7 +152,7 @@ export function verdictsOf(
   tasks: readonly ApiTask[],
   nodes: readonly ApiNode[],
 ): readonly Verdict[] {
-  const byService = groupBy(tasks, ({ ServiceID }) => ServiceID);
+  const byService = Map.groupBy(tasks, ({ ServiceID }) => ServiceID);
   const isAwaited = awaitedAmong(services);
   const nodeOf = nodesAmong(nodes);
   return services.map((service) => {

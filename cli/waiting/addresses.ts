@@ -7,7 +7,6 @@ import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
 import { boundAddresses } from "../../shared/domain/network/port-bindings.ts";
 import { routesOf } from "../../shared/features/sites/labels.ts";
 import { placeOf } from "../../shared/features/sites/route-text.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import { isLoopback, parseIpAddress } from "../../shared/util/ip.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import type { Reach } from "./reach.ts";
@@ -141,10 +140,10 @@ function openingsOf(
 
 /** Joins three or more consecutive ports. Two are more often a web port and its neighbour. */
 function joinRanges(openings: readonly Opening[]): readonly Opening[] {
-  const groups = groupBy(openings, (one) => `${one.host} ${one.protocol} ${one.remark}`);
+  const groups = Map.groupBy(openings, (one) => `${one.host} ${one.protocol} ${one.remark}`);
   return [...groups.values()].flatMap((group) => {
     const sorted = group.toSorted((a, b) => a.first - b.first);
-    const ranges = groupBy(sorted.entries(), ([at, { first }]) => first - at);
+    const ranges = Map.groupBy(sorted.entries(), ([at, { first }]) => first - at);
     return [...ranges.values()].flatMap((entries) => {
       const range = entries.map(([, opening]) => opening);
       const [start] = range;

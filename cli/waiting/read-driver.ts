@@ -10,7 +10,6 @@ import { hasRoutes } from "../../shared/features/sites/labels.ts";
 import { systemClock } from "../../shared/node/clock.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import { messageOf } from "../../shared/util/errors.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import { plainLine } from "../../shared/util/plain-text.ts";
 import { taskFacts } from "../api/api-verdict.ts";
 import { stackPath } from "../api/stack-api.ts";
@@ -55,7 +54,7 @@ export async function readSnapshot(
     );
   });
   const [services, nodes] = await Promise.all([readServices(), get(context, "/nodes")]);
-  const byService = groupBy(tasks, ({ ServiceID }) => ServiceID);
+  const byService = Map.groupBy(tasks, ({ ServiceID }) => ServiceID);
   return {
     services: new Map(
       services

@@ -10,7 +10,6 @@ import {
   type Replicas,
   replicasOf,
 } from "../../shared/domain/verdict/replicas.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import { taskFacts } from "../api/api-verdict.ts";
 
 export interface MarkedTask extends ApiTask {
@@ -48,7 +47,7 @@ export function rolloutOf(
   const kept = tasks.filter(({ DesiredState }) => DesiredState !== "remove");
   const present: MarkedTask[] = [];
   let outdated = 0;
-  for (const own of groupBy(kept, (task) => (isPerNode ? task.NodeID : task.Slot)).values()) {
+  for (const own of Map.groupBy(kept, (task) => (isPerNode ? task.NodeID : task.Slot)).values()) {
     const wanted = own.filter(isWanted);
     const last = wanted.findLast(({ isUpToDate }) => isUpToDate) ?? wanted.at(-1) ?? own.at(-1);
     if (last === undefined || (isPerNode && isLeftOut(last, nodeOf))) continue;

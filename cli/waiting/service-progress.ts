@@ -10,7 +10,6 @@ import { describeGap, type NodeOf } from "../../shared/domain/verdict/replicas.t
 import { isConnectedTo } from "../../shared/domain/verdict/role.ts";
 import { describeEnd, describeWait } from "../../shared/domain/verdict/task-words.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import { serviceFacts, taskFacts, wasStopped } from "../api/api-verdict.ts";
 import { isReplaced } from "./replaced.ts";
 import type { MarkedTask } from "./rollout.ts";
@@ -193,7 +192,7 @@ function abandoned(input: Input): Judgement | undefined {
 function crashing(input: Input): Judgement | undefined {
   const { service, rollout, isCommand, crashes, watch, change } = input;
   const counted = crashes.filter(({ task, isExcused }) => task.isUpToDate && !isExcused);
-  const bySlot = groupBy(counted, ({ task }) => slotOf(task, service.Spec));
+  const bySlot = Map.groupBy(counted, ({ task }) => slotOf(task, service.Spec));
   const hasCompany = watch.services.some((other) => other !== change && other.Action !== "none");
   for (const { slot } of rollout.replicas.gaps) {
     const own = bySlot.get(slot) ?? [];

@@ -15,7 +15,6 @@ import { compareTaskStates } from "../../shared/domain/task-state.ts";
 import { hasRun } from "../../shared/domain/tasks/milestones.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { cached } from "../../shared/util/cached.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
 import type { ReadTx } from "../store/types.ts";
 
@@ -30,7 +29,7 @@ export function earlyChecksIn(tx: ReadTx): (task: Task, spec: ServiceSpec) => bo
     if (update === undefined || update.completedMs !== undefined) return false;
     if (compareTaskStates(status.state, "running") >= 0) return false;
     const bySlot = cached(slots, serviceId, () =>
-      groupBy(tx.by("task", "service", serviceId).filter(hasRun), slotOf),
+      Map.groupBy(tx.by("task", "service", serviceId).filter(hasRun), slotOf),
     );
     return (bySlot.get(slotOf(task)) ?? []).some((earlier) => {
       const then = tx.get("specRevision", specRevisionId(serviceId, earlier.specVersion))?.spec;

@@ -1,5 +1,4 @@
 /** Chooses the work that overtakes a backlog. */
-import { groupBy } from "../../shared/util/group-by.ts";
 import { SMALL_WRITE } from "./types.ts";
 
 /**
@@ -8,7 +7,7 @@ import { SMALL_WRITE } from "./types.ts";
  * @param cost of each item, if that is not its size
  */
 export function smallest<T>(items: Iterable<T>, sizeOf: (item: T) => number, cost?: number): T[] {
-  const bySize = groupBy(items, (item) => Math.max(1, sizeOf(item)));
+  const bySize = Map.groupBy(items, (item) => Math.max(1, sizeOf(item)));
   const chosen: T[] = [];
   let room = SMALL_WRITE;
   for (const [size, alike] of [...bySize].sort(([a], [b]) => a - b)) {

@@ -4,7 +4,6 @@ import type { OwnedVolume, StackVersion } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { cached } from "../../shared/util/cached.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import type { ReadTx, Tables } from "./types.ts";
 
 const FIRST_SLOT = /^\{\{if eq \.Task\.Slot "1"\}\}([^{}]*)\{\{end\}\}$/;
@@ -70,7 +69,7 @@ function matches(pattern: string, name: string): boolean {
   if (!pattern.includes("#")) return false;
   const [first = "", ...others] = pattern.split("#");
   if (name.length > MAX_NAME || !name.startsWith(first)) return false;
-  const parts = [first, ...others].map((part) => part.replace(/[^\w-]/g, "\\$&"));
+  const parts = [first, ...others].map((part) => RegExp.escape(part));
   return new RegExp(`^${parts.join(SLOT_OR_ID)}$`).test(name.replaceAll("#", "1"));
 }
 
@@ -144,7 +143,7 @@ export function specsNear(version: StackVersion, name: string): readonly Service
     const mounts = version.services.flatMap(({ spec }) =>
       sourceKeys(spec).map((key) => ({ key, spec })),
     );
-    return groupBy(mounts, ({ key }) => key);
+    return Map.groupBy(mounts, ({ key }) => key);
   });
   return [name, ANY_TEMPLATE].flatMap((key) => index.get(key) ?? []).map(({ spec }) => spec);
 }

@@ -13,7 +13,6 @@ import { freeCopyAdvice } from "../../shared/domain/task-reasons/volumes.ts";
 import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.ts";
 import { formatMinute, type Instant } from "../../shared/util/clock.ts";
 import { type CommandLine, inOrder } from "../../shared/util/command-line.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import { paragraphOf } from "../../shared/util/plain-text.ts";
 import { formatBytes } from "../../shared/util/size.ts";
 import { alternativesOf, emptyStart, type Way } from "./alternatives.ts";
@@ -88,7 +87,7 @@ export function whoHas(copies: readonly VolumeCopy[]): string {
     const facts = inSwarm ?? (isInUse ? "a container still runs with it" : measured);
     return `${role === "old" ? "an old" : "a"} copy of ${volume}${facts ? ` (${facts})` : ""}`;
   };
-  return [...groupBy(copies, ({ nodeId }) => nodeId).values()]
+  return [...Map.groupBy(copies, ({ nodeId }) => nodeId).values()]
     .map((own) => `${own[0]?.hostname} has ${own.map(describe).join(" and ")}`)
     .join(", and ");
 }

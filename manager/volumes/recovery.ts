@@ -17,7 +17,6 @@ import { parseFolderName, shownName } from "../../shared/domain/volumes/folders.
 import { isMarked, UNMARKED } from "../../shared/domain/volumes/volume-identity.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type CommandLine, inOrder, sh } from "../../shared/util/command-line.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { awaitsSetAside, canAnswer, copiesOf, hasOtherData, isDisputed } from "./copies.ts";
 import { binds, isReachable } from "./home.ts";
@@ -201,10 +200,10 @@ export function commandsFor(
   const atHome = sources.filter((one) => one.kind === "home");
   for (const { name, node } of atHome) script.places.set(name, node);
   const kept = atHome.filter(({ name }) => isDisputed(records, name));
-  for (const [node, group] of groupBy(kept, (one) => one.node))
+  for (const [node, group] of Map.groupBy(kept, (one) => one.node))
     script.add(sh`skep volume use ${namesIn(group)} ${script.word(node)}`, node.id, []);
   const rejoined = sources.filter((one) => one.kind === "rejoined");
-  for (const [node, group] of groupBy(rejoined, (one) => one.node)) {
+  for (const [node, group] of Map.groupBy(rejoined, (one) => one.node)) {
     const paths = [...new Set(namesIn(group).map(shownName))];
     script.add(sh`skep volume use ${paths} ${script.word(node)}`, undefined, [], node);
   }
@@ -305,7 +304,7 @@ function liftsOf(
     .map((node) => constraints.filter(({ text }) => !nodeMeets([text], node)))
     .sort((a, b) => a.length - b.length);
   return new Map(
-    [...groupBy(unmet, ({ service }) => service)].map(([service, own]) => [
+    [...Map.groupBy(unmet, ({ service }) => service)].map(([service, own]) => [
       service,
       own.map(({ text }) => text),
     ]),
@@ -319,7 +318,10 @@ function namesIn(sources: readonly Source[]): readonly string[] {
 /** One command takes the copies on one node, of volumes that have the same home. */
 function useCopies(records: VolumeRecords, script: Script, sources: readonly Source[]): void {
   const all = sources.filter((one) => one.kind === "copy");
-  for (const group of groupBy(all, ({ home, copy }) => `${home?.nodeId} ${copy.nodeId}`).values()) {
+  for (const group of Map.groupBy(
+    all,
+    ({ home, copy }) => `${home?.nodeId} ${copy.nodeId}`,
+  ).values()) {
     const [first] = group;
     const node = first && records.nodeOf(first.copy.nodeId);
     if (node === undefined) continue;
@@ -342,7 +344,7 @@ function restoreBackups(
     [...script.targets].at(-1) ??
     [...script.places.values()][0] ??
     all.map(({ home }) => keeperOf(records, home)).find((node) => node !== undefined);
-  for (const [homeId, group] of groupBy(all, ({ home }) => home.nodeId)) {
+  for (const [homeId, group] of Map.groupBy(all, ({ home }) => home.nodeId)) {
     const isAway = target !== undefined && target.id !== homeId;
     const where = isAway ? script.word(target) : undefined;
     const command = restoreCommand(group, records.nodeOf(homeId), where);

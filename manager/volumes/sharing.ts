@@ -27,7 +27,6 @@ import {
   writtenBy,
 } from "../../shared/domain/volumes/storage.ts";
 import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import { mountersOfNames } from "../store/mounters.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -89,7 +88,7 @@ const MAX_SLOTS = 32;
 
 export function sharingIn(tx: ReadTx, { specs = [], compose }: SharingRequest = {}): Sharing {
   const written = new Set(specs.map(({ Name }) => Name));
-  const coming = groupBy(
+  const coming = Map.groupBy(
     specs.flatMap((spec) => mountersIn(tx, { id: NEW_ID, spec })),
     ({ storage }) => storage.name,
   );

@@ -4,8 +4,8 @@ import { setMaxListeners } from "node:events";
  * Aborts `controller` with the first of `sources`. Every user must abort it in the end, which ends
  * this.
  *
- * Not `AbortSignal.any`, which leaks in Node 20: a source keeps an entry for each signal made from
- * it, and a signal with a listener is never collected, nor is anything that the listener refers to.
+ * Not `AbortSignal.any`: while its sources live, its signal is not collected if it has a listener,
+ * nor is anything that the listener refers to.
  */
 export function abortWith(controller: AbortController, sources: readonly AbortSignal[]): void {
   for (const source of sources) {

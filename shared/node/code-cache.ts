@@ -1,6 +1,7 @@
 /**
- * Runs the build's bundles from V8's bytecode, which saves a third of a manager's start. Node 20
- * takes such a cache only for scripts, so build.mjs makes each bundle a script.
+ * Runs the build's bundles from V8's bytecode, which saves a third of a manager's start. Node's own
+ * cache leaves out the functions that have not run, and `vm` takes a cache only for scripts. So
+ * build.mjs makes each bundle a script.
  *
  * INVARIANT: a bundle's name contains a hash of its text. V8 checks only the text's length.
  */

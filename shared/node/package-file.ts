@@ -1,7 +1,7 @@
 /** Finds the package's own files, such as its programs, from the sources and from a bundle. */
 import { fileURLToPath } from "node:url";
 
-/** Only the build's programs can start threads, because Node.js does not run TypeScript. */
+/** False where the sources run, as in unit tests. Threads and helpers start only from a build. */
 export const IS_BUILT: boolean = !import.meta.url.endsWith(".ts");
 
 const ROOT = IS_BUILT

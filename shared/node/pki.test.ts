@@ -123,6 +123,6 @@ test("TLS works in a process that has read a certificate first", () => {
     const { readCertificate } = await import(${JSON.stringify(new URL("pki.ts", import.meta.url))});
     readCertificate(${JSON.stringify(root.certPem)});
     console.log(typeof (await import("node:tls")).createSecureContext);`;
-  const args = ["--import", "tsx", "--input-type=module", "--eval", script];
+  const args = ["--input-type=module", "--eval", script];
   expect(execFileSync(process.execPath, args, { encoding: "utf8" })).toBe("function\n");
 });

@@ -6,7 +6,7 @@ import {
   type KeyObject,
   X509Certificate,
 } from "node:crypto";
-// In Node 20, `toLegacyObject` breaks node:tls for the whole process unless that is loaded first.
+// `toLegacyObject` breaks node:tls for the whole process unless that is loaded first.
 import "node:tls";
 import {
   type Caller,

@@ -1,5 +1,5 @@
 /** Chooses what `npm run check` runs after `npm test`, and estimates how long that takes. */
-import { ownImportsOf } from "../runner/node-apis.ts";
+import { dirname, join } from "node:path";
 import type { Durations } from "../runner/queue.ts";
 import type { Owner } from "./owners.ts";
 import { MOST_CLUSTERS, type Part } from "./release-parts.ts";
@@ -28,6 +28,7 @@ export interface Choice {
 
 /** Nearly all tests use these, so a change of them counts as one of the core. */
 const TOOLS = /^test\/((lib|programs|runner)\/|[^/]+$)/;
+const IMPORT = /^(?:import|export) (?!type )[^;]*?from "([^"]+)"|\bimport\("([^"]+)"\)/gm;
 const TEST_CODE = /^test\/|\.test\.ts$|\/testing[./]/;
 /** The static checks and `npm test` cover these. */
 const PROSE_AND_BENCHMARKS = /\.md$|^(docs|test\/bench)\/|^LICENSE$/;
@@ -123,4 +124,12 @@ export function minutesOf(choice: Choice, checkout: Checkout, recorded: Duration
   const clusters = ofParts(MOST_CLUSTERS, (part) => !part.isAlone && !part.onlyComputes);
   const computing = ofParts(1, (part) => part.onlyComputes);
   return inLanes(2, tests) + ofParts(1, (part) => part.isAlone) + Math.max(clusters, computing);
+}
+
+/** Returns the paths of the project's modules whose values a file imports. */
+function ownImportsOf(path: string, read: Checkout["read"]): readonly string[] {
+  return [...read(path).matchAll(IMPORT)]
+    .map(([, plain, lazy]) => plain ?? lazy)
+    .filter((name) => name.startsWith("."))
+    .map((name) => join(dirname(path), name));
 }

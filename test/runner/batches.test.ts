@@ -3,7 +3,7 @@ import config from "../../vitest.config.ts";
 import { type Batch, chosenLanes, earlyLanes, type Lane, verifyLanes } from "./batches.ts";
 import { Queue } from "./queue.ts";
 
-const AFTER = { unfinished: ["a"], newest: { program: "node", version: "v26" }, repeated: ["b"] };
+const UNFINISHED = ["a"];
 const PACKAGES = ["test/e2e/package-from-git.test.ts", "test/e2e/package.test.ts"];
 const FILES = [
   ...PACKAGES,
@@ -36,13 +36,13 @@ function play(lanes: readonly Lane[]): readonly (readonly Batch[])[] {
 function coveredBy(lanes: readonly Lane[]): readonly string[] {
   return play(lanes)
     .flat()
-    .filter(({ repeatsOn, isQuick }) => repeatsOn === undefined && !isQuick)
+    .filter(({ isQuick }) => !isQuick)
     .flatMap(({ projects, tests, paths }) => projects.flatMap((p) => piecesOf(p, tests, paths)))
     .sort();
 }
 
 test.each([true, false])("verify runs every test once, with a Debian: %s", (hasDebian) => {
-  const lanes = verifyLanes(AFTER, queue(), hasDebian);
+  const lanes = verifyLanes(UNFINISHED, queue(), hasDebian);
   expect(coveredBy([...earlyLanes(true), ...lanes])).toEqual(EVERYTHING);
 });
 
@@ -58,7 +58,7 @@ test("a plain npm test leaves out only the simulations and the slow files", () =
 });
 
 test("one lane has all files that use the machine's network", () => {
-  const lanes = play(verifyLanes(AFTER, queue(), true));
+  const lanes = play(verifyLanes(UNFINISHED, queue(), true));
   const online = lanes
     .map((lane) => lane.filter(({ inDebian }) => inDebian === "with the machine's network"))
     .filter((batches) => batches.length > 0);
@@ -66,7 +66,7 @@ test("one lane has all files that use the machine's network", () => {
 });
 
 test("without a Debian, one lane has all integration tests", () => {
-  const lanes = play(verifyLanes(AFTER, queue(), false));
+  const lanes = play(verifyLanes(UNFINISHED, queue(), false));
   const isIntegration = ({ projects }: Batch): boolean => projects.includes("integration");
   expect(lanes.filter((lane) => lane.some(isIntegration))).toHaveLength(1);
 });

@@ -19,26 +19,10 @@ export interface Batch {
   readonly inDebian?: "with its own network" | "with the machine's network";
   /** The batch yields the processor to tests with real processes, which mostly wait. */
   readonly isNiced?: boolean;
-  /** The batch repeats, on this other Node, tests that another batch counts. */
-  readonly repeatsOn?: OtherNode;
-}
-
-export interface OtherNode {
-  readonly program: string;
-  readonly version: string;
 }
 
 /** A lane runs its batches one after the other. All lanes run at the same time. */
 export type Lane = Iterable<Batch>;
-
-/** What verify's lanes need to know. */
-export interface AfterNpmTest {
-  /** The files of which `npm test` left tests out. */
-  readonly unfinished: readonly string[];
-  readonly newest: OtherNode;
-  /** See node-apis.ts. */
-  readonly repeated: readonly string[];
-}
 
 /** These install packages, so they need the machine's network. */
 const DOWNLOADS = /^test\/e2e\/(package(-from-git)?|tutorial|hoster|private)\.test\.ts$/;
@@ -74,10 +58,11 @@ export function chosenLanes(
 
 /**
  * The lanes that follow `npm test`. The first one also has the files that download.
+ * @param unfinished the files of which `npm test` left tests out
  * @param hasDebian without it, all files share the machine's network, and must take turns
  */
 export function verifyLanes(
-  after: AfterNpmTest,
+  unfinished: readonly string[],
   queue: Queue,
   hasDebian: boolean,
 ): readonly Lane[] {
@@ -86,11 +71,9 @@ export function verifyLanes(
     yield* integration(queue);
   }
   function* withoutClusters(): Iterable<Batch> {
-    const { unfinished, repeated, newest: repeatsOn } = after;
     const projects = ["unit", "sim", "processes"] as const;
     const inDebian = "with its own network";
     yield { projects, tests: "later", paths: unfinished, inDebian, isNiced: true };
-    yield { projects: ["unit", "sim"], tests: "all", paths: repeated, repeatsOn, isNiced: true };
     if (hasDebian) yield* integration(queue, (path) => LIGHT.test(path));
   }
   const offline = hasDebian ? [integration(queue, isOffline), integration(queue, isOffline)] : [];

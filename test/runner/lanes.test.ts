@@ -6,7 +6,7 @@ import { failedFile, file, newStop, report } from "./testing.ts";
 
 const UNIT: Batch = { projects: ["unit"], tests: "early", paths: [] };
 const REAL: Batch = { projects: ["processes"], tests: "later", paths: [], isNiced: true };
-const NEWEST: Batch = { ...UNIT, repeatsOn: { program: "node", version: "v26" } };
+const SIM: Batch = { ...UNIT, projects: ["sim"] };
 const LATE = failedFile("a", "late");
 const WRONG = { ...failedFile("b", "wrong"), hasProcesses: false };
 
@@ -26,8 +26,8 @@ async function play(
 }
 
 test("starts all lanes at once, and a lane's batches in turn", async () => {
-  const { started } = await play([[UNIT, NEWEST], [REAL]]);
-  expect(started).toEqual([UNIT, REAL, NEWEST]);
+  const { started } = await play([[UNIT, SIM], [REAL]]);
+  expect(started).toEqual([UNIT, REAL, SIM]);
 });
 
 test("runs a file with real processes again, after all lanes and at full priority", async () => {
@@ -42,7 +42,7 @@ test.each([
   ["an error outside of tests", strayError("unhandled"), "0 passed, 1 failed"],
   ["an exception", new Error("no Debian"), "0 passed, 1 failed"],
 ])("starts nothing after %s, not even a second run", async (_name, failure, lastLine) => {
-  const { started, lines } = await play([[REAL, UNIT, NEWEST]], report(LATE), failure);
+  const { started, lines } = await play([[REAL, UNIT, SIM]], report(LATE), failure);
   expect(started).toEqual([REAL, UNIT]);
   expect(lines.at(-1)).toBe(lastLine);
 });
@@ -55,10 +55,4 @@ test("a final failure stops the other lanes too", async () => {
 test("runs no other file again once a second run has failed", async () => {
   const { started } = await play([[REAL, REAL]], report(LATE), report(LATE), report(LATE));
   expect(started).toHaveLength(3);
-});
-
-test("counts only the failures of tests that another Node repeats", async () => {
-  const reports = [report(file("a"), file("b")), report(file("a"), WRONG)];
-  const { lines } = await play([[UNIT, NEWEST]], ...reports);
-  expect(lines.slice(-2)).toEqual(["  b on Node v26: wrong", "2 passed, 1 failed"]);
 });

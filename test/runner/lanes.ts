@@ -2,7 +2,6 @@
 import type { Batch, Lane } from "./batches.ts";
 import {
   afterSecondRun,
-  asRepetition,
   hasFailure,
   hasFinalFailure,
   joinReports,
@@ -34,11 +33,7 @@ interface FirstRun {
 export async function runLanes(lanes: readonly Lane[], runner: Runner): Promise<RunReport> {
   const firstRuns = (await Promise.all(lanes.map((lane) => runLane(lane, runner)))).flat();
   const reports: RunReport[] = [];
-  for (const first of firstRuns) {
-    const report = await withSecondRun(first, runner);
-    const { repeatsOn } = first.batch;
-    reports.push(repeatsOn === undefined ? report : asRepetition(report, repeatsOn.version));
-  }
+  for (const first of firstRuns) reports.push(await withSecondRun(first, runner));
   return joinReports(reports);
 }
 

@@ -72,18 +72,6 @@ export function afterSecondRun(first: RunReport, second: RunReport): RunReport {
   return { files, strayErrors: [...first.strayErrors, ...second.strayErrors] };
 }
 
-/** Of tests that are repeated on another Node, only the failures count. */
-export function asRepetition({ files, strayErrors }: RunReport, version: string): RunReport {
-  const repeated = files.map((file) => ({
-    ...file,
-    path: `${file.path} on Node ${version}`,
-    passed: 0,
-    skipped: [],
-    leftToRelease: 0,
-  }));
-  return { files: repeated, strayErrors };
-}
-
 /** Returns the files of which a run left tests to `npm run verify`. */
 export function unfinishedFiles({ files }: RunReport): readonly string[] {
   return files.filter(({ leftOut }) => leftOut.length > 0).map(({ path }) => path);

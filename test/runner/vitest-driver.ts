@@ -98,7 +98,7 @@ async function runBatch(batch: Batch, debian: Promise<boolean> | undefined): Pro
     // Tests reach no other machine, and each of their thousand Node processes would parse the file.
     ...["env", "-u", "NODE_EXTRA_CA_CERTS"],
     `SKEP_TEST_QUICK=${batch.isQuick ? 1 : 0}`,
-    ...[batch.repeatsOn?.program ?? process.execPath, VITEST, "run", ...argumentsOf(batch)],
+    ...[process.execPath, VITEST, "run", ...argumentsOf(batch)],
   ];
   const name = `vitest (${(batch.paths.length === 1 ? batch.paths : batch.projects).join(", ")})`;
   if (batch.inDebian === undefined || !(await debian)) return runForReport(name, command);

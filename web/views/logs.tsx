@@ -1,7 +1,6 @@
 /** The logs view shows the log of all tasks of a service, or of one task. */
 import type { JSX } from "preact";
 import { compareNames } from "../../shared/util/compare-names.ts";
-import { groupBy } from "../../shared/util/group-by.ts";
 import { link, query } from "../address-client.ts";
 import { connection, services } from "../cluster.ts";
 import { Card } from "../parts/card.tsx";
@@ -43,7 +42,7 @@ function Choice(): JSX.Element {
         </Empty>
       )}
       <div class="log-choice">
-        {[...groupBy(found, ({ stack }) => stack ?? "")].map(([stack, own]) => (
+        {[...Map.groupBy(found, ({ stack }) => stack ?? "")].map(([stack, own]) => (
           <Card
             key={stack}
             title={stack || "Without a stack"}

@@ -2,7 +2,6 @@
 import { type LogTask, parseLogTask } from "../../../shared/features/logs/search.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { conform, list, object, string, uint64 } from "../../../shared/util/document.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 
 /** One gzip file of whole lines. */
 export interface LogPart {
@@ -112,7 +111,7 @@ export function chooseEviction(
   logs: readonly KeptLog[],
   sizeOf: (own: readonly KeptLog[]) => number,
 ): Eviction | undefined {
-  const services = [...groupBy(logs, ({ task }) => ownerOf(task)).values()]
+  const services = [...Map.groupBy(logs, ({ task }) => ownerOf(task)).values()]
     .map((own) => ({ own, size: sizeOf(own) }))
     .sort((a, b) => b.size - a.size);
   for (const { own } of services) {

@@ -7,7 +7,6 @@ import {
 } from "../../../shared/features/logs/search.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { type KeptLog, ownerOf } from "./kept-log.ts";
 
 export interface NodeLogs {
@@ -96,7 +95,7 @@ function limitsOf(search: LogSearch, node: NodeLogs, now: Instant): readonly str
 /** Says each kind of loss once for a service, with its newest case. */
 export function lossesOf(search: LogSearch, kept: readonly KeptLog[]): readonly string[] {
   const newestFirst = kept.toSorted((a, b) => b.endedMs - a.endedMs);
-  return [...groupBy(newestFirst, ({ task }) => ownerOf(task))].flatMap(([service, logs]) => {
+  return [...Map.groupBy(newestFirst, ({ task }) => ownerOf(task))].flatMap(([service, logs]) => {
     const losses: string[] = [];
     const droppedMs = logs.reduce((newest, log) => Math.max(newest, log.droppedMs), 0);
     if (droppedMs > 0 && droppedMs >= search.sinceMs) {

@@ -3,7 +3,6 @@
  * a change, so a new skepd continues wherever the last one stopped.
  */
 import { readFile } from "node:fs/promises";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import {
   type ObservedServer,
@@ -253,7 +252,7 @@ export class Instance implements RunningFacts {
 
   #own(owners: Owners): void {
     this.owners = owners;
-    const byService = groupBy(owners, ([, key]) => poolOf(key).serviceId);
+    const byService = Map.groupBy(owners, ([, key]) => poolOf(key).serviceId);
     this.#backendsByService = new Map(
       [...byService].map(([id, own]) => [id, own.map(([backend]) => backend)]),
     );

@@ -4,7 +4,6 @@ import {
   type CertificateReport,
   CHALLENGE_KEY,
 } from "../../../shared/features/sites/certificates-topic.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import {
   type Command,
   discardCertificate,
@@ -59,8 +58,8 @@ export function certificateReports(
   const report = (key: string, inForce: string, error: string): unknown =>
     reports.set(key, error === "" ? { inForce } : { inForce, error });
   const listed = [...observed.listed].flatMap((name) => readFileName(name) ?? []);
-  const listedByRow = groupBy(listed, ({ rowHash }) => rowHash);
-  for (const [row, own] of groupBy(files, (file) => file.row)) {
+  const listedByRow = Map.groupBy(listed, ({ rowHash }) => rowHash);
+  for (const [row, own] of Map.groupBy(files, (file) => file.row)) {
     const { rowHash = "", digest = "" } = readFileName(own[0]?.name ?? "") ?? {};
     const missing = own.find(({ name }) => !observed.listed.has(name));
     const earlier = listedByRow.get(rowHash)?.find((one) => one.digest !== digest);

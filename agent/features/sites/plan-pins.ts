@@ -9,7 +9,6 @@
  */
 import { createHash } from "node:crypto";
 import type { SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { addEntry, type Command, removeEntry, setEntry } from "./haproxy/commands.ts";
 
@@ -30,7 +29,7 @@ export function pinsOf(
   const versionOf = ({ taskId }: { readonly taskId: TaskId }): string =>
     newVersion === undefined ? "0" : `${newTasks.has(taskId) ? "b" : "a"}${newVersion.after}`;
   const pins = new Map<string, string>();
-  for (const [version, alike] of groupBy(servers, versionOf)) {
+  for (const [version, alike] of Map.groupBy(servers, versionOf)) {
     for (const [at, { name, taskId }] of alike.entries()) {
       const task = tagOf(taskId);
       pins.set(`${task}/${backend}`, name).set(`${name}/${backend}`, `${site}.${version}.${task}`);
@@ -42,7 +41,7 @@ export function pinsOf(
 }
 
 export function pinsByBackend(all: Pins): ReadonlyMap<string, Pins> {
-  const groups = groupBy(all, ([key]) => key.slice(key.lastIndexOf("/") + 1));
+  const groups = Map.groupBy(all, ([key]) => key.slice(key.lastIndexOf("/") + 1));
   return new Map([...groups].map(([backend, entries]) => [backend, new Map(entries)]));
 }
 

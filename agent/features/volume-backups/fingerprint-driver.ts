@@ -10,7 +10,6 @@ import { basename } from "node:path";
 import { runProgram } from "../../../shared/node/programs/run.ts";
 import { startProgram } from "../../../shared/node/programs/start.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { COARSE_TIME_MS } from "./changed-files-driver.ts";
 
 /** ext4, XFS and Btrfs set the times at a mapping's first write. tmpfs doesn't, and NFS caches them. */
@@ -37,7 +36,7 @@ export async function fingerprintOf(
   // A mapping that begins after this list sets the times with its first write.
   const maps = await runProgram(["sh", "-c", LIST_SHARED_MAPPINGS], { signal });
   if (maps.code !== 0) return undefined;
-  const mappings = groupBy(parseMappings(maps.stdout), ({ inode }) => inode);
+  const mappings = Map.groupBy(parseMappings(maps.stdout), ({ inode }) => inode);
   const isDoubtful = (entry: string): boolean => {
     const [, inode = "", device, changed, name] = ENTRY.exec(entry) ?? [];
     // On Btrfs, a mapping names another device than its file does.

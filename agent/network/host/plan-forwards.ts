@@ -5,7 +5,6 @@
 
 import { isWildcard, parseBindAddress } from "../../../shared/domain/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../../shared/domain/network/labels.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { type Backend, type Forward, forwardKey } from "../../sockets/forward.ts";
 import type { NetworkMember, NetworkModel } from "../model.ts";
 
@@ -20,7 +19,7 @@ const FILES_A_PORT = 4;
 
 /** Leaves out the services with the most ports until the rest fits the limit on open files. */
 export function withinOpenFiles(forwards: readonly Forward[], openFiles: number): Budgeted {
-  const services = [...groupBy(forwards, ({ service }) => service)];
+  const services = [...Map.groupBy(forwards, ({ service }) => service)];
   let needed = 0;
   const closed = services
     .toSorted(([, a], [, b]) => a.length - b.length)

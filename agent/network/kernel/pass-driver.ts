@@ -4,7 +4,6 @@ import { duringAll } from "../../../shared/node/abort-with.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { Clock, Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../shared/util/ids.ts";
 import type { NetworkModel } from "../model.ts";
 import type { LeftOut } from "../parse-rows.ts";
@@ -170,7 +169,7 @@ export class DataPlanePass {
     await tunnels.apply({ topology, underlay, owned, verify }, signal);
 
     const failed = new Set(failures.overlays.map(({ id }) => id));
-    const placesOf = groupBy(topology.members, ({ taskId }) => taskId);
+    const placesOf = Map.groupBy(topology.members, ({ taskId }) => taskId);
     this.#inForce = { overlays: plans.filter(({ id }) => !failed.has(id)), topology, placesOf };
     this.#failedTasks = await containers.apply(this.#inForce, signal);
 

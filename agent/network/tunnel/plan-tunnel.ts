@@ -4,7 +4,6 @@
  */
 
 import type { WireguardKey } from "../../../shared/domain/network/values.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { IpAddress } from "../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../kernel/commands/command-text.ts";
 import { isIpv6, type Peer, type Topology } from "../kernel/topology.ts";
@@ -101,7 +100,7 @@ function peersOf(nodes: readonly TunnelEnd[]): readonly TunnelPeer[] {
     const address = isIpv6(addr) ? cmd`[${addr}]` : addr;
     return keys.map(({ key, port }) => ({ key, host, endpoint: cmd`${address}:${port}` }));
   });
-  return [...groupBy(ends, ({ key }) => key)].map(([key, all]) => {
+  return [...Map.groupBy(ends, ({ key }) => key)].map(([key, all]) => {
     const firsts = all.filter((one) => all.find(({ host }) => host === one.host) === one);
     const endpoints = firsts.map(({ endpoint }) => endpoint);
     return { key, endpoints, address: tunnelAddress(key), keepaliveS: KEEPALIVE_S };

@@ -13,7 +13,6 @@ import {
   type Verdict,
 } from "../../../shared/domain/verdict/verdict.ts";
 import { COST_KINDS, type LossReport } from "../../../shared/features/plan/loss.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { plainLine } from "../../../shared/util/plain-text.ts";
 import { isJob } from "../../api/api-verdict.ts";
 import { capital } from "../../base/output.ts";
@@ -84,7 +83,7 @@ function restingLines({ services = [] }: ProblemList, style: Style): readonly st
 function noticeLines(list: ProblemList, style: Style): readonly string[] {
   const isShort = style.isBrief === true || isUndecided(list);
   const shown = noticesOf(list).filter(({ title }) => !isShort || title !== undefined);
-  return [...groupBy(shown, ({ label }) => label)].flatMap(([label, alike]) =>
+  return [...Map.groupBy(shown, ({ label }) => label)].flatMap(([label, alike]) =>
     fewOf(alike.map(({ text }) => text)).flatMap((text) => labelled(label, wrapped(text, style))),
   );
 }

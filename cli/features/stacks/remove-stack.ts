@@ -2,7 +2,6 @@
 
 import { notFound } from "../../../shared/domain/api/refusals.ts";
 import { refusalOf } from "../../../shared/util/errors.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { listMembers } from "../../api/stack-api.ts";
 import { runsOfStack } from "../../api/stack-runs.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
@@ -46,7 +45,7 @@ export async function removeStack(
       order.findIndex((ids) => ids.includes(id)),
     );
   const sorted = services.toSorted((a, b) => turnOf(a) - turnOf(b));
-  for (const group of groupBy(sorted, turnOf).values()) {
+  for (const group of Map.groupBy(sorted, turnOf).values()) {
     for (const service of group) await remove(context, service);
     // A task that is stopping may still read its secrets, and write to its volume.
     await waitWhile(context, deadline, () => runningTasks(context, group));

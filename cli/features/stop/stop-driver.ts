@@ -5,7 +5,6 @@ import type { ApiService, ApiTask } from "../../../shared/domain/api/api-types.t
 import type { ChangedService, StopRequest } from "../../../shared/domain/specs/stopped.ts";
 import { isOnNode, isTerminal, type TaskState } from "../../../shared/domain/task-state.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { nodesAmong } from "../../api/api-verdict.ts";
 import { type GuardOptions, guarded, mayAsk } from "../../api/guard-driver.ts";
@@ -157,7 +156,7 @@ export async function awaitStarted(
   isWhole: boolean,
   earlier: readonly ApiService[],
 ): Promise<void> {
-  for (const [stack, own] of groupBy(services, ({ Stack }) => Stack)) {
+  for (const [stack, own] of Map.groupBy(services, ({ Stack }) => Stack)) {
     if (stack === undefined) {
       for (const { ID, Action } of own) {
         const before = earlier.find((one) => one.ID === ID) ?? {};

@@ -16,7 +16,6 @@ import { repositoryName } from "../../../shared/features/volume-backups/reposito
 import type { MoveReport } from "../../../shared/features/volume-moves/move-report.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
 import { type GuardOptions, guard, guarded, mayAsk, withGuards } from "../../api/guard-driver.ts";
@@ -319,7 +318,7 @@ async function restoreStack(
     throw new CliError(EXIT.failed, `--stack: ${folder.Name} is no plain volume. ${next}${rest}`);
   }
   const groups: (readonly Chosen[])[] = [];
-  for (const ofHome of groupBy(volumes, ({ NodeID }) => NodeID).values()) {
+  for (const ofHome of Map.groupBy(volumes, ({ NodeID }) => NodeID).values()) {
     const latest = snapshot.length > 0 && { snapshot: ofHome.map(() => "latest") };
     groups.push(await chooseSnapshots(context, ofHome, { ...options, ...latest }));
   }

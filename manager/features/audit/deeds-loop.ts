@@ -5,7 +5,6 @@
 import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { stackOrRunsStack } from "../../../shared/domain/labels/run-label.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import type { ActingPorts } from "../../api/feature.ts";
@@ -24,7 +23,7 @@ export function noteDeeds({ store, clock, views, rng }: ActingPorts, signal: Abo
     const stackOf = ({ spec = {}, owner }: Touch) =>
       stackOfOwner(tx, owner) ?? stackOrRunsStack(spec);
     const touches = changes.flatMap((change) => touchesOf(tx, change));
-    const records = groupBy(touches, (one) => [one.action, one.owner, stackOf(one)].join());
+    const records = Map.groupBy(touches, (one) => [one.action, one.owner, stackOf(one)].join());
     for (const some of records.values()) {
       const [first] = some as [Touch];
       const what = { ...first, subject: [...new Set(some.map((one) => one.subject))].join(",") };

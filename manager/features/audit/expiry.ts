@@ -4,7 +4,6 @@ import { SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { AuditRecord } from "../../../shared/domain/objects.ts";
 import { TRIM_ACTION } from "../../../shared/features/audit/api.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { headOf, type NewRecord } from "./records.ts";
 
 /** Every manager holds all records in memory. */
@@ -42,7 +41,7 @@ export function planCuts(
 ): readonly Cut[] {
   let total = sizeOf(records);
   if (total <= maxBytes) return [];
-  const steps = [...groupBy(records, shareOf).values()].flatMap(stepsOf);
+  const steps = [...Map.groupBy(records, shareOf).values()].flatMap(stepsOf);
   const cuts = new Map<string, Cut>();
   for (const step of steps.sort((a, b) => b.held - a.held)) {
     if (total <= maxBytes * TRIMMED_SHARE) break;
@@ -88,8 +87,8 @@ function withoutDetails(record: AuditRecord): AuditRecord {
 
 /** Returns a record of each share's loss. Its team reads it, and ../problems finds it. */
 export function lossesOf(cuts: readonly Cut[], now: Instant): readonly NewRecord[] {
-  return [...groupBy(cuts, ({ record }) => shareOf(record)).values()].flatMap((own) => {
-    const changes = [...groupBy(own, ({ shorter }) => (shorter ? "shorten" : "remove"))].map(
+  return [...Map.groupBy(cuts, ({ record }) => shareOf(record)).values()].flatMap((own) => {
+    const changes = [...Map.groupBy(own, ({ shorter }) => (shorter ? "shorten" : "remove"))].map(
       ([verb, { length }]) => ({
         verb,
         kind: `${length} of the newest records`,

@@ -6,7 +6,6 @@
 import type { Notice } from "../../../shared/domain/verdict/problem.ts";
 import { meansFolder, shownName } from "../../../shared/domain/volumes/folders.ts";
 import { backupCommand } from "../../../shared/features/volume-backups/backup-words.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { namesOf } from "../../checks/wording.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
@@ -17,12 +16,12 @@ type Some = readonly ExposedVolume[];
 
 /** A team sees only its own notice, so each owner has one. */
 export function noBackupNotices(tx: ReadTx, exposed: Some): readonly Notice[] {
-  const byOwner = [...groupBy(exposed, ({ service }) => service.owner ?? "")];
+  const byOwner = [...Map.groupBy(exposed, ({ service }) => service.owner ?? "")];
   return byOwner
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([owner, volumes]): Notice => {
       const title = titleOf(volumes);
-      const steps = [...groupBy(volumes, ({ lacks }) => lacks)].map(([lacks, some]) =>
+      const steps = [...Map.groupBy(volumes, ({ lacks }) => lacks)].map(([lacks, some]) =>
         STEPS[lacks](some, tx),
       );
       const text = [`${title}.`, ...steps].join(" ");

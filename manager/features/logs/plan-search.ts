@@ -23,7 +23,6 @@ import {
 import type { Instant } from "../../../shared/util/clock.ts";
 import { show } from "../../../shared/util/document.ts";
 import { parseDuration } from "../../../shared/util/duration.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId, TaskId } from "../../../shared/util/ids.ts";
 import { lookUpNode } from "../../api/lookup.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -73,7 +72,7 @@ export function planSearch(
     ...live.flatMap(({ id }) => tx.by("task", "service", id)),
     ...names.tasks.flatMap((id) => tx.get("task", id as TaskId) ?? []),
   ]);
-  const byNode = groupBy(
+  const byNode = Map.groupBy(
     [...listed].filter(({ slot }) => search.slot < 0 || slot === search.slot),
     ({ nodeId }) => nodeId,
   );
@@ -160,7 +159,7 @@ function resolveNames(
   if (all.length === 0 || all.length > MAX_NAMES || all.includes("")) {
     refuse("name", `expected 1 to ${MAX_NAMES} names of services or stacks`);
   }
-  const byStack = groupBy([...tx.all("service")], ({ spec }) => spec.Labels?.[STACK_LABEL]);
+  const byStack = Map.groupBy([...tx.all("service")], ({ spec }) => spec.Labels?.[STACK_LABEL]);
   const live = new Set<Service>();
   const services: string[] = [];
   const stacks = [...given.stacks];

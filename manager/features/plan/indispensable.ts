@@ -6,7 +6,6 @@
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import type { Indispensable, SoleImage } from "../../../shared/features/plan/loss.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import { namesOf } from "../../checks/wording.ts";
 import { failoverMsOf } from "../../orchestrator/failover.ts";
@@ -45,7 +44,7 @@ function tiedTasks(tx: ReadTx, now: number): readonly Task[] {
   for (const id of [...view.pending].flatMap(({ tasks }) => [...tasks.keys()])) view.removeTask(id);
   const placer = new Placer(view);
   const tied: Task[] = [];
-  for (const [node, own] of groupBy(replicas, ({ task }) => tx.get("node", task.nodeId))) {
+  for (const [node, own] of Map.groupBy(replicas, ({ task }) => tx.get("node", task.nodeId))) {
     if (node === undefined || !own.some(({ isAlone }) => isAlone)) continue;
     const down = stakes.silenced(node, now);
     view.apply({ table: "node", kind: "update", before: node, after: down }, now);

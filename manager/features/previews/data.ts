@@ -18,7 +18,6 @@ import { shortSnapshotId } from "../../../shared/features/volume-backups/backups
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
 import type { PreviewStack } from "../../store/previews.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
@@ -92,7 +91,7 @@ export function planVolumes(tx: ReadTx, parent: string, stack: string): VolumePl
       return { name, source: volume.name, spec: service.spec };
     }),
   );
-  const bySource = [...groupBy(written, ({ source }) => source)].map(([source, uses]) => ({
+  const bySource = [...Map.groupBy(written, ({ source }) => source)].map(([source, uses]) => ({
     source,
     name: uses[0]?.name ?? "",
     snapshot: snapshotOf(tx, parent, source),
@@ -139,7 +138,7 @@ export function ensureRestores(
       return { name, source, snapshot: { id, takenMs, bytes, secrets, fromVolume: source } };
     });
   // The volumes of one task have one home, and need one in the preview too.
-  for (const [homeId, group] of groupBy(
+  for (const [homeId, group] of Map.groupBy(
     wanted,
     (one) => tx.get("volumeHome", one.source)?.nodeId,
   )) {

@@ -1,12 +1,11 @@
 /** Keeps one cause to one problem: a finding that another explains becomes its consequence. */
 
 import type { ProblemKind, Subject } from "../../../shared/domain/verdict/problem.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { Finding } from "../../checks/finding.ts";
 
 /** Follows each finding's `explainedBy` to the first cause. Of a circle, one finding stays. */
 export function withCausesJoined(findings: readonly Finding[]): readonly Finding[] {
-  const byKind = groupBy(findings, ({ kind }) => kind);
+  const byKind = Map.groupBy(findings, ({ kind }) => kind);
   const causes = new Map<Finding, Finding>();
   const rootOf = (finding: Finding): Finding => {
     const cause = causes.get(finding);
@@ -19,7 +18,7 @@ export function withCausesJoined(findings: readonly Finding[]): readonly Finding
     const [cause] = candidates;
     if (cause !== undefined && explainAllNodes(candidates, effect)) causes.set(effect, cause);
   }
-  const effects = groupBy([...causes.keys()], rootOf);
+  const effects = Map.groupBy([...causes.keys()], rootOf);
   return findings
     .filter((finding) => !causes.has(finding))
     .map((root) => (effects.get(root) ?? []).reduce(withEffect, root));

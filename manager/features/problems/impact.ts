@@ -17,7 +17,6 @@ import { PROBLEMS_OF_TASKS } from "../../../shared/domain/verdict/verdict.ts";
 import { placesOf } from "../../../shared/features/sites/labels.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { formatAge } from "../../../shared/util/duration.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId, ServiceId } from "../../../shared/util/ids.ts";
 import { type Finding, newFinding, type Scene, serviceSubject } from "../../checks/finding.ts";
 import { namesOf } from "../../checks/wording.ts";
@@ -161,7 +160,7 @@ function impactOf(scene: ImpactScene, finding: Finding, more: readonly CheckedSe
   const down = outages.flatMap(({ service, endedMs }) =>
     endedMs === undefined ? (scene.out.get(service) ?? []) : [],
   );
-  const prospects = groupBy(down, (one) => prospectOf(scene, one, outages));
+  const prospects = Map.groupBy(down, (one) => prospectOf(scene, one, outages));
   const leaderless = down.filter(({ awaitsTakeover }) => awaitsTakeover);
   const marked = (mark: "isDown" | "isUnreachable"): readonly Service[] =>
     services.filter(

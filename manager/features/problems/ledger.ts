@@ -16,7 +16,6 @@ import {
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { type Finding, keyFor } from "../../checks/finding.ts";
 import { hashOf } from "../../checks/wording.ts";
 import type { Shares } from "../backup-places/exposed.ts";
@@ -195,39 +194,44 @@ function fewOf(all: readonly Consequence[]): readonly Consequence[] {
 /** Keeps a team's first few notices of each kind, and counts the others. */
 export function fewNotices(notices: readonly Notice[]): readonly Notice[] {
   const sorted = notices.toSorted((a, b) => compareNames(a.text, b.text));
-  return [...groupBy(sorted, ({ kind, owner }) => keyFor(owner, kind)).values()].flatMap((alike) =>
-    alike.slice(0, MAX_OF_A_KIND).map((notice, at) => {
-      const more = at === MAX_OF_A_KIND - 1 ? alike.length - MAX_OF_A_KIND : 0;
-      return {
-        ...notice,
-        text: more > 0 ? `${notice.text} (And ${more} more like it.)` : notice.text,
-        services: notice.services.slice(0, MAX_SUBJECTS),
-        nodes: notice.nodes.slice(0, MAX_SUBJECTS),
-      };
-    }),
+  return [...Map.groupBy(sorted, ({ kind, owner }) => keyFor(owner, kind)).values()].flatMap(
+    (alike) =>
+      alike.slice(0, MAX_OF_A_KIND).map((notice, at) => {
+        const more = at === MAX_OF_A_KIND - 1 ? alike.length - MAX_OF_A_KIND : 0;
+        return {
+          ...notice,
+          text: more > 0 ? `${notice.text} (And ${more} more like it.)` : notice.text,
+          services: notice.services.slice(0, MAX_SUBJECTS),
+          nodes: notice.nodes.slice(0, MAX_SUBJECTS),
+        };
+      }),
   );
 }
 
 /** Beyond a team's first few of a kind, the others are one finding. Open problems keep their places. */
 function bounded(found: readonly Finding[], open: ReadonlySet<string>): readonly Finding[] {
-  return [...groupBy(found, ({ kind, owner }) => keyFor(owner, kind))].flatMap(([kind, alike]) => {
-    if (alike.length <= MAX_OF_A_KIND) return alike;
-    const all = alike.toSorted(
-      (a, b) => Number(open.has(b.key)) - Number(open.has(a.key)) || compareProblems(a, b),
-    );
-    const rest = all.slice(MAX_OF_A_KIND).sort(compareProblems);
-    const first = rest[0] as Finding;
-    if (rest.length === 1 && !open.has(`more ${kind}`)) return all;
-    const more: Finding = {
-      ...first,
-      key: `more ${kind}`,
-      aliases: rest.flatMap(({ aliases, services }) => aliases ?? services.map(({ id }) => id)),
-      title:
-        rest.length === 1 ? first.title : `${first.title}, and ${rest.length - 1} more like it`,
-      consequences: rest.slice(1).map(({ title }) => ({ text: title })),
-      services: rest.flatMap(({ services }) => services),
-      nodes: [...new Map(rest.flatMap(({ nodes }) => nodes).map((one) => [one.id, one])).values()],
-    };
-    return [...all.slice(0, MAX_OF_A_KIND), more];
-  });
+  return [...Map.groupBy(found, ({ kind, owner }) => keyFor(owner, kind))].flatMap(
+    ([kind, alike]) => {
+      if (alike.length <= MAX_OF_A_KIND) return alike;
+      const all = alike.toSorted(
+        (a, b) => Number(open.has(b.key)) - Number(open.has(a.key)) || compareProblems(a, b),
+      );
+      const rest = all.slice(MAX_OF_A_KIND).sort(compareProblems);
+      const first = rest[0] as Finding;
+      if (rest.length === 1 && !open.has(`more ${kind}`)) return all;
+      const more: Finding = {
+        ...first,
+        key: `more ${kind}`,
+        aliases: rest.flatMap(({ aliases, services }) => aliases ?? services.map(({ id }) => id)),
+        title:
+          rest.length === 1 ? first.title : `${first.title}, and ${rest.length - 1} more like it`,
+        consequences: rest.slice(1).map(({ title }) => ({ text: title })),
+        services: rest.flatMap(({ services }) => services),
+        nodes: [
+          ...new Map(rest.flatMap(({ nodes }) => nodes).map((one) => [one.id, one])).values(),
+        ],
+      };
+      return [...all.slice(0, MAX_OF_A_KIND), more];
+    },
+  );
 }

@@ -3,7 +3,6 @@
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
 import type { Config, Secret, Service } from "../../../shared/domain/objects.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import {
   DEPLOY_DELAY_MS,
@@ -41,7 +40,7 @@ export interface Follower {
 export function rolloutsOf(tx: ReadTx, now: Instant): readonly Rollout[] {
   return FILE_KINDS.flatMap((kind) => {
     const waiting = [...tx.all(kind)].filter(({ rolloutAtMs }) => rolloutAtMs !== undefined);
-    return [...groupBy(waiting, ({ spec }) => spec.Name ?? "")].map(([name, pending]) => {
+    return [...Map.groupBy(waiting, ({ spec }) => spec.Name ?? "")].map(([name, pending]) => {
       const [current] = tx.by(kind, "name", name);
       const newest = new Map(current === undefined ? [] : replacedVersions(tx, kind, current));
       return { kind, name, pending, newest, ...timesOf(pending, now) };

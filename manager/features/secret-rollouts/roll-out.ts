@@ -3,7 +3,6 @@
 import type { Service } from "../../../shared/domain/objects.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { withFiles } from "../../control/file-versions.ts";
 import { UNDEPLOYED, withoutUndeployed } from "../../control/undeployed.ts";
@@ -55,7 +54,7 @@ export function rollOut(tx: WriteTx, now: Instant): readonly string[] {
     bytes += more;
     return bytes === more || bytes <= MAX_BYTES;
   };
-  const due = groupBy(
+  const due = Map.groupBy(
     steps.filter(({ dueMs }) => dueMs <= now),
     ({ service }): ServiceId => service.id,
   );

@@ -5,7 +5,6 @@ import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import type { EdgeStatus } from "../../../shared/features/sites/http-report.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { EdgeReports } from "./edge-reports.ts";
 
 const MAX_NAMED_NODES = 3;
@@ -38,7 +37,7 @@ export function edgeWarnings(edges: readonly EdgeStatus[]): readonly string[] {
     return [`no node is an edge. Choose one: ${label}`];
   }
   const troubled = edges.filter(({ Problem }) => Problem !== "");
-  return [...groupBy(troubled, ({ Problem }) => Problem)].map(([problem, alike]) => {
+  return [...Map.groupBy(troubled, ({ Problem }) => Problem)].map(([problem, alike]) => {
     const names = alike.map(({ Node }) => Node).sort();
     const more = names.length - MAX_NAMED_NODES;
     const shown =

@@ -2,7 +2,6 @@
 
 import { EDGE_LABEL, isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../checks/finding.ts";
 import { gistOf, hashOf, namesOf, sentence } from "../../checks/wording.ts";
 import { sitesIn } from "../../store/sites.ts";
@@ -39,7 +38,7 @@ export function edgeFindings(scene: Scene): readonly Finding[] {
     const graceMs = isUnknown ? Number.POSITIVE_INFINITY : EDGE_MS;
     return (isUnknown || Problem !== "") && scene.hasLasted("edge", node.id, graceMs, State);
   });
-  return [...groupBy(broken, ({ Problem }) => gistOf(Problem))].map(([gist, alike]) => {
+  return [...Map.groupBy(broken, ({ Problem }) => gistOf(Problem))].map(([gist, alike]) => {
     const names = namesOf(alike.map(({ Node }) => Node));
     return {
       ...base,

@@ -20,7 +20,6 @@ import type { HttpRoute } from "../../../shared/features/sites/route.ts";
 import { placeOf } from "../../../shared/features/sites/route-text.ts";
 import type { Detour, SiteOrder } from "../../../shared/features/sites/sites-topic.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { hasCanary, isHeldBack } from "../../orchestrator/canary.ts";
 import { compareSpecs } from "../../orchestrator/dirty.ts";
@@ -114,7 +113,7 @@ interface Version {
 
 function versionsOf(tx: ReadTx, service: Service, tasks: readonly Task[]): readonly Version[] {
   const live = tasks.filter(({ status }) => !isTerminal(status.state));
-  return [...groupBy(live, ({ specVersion }) => specVersion)].map(([specVersion, alike]) => {
+  return [...Map.groupBy(live, ({ specVersion }) => specVersion)].map(([specVersion, alike]) => {
     const spec =
       tx.get("specRevision", specRevisionId(service.id, specVersion))?.spec ?? service.spec;
     const isOutdated = compareSpecs(spec, servedSpec(service)) === "task";
@@ -148,7 +147,7 @@ function detoursOf(routes: readonly HttpRoute[], version: Version): readonly Det
   const own = routesOf(version.spec);
   if (!version.isOutdated || own.length === 0) return [];
   const tasks = version.tasks.map(({ id }) => id);
-  return [...groupBy(routes, targetOf)].flatMap(([target, alike]): Detour[] => {
+  return [...Map.groupBy(routes, targetOf)].flatMap(([target, alike]): Detour[] => {
     const [first] = alike;
     if (first === undefined || own.some((route) => targetOf(route) === target)) return [];
     const places = new Set(alike.map(placeOf));
@@ -164,7 +163,7 @@ function detoursOf(routes: readonly HttpRoute[], version: Version): readonly Det
  */
 function holdsUntilOf(tasks: readonly Task[], inheritedMs: Instant): Instant {
   let until = Number.NEGATIVE_INFINITY;
-  for (const slot of groupBy(tasks, ({ slot, nodeId }) => slot || nodeId).values()) {
+  for (const slot of Map.groupBy(tasks, ({ slot, nodeId }) => slot || nodeId).values()) {
     const [next, earlier] = slot.toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
     // An update's rejected task may lie between the two.
     const before = slot.find(({ id }) => id === next?.replaces) ?? earlier;

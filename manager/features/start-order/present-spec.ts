@@ -4,7 +4,6 @@ import type { StartCondition } from "../../../shared/domain/labels/start-conditi
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import { placeOf } from "../../orchestrator/hold.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
@@ -17,7 +16,7 @@ import { isMetBy } from "./start-order.ts";
 /** Returns each slot's tasks of the present spec, but none from before a run of another spec. */
 function presentSlots(tx: ReadTx, service: Service): readonly (readonly Task[])[] {
   const all = tx.by("task", "service", service.id).filter((task) => task.desiredState !== "remove");
-  return [...groupBy(all, placeOf).values()].map((slot) => {
+  return [...Map.groupBy(all, placeOf).values()].map((slot) => {
     const tasks = slot.toSorted(
       (a, b) => a.specVersion - b.specVersion || a.meta.createdMs - b.meta.createdMs,
     );

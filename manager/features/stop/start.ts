@@ -8,7 +8,6 @@ import { isOwnFailure, KILLED } from "../../../shared/domain/tasks/interrupted.t
 import { awaitedBy } from "../../../shared/domain/verdict/facts.ts";
 import { roleOf } from "../../../shared/domain/verdict/role.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import { participation } from "../../orchestrator/global.ts";
 import { type Wait, waiting } from "../../orchestrator/hold.ts";
@@ -116,7 +115,7 @@ export function slotsOf(
     .by("task", "service", id)
     .filter((task) => task.desiredState !== "remove" && task.jobIteration === jobIteration);
   const isByNode = isPerNode(modeOf(spec));
-  return [...groupBy(tasks, (task) => (isByNode ? task.nodeId : task.slot)).values()];
+  return [...Map.groupBy(tasks, (task) => (isByNode ? task.nodeId : task.slot)).values()];
 }
 
 /** True if the task has done a command's work. A server that exits with 0 has only ended. */
@@ -167,7 +166,7 @@ function waitOf(tx: ReadTx, service: Service, started: readonly ServiceId[]): Wa
 function cancelBackups(tx: WriteTx, { id, spec }: Service, now: Instant): void {
   if (settingsOf(spec)?.command === undefined) return;
   const own = [...tx.all("volumeBackup")].filter(({ serviceId }) => serviceId === id);
-  for (const [runId, records] of groupBy(own, ({ run }) => run?.id)) {
+  for (const [runId, records] of Map.groupBy(own, ({ run }) => run?.id)) {
     const ending = { kind: "cancelled", error: `${spec.Name} was started` } as const;
     const names = records.map((record) => record.id);
     if (runId !== undefined) endRun(tx, runId, names, ending, now);

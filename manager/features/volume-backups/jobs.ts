@@ -20,7 +20,6 @@ import { dumpsOf } from "../../../shared/features/volume-backups/dumps.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { shown, shownTask } from "../../store/shown.ts";
 import type { ReadTx } from "../../store/types.ts";
@@ -87,7 +86,7 @@ export function jobsOf(
   const taken = new Set<string>();
   const mountersIn = mountersAmong(wanting.map(({ service }) => service));
   return wanting.flatMap(({ service, settings }) => {
-    const tasks = groupBy(tx.by("task", "service", service.id), ({ slot }) => slot);
+    const tasks = Map.groupBy(tx.by("task", "service", service.id), ({ slot }) => slot);
     // The only replica of a service that was scaled down may have any slot.
     const slots = [...tasks].map(([slot, some]) => ({
       slot,
@@ -110,7 +109,7 @@ export function jobsOf(
         return binds(home) && home.used ? home : [];
       });
       for (const { id } of homes) taken.add(id);
-      const byNode = groupBy(homes, ({ nodeId }) => nodeId);
+      const byNode = Map.groupBy(homes, ({ nodeId }) => nodeId);
       return [...byNode.values()].map((some) => ({ service, settings, slot, task, homes: some }));
     });
   });
@@ -129,7 +128,7 @@ function mountersAmong(services: readonly Service[]): MountersIn {
       })),
     );
   return (slot, name) => {
-    const byName = cached(slots, slot, () => groupBy(mountsIn(slot), (mount) => mount.name));
+    const byName = cached(slots, slot, () => Map.groupBy(mountsIn(slot), (mount) => mount.name));
     return (byName.get(name) ?? []).map(({ service }) => service);
   };
 }

@@ -14,7 +14,6 @@ import type {
 import { isBoundSeries } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isAt } from "../../volumes/home.ts";
@@ -68,7 +67,7 @@ export function planBackups(
   const writes: BackupWrite[] = [];
   const orders: BackupsPlan["orders"][number][] = [];
   let wakeAt = Infinity;
-  for (const [runId, ofRun] of groupBy(records, ({ run }) => run?.id ?? "")) {
+  for (const [runId, ofRun] of Map.groupBy(records, ({ run }) => run?.id ?? "")) {
     const [{ run, id } = { id: "" }] = ofRun;
     if (run === undefined) continue;
     const names = ofRun.map((record) => record.id);

@@ -9,7 +9,6 @@ import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repo
 import { dropText } from "../../../shared/features/volume-backups/size-drop.ts";
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import {
   type Finding,
   keyFor,
@@ -83,7 +82,7 @@ function aboutVolume(
 function blockedFindings(scene: Scene, records: readonly VolumeBackup[]): readonly Finding[] {
   const { tx, now } = scene;
   const scheduled = records.filter((one) => one.schedule !== "" && errorOf(tx, one) === "");
-  return [...groupBy(scheduled, ({ serviceId }) => serviceId)].flatMap(([serviceId, own]) => {
+  return [...Map.groupBy(scheduled, ({ serviceId }) => serviceId)].flatMap(([serviceId, own]) => {
     const service = serviceId && tx.get("service", serviceId);
     const why = service && whyBlocked(tx, service);
     const [first] = own;
@@ -191,7 +190,7 @@ function stallFindings(
   records: readonly VolumeBackup[],
   backups: Reports | undefined,
 ): readonly Finding[] {
-  return [...groupBy(records, ({ run }) => run?.id).values()].flatMap(
+  return [...Map.groupBy(records, ({ run }) => run?.id).values()].flatMap(
     (ofRun): Finding | never[] => {
       const { id, run } = ofRun[0] as VolumeBackup;
       const { state, message, isPathSilent } = (run && backups?.reportOf(run.nodeId, run.id)) ?? {};
@@ -247,7 +246,7 @@ function failureFindings(
     record.id === CLUSTER_REPOSITORY
       ? record.id
       : keyFor(ownerOfVolume(tx, record.id), gistOf(errorOf(tx, record).replaceAll(record.id, "")));
-  return [...groupBy(failing, gist)].map(([key, records]): Finding => {
+  return [...Map.groupBy(failing, gist)].map(([key, records]): Finding => {
     const first = records[0] as VolumeBackup;
     const error = errorOf(tx, first);
     const names = namesOf(records.map(nameOf));

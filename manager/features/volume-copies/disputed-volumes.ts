@@ -1,7 +1,6 @@
 /** Finds volumes of which a node has newer data than the restored managers knew. */
 
 import { sh } from "../../../shared/util/command-line.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { paragraphOf } from "../../../shared/util/plain-text.ts";
 import {
   type Finding,
@@ -27,7 +26,7 @@ export function disputeFindings(scene: Scene): readonly Finding[] {
   if (disputed.length === 0) return [];
   const view = VolumeView.of(tx);
   const servicesOf = (volume: string) => view.mountersOf(volume).map(({ service }) => service);
-  const groups = groupBy(disputed, ({ volume }) => servicesOf(volume)[0]?.id ?? volume);
+  const groups = Map.groupBy(disputed, ({ volume }) => servicesOf(volume)[0]?.id ?? volume);
   return [...groups.values()].flatMap((copies): Finding | never[] => {
     const volumes = [...new Set(copies.map(({ volume }) => volume))].sort();
     const advice = disputeAdvice(view, view.namesBeside(volumes));

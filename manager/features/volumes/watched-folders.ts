@@ -11,7 +11,6 @@ import { localDataOf, mayTie } from "../../../shared/domain/volumes/plain-folder
 import { type Described, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { boundSeries } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { isLive, newVolumeWarning } from "../../volumes/current-home.ts";
 import { binds, hasRun, homeAt, isAt, isTiedVolume, writeHome } from "../../volumes/home.ts";
@@ -54,7 +53,7 @@ export function watchedFoldersOf(
   const owner = hasOwnData(service) ? service : ownerOf(tx, service);
   if (owner === undefined) return [];
   const waits = waitsForHome(owner.spec, clusterWaits(tx));
-  return [...groupBy(writersOf(tx, service), ({ name }) => name)].flatMap(([name, writers]) => {
+  return [...Map.groupBy(writersOf(tx, service), ({ name }) => name)].flatMap(([name, writers]) => {
     const home = tx.get("volumeHome", name);
     const last = lastWriterOf(writers);
     // A home that exists follows a task that fails over, in case that the service waits again.

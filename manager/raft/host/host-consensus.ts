@@ -59,8 +59,8 @@ export interface HostConsensusOptions {
 export class HostConsensus extends WatchedConsensus implements Consensus {
   readonly #options: HostConsensusOptions;
   readonly #waiters = new Map<number, Waiter>();
-  readonly #stopped: PromiseWithResolvers<StopCause> = withResolvers();
-  readonly #started: PromiseWithResolvers<void> = withResolvers();
+  readonly #stopped: PromiseWithResolvers<StopCause> = Promise.withResolvers();
+  readonly #started: PromiseWithResolvers<void> = Promise.withResolvers();
   /** These messages wait until a snapshot is restored. */
   #inbox: FromLoop[] = [];
   #restore: ChunkQueue | undefined;
@@ -389,23 +389,6 @@ export class HostConsensus extends WatchedConsensus implements Consensus {
     this.#started.reject(cause.kind === "failed" ? cause.error : gone(cause));
     this.#stopped.resolve(cause);
   }
-}
-
-interface PromiseWithResolvers<T> {
-  readonly promise: Promise<T>;
-  readonly resolve: (value: T) => void;
-  readonly reject: (error: Error) => void;
-}
-
-/** Node 20 has no Promise.withResolvers. */
-function withResolvers<T>(): PromiseWithResolvers<T> {
-  let resolve: (value: T) => void = () => {};
-  let reject: (error: Error) => void = () => {};
-  const promise = new Promise<T>((yes, no) => {
-    resolve = yes;
-    reject = no;
-  });
-  return { promise, resolve, reject };
 }
 
 function toError(error: WireError): ClusterError {

@@ -6,7 +6,6 @@ import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { overlap } from "../../../shared/domain/volumes/folders.ts";
 import { sharesData, storagesOf, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { cached } from "../../../shared/util/cached.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { mountersNear } from "../../store/mounters.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasRun } from "../home.ts";
@@ -43,7 +42,7 @@ export function earlierRecordsIn(scene: Scene): (change: MountChange) => readonl
   const replaced: Replaced = {
     ids: new Set(services.map(({ id }) => id)),
     names: new Set(services.map(({ spec }) => spec.Name)),
-    byProgram: groupBy(services, programIn),
+    byProgram: Map.groupBy(services, programIn),
   };
   const stacks = new Map<string, StackRecords>();
   const readStack = (stack: string): StackRecords => {

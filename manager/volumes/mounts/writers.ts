@@ -15,7 +15,6 @@ import {
   writtenBy,
 } from "../../../shared/domain/volumes/storage.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import { mountersNear } from "../../store/mounters.ts";
 import { commonOwner } from "../../store/owners.ts";
@@ -121,7 +120,7 @@ export function twinWritersOf(tx: ReadTx): readonly TwinWriters[] {
   const writers = [...tx.all("service")]
     .filter((service) => writtenBy(service).length > 0 && isWriter(tx, service))
     .flatMap((service) => writtenBy(service).map((storage) => ({ service, storage })));
-  const groups = groupBy(
+  const groups = Map.groupBy(
     writers,
     ({ service, storage }) =>
       `${storage.device ?? storage.name} ${imageAndCommandOf(service.spec)}`,

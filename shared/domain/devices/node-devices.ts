@@ -1,6 +1,5 @@
 /** Tells from a node's report whether the node has the devices that a task asks for. */
 
-import { groupBy } from "../../util/group-by.ts";
 import type { NodeDevices, Task } from "../objects.ts";
 import type { FromLabels } from "../spec.ts";
 import { parseCdiName, parseDevicePath } from "./device-names.ts";
@@ -87,7 +86,7 @@ const NAMINGS: readonly RegExp[] = [
  * most devices counts. That may miss a device, but two tasks never get the same one.
  */
 export function distinctDevices(names: readonly string[]): readonly string[] {
-  const byVendor = groupBy(names.toSorted(), (name) => {
+  const byVendor = Map.groupBy(names.toSorted(), (name) => {
     const { vendor = "", deviceClass } = parseCdiName(name) ?? {};
     return `${vendor.split(".").slice(-2).join(".")}/${deviceClass}`;
   });
@@ -103,7 +102,7 @@ function oneNaming(names: readonly string[]): readonly string[] {
   const namingOf = (name: string): number => NAMINGS.findIndex((form) => form.test(idOf(name)));
   const hasParts = single.some((name) => namingOf(name) === 0 && idOf(name).includes(":"));
   const counted = single.filter((name) => !hasParts || (namingOf(name) === 0 && !isSplit(name)));
-  const groups = groupBy(counted, (name) => `${namingOf(name)} ${name.split("=")[0]}`);
+  const groups = Map.groupBy(counted, (name) => `${namingOf(name)} ${name.split("=")[0]}`);
   const ranked = [...groups].sort(
     ([a, one], [b, other]) =>
       other.length - one.length || a.charCodeAt(0) - b.charCodeAt(0) || a.length - b.length,

@@ -1,5 +1,4 @@
 /** Reads the moves, the copies and the teams' claims of volumes as any release stored them. */
-import { groupBy } from "../../util/group-by.ts";
 import type { OwnedVolume, VolumeCopy, VolumeMove } from "../objects.ts";
 import { ANY_MARKED } from "../volumes/volume-identity.ts";
 
@@ -20,7 +19,10 @@ export function withoutDiscarding(move: VolumeMove): VolumeMove {
 export function repeatedCopies(copies: readonly VolumeCopy[]): ReadonlySet<VolumeCopy> {
   const rank = ({ fate, isDisputed }: VolumeCopy): number => (isDisputed ? 0 : fate ? 1 : 2);
   const sorted = copies.toSorted((a, b) => rank(a) - rank(b));
-  const alike = groupBy(sorted, ({ volume, name, identity }) => `${volume} ${name} ${identity}`);
+  const alike = Map.groupBy(
+    sorted,
+    ({ volume, name, identity }) => `${volume} ${name} ${identity}`,
+  );
   return new Set([...alike.values()].flatMap((records) => records.slice(1)));
 }
 

@@ -1,5 +1,5 @@
 /** Only parsers create these types, so unchecked input never reaches a network rule. */
-declare function btoa(binary: string): string;
+
 declare const brand: unique symbol;
 type Branded<Base, Name extends string> = Base & { readonly [brand]: Name };
 
@@ -25,7 +25,7 @@ const WIREGUARD_KEY_BYTES = 32;
 
 export function parseWireguardKey(bytes: Uint8Array): WireguardKey | undefined {
   if (bytes.length !== WIREGUARD_KEY_BYTES) return undefined;
-  return btoa(String.fromCharCode(...bytes)) as WireguardKey;
+  return bytes.toBase64() as WireguardKey;
 }
 
 /** Lower case; labels of at most 63 characters, 253 in all. */

@@ -77,14 +77,11 @@ function fromBase36(digits: string): bigint {
 }
 
 const KEY_PREFIX = "SWMKEY-1-";
-// Shared code has no Buffer.
-declare function btoa(binary: string): string;
-declare function atob(base64: string): string;
 
 /** Empty when autolock is off. */
 export function formatUnlockKey(key: Uint8Array): string {
   if (key.length === 0) return "";
-  return KEY_PREFIX + btoa(String.fromCharCode(...key)).replace(/=+$/, "");
+  return KEY_PREFIX + key.toBase64({ omitPadding: true });
 }
 
 export function parseUnlockKey(text: string): Uint8Array {
@@ -100,7 +97,7 @@ export function parseUnlockKey(text: string): Uint8Array {
 
 function fromBase64(text: string): Uint8Array {
   try {
-    return Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+    return Uint8Array.fromBase64(text);
   } catch {
     return new Uint8Array();
   }

@@ -1,6 +1,5 @@
 /** What Skep has recently seen to work. Every text may come from a node, so show it as text. */
 
-import { groupBy } from "../../util/group-by.ts";
 import type { Subject } from "./problem.ts";
 
 /** The evidence that nodes gather. */
@@ -48,7 +47,7 @@ const MAX_NAMED = 4;
 
 /** Joins the items that differ only in their subject. The line has the greatest of their ages. */
 export function evidenceLines(items: readonly EvidenceItem[]): readonly EvidenceLine[] {
-  const groups = groupBy(items, ({ node, kind, state, detail, ageMs }) =>
+  const groups = Map.groupBy(items, ({ node, kind, state, detail, ageMs }) =>
     [node?.id, kind, state, ageMs === undefined, detail].join(" "),
   );
   return [...groups.values()].map((alike) => {

@@ -1,6 +1,5 @@
 /** Counts a service's replicas by slot, and says of each one that is not ready what it does instead. */
 
-import { groupBy } from "../../util/group-by.ts";
 import { nodeMeets } from "../specs/constraint.ts";
 import { awaitsMove, isHandover, isPredicate, isPull } from "../task-reasons/reason.ts";
 import { isTerminal } from "../task-state.ts";
@@ -75,7 +74,7 @@ export function replicasOf(
   nodeOf: NodeOf,
 ): Replicas {
   const isPerNode = service.mode.startsWith("global");
-  const slots = groupBy(tasks, (task) => (isPerNode ? task.node : String(task.slot)));
+  const slots = Map.groupBy(tasks, (task) => (isPerNode ? task.node : String(task.slot)));
   // Where one task should serve, the others are ready while one does and they could take over.
   const up = service.serve === "one" && tasks.filter((task) => isUp(task, nodeOf));
   const mustPass = up ? up.every(fails) : service.serve === "all";

@@ -1,5 +1,4 @@
 /** Finds the hosts on which a path decides whether a request meets a site's rules. */
-import { groupBy } from "../../util/group-by.ts";
 import type { HostName } from "./host-name.ts";
 import { ROOT_PATH } from "./route.ts";
 import type { SiteOrder } from "./sites-topic.ts";
@@ -14,7 +13,7 @@ export function sharedHostsOf(sites: readonly SiteOrder[]): ReadonlySet<HostName
   const routes = sites.flatMap((site) =>
     site.routes.map(({ host, path }) => ({ host, path, site })),
   );
-  const byHost = groupBy(routes, ({ host }) => host);
+  const byHost = Map.groupBy(routes, ({ host }) => host);
   for (const [host, own] of byHost) {
     const wildcard = host.replace(/^[^.]+/, "*") as HostName;
     const hasRoot = own.some(({ path }) => path === ROOT_PATH);

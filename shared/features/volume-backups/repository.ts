@@ -278,7 +278,7 @@ export function withoutSecrets(text: string, access: RepositoryAccess): string {
   const patterns = [...replacements.keys()]
     .sort((a, b) => b.length - a.length)
     .map((part) => {
-      const pattern = part.replace(/[\\^$.*+?()[\]{}|]/g, "\\$&");
+      const pattern = RegExp.escape(part);
       return part.length < 8 ? `(?<![a-zA-Z0-9])${pattern}(?![a-zA-Z0-9])` : pattern;
     });
   return text.replace(new RegExp(patterns.join("|"), "g"), (part) => replacements.get(part) ?? "");

@@ -31,20 +31,6 @@ let serverIdentity: TlsIdentity;
 let address: string;
 const channels: GrpcChannel[] = [];
 
-interface Deferred<T> {
-  readonly promise: Promise<T>;
-  readonly resolve: (value: T) => void;
-}
-
-/** Node 20 has no Promise.withResolvers. */
-function deferred<T>(): Deferred<T> {
-  let resolve: (value: T) => void = () => {};
-  const promise = new Promise<T>((given) => {
-    resolve = given;
-  });
-  return { promise, resolve };
-}
-
 async function certify(nodeId: string, role: NodeRole, by: KeyPair = root): Promise<KeyPair> {
   const { csrPem, keyPem } = await createSigningRequest();
   const who = { nodeId: nodeId as NodeId, role, clusterId: "c" as ClusterId };
@@ -89,7 +75,7 @@ afterEach(async () => {
 test("a server stops though a client's packets no longer arrive", async () => {
   const options = { identity: serverIdentity, authorize: () => undefined, log: silentLogger };
   const stopping = new GrpcServer({ ...options, keepaliveMs: 3_600_000 });
-  const called = deferred<void>();
+  const called = Promise.withResolvers<void>();
   stopping.unary(controlService.create, () => {
     called.resolve();
     return new Promise(() => {});
@@ -152,8 +138,8 @@ describe("errors", () => {
   });
 
   test("a cancelled call aborts the handler's signal", async () => {
-    const gone = deferred<unknown>();
-    const called = deferred<void>();
+    const gone = Promise.withResolvers<unknown>();
+    const called = Promise.withResolvers<void>();
     server.unary(controlService.create, (_request, { signal }) => {
       signal.addEventListener("abort", gone.resolve);
       called.resolve();
@@ -204,7 +190,7 @@ describe("errors", () => {
 
 describe("streams", () => {
   test("carry messages both ways and end on both sides", async () => {
-    const serverClosed = deferred<ClusterError | undefined>();
+    const serverClosed = Promise.withResolvers<ClusterError | undefined>();
     server.stream(dispatcherService.session, (stream) => {
       stream.onMessage(({ heartbeat }) =>
         stream.send({ heartbeatAck: { seq: Number(heartbeat?.seq) } }),
@@ -240,8 +226,8 @@ describe("streams", () => {
 
   test("tell the server when the client cancels or fails", async () => {
     for (const how of ["abort", "fail"] as const) {
-      const opened = deferred<void>();
-      const closed = deferred<ClusterError | undefined>();
+      const opened = Promise.withResolvers<void>();
+      const closed = Promise.withResolvers<ClusterError | undefined>();
       const one = new GrpcServer({
         identity: serverIdentity,
         authorize: () => undefined,
@@ -293,7 +279,7 @@ describe("streams", () => {
   });
 
   test("slow a sender down when the reader is slow", async () => {
-    const go = deferred<void>();
+    const go = Promise.withResolvers<void>();
     let received = 0;
     server.stream(dispatcherService.session, (stream) => {
       stream.onMessage(() => received++);
@@ -408,7 +394,7 @@ describe("byte streams", () => {
     /** Resolves when the call has ended. */
     readonly over: Promise<unknown>;
   }> {
-    const accepted = deferred<ByteStream>();
+    const accepted = Promise.withResolvers<ByteStream>();
     server.stream(taskStreamsService.open, (stream) => {
       const bytes = new ByteStream(stream, "server");
       stream.onMessage((chunk) => bytes.receive(chunk));

@@ -5,7 +5,6 @@
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { costOf, playDemand } from "../../features/autoscale/demand.ts";
 import { type ScaleWorld, scaling, startWorld } from "../../features/autoscale/world.ts";
 import { flag, type Values, whole } from "../../lib/options.ts";
@@ -141,7 +140,7 @@ async function simulations({ seeds }: Settings): Promise<void> {
   const rows: Record<string, object> = {};
   const outcomes = [];
   for (let seed = 1; seed <= seeds; seed++) outcomes.push(...(await playDemand(seed)).outcomes);
-  for (const [name, alike] of groupBy(outcomes, (one) => `${one.program}, load: ${one.load}`)) {
+  for (const [name, alike] of Map.groupBy(outcomes, (one) => `${one.program}, load: ${one.load}`)) {
     const cost = costOf({ seconds: alike.flatMap(({ seconds }) => seconds) });
     rows[name] = {
       "replica-seconds beyond the need": Math.round(cost.replicaSecondsBeyond / seeds),

@@ -39,7 +39,6 @@ export function daemon(site: Site): void {
   describe.skipIf(ON_SWARM)("log", () => log(site));
 }
 
-/** test/verify.ts runs these on the newest Node too. */
 function exec(site: Site): void {
   let container = "";
   beforeAll(async () => {

@@ -11,7 +11,6 @@ import { nodeMeets } from "../../../shared/domain/specs/constraint.ts";
 import { wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { servedSpec } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 
 export type Tx = Pick<ReadTx, "all" | "get" | "by">;
 
@@ -38,7 +37,7 @@ export function shortfallOf(
   const all = tx
     .by("task", "service", service.id)
     .filter((task) => task.desiredState !== "remove" && task.jobIteration === jobIteration);
-  const slots = groupBy(all, (task) => (isPerNode ? task.nodeId : String(task.slot)));
+  const slots = Map.groupBy(all, (task) => (isPerNode ? task.nodeId : String(task.slot)));
   const runs = (task: Task): boolean => isReady(tx, task) && isTrue(task);
   const isServed = (tasks: readonly Task[]): boolean =>
     tasks.some(runs) || isDone(tx, service, tasks);

@@ -1,7 +1,6 @@
 /** Lists a few nodes with their load. For many, it draws a cell each and lists those in trouble. */
 
 import type { JSX } from "preact";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { link } from "../../address-client.ts";
 import { nodePath, usageOf } from "../../cluster.ts";
 import { formatCount } from "../../format.ts";
@@ -62,7 +61,7 @@ function Cells({ rows }: { readonly rows: readonly NodeRow[] }): JSX.Element {
   const columns = Math.max(20, Math.ceil(Math.sqrt(rows.length * 2.5)));
   const cell = (i: number): string =>
     `M${(i % columns) * 10 + 3} ${Math.floor(i / columns) * 10 + 3}h4v4h-4z`;
-  const words = groupBy(rows, ({ word }) => word);
+  const words = Map.groupBy(rows, ({ word }) => word);
   return (
     <li class="stack">
       <svg

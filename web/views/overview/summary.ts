@@ -4,7 +4,6 @@ import type { Problem } from "../../../shared/domain/verdict/problem.ts";
 import { SERVICE_STATES } from "../../../shared/domain/verdict/verdict.ts";
 import type { LiveNode, LiveTask, TimelineEvent } from "../../../shared/features/live/protocol.ts";
 import { compareNames } from "../../../shared/util/compare-names.ts";
-import { groupBy } from "../../../shared/util/group-by.ts";
 import { type NodeState, nodeState } from "../../node-state.ts";
 import { type ServiceRow, type Tone, worstTone } from "../../service-state.ts";
 import { markOf } from "../../task-marks.ts";
@@ -55,8 +54,8 @@ function worstFirst<T extends { readonly tone: Tone }>(rows: T[], nameOf: (row: 
 
 export function summaryOf({ nodes, services, tasks, problems }: ClusterView): Summary {
   const rows = worstFirst([...services], ({ service }) => service.name);
-  const stacks = [...groupBy(rows, ({ service }) => service.stack ?? "")].map(stackRow);
-  const running = groupBy(
+  const stacks = [...Map.groupBy(rows, ({ service }) => service.stack ?? "")].map(stackRow);
+  const running = Map.groupBy(
     tasks.filter((task) => markOf(task) === "running"),
     ({ node }) => node,
   );

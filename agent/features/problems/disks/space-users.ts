@@ -3,7 +3,6 @@
 import { parseCopyName } from "../../../../shared/domain/volumes/copy-names.ts";
 import { isAtOrIn, overlap } from "../../../../shared/domain/volumes/folders.ts";
 import { largestUsers, type SpaceUser } from "../../../../shared/features/problems/space-users.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 
 export interface ListedContainer {
   readonly Id: string;
@@ -112,12 +111,19 @@ function byService(
   containers: readonly ListedContainer[],
   bytesOf: (container: ListedContainer) => number,
 ): readonly (Pick<SpaceUser, "bytes" | "serviceId" | "name"> & { readonly id: string })[] {
-  return [...groupBy(containers, (one) => serviceOf(one) || one.Id).values()].flatMap((group) => {
-    const [largest] = group.toSorted((a, b) => bytesOf(b) - bytesOf(a));
-    if (largest === undefined) return [];
-    const name = largest.Names?.[0]?.replace(/^\//, "") ?? largest.Id;
-    return { id: largest.Id, name, serviceId: serviceOf(largest), bytes: sum(group.map(bytesOf)) };
-  });
+  return [...Map.groupBy(containers, (one) => serviceOf(one) || one.Id).values()].flatMap(
+    (group) => {
+      const [largest] = group.toSorted((a, b) => bytesOf(b) - bytesOf(a));
+      if (largest === undefined) return [];
+      const name = largest.Names?.[0]?.replace(/^\//, "") ?? largest.Id;
+      return {
+        id: largest.Id,
+        name,
+        serviceId: serviceOf(largest),
+        bytes: sum(group.map(bytesOf)),
+      };
+    },
+  );
 }
 
 /** Some versions of Podman leave `LayersSize` at 0. */

@@ -7,7 +7,6 @@ import {
 } from "../../../../shared/features/problems/mounts-topic.ts";
 import type { Timer } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
 import { awaitAnswer } from "../../../paths/look-driver.ts";
@@ -76,7 +75,7 @@ export class MountCheck {
     this.#ofTasks = ofTasks;
     const uses = [...ofTasks].flatMap(([task, all]) => all.map((one) => ({ ...one, task })));
     const before = this.#uses;
-    this.#uses = groupBy(uses, ({ device }) => device);
+    this.#uses = Map.groupBy(uses, ({ device }) => device);
     for (const [device, state] of this.#faults) this.#tell(device, state);
     for (const [device, [use]] of this.#uses) {
       if (use !== undefined && !this.#asked.has(device)) void this.#ask(use, !before.has(device));

@@ -1,5 +1,4 @@
 /** Follows a task's attempts to connect to one destination, through samples of its socket tables. */
-import { groupBy } from "../../../../shared/util/group-by.ts";
 
 export interface Socket {
   /** The address and port in the table's own notation, like `remote`. */
@@ -33,7 +32,7 @@ export function socketsByRemote(tables: string): ReadonlyMap<string, readonly So
       retransmissions: Number.parseInt(count, 16),
     }),
   );
-  return groupBy(sockets, ({ remote }) => remote);
+  return Map.groupBy(sockets, ({ remote }) => remote);
 }
 
 /** Returns undefined if there is no reason to look at the destination again. */

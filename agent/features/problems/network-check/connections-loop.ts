@@ -2,7 +2,6 @@
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
 import { UNANSWERED } from "../../../../shared/features/problems/network-causes.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import type { NetworkModel } from "../../../network/model.ts";
 import { addressesOf } from "../../../sockets/listening-ports.ts";
@@ -63,7 +62,7 @@ export class Connections {
 
   async #findSuspects(tasks: readonly LocalTask[]): Promise<void> {
     // The ingress network keeps its tasks apart on purpose.
-    const callers = groupBy(
+    const callers = Map.groupBy(
       tasks.filter(({ overlay }) => !overlay.ingress),
       ({ pid }) => pid,
     );

@@ -1,7 +1,6 @@
 /** Turns what this node knows of its own networks into the results of the probe `network`. */
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
 import type { NetworkCause } from "../../../../shared/features/problems/network-causes.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { AskedFact } from "../../../network/doctor/containers.ts";
 import type { RouteView } from "../../../network/kernel/commands/links.ts";
 import type { OverlayPlan } from "../../../network/kernel/overlay/plan-overlay.ts";
@@ -127,7 +126,7 @@ export function resultsOf(
       unobserved === undefined ? { state: "ok" } : { state: "not-checked", detail: unobserved },
     );
   }
-  for (const [cause, alike] of groupBy(faults, (fault) => fault.cause)) {
+  for (const [cause, alike] of Map.groupBy(faults, (fault) => fault.cause)) {
     const details = [...new Set(alike.map(({ detail }) => detail))].sort();
     const more = details.length - DETAILS_PER_RESULT;
     const shown = [

@@ -1,7 +1,6 @@
 /** Reads the kernel's devices from `ip -json`. */
 
 import { type MacAddress, parseMac } from "../../../../shared/domain/network/mac.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { type IpAddress, parseIpAddress } from "../../../../shared/util/ip.ts";
 import {
   type OverlayPlan,
@@ -99,8 +98,8 @@ export const groupEntries = (
   forwards: readonly ForwardView[],
   neighbours: readonly NeighbourView[],
 ): SeenEntries => ({
-  forwards: groupBy(forwards, ({ ifname }) => ifname),
-  neighbours: groupBy(neighbours, ({ dev }) => dev),
+  forwards: Map.groupBy(forwards, ({ ifname }) => ifname),
+  neighbours: Map.groupBy(neighbours, ({ dev }) => dev),
 });
 
 export function entriesThere(

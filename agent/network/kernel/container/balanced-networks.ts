@@ -1,6 +1,5 @@
 /** Splits a topology by network, so that a container's plan costs only what its own networks have. */
 
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { cachedByObject } from "../mesh/mesh-ports.ts";
 import { type Topology, type TopologyMember, virtualIpsOn } from "../topology.ts";
 
@@ -29,8 +28,8 @@ function backendsOf(members: readonly TopologyMember[]): readonly TopologyMember
 }
 
 const byNetwork = cachedByObject((topology: Topology): ReadonlyMap<string, BalancedNetwork> => {
-  const ready = groupBy(backendsOf(topology.members), ({ networkId }) => networkId);
-  const virtual = groupBy(
+  const ready = Map.groupBy(backendsOf(topology.members), ({ networkId }) => networkId);
+  const virtual = Map.groupBy(
     topology.services.flatMap((service) => service.virtualIps.map((ip) => ({ ...ip, service }))),
     ({ networkId }) => networkId,
   );

@@ -4,7 +4,6 @@
  */
 
 import { STICKY_LABEL } from "../../../../shared/domain/network/labels.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import {
@@ -54,7 +53,7 @@ export function planVirtual(
 ): VirtualPlan {
   const balancer = new Balancer(before.slots, salt);
   const ready = topology.members.filter((one) => one.ready && networkIds.has(one.networkId));
-  const backends = groupBy(ready, (one) => `${one.serviceId}/${one.networkId}`);
+  const backends = Map.groupBy(ready, (one) => `${one.serviceId}/${one.networkId}`);
   const virtualIps = topology.services.flatMap((service) =>
     service.virtualIps
       .filter(({ networkId }) => networkIds.has(networkId))

@@ -4,7 +4,6 @@ import type { BindAddress } from "../../../../shared/domain/network/bind-address
 import { ADDRESS_LABEL } from "../../../../shared/domain/network/labels.ts";
 import { rangesOf } from "../../../../shared/domain/specs/port-ranges.ts";
 import { cached } from "../../../../shared/util/cached.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { type IpAddress, parseIp, parseIpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, joined } from "../commands/command-text.ts";
 import type { PublishedPort, Topology, TopologyService } from "../topology.ts";
@@ -74,7 +73,7 @@ function byProtocol(
       name: `${port.publishedPort}/${port.protocol}${where}`,
       ...(address !== undefined && { address }),
     }));
-  return [...groupBy(published, ({ protocol }) => protocol).values()].flatMap(asGroups);
+  return [...Map.groupBy(published, ({ protocol }) => protocol).values()].flatMap(asGroups);
 }
 
 /**

@@ -7,7 +7,6 @@
  * hook, so root reaches every port of its tasks. plan-local-users.ts limits the other users.
  */
 
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { eachFamily, FAMILIES, familyOf, WORDS } from "../nft/families.ts";
@@ -45,7 +44,7 @@ export function planAdmission(
   networkHost: string,
 ): Pick<NftTable, "sets" | "chains"> {
   if (ingress?.closed !== true) return { sets: new Map(), chains: new Map() };
-  const own = groupBy(
+  const own = Map.groupBy(
     members.filter((one) => one.overlayId === ingress.id && one.networkHost === networkHost),
     ({ serviceId }) => serviceId,
   );
@@ -135,7 +134,7 @@ function planService(service: TopologyService, tasks: readonly TopologyMember[])
 const acceptPublished = cachedByObject(({ ports, boundPorts = [] }: TopologyService) => {
   const all = [...ports, ...boundPorts.flatMap((bound) => bound.ports)];
   const ofMesh = all.filter(({ publishMode }) => publishMode === "ingress");
-  return [...groupBy(ofMesh, ({ protocol }) => protocol)].map(
+  return [...Map.groupBy(ofMesh, ({ protocol }) => protocol)].map(
     ([protocol, alike]) =>
       cmd`${protocol} dport ${setOf(alike.map(({ targetPort }) => targetPort))} accept`,
   );

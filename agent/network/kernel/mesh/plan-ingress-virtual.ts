@@ -6,7 +6,6 @@
  * A closed network has only the targets of published ports, so the mesh's maps of backends serve.
  */
 
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { type CommandText, cmd, identifier } from "../commands/command-text.ts";
 import { eachFamily, FAMILIES, familyOf, WORDS } from "../nft/families.ts";
 import { type NftChain, type NftSet, type NftTable, nftMap } from "../nft/nft-table.ts";
@@ -66,7 +65,9 @@ export function planIngressVirtual(
   const chains = new Map<CommandText, NftChain>();
   if (ingress?.closed !== true) return { sets, chains };
   // No other task may reach a bound port's task: see plan-bound.ts.
-  const services = [...groupBy(served, ({ service }) => service)].filter(([one]) => !isBound(one));
+  const services = [...Map.groupBy(served, ({ service }) => service)].filter(
+    ([one]) => !isBound(one),
+  );
   for (const [map, kind] of [
     ["virtual", "toTargets"],
     ["zoned", "zones"],

@@ -6,7 +6,6 @@
  */
 
 import { CLIENT_IP_LABEL } from "../../../../shared/domain/network/labels.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { IpAddress } from "../../../../shared/util/ip.ts";
 import { type CommandText, cmd } from "../commands/command-text.ts";
 import { renewalSets } from "../connections/plan-renewal.ts";
@@ -148,7 +147,7 @@ function openPorts(
   ready: readonly TopologyMember[],
   balancer: Balancer,
 ): readonly OpenPorts[] {
-  const backends = groupBy(ready, ({ serviceId }) => serviceId);
+  const backends = Map.groupBy(ready, ({ serviceId }) => serviceId);
   // INVARIANT: a port is in one group, even if two services claim it. The maps' parts need that.
   const isFree = (port: MeshPort): boolean =>
     !taken.has(port.name) && listed.ports.get(port.name) === port;

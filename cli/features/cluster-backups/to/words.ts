@@ -2,7 +2,6 @@
 import type { NodeTest, PlaceTest } from "../../../../shared/features/backup-places/place-test.ts";
 import type { ScheduleChange } from "../../../../shared/features/cluster-backups/schedule-report.ts";
 import { fingerprintsOf } from "../../../../shared/node/ssh-keys.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { joinLines } from "../../../base/output.ts";
 
@@ -53,7 +52,7 @@ export function keyStep({ Nodes, PublicKey }: PlaceTest, place: string): string 
 export function failureText({ Nodes }: PlaceTest): string {
   if (Nodes[0]?.Fault === "password") return OTHER_PASSWORD;
   const failed = Nodes.filter(({ State }) => State === "failed");
-  const lines = [...groupBy(failed, ({ Reason }) => Reason)].map(
+  const lines = [...Map.groupBy(failed, ({ Reason }) => Reason)].map(
     ([reason, nodes]) => `  ${escapedLine(`${namesOf(nodes)}: ${reason}`)}`,
   );
   const isPartial = Nodes.some(({ State }) => State === "passed");

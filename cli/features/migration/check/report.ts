@@ -1,5 +1,4 @@
 /** Puts together what `skep migrate check` says. `--json` prints the report as it is. */
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { ConnectedNode } from "../nodes-driver.ts";
 import type { Choice } from "../swarm/choice.ts";
 import { groupsOf } from "../swarm/groups.ts";
@@ -77,7 +76,7 @@ export function reportOf(facts: CheckFacts): CheckReport {
     (Spec.TaskTemplate?.ContainerSpec?.Secrets ?? []).some(({ SecretID }) =>
       unread.some(({ ID }) => ID === SecretID),
     );
-  const stacks = [...groupBy(swarm.services, (service) => stackOf(service) ?? "")];
+  const stacks = [...Map.groupBy(swarm.services, (service) => stackOf(service) ?? "")];
   return {
     nodes: swarm.nodes.map((node) => ({
       hostname: hostnameOf(node),

@@ -7,7 +7,6 @@ import { shownName, titleOf } from "../../../../shared/domain/volumes/folders.ts
 import { isKept, mountsOf, withKeptMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
 import type { FoundHome } from "../../../../shared/features/migration/api.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { type Facts, type Member, type NodeFacts, nodeOf } from "./facts.ts";
 import { faultOfHome, holdersOf, homeOf, hostnamesOf, lastNodeOf, storesOf } from "./homes.ts";
 import { withoutKeptVolumes } from "./kept-volumes.ts";
@@ -79,7 +78,7 @@ function usesOf(facts: Facts, movers: readonly Mover[]): readonly Use[] {
 
 /** For each volume, the nodes on which the Swarm uses it. */
 function placesOf(facts: Facts, movers: readonly Mover[]): readonly VolumePlaces[] {
-  return [...groupBy(usesOf(facts, movers), ({ name }) => name)].map(([name, own]) => {
+  return [...Map.groupBy(usesOf(facts, movers), ({ name }) => name)].map(([name, own]) => {
     const places = own.map((use) => `${use.member.name} on ${hostnamesOf(use.nodes)}`);
     const nodes = [...new Set(own.flatMap((use) => use.nodes))];
     return { name, nodes, where: [...new Set(places)].join(", ") };

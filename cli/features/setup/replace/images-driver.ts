@@ -1,7 +1,6 @@
 /** Finds the images that are lost with a node that is down. That node can't list them any more. */
 
 import { isHostImage } from "../../../../shared/domain/images/host-image.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { CliError } from "../../../base/exit.ts";
 import type { CliContext } from "../../../context/context.ts";
 import { engineOfNode } from "../../migration/nodes-driver.ts";
@@ -14,7 +13,7 @@ export async function readLostImages(
   { api, signal }: CliContext,
   facts: ClusterFacts,
 ): Promise<readonly LeftData[]> {
-  const users = groupBy(
+  const users = Map.groupBy(
     servicesOn(facts),
     ({ Spec }) => Spec.TaskTemplate?.ContainerSpec?.Image ?? "",
   );

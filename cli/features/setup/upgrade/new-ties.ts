@@ -14,7 +14,6 @@ import {
 } from "../../../../shared/domain/volumes/local-volumes.ts";
 import { mayTie, plainFoldersOf } from "../../../../shared/domain/volumes/plain-folders.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
 import { table } from "../../../base/output.ts";
 import type { Cluster } from "./plan.ts";
@@ -46,7 +45,7 @@ export function candidatesIn(
   policy: string,
   notLocal: readonly string[],
 ): readonly Candidate[] {
-  const placed = groupBy(
+  const placed = Map.groupBy(
     tasks.filter(({ NodeID }) => NodeID),
     ({ ServiceID }) => ServiceID,
   );

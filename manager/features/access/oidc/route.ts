@@ -14,7 +14,6 @@ import {
   string,
 } from "../../../../shared/util/document.ts";
 import { ClusterError } from "../../../../shared/util/errors.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import { timestamp } from "../../../api/json.ts";
 import { type Denial, type HandlerOf, json, type Route, read } from "../../../api/route.ts";
@@ -82,7 +81,7 @@ async function verifyFor(
   issuer: string,
   now: Instant,
 ): Promise<Verified> {
-  const groups = [...groupBy(all, ({ trust }) => trust.caPem ?? "")];
+  const groups = [...Map.groupBy(all, ({ trust }) => trust.caPem ?? "")];
   const results = await Promise.allSettled(
     groups.map(async ([caPem, logins]) => ({
       claims: await verifyToken(token, { issuer, ...(caPem !== "" && { caPem }) }, now),

@@ -11,7 +11,6 @@ import {
   show,
   string,
 } from "../../../../shared/util/document.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { readCertificates } from "../../sites/certificates/pem-bundle.ts";
 
 export type Claims = Readonly<Record<string, unknown>>;
@@ -112,7 +111,7 @@ function parseRoots(text: string): string {
 }
 
 function valuesByName(claims: readonly string[]): ReadonlyMap<string, readonly string[]> {
-  const groups = groupBy(claims, (claim) => claim.slice(0, claim.indexOf("=")));
+  const groups = Map.groupBy(claims, (claim) => claim.slice(0, claim.indexOf("=")));
   return new Map(
     [...groups].map(([name, alike]) => [name, alike.map((one) => one.slice(name.length + 1))]),
   );

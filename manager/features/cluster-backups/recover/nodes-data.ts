@@ -18,7 +18,6 @@ import { isSystemPath } from "../../../../shared/domain/volumes/system-paths.ts"
 import type { UnsavedMount } from "../../../../shared/features/cluster-backups/recovery.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { plainPath } from "../../../../shared/util/plain-path.ts";
 import type { State } from "../../../store/state.ts";
 import { onlyCluster } from "../../../store/the-cluster.ts";
@@ -44,7 +43,7 @@ export function mountersOf(tx: ReadTx): ReadonlyMap<string, readonly Mounter[]> 
   for (const service of tx.all("service")) {
     const spec = withPlainVolumes(service.spec);
     if (mountsOf(spec).length === 0) continue;
-    const slots = groupBy(tx.by("task", "service", service.id), ({ slot }) => slot);
+    const slots = Map.groupBy(tx.by("task", "service", service.id), ({ slot }) => slot);
     for (const slot of slots.size === 0 ? [1] : slots.keys()) {
       for (const { name } of trackedVolumesOf({ id: service.id, spec }, slot, ties))
         cached(mounters, name, () => []).push({ service, slot, tasks: slots.get(slot) ?? [] });

@@ -4,7 +4,6 @@ import { onSystem } from "../../../../shared/domain/advice.ts";
 import type { Node, Service } from "../../../../shared/domain/objects.ts";
 import { UNANSWERED } from "../../../../shared/features/problems/network-causes.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import {
   type Finding,
@@ -34,7 +33,7 @@ export function checkConnections(scene: Scene, board: EvidenceBoard): readonly F
     .failuresOf("network")
     .filter(({ cause }) => cause === UNANSWERED)
     .flatMap((result) => callsOf(scene, result));
-  return [...groupBy(calls, ({ service }) => `network ${UNANSWERED} ${service.id}`)]
+  return [...Map.groupBy(calls, ({ service }) => `network ${UNANSWERED} ${service.id}`)]
     .filter(([key]) => scene.hasLasted("network", key, GRACE_MS))
     .flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []);
 }

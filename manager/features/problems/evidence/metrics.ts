@@ -1,14 +1,13 @@
 /** Turns the evidence into metrics: a few series for each node, however many sites there are. */
 
 import type { EvidenceItem } from "../../../../shared/domain/verdict/evidence.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { gauge, type MetricFamily, type Sample } from "../../../../shared/util/metrics.ts";
 
 export function evidenceFamilies(items: readonly EvidenceItem[]): readonly MetricFamily[] {
   const oks: Sample[] = [];
   const ages: Sample[] = [];
   const checked = items.filter(({ state }) => state !== "not-checked");
-  for (const alike of groupBy(checked, ({ node, kind }) => `${node?.id} ${kind}`).values()) {
+  for (const alike of Map.groupBy(checked, ({ node, kind }) => `${node?.id} ${kind}`).values()) {
     const { kind, node } = alike[0] as EvidenceItem;
     const labels = { kind, ...(node && { checked_by: node.name, checked_by_id: node.id }) };
     oks.push({ labels, value: Number(alike.every(({ state }) => state === "ok")) });

@@ -3,7 +3,6 @@
 import type { Node } from "../../../../shared/domain/objects.ts";
 import type { Notice, Subject } from "../../../../shared/domain/verdict/problem.ts";
 import { UNANSWERED } from "../../../../shared/features/problems/network-causes.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import {
   type Finding,
   newFinding,
@@ -41,11 +40,11 @@ export function checkNetworks(scene: Scene, board: EvidenceBoard): readonly (Fin
       const services = isHarmful(cause) ? use.onNode(node, about).map(serviceSubject) : [];
       return { key, node, cause, detail, about, services };
     });
-  const harmful = groupBy(
+  const harmful = Map.groupBy(
     faults.filter(({ services }) => services.length > 0),
     ({ cause }) => cause,
   );
-  const harmless = groupBy(
+  const harmless = Map.groupBy(
     faults.filter(({ services }) => services.length === 0),
     ({ detail }) => detail,
   );

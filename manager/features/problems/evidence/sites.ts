@@ -18,7 +18,6 @@ import {
 } from "../../../../shared/features/sites/reach.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { ServiceId, TaskId } from "../../../../shared/util/ids.ts";
 import {
   type Finding,
@@ -73,11 +72,11 @@ export function checkSites(scene: Scene, board: EvidenceBoard): readonly (Findin
   const results = [...board.probesOf("site").values()].flatMap((probe) =>
     cached(withCause, probe, () => [...probe.results.values()].filter(({ cause }) => cause)),
   );
-  const complaints = [...groupBy(results, ({ subject }) => subject)].flatMap(
+  const complaints = [...Map.groupBy(results, ({ subject }) => subject)].flatMap(
     ([id, own]) => worstComplaint(scene, board, id as ServiceId, own) ?? [],
   );
   const isFailure = ({ cause }: Complaint): boolean => SITE_FAILURES.some((one) => one === cause);
-  const failures = groupBy(complaints.filter(isFailure), (one) => keyOf(scene, one));
+  const failures = Map.groupBy(complaints.filter(isFailure), (one) => keyOf(scene, one));
   return [
     ...[...failures].flatMap(([key, alike]) => findingOf(scene, key, alike) ?? []),
     ...complaints.filter((one) => !isFailure(one)).map((one) => noticeOf(scene, one)),

@@ -6,7 +6,6 @@ import type { Node } from "../../../../shared/domain/objects.ts";
 import { isOnNode, isWanted } from "../../../../shared/domain/task-state.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { plainLine } from "../../../../shared/util/plain-text.ts";
 import {
   type Finding,
@@ -78,7 +77,7 @@ export function versionFindings(scene: Scene): readonly Finding[] {
   const versionOf = ({ description }: Node): string =>
     plainLine(description?.skepVersion ?? "", MAX_VERSION);
   const known = nodes.filter((node) => node.status.state !== "down" && versionOf(node) !== "");
-  const versions = [...groupBy(known, versionOf)].sort(([a], [b]) => compareNames(b, a));
+  const versions = [...Map.groupBy(known, versionOf)].sort(([a], [b]) => compareNames(b, a));
   const behind = versions.slice(1).flatMap(([, alike]) => alike);
   if (behind.length === 0) return [];
   if (!behind.map(({ id }) => scene.hasLasted("mixed-versions", id, VERSIONS_MS)).includes(true)) {

@@ -2,7 +2,6 @@
 
 import type { Consequence, ProblemKind } from "../../../../shared/domain/verdict/problem.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import {
   type Finding,
   keyFor,
@@ -40,14 +39,14 @@ function nameOf({ service }: CheckedService): string {
 export function serviceFindings(scene: EvidenceScene, all: readonly CheckedService[]): Finding[] {
   const relevant = all.filter((one) => isTroubled(one) || isWaiting(one.service));
   const byName = new Map(relevant.map((one) => [nameKey(nameOf(one)), one]));
-  const followers = groupBy(relevant, (one) => awaitedBy(scene.tx, one, byName));
+  const followers = Map.groupBy(relevant, (one) => awaitedBy(scene.tx, one, byName));
   const ready = (followers.get(undefined) ?? []).filter(isTroubled).filter((one) => {
     const { service, trouble } = one;
     if (trouble.witness === undefined || scene.outputs.has(trouble.witness)) return true;
     const isOpen = scene.keyOf(service.id) !== undefined;
     return isOpen || scene.hasLasted(trouble.kind, service.id, OUTPUT_MS);
   });
-  return [...groupBy(ready, (one) => keyOf(scene, one))].map(([key, members]) => {
+  return [...Map.groupBy(ready, (one) => keyOf(scene, one))].map(([key, members]) => {
     const waiting = members.flatMap((one) => followers.get(one) ?? []);
     return findingOf(scene, key, members, waiting);
   });
@@ -62,7 +61,7 @@ export function waitersOf(
   const waits = all
     .filter((one) => isWaiting(one.service) && !isTroubled(one))
     .flatMap((one) => awaitedOf(tx, one.service).map(({ service }) => ({ one, service })));
-  const byAwaited = groupBy(waits, ({ service }) => nameKey(service));
+  const byAwaited = Map.groupBy(waits, ({ service }) => nameKey(service));
   const reached = new Set(short);
   for (const awaited of reached)
     for (const { one } of byAwaited.get(nameKey(nameOf(awaited))) ?? []) reached.add(one);

@@ -9,7 +9,6 @@ import { isPerNode } from "../../../../shared/domain/specs/service-mode.ts";
 import { isOnNode, isTerminal, isWanted } from "../../../../shared/domain/task-state.ts";
 import { awaitedBy } from "../../../../shared/domain/verdict/facts.ts";
 import { cached } from "../../../../shared/util/cached.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import {
   type NodeId,
   type ServiceId,
@@ -269,7 +268,7 @@ function setStreak(tasks: ServiceTasks, slot: string, streak: Streak | undefined
 /** Each slot's tasks, oldest first. */
 function slotsIn(tx: ReadTx, id: ServiceId): ReadonlyMap<string, readonly Task[]> {
   const spec = tx.get("service", id)?.spec ?? {};
-  const slots = groupBy(tx.by("task", "service", id), (task) => slotOf(task, spec));
+  const slots = Map.groupBy(tx.by("task", "service", id), (task) => slotOf(task, spec));
   return new Map([...slots].map(([slot, tasks]) => [slot, tasks.toSorted(byAge)]));
 }
 

@@ -12,7 +12,6 @@ import {
   tcpPortsIn,
 } from "../../../../shared/features/problems/ports-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import {
   type Finding,
   newFinding,
@@ -41,7 +40,7 @@ const START_MS = 60_000;
 export function closedPortFindings(scene: Scene, verdicts: Verdicts): readonly Finding[] {
   const { tx } = scene;
   const closed = taskReportsIn(scene, CLOSED_PORTS).filter((report) => isClosed(scene, report));
-  return [...groupBy(closed, ({ task }) => task.serviceId)].flatMap(([id, alike]) => {
+  return [...Map.groupBy(closed, ({ task }) => task.serviceId)].flatMap(([id, alike]) => {
     const service = tx.get("service", id);
     const isServer = service && verdicts.standingOf(tx, service).facts.role === "server";
     const tasks = alike.map(({ task }) => task);

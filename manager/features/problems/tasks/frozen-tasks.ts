@@ -7,7 +7,6 @@ import { isWanted } from "../../../../shared/domain/task-state.ts";
 import type { FrozenTask } from "../../../../shared/features/problems/frozen-topic.ts";
 import { FROZEN_TASKS_TOPIC } from "../../../../shared/features/problems/frozen-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import {
   type Finding,
   newFinding,
@@ -38,7 +37,7 @@ export function frozenTaskFindings(scene: Scene): readonly Finding[] {
     const graceMs = how ? FROZEN_MS : Number.POSITIVE_INFINITY;
     return how !== "held" && isWanted(task) && hasLasted("frozen-tasks", task.id, graceMs);
   });
-  return [...groupBy(frozen, ({ task }) => task.serviceId)].flatMap(([id, alike]) => {
+  return [...Map.groupBy(frozen, ({ task }) => task.serviceId)].flatMap(([id, alike]) => {
     const [service, first] = [tx.get("service", id), alike[0]];
     return service && first ? findingOf(scene, service, first, alike) : [];
   });

@@ -11,7 +11,6 @@ import { portOf } from "../../../../shared/domain/specs/published-ports.ts";
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import type { Ipv4Only } from "../../../../shared/features/problems/ports-topic.ts";
 import { IPV4_ONLY_TOPIC } from "../../../../shared/features/problems/ports-topic.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { formatIp } from "../../../../shared/util/ip.ts";
 import { ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
 import { type NodeReports, nodeReports, taskReportsIn } from "../../../checks/node-reports.ts";
@@ -20,7 +19,7 @@ import { namesOf } from "../../../checks/wording.ts";
 export const IPV4_ONLY: NodeReports<Ipv4Only> = nodeReports(IPV4_ONLY_TOPIC);
 
 export function ipv4OnlyNotices(scene: Scene): readonly Notice[] {
-  const byService = groupBy(taskReportsIn(scene, IPV4_ONLY), ({ task }) => task.serviceId);
+  const byService = Map.groupBy(taskReportsIn(scene, IPV4_ONLY), ({ task }) => task.serviceId);
   return [...byService].flatMap(([id, reports]) => {
     const service = scene.tx.get("service", id);
     const reported = new Set(reports.flatMap((report) => report.ports));

@@ -8,7 +8,6 @@ import type { OomKills } from "../../../../shared/domain/tasks/oom-topic.ts";
 import { OOM_KILLS_TOPIC } from "../../../../shared/domain/tasks/oom-topic.ts";
 import { slotName } from "../../../../shared/domain/tasks/task-name.ts";
 import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { formatBytes } from "../../../../shared/util/size.ts";
 import { nodeSubject, ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
 import {
@@ -26,7 +25,7 @@ export const OOM_KILLS: NodeReports<OomKills> = nodeReports(OOM_KILLS_TOPIC);
 export function oomKillNotices(scene: Scene): readonly Notice[] {
   const { tx } = scene;
   const all = taskReportsIn(scene, OOM_KILLS);
-  return [...groupBy(all, ({ task }) => task.serviceId)].flatMap(([id, kills]) => {
+  return [...Map.groupBy(all, ({ task }) => task.serviceId)].flatMap(([id, kills]) => {
     const service = tx.get("service", id);
     return service === undefined ? [] : noticeOf(tx, service, kills);
   });

@@ -9,7 +9,6 @@ import type { FaultyMount } from "../../../../shared/features/problems/mounts-to
 import { SILENT_MOUNTS_TOPIC } from "../../../../shared/features/problems/mounts-topic.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import type { NodeId } from "../../../../shared/util/ids.ts";
 import {
   type Finding,
@@ -50,7 +49,7 @@ export function checkTheMount(node: Subject | undefined): NextStep {
 export function withSilentMounts(scene: Scene, found: readonly Finding[]): readonly Finding[] {
   const byKey = new Map(found.map((one) => [one.key, one]));
   for (const [nodeId, mounts] of scene.views.read(SILENT_MOUNTS) ?? []) {
-    for (const [path, alike] of groupBy([...mounts.values()], (one) => one.path)) {
+    for (const [path, alike] of Map.groupBy([...mounts.values()], (one) => one.path)) {
       const tasks = alike
         .flatMap((one) => one.tasks)
         .flatMap((id) => scene.tx.get("task", id) ?? [])

@@ -4,7 +4,6 @@ import { isEdge } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import type { CertificateStatus } from "../../../../shared/features/sites/certificate-report.ts";
 import { formatMinute } from "../../../../shared/util/clock.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { DAY_MS } from "../../../../shared/util/time-units.ts";
 import { type Finding, keyFor, newFinding, ownedBy, type Scene } from "../../../checks/finding.ts";
 import { gistOf, hashOf, namesOf, sentence } from "../../../checks/wording.ts";
@@ -41,7 +40,7 @@ export function findingsAmong(
     const isJustOld = Problem === undefined || Problem === renewAdvice(Secret);
     return { host, status, reason: isJustOld ? ends : Problem, owner: ownerOfHost(scene.tx, host) };
   });
-  const groups = groupBy(troubled, ({ host, status, reason, owner }) =>
+  const groups = Map.groupBy(troubled, ({ host, status, reason, owner }) =>
     keyFor(owner, `${status.State} ${gistOf(reason.replaceAll(host, ""))}`),
   );
   return [...groups].flatMap(([gist, alike]) => {

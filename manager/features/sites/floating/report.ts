@@ -7,7 +7,6 @@ import {
 } from "../../../../shared/features/sites/floating/address-report.ts";
 import type { HolderReport } from "../../../../shared/features/sites/floating/addresses-topic.ts";
 import { compareNames } from "../../../../shared/util/compare-names.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { sitesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
@@ -58,7 +57,7 @@ function holderProblems(Edges: readonly HolderStatus[], hasSites: boolean): read
 /** Returns one sentence for all edges with the same problem. */
 export function edgeProblems(edges: readonly HolderStatus[]): readonly string[] {
   const troubled = edges.filter(({ Problem }) => Problem !== "");
-  return [...groupBy(troubled, ({ Problem }) => Problem)].map(
+  return [...Map.groupBy(troubled, ({ Problem }) => Problem)].map(
     ([problem, alike]) => `on ${alike.map(({ Node }) => Node).join(", ")}: ${problem}`,
   );
 }

@@ -10,7 +10,6 @@ import { boundFolderOf } from "../../../../shared/domain/volumes/local-volumes.t
 import type { ChangedMount } from "../../../../shared/features/problems/changed-storage-topic.ts";
 import { CHANGED_STORAGE_TOPIC } from "../../../../shared/features/problems/changed-storage-topic.ts";
 import { inOrder, sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import {
   type Finding,
   newFinding,
@@ -120,7 +119,7 @@ export function byService<Report extends Reported, Result>(
   changes: readonly Report[],
   describe: (first: Report, all: readonly Report[]) => Result,
 ): readonly Result[] {
-  const groups = [...groupBy(changes, ({ service }) => service.id).values()];
+  const groups = [...Map.groupBy(changes, ({ service }) => service.id).values()];
   return groups.flatMap((all) => (all[0] === undefined ? [] : [describe(all[0], all)]));
 }
 

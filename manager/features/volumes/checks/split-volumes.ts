@@ -10,7 +10,6 @@ import type { Notice } from "../../../../shared/domain/verdict/problem.ts";
 import { asksToSpread, sharesHome } from "../../../../shared/domain/volumes/shared-home.ts";
 import type { Storage } from "../../../../shared/domain/volumes/storage.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import { groupBy } from "../../../../shared/util/group-by.ts";
 import { nodeSubject, ownedBy, type Scene, serviceSubject } from "../../../checks/finding.ts";
 import { namesOf } from "../../../checks/wording.ts";
 import { modeOf } from "../../../orchestrator/policy.ts";
@@ -84,7 +83,7 @@ function oneTaskPerEngine(
     .sort((a, b) => Number(b.slot === keeper) - Number(a.slot === keeper) || a.slot - b.slot);
   // The steps need the replica that has the home's data.
   if (keeper !== undefined && running[0]?.slot !== keeper) return [];
-  const byEngine = groupBy(running, ({ nodeId }) => {
+  const byEngine = Map.groupBy(running, ({ nodeId }) => {
     const node = tx.get("node", nodeId);
     return (node && engineOf(node)) || nodeId;
   });

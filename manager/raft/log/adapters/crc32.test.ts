@@ -1,11 +1,9 @@
 import { expect, test } from "vitest";
-import { crc32, tableCrc32 } from "./crc32.ts";
+import { crc32 } from "./crc32.ts";
 
-test("matches zlib and the CRC-32 check value, also in chunks", () => {
+test("matches the CRC-32 check value, also in chunks", () => {
   const bytes = new TextEncoder().encode("123456789");
-  expect(tableCrc32(bytes)).toBe(0xcbf43926);
   expect(crc32(bytes)).toBe(0xcbf43926);
-  expect(tableCrc32(bytes.subarray(4), tableCrc32(bytes.subarray(0, 4)))).toBe(0xcbf43926);
   expect(crc32(bytes.subarray(4), crc32(bytes.subarray(0, 4)))).toBe(0xcbf43926);
 });
 
