@@ -10,6 +10,11 @@ type Variables = Readonly<Record<string, string | number>>;
 
 export const ONLY = optional("runs only the tests whose name matches", "PATTERN", pattern);
 
+/** Vitest joins the names of suites and tests with " > ". A space in the pattern matches that too. */
+function namePattern(only: RegExp): string {
+  return only.source.replaceAll(" ", "(?: > | )");
+}
+
 /** @param args vitest's, such as files */
 export async function runVitest(
   run: Run,
@@ -22,7 +27,7 @@ export async function runVitest(
     ...Object.entries(variables).map(([name, text]) => `${name}=${text}`),
     ...[process.execPath, "node_modules/vitest/vitest.mjs", "run", ...args],
     ...["--reporter=verbose", "--hideSkippedTests", "--reporter=json", `--outputFile=${file}`],
-    ...(only === undefined ? [] : [`--testNamePattern=${only.source}`]),
+    ...(only === undefined ? [] : [`--testNamePattern=${namePattern(only)}`]),
   ];
   const vitest = spawn("env", words, { stdio: "inherit" });
   run.atEnd(() => vitest.kill());
