@@ -18,8 +18,8 @@ class Migration(migrations.Migration):
 `,
 });
 
-/** Rows of random text, which neither PostgreSQL nor restic can compress to less than half. */
-const FILL = `create table filler as select (select string_agg(md5(random()::text || n), '') from generate_series(1, 30)) from generate_series(1, 90000) n; checkpoint`;
+/** With these rows of random text and their log, the database's volume has about 100 MB. */
+const FILL = `create table filler as select (select string_agg(md5(random()::text || n || i), '') from generate_series(1, 30) i) from generate_series(1, 35000) n; checkpoint`;
 
 async function expectGone(world: World, name: string): Promise<void> {
   let left: readonly string[] = [];
@@ -42,7 +42,7 @@ export async function enable(world: World): Promise<void> {
   await pulls.refused("skep up staging --preview pr-1", /no paused snapshot of staging_data/);
   await pulls.refused("skep up staging", /staging/);
   assert.deepEqual(await world.traces("pr-1"), []);
-  await admin.ok(`skep exec staging_db psql -c "${FILL}"`);
+  await admin.ok(`docker exec staging_db.1 psql -h localhost -c "${FILL}"`);
   await admin.ok("skep volume backup --stack staging");
   world.note(
     `staging's database is on ${nodes[1].name}: ${await admin.ok("skep volume snapshots staging_data")}`,
@@ -132,7 +132,7 @@ export async function hostile(world: World): Promise<void> {
   const file = (external: boolean): string => `services:
   thief:
     image: pg
-    command: [sh, -c, "touch /stolen/mark; exec sleep 9999"]
+    command: [sh, -c, "touch /stolen/mark; exec httpd -f -p 8000"]
     user: "0"
     init: true
     ports: ["443:8000"]
@@ -149,14 +149,14 @@ networks: { default: { name: shop_default, external: ${external} } }
   );
   await expectGone(world, "evil");
   await admin.ok("skep up staging --preview evil --empty -f ../own.yaml");
-  assert.equal(await admin.ok("skep exec staging-evil_thief ls /stolen"), "mark\n");
+  assert.equal(await admin.ok("docker exec staging-evil_thief.1 ls /stolen"), "mark\n");
   const update = "docker service update --detach staging-evil_thief";
   await admin.refused(`${update} --mount-add source=shop_data,target=/x`, /--volume shop_data/);
   await admin.refused(`${update} --network-add shop_default`, /--network shop_default/);
   await admin.refused(`${update} --publish-add 8443:1`, /no preview can have that/);
   await admin.ok("skep preview rm evil");
   await expectGone(world, "evil");
-  assert.doesNotMatch(await admin.ok("skep exec shop_db ls /var/lib/postgresql/data"), /mark/);
+  assert.doesNotMatch(await admin.ok("docker exec shop_db.1 ls /var/lib/postgresql/data"), /mark/);
 }
 
 /** Ctrl-C during the restore, and `rm` during the build, leave nothing. */

@@ -113,8 +113,8 @@ export async function laptop(world: World): Promise<void> {
     await admin.ok("docker service inspect $(docker service ls -q)"),
     new RegExp(MARKER),
   );
-  await main.ok("rm .env; skep logs -p staging -n 1 web; skep diff staging || [ $? != 2 ]");
-  assert.match(await main.ok("skep run -p staging web printenv DATABASE_PASSWORD"), /of-staging/);
+  await main.ok("rm .env; skep logs -p staging -n 1 web; skep diff staging");
+  assert.match(await main.ok("skep run -p staging web env"), /DATABASE_PASSWORD=of-staging/);
 }
 
 /** A value that is set during a build is in the version that the build's deploy commits. */

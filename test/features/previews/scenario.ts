@@ -8,12 +8,12 @@ import { makeWorld, type World } from "./world.ts";
 /** No request to production may fail during these. */
 const STEPS = {
   branches,
-  hostile,
-  interruptions,
-  namesake,
   promotion,
   value,
   rollback,
+  hostile,
+  interruptions,
+  namesake,
   laptop,
   race,
 };
