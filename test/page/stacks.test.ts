@@ -95,8 +95,32 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     const sent = page.waitForRequest((request) => request.method() === "POST");
     await press("Save");
     const Value = "a$b\n'c'";
-    expect((await sent).postDataJSON()).toEqual({ Set: [{ Name: "DB_PASSWORD", Value }] });
+    expect((await sent).postDataJSON()).toEqual({ Set: [{ Name: "DB_PASSWORD", Value }], Revision: 7 });
     await page.getByRole("dialog").getByText("waits for the next deploy").waitFor();
+  });
+
+  test("shows a colleague's change of a variable before it removes that variable", async () => {
+    await open("/stacks/shop");
+    await press("Remove: DB_PASSWORD");
+    const Variables = [{ Name: "DB_PASSWORD", Value: "a colleague's" }];
+    await page.route(/variables\/values$/, (route) =>
+      route.fulfill({ json: { Revision: 8, Variables, ForPreviews: [] } }),
+    );
+    const revisions: number[] = [];
+    await page.route(/variables\?guard=refuse$/, (route) => {
+      revisions.push(route.request().postDataJSON().Revision);
+      const stale = { message: "have changed", reason: { kind: "out-of-sequence" } };
+      return route.fulfill(revisions.at(-1) === 8 ? { json: { Warnings: [] } } : { status: 400, json: stale });
+    });
+    const dialog = page.getByRole("dialog");
+    const remove = () => dialog.getByRole("button", { name: "Remove", exact: true }).click();
+    await remove();
+    await dialog.getByText("Changed: DB_PASSWORD, API_KEY").waitFor();
+    await press("Review with these changes");
+    await remove();
+    await dialog.waitFor({ state: "hidden" });
+    expect(revisions).toEqual([7, 8]);
+    await page.unrouteAll();
   });
 
   test("shows the logs of a stack's services together", async () => {

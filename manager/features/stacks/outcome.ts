@@ -54,7 +54,7 @@ class Outcome {
     this.changes.push({ Kind, ID, Name, Action });
   }
 
-  warn(Kind: StackObjectKind, Name: string, messages: readonly string[]): void {
+  warn(Kind: StackRemark["Kind"], Name: string, messages: readonly string[]): void {
     for (const Message of messages) this.warnings.push({ Kind, Name, Message });
   }
 

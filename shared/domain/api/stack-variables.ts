@@ -35,12 +35,14 @@ export interface VariablesReport {
 export interface VariablesChange {
   readonly Set?: readonly NamedValue[];
   readonly Remove?: readonly string[];
-  /** Only an import gives a stack its first variables. */
+  /** Only an import gives a stack its first variables. One that undoes a change is guarded. */
   readonly IsImport?: boolean;
   /** Changes the values that the stack's previews get in place of its own. */
   readonly ForPreviews?: boolean;
   /** Changes no service. */
   readonly NoDeploy?: boolean;
+  /** The `Revision` that the client has read. The change is refused if the stack has another one. */
+  readonly Revision?: number;
 }
 
 export interface VariablesResult extends StackResult {

@@ -5,6 +5,7 @@ import type { Guard } from "../../../shared/domain/api/guard.ts";
 import type {
   VariableReport,
   VariablesChange,
+  VariablesReport,
 } from "../../../shared/domain/api/stack-variables.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { api } from "../../api-client.ts";
@@ -17,6 +18,7 @@ import { useAnswer } from "../answer-client.ts";
 import { None, Unanswered } from "../lists.tsx";
 import { ActionButton } from "../service/action-button.tsx";
 import { ActionForm } from "../service/action-form.tsx";
+import { useSeen } from "../service/seen-client.ts";
 import { withinStack } from "./stack-words.ts";
 
 interface VariablesProps {
@@ -27,7 +29,11 @@ interface VariablesProps {
   readonly specs: string;
 }
 
-type Send = (body: VariablesChange, guard: Guard) => Promise<readonly string[]>;
+/** What a dialog needs to change the variables that the table shows. */
+interface Target extends Pick<VariablesProps, "path"> {
+  readonly shown: VariablesReport;
+  readonly onChange: () => void;
+}
 
 const REFRESH_MS = 15_000;
 const MASK = "••••••••";
@@ -44,15 +50,6 @@ export function Variables({ stack, path, specs }: VariablesProps): JSX.Element {
     `${specs} ${changes}`,
     REFRESH_MS,
   );
-  const send: Send = async (body, guard) => {
-    const { Waits, Warnings } = await api("POST", `${path}/variables?guard=${guard}`, { body });
-    setChanges((count) => count + 1);
-    const waits = Waits && `The change waits for the next deploy, because ${Waits}.`;
-    return [
-      ...(waits ? [waits] : []),
-      ...Warnings.map(({ Name, Message }) => `${Name}: ${Message}`),
-    ];
-  };
   if (value === undefined || value.Revision === 0) {
     return (
       <Card title="Variables" flush>
@@ -69,6 +66,7 @@ export function Variables({ stack, path, specs }: VariablesProps): JSX.Element {
       </Card>
     );
   }
+  const target = { path, shown: value, onChange: () => setChanges((count) => count + 1) };
   const controls = mayChange && (
     <>
       <label>
@@ -80,7 +78,7 @@ export function Variables({ stack, path, specs }: VariablesProps): JSX.Element {
         Show values
       </label>
       <ActionButton label="Add" subject="variable">
-        {(close) => <SetForm taken={value.Variables} send={send} close={close} />}
+        {(close) => <SetForm target={target} close={close} />}
       </ActionButton>
     </>
   );
@@ -95,7 +93,7 @@ export function Variables({ stack, path, specs }: VariablesProps): JSX.Element {
           <tr key={variable.Name}>
             <th scope="row">{variable.Name}</th>
             {mayChange && (
-              <Cells stack={stack} variable={variable} showsValue={showsValues} send={send} />
+              <Cells stack={stack} variable={variable} showsValue={showsValues} target={target} />
             )}
           </tr>
         ))}
@@ -108,10 +106,10 @@ interface CellsProps {
   readonly stack: string;
   readonly variable: VariableReport;
   readonly showsValue: boolean;
-  readonly send: Send;
+  readonly target: Target;
 }
 
-function Cells({ stack, variable, showsValue, send }: CellsProps): JSX.Element {
+function Cells({ stack, variable, showsValue, target }: CellsProps): JSX.Element {
   const { Name, Value, UsedBy = [], Waits } = variable;
   return (
     <>
@@ -133,21 +131,13 @@ function Cells({ stack, variable, showsValue, send }: CellsProps): JSX.Element {
               <SetForm
                 name={Name}
                 given={showsValue ? Value : undefined}
-                send={send}
+                target={target}
                 close={close}
               />
             )}
           </ActionButton>
           <ActionButton label="Remove" subject={Name}>
-            {(close) => (
-              <ActionForm
-                title={`Remove ${Name}`}
-                explanation={EFFECT}
-                submit="Remove"
-                run={(guard) => send({ Remove: [Name] }, guard)}
-                close={close}
-              />
-            )}
+            {(close) => <RemoveForm name={Name} target={target} close={close} />}
           </ActionButton>
         </div>
       </td>
@@ -155,21 +145,70 @@ function Cells({ stack, variable, showsValue, send }: CellsProps): JSX.Element {
   );
 }
 
-interface SetFormProps {
+/** A dialog's write names the revision that its user has seen, so it undoes no later change. */
+function useChange({ path, shown, onChange }: Target) {
+  const { value: seen = shown, findConflict } = useSeen(
+    async (isFirst) => (isFirst ? shown : api("GET", `${path}/variables/values`)),
+    (before, now) => <p>Changed: {changedNames(before, now).join(", ") || <None />}</p>,
+  );
+  const send = async (change: VariablesChange, guard: Guard): Promise<readonly string[]> => {
+    const body = { ...change, Revision: seen.Revision };
+    const { Waits, Warnings } = await api("POST", `${path}/variables?guard=${guard}`, {
+      body,
+    }).finally(onChange);
+    const waits = Waits && `The change waits for the next deploy, because ${Waits}.`;
+    return [
+      ...(waits ? [waits] : []),
+      ...Warnings.map(({ Name, Message }) => `${Name}: ${Message}`),
+    ];
+  };
+  return { seen, send, findConflict };
+}
+
+function changedNames(before: VariablesReport, now: VariablesReport): readonly string[] {
+  const lackedBy =
+    ({ Variables }: VariablesReport) =>
+    (variable: VariableReport) =>
+      !Variables.some(({ Name, Value }) => Name === variable.Name && Value === variable.Value);
+  const changed = [
+    ...now.Variables.filter(lackedBy(before)),
+    ...before.Variables.filter(lackedBy(now)),
+  ];
+  return [...new Set(changed.map(({ Name }) => Name))];
+}
+
+interface FormProps {
+  readonly target: Target;
+  readonly close: () => void;
+}
+
+function RemoveForm({ name, target, close }: FormProps & { readonly name: string }): JSX.Element {
+  const { send, findConflict } = useChange(target);
+  return (
+    <ActionForm
+      title={`Remove ${name}`}
+      explanation={EFFECT}
+      submit="Remove"
+      run={(guard) => send({ Remove: [name] }, guard)}
+      findConflict={findConflict}
+      close={close}
+    />
+  );
+}
+
+interface SetFormProps extends FormProps {
   /** Absent for a new variable. */
   readonly name?: string;
   /** Its value, if the page shows values. */
   readonly given?: string | undefined;
-  readonly taken?: readonly VariableReport[];
-  readonly send: Send;
-  readonly close: () => void;
 }
 
-function SetForm({ name, given = "", taken = [], send, close }: SetFormProps): JSX.Element {
+function SetForm({ name, given = "", target, close }: SetFormProps): JSX.Element {
+  const { seen, send, findConflict } = useChange(target);
   const [Name, setName] = useState(name ?? "");
   // Undefined until the user types, so that a slip of the finger empties no password.
   const [typed, setTyped] = useState<string>();
-  const exists = taken.some((one) => one.Name === Name);
+  const exists = name === undefined && seen.Variables.some((one) => one.Name === Name);
   return (
     <ActionForm
       title={name === undefined ? "Add a variable" : `Change ${name}`}
@@ -177,6 +216,7 @@ function SetForm({ name, given = "", taken = [], send, close }: SetFormProps): J
       submit="Save"
       disabled={exists || (name === undefined ? Name === "" : typed === undefined)}
       run={(guard) => send({ Set: [{ Name, Value: typed ?? "" }] }, guard)}
+      findConflict={findConflict}
       close={close}
     >
       {name === undefined && (

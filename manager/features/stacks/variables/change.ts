@@ -25,11 +25,17 @@ import { checkStackName } from "../parse-deploy.ts";
 import { attemptsOf, awaitSteps, isUnchanged, writeServices } from "../service-writes.ts";
 import { finishWrite } from "../version-writes.ts";
 import { historyOfStack, isDeployed, isScaledFrom, type StackHistory } from "../versions.ts";
+import { admitImport } from "./import.ts";
 import { type Change, parseChange } from "./parse.ts";
-import { newVariables, storeVariables, valuesOf, withVariablesOf } from "./record.ts";
+import {
+  differingNames,
+  newVariables,
+  someNames,
+  storeVariables,
+  valuesOf,
+  withVariablesOf,
+} from "./record.ts";
 import { textOf, withValues } from "./uses.ts";
-
-const NAMES_IN_CAUSE = 5;
 
 export const changeVariables: AnsweringAction<VariablesResult> = (document) => {
   const change = parseChange(document);
@@ -48,11 +54,13 @@ export const forgetVariables: AnsweringAction<{ Removed: readonly string[] }> =
     return { answer: { Removed: (stored?.values ?? []).map(({ name }) => name) } };
   };
 
-function apply(write: StackWrite, change: Change): VariablesResult {
+function apply(write: StackWrite, given: Change): VariablesResult {
   const { tx, stack, outcome } = write;
+  const history = historyOfStack(tx, stack, failingIn(write));
+  refuseStaleChange(write, given);
+  const change = given.isImport ? admitImport(write, history, given) : given;
   const names = [...change.set.keys(), ...change.removed];
   const record = store(write, change, names);
-  const history = historyOfStack(tx, stack, failingIn(write));
   const last = history.versions.at(-1);
   if (change.isForPreviews || last === undefined) return outcome.result(undefined);
   const waiting = (Waits: string): VariablesResult => ({ ...outcome.result(last.version), Waits });
@@ -62,8 +70,17 @@ function apply(write: StackWrite, change: Change): VariablesResult {
   // Another value may be waiting, and must not come along in an entry that has both.
   const values = withVariablesOf(last.variables.values, record.values, names);
   const variables = { ...last.variables, values };
-  const obstacle = obstacleOf(write, history, variables, names);
-  return obstacle === undefined ? rollOut(write, history, variables, names) : waiting(obstacle);
+  const unapplied = unappliedAmong(write, history, variables, names);
+  const obstacle = obstacleOf(write, history, variables, unapplied);
+  if (obstacle !== undefined) return waiting(obstacle);
+  return rollOut(write, history, variables, { names, unapplied });
+}
+
+function refuseStaleChange({ tx, stack }: StackWrite, { revision }: Change): void {
+  if (revision === undefined || revision === (tx.get("stackVariables", stack)?.revision ?? 0))
+    return;
+  const message = `the variables of ${stack} have changed since revision ${revision}`;
+  refuse("", message, "FAILED_PRECONDITION", { kind: "out-of-sequence" });
 }
 
 function store(
@@ -96,6 +113,20 @@ function versionRunBy({ versions }: StackHistory, { spec }: Service): StackVersi
   return versions.findLast(runs) ?? versions.at(-1);
 }
 
+/** Leaves out the names whose values all services were deployed with already. */
+function unappliedAmong(
+  { tx, stack }: StackWrite,
+  history: StackHistory,
+  { values }: DeployedVariables,
+  names: readonly string[],
+): readonly string[] {
+  const running = membersOf(tx, "service", stack).map((one) => versionRunBy(history, one));
+  const differing = [...new Set([history.versions.at(-1), ...running])].flatMap((version) =>
+    differingNames(version?.variables?.values ?? [], values),
+  );
+  return names.filter((name) => differing.includes(name));
+}
+
 /** Says why only a deploy can apply one of these variables. */
 function obstacleOf(
   { tx, stack }: StackWrite,
@@ -121,16 +152,17 @@ function obstacleOf(
   return undefined;
 }
 
+/** An entry of `environment` follows all `names`, because `docker service update` may have changed it. */
 function rollOut(
   write: StackWrite,
   history: StackHistory,
   variables: DeployedVariables,
-  names: readonly string[],
+  { names, unapplied }: Record<"names" | "unapplied", readonly string[]>,
 ): VariablesResult {
   const { tx, stack, outcome, features } = write;
   const values = valuesOf(variables.values);
   const attempts = attemptsOf(write);
-  const files = renewFiles(write, variables, values, names);
+  const files = renewFiles(write, variables, values, unapplied);
   const changed = membersOf(tx, "service", stack).flatMap((stored) => {
     const withFiles = withFileIds(
       stored.spec,
@@ -144,7 +176,7 @@ function rollOut(
     const parse = () => parseServiceSpec(spec, labelsOf(features), stored.spec);
     return outcome.attempt("service", nameOf(stored), parse) ? [wanted] : [];
   });
-  const cause = causeOf(names);
+  const cause = `change of ${someNames(names)}`;
   writeServices(write, changed, { kind: "deploy", cause: `${cause} in the stack ${stack}` });
   if (outcome.isChanged) afterDeploy(write, () => true);
   const last = history.versions.at(-1);
@@ -175,9 +207,4 @@ function renewFiles(
     const spec = { ...tx.by(Kind, "name", Name)[0]?.spec, Data };
     return outcome.attempt(Kind, Name, () => ensureFile(write, Kind, parseFile(spec))) ?? [];
   });
-}
-
-function causeOf(names: readonly string[]): string {
-  const more = names.length - NAMES_IN_CAUSE;
-  return `change of ${names.slice(0, NAMES_IN_CAUSE).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }

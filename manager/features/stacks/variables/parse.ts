@@ -42,6 +42,7 @@ const CHANGE = object({
   IsImport: boolean,
   ForPreviews: boolean,
   NoDeploy: boolean,
+  Revision: uint64,
 });
 
 export interface GivenVariables {
@@ -56,6 +57,7 @@ export interface Change {
   readonly isImport: boolean;
   readonly isForPreviews: boolean;
   readonly deploys: boolean;
+  readonly revision: number | undefined;
 }
 
 export function parseChange(document: unknown): Change {
@@ -70,6 +72,7 @@ export function parseChange(document: unknown): Change {
     isImport: given.IsImport === true,
     isForPreviews: given.ForPreviews === true,
     deploys: given.NoDeploy !== true,
+    revision: given.Revision,
   };
 }
 

@@ -13,6 +13,13 @@ import type { ReadTx, WriteTx } from "../../../store/types.ts";
 
 type Lists = Partial<Pick<StackVariables, "values" | "forPreviews">>;
 
+const NAMES_IN_TEXT = 5;
+
+export function someNames(names: readonly string[]): string {
+  const more = names.length - NAMES_IN_TEXT;
+  return `${names.slice(0, NAMES_IN_TEXT).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
+}
+
 export function valuesOf(variables: readonly Variable[]): Values {
   return new Map(variables.map(({ name, value }) => [name, value]));
 }

@@ -28,6 +28,12 @@ function resolved({ MODE, PW, KEY, TAG }) {
   return { Spec, Uses };
 }
 
+function withEnvFile(values) {
+  const Env = Object.entries({ ...values, PW: "own" }).map((pair) => pair.join("="));
+  const Uses = { Services: [{ Name: "shop_web", AllBut: ["PW"] }] };
+  return { Spec: { Services: [app("web", { Env: Env.sort() })] }, Uses };
+}
+
 async function shopWithVariables(resolve = resolved) {
   const shop = await shopForTest();
   const report = () => shop.ok("GET", `${PATH}/values`);
@@ -106,11 +112,7 @@ test("a removal brings the file's default, and is refused without one", async ()
 });
 
 test("a service with env_file: .env gets new variables, and loses removed ones", async () => {
-  const shop = await shopWithVariables((values) => {
-    const Env = Object.entries({ ...values, PW: "own" }).map((pair) => pair.join("="));
-    const Uses = { Services: [{ Name: "shop_web", AllBut: ["PW"] }] };
-    return { Spec: { Services: [app("web", { Env: Env.sort() })] }, Uses };
-  });
+  const shop = await shopWithVariables(withEnvFile);
   await shop.set({ NEW: "{{.Task.Slot}}", PW: "other" }, { Remove: ["KEY", "TAG"] });
   expect(shop.envOf("shop_web")).toEqual(["MODE=a", 'NEW={{"{{"}}.Task.Slot}}', "PW=own"]);
 });
@@ -145,6 +147,54 @@ test("a rollback past a set needs a yes, and takes the value back", async () => 
   expect(await shop.goBack("accept")).toMatchObject({ Variables: ["KEY"] });
   expect(shop.dataOf("shop_web")).toEqual(["k1"]);
   expect(await shop.values()).toEqual({ ...VALUES, UNUSED: "1", PW: "waits" });
+});
+
+test("a rollback keeps a variable that was added since, for the next deploy", async () => {
+  const shop = await shopWithVariables(withEnvFile);
+  await shop.set({ NEW: "only copy" });
+  await shop.up({ OF_DEPLOY: "too" });
+  const { Warnings } = await shop.goBack("refuse", { To: 1 });
+  expect(Warnings).toMatchObject([{ Message: expect.stringContaining("without NEW, OF_DEPLOY") }]);
+  expect(shop.envOf("shop_web")).toEqual(["KEY=k1", "MODE=a", "PW=own", "TAG=1"]);
+  expect(await shop.values()).toEqual({ ...VALUES, NEW: "only copy", OF_DEPLOY: "too" });
+  await shop.goBack("refuse", { To: 2 });
+  expect(shop.envOf("shop_web")).toContain("NEW=only copy");
+});
+
+test("a second import undoes a set or a removal only after a yes", async () => {
+  const shop = await shopWithVariables();
+  const again = (guard) =>
+    shop.ok("POST", `${PATH}?guard=${guard}`, { Set: named(VALUES), IsImport: true });
+  await shop.set({ KEY: "k2" }, { Remove: ["MODE"] });
+  await expect(again("refuse")).rejects.toThrow(/value of KEY, .*the removed MODE\./s);
+  expect(await shop.values()).toEqual({ KEY: "k2", PW: "old", TAG: "1" });
+  expect((await again("accept")).Warnings).toHaveLength(2);
+  expect(await shop.values()).toEqual(VALUES);
+  expect(shop.dataOf("shop_web")).toEqual(["k1"]);
+});
+
+test("an import applies its new names, and leaves a value that waits", async () => {
+  const shop = await shopWithVariables(withEnvFile);
+  await shop.set({ MODE: "later" }, { NoDeploy: true });
+  await shop.set({ ...VALUES, MODE: "later", NEW: "1" }, { IsImport: true });
+  expect(shop.envOf("shop_web")).toEqual(["KEY=k1", "MODE=a", "NEW=1", "PW=own", "TAG=1"]);
+  expect(await shop.history()).toMatchObject([{ Cause: "change of NEW" }, {}]);
+});
+
+test.each([true, false])("an unchanged value holds no other back, import: %s", async (IsImport) => {
+  const shop = await shopWithVariables();
+  const change = { Set: named({ ...VALUES, MODE: "b" }), IsImport };
+  const result = await shop.ok("POST", `${PATH}?guard=accept`, change);
+  expect(changesOf(result)).toEqual(["update shop_web", "update shop_worker"]);
+});
+
+test("a change that names its revision does not undo a later one", async () => {
+  const shop = await shopWithVariables();
+  const { Revision } = await shop.report();
+  await shop.set({ MODE: "b" }, { Revision });
+  for (const change of [{ Set: named({ MODE: "c" }) }, { Remove: ["MODE"] }])
+    await expect(shop.ok("POST", PATH, { ...change, Revision })).rejects.toThrow("have changed");
+  expect(await shop.values()).toHaveProperty("MODE", "b");
 });
 
 test("a rollback takes a deploy's own values back without a question", async () => {
