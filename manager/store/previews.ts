@@ -10,6 +10,11 @@ export function isPreview(stack: OwnedStack | undefined): stack is PreviewStack 
   return stack?.preview !== undefined;
 }
 
+/** False once its removal has begun. A reset only empties it. */
+export function isStaying({ removedMs, isReset }: Preview): boolean {
+  return removedMs === undefined || isReset === true;
+}
+
 /** @param owner as in a service, a network, a secret or a config */
 export function previewOfOwner(
   tx: Pick<ReadTx, "by">,

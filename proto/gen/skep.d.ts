@@ -5104,6 +5104,10 @@ export namespace skep {
 
             volumes: skep.v1.PreviewVolume.$Properties[];
 
+            isReset: boolean;
+
+            sparedNodeIds: string[];
+
             static encode(message: skep.v1.Preview.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.Preview & skep.v1.Preview.$Shape;
@@ -5122,6 +5126,10 @@ export namespace skep {
                 removedMs?: (number|null);
 
                 volumes?: (skep.v1.PreviewVolume.$Properties[]|null);
+
+                isReset?: (boolean|null);
+
+                sparedNodeIds?: (string[]|null);
 
                 $unknowns?: Uint8Array[];
             }

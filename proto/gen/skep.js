@@ -15497,6 +15497,7 @@ export const skep = $root.skep = (() => {
 
             const Preview = function (properties) {
                 this.volumes = [];
+                this.sparedNodeIds = [];
                 if (properties)
                     for (let keys = $Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -15512,6 +15513,10 @@ export const skep = $root.skep = (() => {
             Preview.prototype.removedMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             Preview.prototype.volumes = $util.emptyArray;
+
+            Preview.prototype.isReset = false;
+
+            Preview.prototype.sparedNodeIds = $util.emptyArray;
 
             Preview.encode = function (message, writer, _depth) {
                 if (!writer)
@@ -15531,6 +15536,11 @@ export const skep = $root.skep = (() => {
                 if (message.volumes != null && message.volumes.length)
                     for (let i = 0; i < message.volumes.length; ++i)
                         $root.skep.v1.PreviewVolume.encode(message.volumes[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), _depth + 1).ldelim();
+                if (message.isReset != null && $Object.hasOwnProperty.call(message, "isReset") && message.isReset !== false)
+                    writer.uint32(/* id 6, wireType 0 =*/48).bool(message.isReset);
+                if (message.sparedNodeIds != null && message.sparedNodeIds.length)
+                    for (let i = 0; i < message.sparedNodeIds.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.sparedNodeIds[i]);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -15606,6 +15616,23 @@ export const skep = $root.skep = (() => {
                             if (!(message.volumes && message.volumes.length))
                                 message.volumes = [];
                             message.volumes.push($root.skep.v1.PreviewVolume.decode(reader, reader.size(), $undefined, _depth + 1));
+                            continue;
+                        }
+                    case 6: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.isReset = value;
+                            else
+                                delete message.isReset;
+                            continue;
+                        }
+                    case 7: {
+                            if (wireType !== 2)
+                                break;
+                            if (!(message.sparedNodeIds && message.sparedNodeIds.length))
+                                message.sparedNodeIds = [];
+                            message.sparedNodeIds.push(reader.stringVerify());
                             continue;
                         }
                     }

@@ -62,10 +62,15 @@ describe.skipIf(unavailable(...HOSTS_NEED))("a preview", () => {
     expect.soft(await visit(host, "-o /dev/null -w '%{http_code}'")).toBe("401");
     expect.soft(await hosts.first.engine("images", "-q", "shop")).toBe(built);
     expect.soft(await admin.ok("skep preview ls")).toMatch(/pr-42 +staging +deployed +in 7 days/);
-    const reset = "skep up staging --preview pr-42 --set SMTP_HOST=mailpit --reset-data";
+    const reset = "skep up staging --preview pr-42 --reset-data";
     admin.write("typo.yaml", "service: {}");
     await admin.refused(`${reset} -f typo.yaml`, /cannot read the project/);
     expect.soft(await visit(host)).toContain("branch");
+    admin.write("gateway.yaml", "services: { web: { extra_hosts: [db=host-gateway] } }");
+    await admin.refused(
+      `${reset} -f compose.yaml -f gateway.yaml`,
+      /extra_hosts names host-gateway/,
+    );
     admin.write("version", "reset");
     await admin.ok(reset);
     expect.soft(await visit(host)).toBe(`staging.test main\n${host} reset\n`);

@@ -95,7 +95,10 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     const sent = page.waitForRequest((request) => request.method() === "POST");
     await press("Save");
     const Value = "a$b\n'c'";
-    expect((await sent).postDataJSON()).toEqual({ Set: [{ Name: "DB_PASSWORD", Value }], Revision: 7 });
+    expect((await sent).postDataJSON()).toEqual({
+      Set: [{ Name: "DB_PASSWORD", Value }],
+      Revision: 7,
+    });
     await page.getByRole("dialog").getByText("waits for the next deploy").waitFor();
   });
 
@@ -110,7 +113,9 @@ describe.skipIf(unavailable("chromium"))("the page", () => {
     await page.route(/variables\?guard=refuse$/, (route) => {
       revisions.push(route.request().postDataJSON().Revision);
       const stale = { message: "have changed", reason: { kind: "out-of-sequence" } };
-      return route.fulfill(revisions.at(-1) === 8 ? { json: { Warnings: [] } } : { status: 400, json: stale });
+      return route.fulfill(
+        revisions.at(-1) === 8 ? { json: { Warnings: [] } } : { status: 400, json: stale },
+      );
     });
     const dialog = page.getByRole("dialog");
     const remove = () => dialog.getByRole("button", { name: "Remove", exact: true }).click();

@@ -16,18 +16,27 @@ export function previewPath(stack: string): `${typeof PREVIEWS_PATH}/${string}` 
   return `${PREVIEWS_PATH}/${encodeURIComponent(stack)}`;
 }
 
-/** Waits until nothing is left, unless that depends on a node's return or on another stack. */
-export async function removePreview(
+export async function removePreview(context: CliContext, preview: PreviewReport): Promise<void> {
+  await context.api().call(previewPath(preview.Stack), { method: "DELETE" });
+  await awaitRemoval(context, preview);
+  context.write(`Removed the preview ${preview.Stack}\n`);
+}
+
+export function isLeaving({ State }: PreviewReport): boolean {
+  return State === "removing" || State === "resetting";
+}
+
+/** Waits until a removal or a reset has ended, unless that depends on a node's return or on another stack. */
+export async function awaitRemoval(
   context: CliContext,
   { Stack, ID }: PreviewReport,
 ): Promise<void> {
-  await context.api().call(previewPath(Stack), { method: "DELETE" });
   const left = await pollPatiently(context, GOES_ON, {
     deadline: context.now() + REMOVAL_MS,
-    ask: async () => (await listPreviews(context)).find((one) => one.ID === ID),
+    ask: async () => (await listPreviews(context)).find((one) => one.ID === ID && isLeaving(one)),
     until: (report) => report === undefined || (report.WaitsFor ?? []).length > 0,
   });
-  if (left === undefined) return context.write(`Removed the preview ${Stack}\n`);
+  if (left === undefined) return;
   const what = left.WaitsFor?.join(", and for ") || "the nodes to delete its data";
   throw new CliError(EXIT.notConverged, `${Stack} waits for ${escapedLine(what)}. ${GOES_ON}`);
 }

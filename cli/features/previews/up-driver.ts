@@ -1,11 +1,12 @@
 /** What `skep up --preview` does around an ordinary deploy. */
 import type { Command } from "commander";
-import type { OpenedPreview, PreviewReport } from "../../../shared/features/previews/api.ts";
+import type {
+  OpenedPreview,
+  PreviewReport,
+  PreviewRequest,
+} from "../../../shared/features/previews/api.ts";
 import { previewStackName } from "../../../shared/features/previews/names.ts";
-import {
-  outsideHostsIn,
-  outsideHostsText,
-} from "../../../shared/features/previews/outside-hosts.ts";
+import { outsideHostsText } from "../../../shared/features/previews/outside-hosts.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
@@ -13,12 +14,12 @@ import { stackPath } from "../../api/stack-api.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { type CliContext, warn } from "../../context/context.ts";
 import { chosenStack } from "../../project/names/read-project-driver.ts";
-import type { Service } from "../../project/read/model.ts";
 import type { ProjectOptions, ResolvedProject } from "../../project/read/project-driver.ts";
 import { parseSetOption, type SetOption } from "../../project/variables/values-driver.ts";
 import { followMove } from "../volume-moves/follow-move.ts";
-import { listPreviews, previewPath, removePreview } from "./remove-driver.ts";
-import { type Rewritten, rewriteProject, rewriteUses } from "./rewrite.ts";
+import { outsideHostsOf } from "./outside-hosts.ts";
+import { awaitRemoval, isLeaving, listPreviews, previewPath } from "./remove-driver.ts";
+import { rewriteProject, rewriteUses } from "./rewrite.ts";
 
 export interface PreviewOptions extends SetOption, ProjectOptions {
   readonly preview?: string;
@@ -46,7 +47,7 @@ export function withPreviewOptions(up: Command): Command {
   return up
     .option("--preview <name>", "Deploy a short-lived copy of the stack, with a name like pr-42")
     .option("--empty", "Start a new preview without the stack's data")
-    .option("--reset-data", "Replace the preview, with its data and own variables, by a new one")
+    .option("--reset-data", "Start the preview again on the newest snapshot. Its variables stay")
     .option("--json", "Print the preview and its addresses as JSON");
 }
 
@@ -83,14 +84,18 @@ async function upPreview(
   const find = async (): Promise<PreviewReport | undefined> =>
     (await listPreviews(context)).find((one) => one.Stack === stack && one.Parent === parent);
   const earlier = await find();
-  if (earlier?.State === "removing") await removePreview(context, earlier);
-  const opened = await context.api().call(stackPath(parent, "previews"), { method: "POST", body });
+  if (earlier && isLeaving(earlier)) await awaitRemoval(context, earlier);
+  const open = (more: Pick<PreviewRequest, "ResetID"> = {}): Promise<OpenedPreview> =>
+    context
+      .api()
+      .call(stackPath(parent, "previews"), { method: "POST", body: { ...body, ...more } });
+  const opened = await open();
   const requireReport = async (): Promise<PreviewReport> => {
     const report = await find();
     if (report?.ID === opened.ID && report.State !== "removing") return report;
     throw new CliError(EXIT.failed, `the preview ${stack} was removed meanwhile`);
   };
-  for (const note of opened.Notes) context.note(`${escapedLine(note)}.\n`);
+  sayNotes(context, opened);
   try {
     await deploy(context, {
       stack: opened.Stack,
@@ -103,7 +108,9 @@ async function upPreview(
     });
   } catch (error) {
     if (error instanceof ReadyToReset) {
-      await removePreview(context, opened);
+      sayNotes(context, await open({ ResetID: opened.ID }));
+      await awaitRemoval(context, opened);
+      await requireReport();
       return upPreview(given, { parent, Name }, { ...options, resetData: false }, deploy);
     }
     // After a removal, an upload or a wait only complains of a stack that it does not know.
@@ -117,6 +124,10 @@ async function upPreview(
   const address =
     report.URLs.join(", ") || "no address, because no service has the label skep.http";
   given.write(`Preview ${Name}: ${address}\n`);
+}
+
+function sayNotes(context: CliContext, { Notes }: OpenedPreview): void {
+  for (const note of Notes) context.note(`${escapedLine(note)}.\n`);
 }
 
 /** A first deploy that was refused leaves nothing. One whose tasks fail stays, for its logs. */
@@ -137,7 +148,12 @@ function rewrite(
   values: ReadonlyMap<string, string>,
 ): ResolvedProject {
   const rewritten = rewriteProject(resolved.project, preview);
-  refuseOutsideHosts(rewritten, preview, values);
+  const outside = outsideHostsOf({ ...resolved, ...rewritten }, preview, values);
+  if (outside.size > 0) {
+    const remedy = (name: string): string =>
+      `Have the file take it from a variable that \`${sh`skep env set -p ${preview.Parent} --previews ${name}`}\` overrides`;
+    throw new CliError(EXIT.failed, escapedLine(outsideHostsText(preview.Parent, outside, remedy)));
+  }
   const { project, changes } = rewritten;
   const lines = changes.map((change) => `  ${escapedLine(change)}\n`);
   if (lines.length > 0) context.note(`The preview differs from the file:\n${lines.join("")}`);
@@ -156,43 +172,4 @@ function rewrite(
     uses: rewriteUses(resolved.stored.uses, preview, rewritten),
   };
   return { ...resolved, project, compose, ...(stored && { stored }) };
-}
-
-/** A web address in a command is mostly a download or a link, so only other URLs count there. */
-function valuesIn(service: Service): readonly (readonly [name: string, value: string | null])[] {
-  const { environment = {}, entrypoint, command, extra_hosts = [] } = service;
-  const words = [...(entrypoint ?? []), ...(command ?? [])].join(" ");
-  const urls = words.match(/\b(?!https?:)[a-z][\w+]*:\/\/\S+/gi) ?? [];
-  const addresses = extra_hosts.map((entry) => entry.replace(/^[^=:]*[=:]/, ""));
-  return [
-    ...Object.entries(environment),
-    ["command", urls.join(" ")],
-    ["extra_hosts", addresses.join(" ")],
-  ];
-}
-
-/** The leader has judged the stack's variables. These values come from the file or its `.env`. */
-function refuseOutsideHosts(
-  { project, hosts }: Rewritten,
-  { Parent, Settings, AcceptedHosts }: OpenedPreview,
-  values: ReadonlyMap<string, string>,
-): void {
-  const accepted = [...values].flatMap(([name, value]) => outsideHostsIn(name, value, hosts));
-  accepted.push(...AcceptedHosts);
-  const services = Object.values(project.services ?? {}).flatMap((one) => [
-    one,
-    ...(one.pre_start ?? []),
-  ]);
-  const variables = services.flatMap(valuesIn);
-  const found = variables.flatMap(([name, value]) => {
-    if (Settings.SharedVariables.includes(name)) return [];
-    const outside = outsideHostsIn(name, value ?? "", hosts).filter(
-      (one) => !accepted.includes(one),
-    );
-    return outside.length > 0 ? [[name, outside] as const] : [];
-  });
-  if (found.length === 0) return;
-  const remedy = (name: string): string =>
-    `Have the file take it from a variable that \`${sh`skep env set -p ${Parent} --previews ${name}`}\` overrides`;
-  throw new CliError(EXIT.failed, escapedLine(outsideHostsText(Parent, new Map(found), remedy)));
 }

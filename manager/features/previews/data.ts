@@ -1,6 +1,7 @@
 /** Chooses the snapshots that a preview starts on, and restores them before it has any service. */
 import type {
   GoodBackup,
+  MovedVolume,
   Node,
   PreviewVolume,
   Service,
@@ -19,9 +20,11 @@ import { formatMinute } from "../../../shared/util/clock.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { SchedulerView } from "../../scheduler/scheduler-view.ts";
+import { newMeta } from "../../store/new-meta.ts";
 import type { PreviewStack } from "../../store/previews.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { usualNameOf } from "../../volumes/lasting-mounts.ts";
+import { newClaim } from "../../volumes/owner.ts";
 import { accessOf, secretsOfService } from "../../volumes/repository-access.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { unfilledVolumes } from "../access/writes/preview-rules.ts";
@@ -33,7 +36,7 @@ import { beginMove, type MoveContext } from "../volume-moves/begin.ts";
 import { sharersOf } from "../volume-moves/group.ts";
 import { chooseTarget } from "../volume-moves/target.ts";
 
-interface VolumePlan {
+export interface VolumePlan {
   readonly volumes: readonly PreviewVolume[];
   readonly notes: readonly string[];
   /** Says why a preview needs `--empty`. */
@@ -44,6 +47,10 @@ interface Snapshot {
   readonly backup: GoodBackup;
   /** Its labels name the repository. */
   readonly service: Service;
+}
+
+interface Restore extends PreviewVolume {
+  readonly snapshot: NonNullable<MovedVolume["snapshot"]>;
 }
 
 function snapshotOf(tx: ReadTx, parent: string, volume: string): Snapshot | undefined {
@@ -115,6 +122,21 @@ export function planVolumes(tx: ReadTx, parent: string, stack: string): VolumePl
   return { volumes, notes, ...(sources.length > 0 && { problem: lackText(parent, sources) }) };
 }
 
+export function claimSnapshotVolumes(tx: WriteTx, { owner, preview }: PreviewStack): void {
+  for (const { name } of preview.volumes)
+    tx.create("ownedVolume", { id: name, meta: newMeta(), owner, ...newClaim() });
+}
+
+/** Refuses a volume without a snapshot. A faulty secret refuses the request too, instead of failing the move. */
+export function planRestore(tx: ReadTx, parent: string, { name, source }: PreviewVolume): Restore {
+  const { backup, service } =
+    snapshotOf(tx, parent, source) ?? refuse("", lackText(parent, [source]), "FAILED_PRECONDITION");
+  const secrets = secretsOfService(tx, service);
+  accessOf(tx, secrets, source);
+  const { snapshot: id, takenMs, bytes } = backup;
+  return { name, source, snapshot: { id, takenMs, bytes, secrets, fromVolume: source } };
+}
+
 /** Begins the restores that are missing, and returns all that are under way. */
 export function ensureRestores(
   tx: WriteTx,
@@ -127,16 +149,7 @@ export function ensureRestores(
   const unfilled = unfilledVolumes(tx, stack);
   const wanted = unfilled
     .filter((volume) => movesOf(volume).length === 0)
-    .map(({ name, source }) => {
-      const { backup, service } =
-        snapshotOf(tx, parent, source) ??
-        refuse("", lackText(parent, [source]), "FAILED_PRECONDITION");
-      const secrets = secretsOfService(tx, service);
-      // A faulty secret refuses the request instead of failing the move.
-      accessOf(tx, secrets, source);
-      const { snapshot: id, takenMs, bytes } = backup;
-      return { name, source, snapshot: { id, takenMs, bytes, secrets, fromVolume: source } };
-    });
+    .map((volume) => planRestore(tx, parent, volume));
   // The volumes of one task have one home, and need one in the preview too.
   for (const [homeId, group] of Map.groupBy(
     wanted,

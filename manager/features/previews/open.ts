@@ -1,4 +1,4 @@
-/** The leader's action before each deploy of a preview. It creates the preview, or renews it. */
+/** The leader's action before each deploy of a preview. It creates the preview, renews it, or begins its reset. */
 import type { PreviewSettings } from "../../../shared/domain/objects.ts";
 import type { OpenedPreview } from "../../../shared/features/previews/api.ts";
 import { checkPreviewName, previewStackName } from "../../../shared/features/previews/names.ts";
@@ -6,10 +6,15 @@ import { sh } from "../../../shared/util/command-line.ts";
 import { boolean, conform, list, object, refuse, string } from "../../../shared/util/document.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { isPreview, type PreviewStack, previewsIn, requireSettings } from "../../store/previews.ts";
+import {
+  isPreview,
+  isStaying,
+  type PreviewStack,
+  previewsIn,
+  requireSettings,
+} from "../../store/previews.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
-import { newClaim } from "../../volumes/owner.ts";
 import { isUnderWay } from "../../volumes/under-way.ts";
 import { VolumeView } from "../../volumes/volume-view.ts";
 import { uploadsOf } from "../access/images/stack-images.ts";
@@ -19,11 +24,24 @@ import { unfilledVolumes } from "../access/writes/preview-rules.ts";
 import { checkStackName } from "../stacks/parse-deploy.ts";
 import { storeVariables } from "../stacks/variables/record.ts";
 import { reportMove } from "../volume-moves/report.ts";
-import { ensureRestores, planVolumes } from "./data.ts";
-import { reportPreview, reportSettings } from "./report.ts";
-import { ownVariables, planVariables } from "./variables.ts";
+import {
+  claimSnapshotVolumes,
+  ensureRestores,
+  planRestore,
+  planVolumes,
+  type VolumePlan,
+} from "./data.ts";
+import { markRemoved } from "./removal.ts";
+import { removalWaitsFor, reportPreview, reportSettings } from "./report.ts";
+import { planVariables } from "./variables.ts";
 
-const REQUEST = object({ Name: string, Empty: boolean, Overridden: list(string), Resets: boolean });
+const REQUEST = object({
+  Name: string,
+  Empty: boolean,
+  Overridden: list(string),
+  Resets: boolean,
+  ResetID: string,
+});
 
 interface Opened {
   readonly stack: PreviewStack;
@@ -31,31 +49,45 @@ interface Opened {
 }
 
 export const openPreview: AnsweringAction<OpenedPreview> = (document) => {
-  const { Name = "", Empty = false, Overridden = [], Resets } = conform(document, REQUEST, "");
+  const {
+    Name = "",
+    Empty = false,
+    Overridden = [],
+    Resets,
+    ResetID,
+  } = conform(document, REQUEST, "");
   checkPreviewName(Name, "Name");
   return (tx, now, context) => {
     const settings = requireSettings(tx, context.subject);
     const stored = storedPreview(tx, settings, Name);
-    const lost = stored && Resets ? checkReset(tx, settings, stored, { Empty, Overridden }) : [];
+    if (ResetID !== undefined && ResetID !== stored?.owner)
+      blocked(`the preview ${Name} of ${settings.id} was removed meanwhile`);
+    const reset = stored && (Resets || ResetID) ? planReset(tx, stored, Empty) : undefined;
     const variables = planVariables(tx, settings, Name, Overridden);
     if (variables.problem !== undefined) blocked(variables.problem);
     const { stack: found, notes } = stored
-      ? reopened(tx, stored, Empty)
+      ? reopened(tx, stored, Empty && reset === undefined)
       : create(tx, settings, { name: Name, owner: context.newId(), isEmpty: Empty });
-    const stack = { ...found, preview: { ...found.preview, expiresMs: now + settings.lifeMs } };
+    const begun = ResetID === undefined ? undefined : reset;
+    const { volumes } = begun ?? found.preview;
+    const stack = {
+      ...found,
+      preview: { ...found.preview, volumes, expiresMs: now + settings.lifeMs },
+    };
     tx.update("ownedStack", stack);
     if (variables.values !== undefined) storeVariables(tx, stack.id, { values: variables.values });
     inheritUploads(tx, stack, context.newId);
-    const restores = ensureRestores(tx, stack, context);
+    if (begun) markRemoved(tx, present(tx, stack.id), now, true);
+    const restores = reset ? [] : ensureRestores(tx, stack, context);
     const view = VolumeView.of(tx);
     const answer = {
-      ...reportPreview(tx, stack),
+      ...reportPreview(tx, present(tx, stack.id)),
       IsCreated: stored === undefined,
       Settings: reportSettings(settings),
       Hosts: Object.fromEntries(variables.hosts),
       AcceptedHosts: variables.acceptedHosts,
       Restores: restores.map((move) => reportMove(view, move)),
-      Notes: [...notes, ...lost],
+      Notes: begun?.notes ?? notes,
     };
     return { answer };
   };
@@ -72,18 +104,31 @@ function inheritUploads(tx: WriteTx, { owner, preview }: PreviewStack, newId: ()
   }
 }
 
-/** Refuses what would refuse the preview's successor. Returns a note on what it loses beside its data. */
-function checkReset(
+/** Refuses what would keep a reset from ending, or the preview from getting new data. Returns its new volumes. */
+function planReset(
   tx: ReadTx,
-  settings: PreviewSettings,
-  { id }: PreviewStack,
-  { Empty, Overridden }: { Empty: boolean; Overridden: readonly string[] },
-): readonly string[] {
-  const ofVolumes = Empty ? undefined : planVolumes(tx, settings.id, id).problem;
-  const problem = planVariables(tx, settings, "", Overridden).problem ?? ofVolumes;
-  if (problem !== undefined) blocked(problem);
-  const lost = ownVariables(tx, id).flatMap(({ name }) => (Overridden.includes(name) ? [] : name));
-  return lost.length === 0 ? [] : [`The reset also removes ${id}'s own ${lost.join(", ")}`];
+  stack: PreviewStack,
+  isEmpty: boolean,
+): Pick<VolumePlan, "volumes" | "notes"> {
+  const { id, preview } = stack;
+  const obstacles = removalWaitsFor(tx, stack);
+  if (obstacles.length > 0)
+    blocked(
+      `a reset of ${id} would wait for ${obstacles.join(", and for ")}. Try again later, or use another name`,
+    );
+  const plan = planData(tx, preview.parent, id, isEmpty);
+  for (const volume of plan.volumes) planRestore(tx, preview.parent, volume);
+  return plan;
+}
+
+function planData(tx: ReadTx, parent: string, stack: string, isEmpty: boolean): VolumePlan {
+  const plan = isEmpty ? { volumes: [], notes: [] } : planVolumes(tx, parent, stack);
+  return plan.problem === undefined ? plan : blocked(plan.problem);
+}
+
+/** Reads a preview again that this transaction has written. */
+function present(tx: ReadTx, id: string): PreviewStack {
+  return tx.get("ownedStack", id) as PreviewStack;
 }
 
 function blocked(message: string): never {
@@ -101,7 +146,8 @@ function storedPreview(
   const stored = tx.get("ownedStack", id);
   if (isPreview(stored) && stored.preview.parent === parent) {
     if (stored.preview.removedMs === undefined) return stored;
-    blocked(`the preview ${id} is being removed. \`skep preview ls\` says what that waits for`);
+    const fate = stored.preview.isReset ? "reset" : "removed";
+    blocked(`the preview ${id} is being ${fate}. \`skep preview ls\` says what that waits for`);
   }
   const hasVolume = [...knownVolumes(tx)].some((one) => nameKey(one).startsWith(nameKey(`${id}_`)));
   const hasRecord = (stored ?? tx.get("stackVariables", id)) !== undefined;
@@ -116,7 +162,7 @@ function create(
   { name, owner, isEmpty }: { name: string; owner: string; isEmpty: boolean },
 ): Opened {
   const siblings = previewsIn(tx).filter(
-    ({ preview }) => preview.parent === parent && preview.removedMs === undefined,
+    ({ preview }) => preview.parent === parent && isStaying(preview),
   );
   if (siblings.length >= max) {
     const raise = sh`skep preview enable ${parent} --max ${siblings.length + 1}`;
@@ -124,13 +170,12 @@ function create(
     blocked(`${parent} may have at most ${max} ${max === 1 ? "preview" : "previews"}. ${remedy}`);
   }
   const id = previewStackName(parent, name);
-  const { volumes = [], notes = [], problem } = isEmpty ? {} : planVolumes(tx, parent, id);
-  if (problem !== undefined) blocked(problem);
+  const { volumes, notes } = planData(tx, parent, id, isEmpty);
   const preview = { parent, name, expiresMs: 0, volumes };
   tx.create("ownedStack", { id, meta: newMeta(), owner, preview });
-  for (const volume of volumes)
-    tx.create("ownedVolume", { id: volume.name, meta: newMeta(), owner, ...newClaim() });
-  return { stack: tx.get("ownedStack", id) as PreviewStack, notes };
+  const stack = present(tx, id);
+  claimSnapshotVolumes(tx, stack);
+  return { stack, notes };
 }
 
 /** The data stay. `--empty` only gives up the snapshots whose restores have failed. */

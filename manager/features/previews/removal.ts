@@ -1,7 +1,7 @@
 /** Removes a preview step by step. Each step follows from the store, so any leader goes on. */
 import type { Done } from "../../../shared/contract/common.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
-import type { Node, VolumeMove } from "../../../shared/domain/objects.ts";
+import type { Node } from "../../../shared/domain/objects.ts";
 import { isOnNode } from "../../../shared/domain/task-state.ts";
 import { isForeign } from "../../../shared/domain/volumes/volume-identity.ts";
 import type { FoundCopy } from "../../../shared/features/volume-copies/copies-topic.ts";
@@ -22,29 +22,38 @@ import { forgetVersions } from "../stacks/version-writes.ts";
 import type { Holdings } from "../volume-copies/reconcile.ts";
 import { canGiveUp, givenUp } from "../volume-moves/steps.ts";
 import { writeFailure } from "../volume-moves/writes.ts";
-import { otherUsers, ownedBy } from "./belongings.ts";
+import { movesOf, nodesToSpare, otherUsers, ownedBy } from "./belongings.ts";
+import { claimSnapshotVolumes } from "./data.ts";
 
 export const beginRemoval: AnsweringAction<Done> = (document) => {
   const { Unused } = conform(document, object({ Unused: string }), "");
   return (tx, now, { subject }) => {
     const stack = tx.get("ownedStack", subject);
     if (!isPreview(stack)) refuseUnknownPreview(subject);
-    const isUnused = Unused === stack.owner && ownedBy(tx, "service", stack.owner).length === 0;
+    const isUnused =
+      Unused === stack.owner &&
+      !stack.preview.isReset &&
+      ownedBy(tx, "service", stack.owner).length === 0;
     if (Unused === undefined || isUnused) markRemoved(tx, stack, now);
     return { answer: {} };
   };
 };
 
-/** From here on, ../access/writes refuses whatever would add to the preview. */
-export function markRemoved(tx: WriteTx, stack: PreviewStack, now: Instant): void {
-  if (stack.preview.removedMs !== undefined) return;
-  tx.update("ownedStack", { ...stack, preview: { ...stack.preview, removedMs: now } });
-}
-
-function movesOf(tx: ReadTx, { owner }: PreviewStack): readonly VolumeMove[] {
-  return [...tx.all("volumeMove")].filter(({ volumes }) =>
-    volumes.some(({ name }) => ownerOfVolume(tx, name) === owner),
-  );
+/**
+ * From here on, ../access/writes refuses whatever would add to the preview. A removal overrules a reset.
+ * @param isReset keeps the name, the variables and the uploads for the next deploy
+ */
+export function markRemoved(tx: WriteTx, stack: PreviewStack, now: Instant, isReset = false): void {
+  const { isReset: wasReset, ...before } = stack.preview;
+  if (before.removedMs !== undefined && !wasReset) return;
+  const begun = before.removedMs === undefined && {
+    removedMs: now,
+    sparedNodeIds: nodesToSpare(tx, stack),
+  };
+  tx.update("ownedStack", {
+    ...stack,
+    preview: { ...before, ...begun, ...(isReset && { isReset }) },
+  });
 }
 
 /**
@@ -56,7 +65,8 @@ export function stopPreview(tx: WriteTx, stack: PreviewStack, now: Instant): voi
     rememberRemoved(tx, service);
     tx.remove("service", service.id);
   }
-  if (tx.get("stackVariables", stack.id) !== undefined) tx.remove("stackVariables", stack.id);
+  if (!stack.preview.isReset && tx.get("stackVariables", stack.id) !== undefined)
+    tx.remove("stackVariables", stack.id);
   for (const move of movesOf(tx, stack).filter(canGiveUp)) {
     const cancelled = { ...givenUp(move, "the preview was removed", now), isCancelled: true };
     writeFailure(tx, VolumeView.of(tx), cancelled);
@@ -119,7 +129,7 @@ export function doomCopy(tx: WriteTx, copy: HeldCopy, newId: () => string): void
   tx[stored ? "update" : "create"]("volumeCopy", { ...record, fate: "delete", isDisputed: false });
 }
 
-/** Frees the name. Call it when no node has a copy of the preview's volumes. */
+/** Frees the name, or ends a reset. Call it when no node has a copy of the preview's volumes. */
 export function forgetPreview(tx: WriteTx, stack: PreviewStack): void {
   const { id, owner } = stack;
   const isOwn = (volume: string): boolean => ownerOfVolume(tx, volume) === owner;
@@ -136,5 +146,9 @@ export function forgetPreview(tx: WriteTx, stack: PreviewStack): void {
   const claims = claimsIn(tx);
   storeClaims(tx, { ...claims, routes: claims.routes.filter((claim) => claim.owner !== owner) });
   forgetVersions(tx, id);
-  releaseStack(tx, stack);
+  const { isReset, removedMs: _, sparedNodeIds: __, ...preview } = stack.preview;
+  if (isReset) {
+    tx.update("ownedStack", { ...stack, preview });
+    claimSnapshotVolumes(tx, stack);
+  } else releaseStack(tx, stack);
 }

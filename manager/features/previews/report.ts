@@ -27,14 +27,18 @@ export function reportPreview(tx: ReadTx, stack: PreviewStack): PreviewReport {
     ExpiresAt: timestamp(preview.expiresMs),
   };
   if (preview.removedMs === undefined) return report;
-  const WaitsFor = [
+  const State = preview.isReset ? "resetting" : "removing";
+  return { ...report, State, WaitsFor: removalWaitsFor(tx, stack) };
+}
+
+export function removalWaitsFor(tx: ReadTx, stack: PreviewStack): readonly string[] {
+  return [
     // After an election, each node's state is unknown for a moment.
     ...absentNodes(tx, stack)
       .filter(({ status }) => status.state === "down")
       .map((node) => `the node ${hostnameOf(node)}, which may have its data`),
     ...otherUsers(tx, stack).map((user) => `the service ${nameOf(user)}, which uses a part of it`),
   ];
-  return { ...report, State: "removing", WaitsFor };
 }
 
 export function reportSettings(settings: PreviewSettings): PreviewSettingsReport {

@@ -29,7 +29,7 @@ import {
 import { DAY_MS } from "../../../shared/util/time-units.ts";
 import type { AnsweringAction } from "../../api/action.ts";
 import { newMeta } from "../../store/new-meta.ts";
-import { isPreview, previewsIn, requireSettings } from "../../store/previews.ts";
+import { isPreview, isStaying, previewsIn, requireSettings } from "../../store/previews.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { changed, onlyKnown } from "../access/logins/settings.ts";
 import { ownCertificateOf } from "../sites/certificates/own-certificate.ts";
@@ -102,9 +102,7 @@ export const disablePreviews: AnsweringAction<Done> =
   () =>
   (tx, _now, { subject }) => {
     const { id } = requireSettings(tx, subject);
-    const left = previewsIn(tx).find(
-      ({ preview }) => preview.parent === id && preview.removedMs === undefined,
-    );
+    const left = previewsIn(tx).find(({ preview }) => preview.parent === id && isStaying(preview));
     if (left !== undefined) {
       const remove = sh`skep preview rm ${left.id}`;
       refuse(

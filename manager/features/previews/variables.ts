@@ -62,16 +62,21 @@ export function planVariables(
   const decided = [...record.forPreviews, ...own].map((one) => one.name).concat(sharedVariables);
   const outside = values
     .filter((one) => !overridden.includes(one.name))
-    .map((one) => [one.name, outsideHostsIn(one.name, one.value, hosts)] as const);
+    .map((one) => [one.name, outsideHostsIn(one.name, one.value)] as const);
   const acceptedHosts = outside.flatMap(([its, found]) => (decided.includes(its) ? found : []));
-  const undecided = outside.filter(([its, found]) => found.length > 0 && !decided.includes(its));
+  // A name without a dot may be a service of the branch's file, so the client judges those.
+  const isForeign = (one: string): boolean =>
+    /[.:]/.test(one) && ![...hosts.values()].includes(one);
+  const undecided = outside
+    .map(([its, found]) => [its, found.filter(isForeign)] as const)
+    .filter(([its, found]) => found.length > 0 && !decided.includes(its));
   if (undecided.length === 0) return { values, hosts, acceptedHosts };
   const remedy = (variable: string): string =>
     `Give previews another value with \`${sh`skep env set -p ${parent} --previews ${variable}`}\``;
   return { hosts, acceptedHosts, problem: outsideHostsText(parent, new Map(undecided), remedy) };
 }
 
-export function ownVariables(tx: ReadTx, stack: string): readonly Variable[] {
+function ownVariables(tx: ReadTx, stack: string): readonly Variable[] {
   const record = isPreview(tx.get("ownedStack", stack)) && tx.get("stackVariables", stack);
   return record ? record.values.filter(({ setIndex }) => setIndex !== INHERITED) : [];
 }

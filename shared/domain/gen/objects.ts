@@ -3657,6 +3657,10 @@ export interface Preview {
   readonly removedMs?: Instant;
   /** those that start on a snapshot */
   readonly volumes: readonly PreviewVolume[];
+  /** the removal keeps its variables and uploads, and then it is new again */
+  readonly isReset?: boolean;
+  /** They were down when the removal began, and had none of its data. */
+  readonly sparedNodeIds?: readonly NodeId[];
 }
 
 export function encodePreview(value: Preview): skep.v1.Preview.$Properties {
@@ -3667,6 +3671,8 @@ export function encodePreview(value: Preview): skep.v1.Preview.$Properties {
   };
   if (value.removedMs !== undefined) wire.removedMs = value.removedMs;
   if (value.volumes.length > 0) wire.volumes = value.volumes.map(encodePreviewVolume);
+  if (value.isReset !== undefined) wire.isReset = value.isReset;
+  if (value.sparedNodeIds !== undefined) wire.sparedNodeIds = value.sparedNodeIds.slice();
   return wire;
 }
 
@@ -3678,6 +3684,8 @@ export function decodePreview(wire: skep.v1.Preview.$Properties): Preview {
     volumes: decodeList(wire.volumes, decodePreviewVolume),
   };
   if (wire.removedMs) value.removedMs = wire.removedMs;
+  if (wire.isReset) value.isReset = wire.isReset;
+  if (wire.sparedNodeIds?.length) value.sparedNodeIds = decodeList(wire.sparedNodeIds);
   return value;
 }
 

@@ -48,8 +48,10 @@ export interface PreviewRequest {
   readonly Empty?: boolean | undefined;
   /** The names of the variables that the deploy sets itself. */
   readonly Overridden?: readonly string[];
-  /** The client is about to remove the preview and create it again. Refuses what would refuse that. */
+  /** Refuses what would refuse a reset, and begins no restore. */
   readonly Resets?: boolean | undefined;
+  /** Begins to reset the preview with this `ID`. It loses its services and data, and is then `new`. */
+  readonly ResetID?: string;
 }
 
 export interface PreviewReport {
@@ -59,11 +61,11 @@ export interface PreviewReport {
   readonly Stack: string;
   /** The deploy's `Preview` names it. A later preview of the same name has another one. */
   readonly ID: string;
-  readonly State: "new" | "deployed" | "removing";
+  readonly State: "new" | "deployed" | "resetting" | "removing";
   readonly URLs: readonly string[];
   readonly CreatedAt: string;
   readonly ExpiresAt: string;
-  /** What keeps its removal from ending. */
+  /** What keeps its reset or removal from ending. */
   readonly WaitsFor?: readonly string[];
 }
 

@@ -1,7 +1,5 @@
 import { expect, test } from "vitest";
-import { outsideHostsIn } from "./outside-hosts.ts";
-
-const OWN = new Map([["staging.example.com", "web-pr-1.preview.example.net"]]);
+import { outsideHostsIn, outsideHostsInText } from "./outside-hosts.ts";
 
 test.each([
   ["DATABASE_URL", "postgres://shop:p.w@x@db.example.com:5432/shop", ["db.example.com"]],
@@ -19,20 +17,48 @@ test.each([
   ["SMTP", "smtp.example.com", ["smtp.example.com"]],
   ["DB", "192.0.2.7", ["192.0.2.7"]],
   ["DB_HOST", "host.docker.internal", ["host.docker.internal"]],
+  ["DATABASE_URL", "postgres://shop:pw@proddb:5432/shop", ["proddb"]],
+  ["API", "http://billing/v1", ["billing"]],
+  ["PGHOST", "proddb", ["proddb"]],
+  ["KAFKA_BROKERS", "k1:9092,k2:9092", ["k1", "k2"]],
 ])("%s=%s names an outside host", (name, value, hosts) => {
-  expect(outsideHostsIn(name, value, OWN)).toEqual(hosts);
+  expect(outsideHostsIn(name, value)).toEqual(hosts);
 });
 
 test.each([
-  ["DATABASE_URL", "postgres://shop:pw@db:5432/shop"],
+  ["APP_SERVER", "gunicorn"],
+  ["USE_X_FORWARDED_HOST", "True"],
+  ["LOG", "php://stderr"],
+  ["BASE", "node:20"],
+  ["DATABASE_URL", "postgres://shop:pw@localhost:5432/shop"],
+  ["DATABASE_URL", "postgres://shop:pw@/shop?host=/run/postgresql"],
   ["REDIS_HOST", "tasks.redis"],
   ["BIND", "0.0.0.0:8000"],
-  ["ALLOWED_HOSTS", "localhost,127.0.0.1,web-pr-1.preview.example.net"],
+  ["ALLOWED_HOSTS", "localhost,127.0.0.1,web"],
   ["DJANGO_SETTINGS_MODULE", "shop.settings"],
   ["APP_MODULE", "shop.wsgi:application"],
   ["FROM_ADDRESS", "shop@example.com"],
   ["API_SERVER", "1.2.3"],
   ["STATIC_URL", "/static/v1.2/"],
 ])("%s=%s names none", (name, value) => {
-  expect(outsideHostsIn(name, value, OWN)).toEqual([]);
+  expect(outsideHostsIn(name, value)).toEqual([]);
+});
+
+test.each([
+  ["worker --broker=redis://cache.corp:6379", ["cache.corp"]],
+  ["sync --to https://api.example.com/v1", ["api.example.com"]],
+  ["app --db-host proddb --verbose", ["proddb"]],
+  ["psql -U shop -h proddb -c vacuum", ["proddb"]],
+  ["[mail]\nsmtp_host = mail.corp\nfrom = a@example.com", ["mail.corp"]],
+  ['{"database":{"host":"10.0.0.5"}}', ["10.0.0.5"]],
+  ["smtp.example.com\n", ["smtp.example.com"]],
+  [
+    "# See https://nginx.org/en/docs/\nproxy_pass http://backend;\nproxy_set_header Host $host;",
+    [],
+  ],
+  ['<beans xmlns="http://www.example.org/beans">', []],
+  ["gunicorn --bind=0.0.0.0:8000 --host 0.0.0.0 shop.wsgi:application", []],
+  ["httpd -f -h www; host = os.getenv('DB')", []],
+])("the text %j names %j", (text, hosts) => {
+  expect(outsideHostsInText(text)).toEqual(hosts);
 });

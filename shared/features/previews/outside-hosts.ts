@@ -1,43 +1,85 @@
 /**
- * Finds the hosts outside a stack that a variable names, such as a mail server or a managed
- * database. A name without a dot is a service of the stack, because a preview has no other network.
+ * Finds the hosts that a value names, such as a mail server or a managed database. The caller leaves
+ * out the preview's own. A name without a dot may be outside too, by the nodes' search domains.
  */
 import { sh } from "../../util/command-line.ts";
 import { isLoopback, parseIpAddress } from "../../util/ip.ts";
 
-const HOST = String.raw`(\[[0-9a-f:.]+\]|[\w-]+(?:\.[\w-]+)+)`;
-/** In these places any name with a dot is a host. */
-const HOST_PLACES = [
-  String.raw`://(?:[^/\s]*@)?${HOST}`,
-  String.raw`\b(?:host|hostaddr|server|data source)\s*=\s*(?:tcp:)?${HOST}`,
-  String.raw`@tcp\(${HOST}`,
-  String.raw`(?:^|[\s,;@])${HOST}:\d{2,5}(?=$|[\s,;/?])`,
-].map((source) => new RegExp(source, "gi"));
+const DOTTED = String.raw`\[[0-9a-f:.]+\]|[\w-]+(?:\.[\w-]+)+`;
+const ANY = String.raw`${DOTTED}|[a-z][\w-]*(?![\w.@=(-])`;
+const USER = String.raw`(?:[^/\s]*@|(?![^/\s]*@))`;
+/** Other schemes have no host after the slashes, as in `php://stderr` or `doctrine://default`. */
+const OF_SERVERS =
+  "postgres(?:ql)?|pgsql|mysql2?|mariadb|mssql|sqlserver|mongodb|clickhouse|rediss?|valkey|memcached?|" +
+  "(?:py)?amqps?|kafka|nats|mqtts?|smtps?|imaps?|ldaps?|s?ftp|grpcs?|tcp";
+const inPlaces = (...sources: string[]): readonly RegExp[] =>
+  sources.map((one) => new RegExp(one, "gi"));
+const HOST_PLACES = inPlaces(
+  `://${USER}(${DOTTED})`,
+  String.raw`\b(?:${OF_SERVERS})(?:\+\w{1,20})?://${USER}(${ANY})`,
+  String.raw`\b(?:host|hostaddr|server|data source)\s*=\s*(?:tcp:)?(${DOTTED})(?![\w.(-])`,
+  String.raw`\b(?:host|data source)=(?:tcp:)?(${ANY})`,
+  String.raw`@tcp\((${ANY})`,
+  String.raw`(?:^|[\s,;@])(${DOTTED}):\d{2,5}(?=$|[\s,;/?])`,
+);
+/** In a file, `http://backend` is more often a proxy's name for a group of servers. */
+const VALUE_PLACES = inPlaces(String.raw`\b(?:https?|wss?)://${USER}(${ANY})`);
+const CLIENT_PLACES = inPlaces(
+  String.raw`\b(?:psql|pg_\w{1,20}|mysql\w{0,20}|mariadb|redis-cli)\b[^;&|\n]{0,200}? -h ?(${ANY})`,
+);
 const HOST_VARIABLE = /(?:HOST(?:NAME)?|SERVER|ADDR(?:ESS)?|ENDPOINT|BROKER|RELAY|UR[LI])S?$/i;
+/** Only under these names is a plain word a host. `APP_SERVER=gunicorn` names none. */
+const ONE_HOST = /(?:HOST|[_.-]HOSTNAME)$/i;
+const NO_NAME = /^(?:true|false|yes|no|on|off|none|null|localhost)$/;
 /** Under any other name, `shop.settings` or `app.py` is more likely than a host. */
 const USUAL_ENDING = /\.(?:com|net|org|io|cloud|internal|lan|eu|de|uk|fr|nl)$/i;
+/** A setting in a file, or an option of a command. */
+const SETTING =
+  /(?<![\w.-])(?:--([\w.-]+) +|([\w.-]+)["']?[ \t]*(?:=|:(?!\/))[ \t]*)["']?([\w.:,-]+)(?![^\s"',;}])/g;
+/** Comments, links and the names of schemas lead no program anywhere. */
+const PROSE =
+  /^[ \t]*(?:#|;|\/\/|-- ).*|[ \t]# .*|(?:xmlns[\w:]{0,30}|href|schema(?:Location)?)"?\s*[=:]\s*"[^"]*"/gim;
 
-/** @param own its values are the preview's own hosts */
-export function outsideHostsIn(
-  name: string,
-  value: string,
-  own: ReadonlyMap<string, string>,
-): readonly string[] {
-  const placed = HOST_PLACES.flatMap((form) =>
-    [...value.matchAll(form)].map(([, host = ""]) => host),
-  );
-  const bare = value
-    .split(/[\s,;]+/)
-    .filter((word) => /^[\w-]+(?:\.[\w-]+)+$/.test(word))
-    .filter((word) => HOST_VARIABLE.test(name) || USUAL_ENDING.test(word) || parseIpAddress(word));
-  const hosts = [...placed, ...bare].map((host) => host.toLowerCase().replace(/^\[|\]$/g, ""));
-  return [...new Set(hosts)].filter((host) => isOutside(host) && ![...own.values()].includes(host));
+export function outsideHostsIn(name: string, value: string): readonly string[] {
+  const words = value.split(/[\s,;]+/);
+  const isHost = (word: string): boolean =>
+    /^[\w-]+(?:\.[\w-]+)+$/.test(word)
+      ? HOST_VARIABLE.test(name) || USUAL_ENDING.test(word) || parseIpAddress(word) !== undefined
+      : /^[a-z][\w-]*(?::\d{2,5})?$/i.test(word) &&
+        (word.includes(":") ? HOST_VARIABLE : ONE_HOST).test(name);
+  const bare = words.filter(isHost).map((word) => word.replace(/:\d+$/, ""));
+  return outsideAmong([...placedIn(value, [...HOST_PLACES, ...VALUE_PLACES]), ...bare]);
 }
 
-function isOutside(host: string): boolean {
+/** For a command or a file, where a bare word is a host only as the value of a setting for one. */
+export function outsideHostsInText(given: string): readonly string[] {
+  const text = given.replace(PROSE, "");
+  const ofSettings = [...text.matchAll(SETTING)].flatMap(
+    ([, option, key = option ?? "", value = ""]) =>
+      HOST_VARIABLE.test(key) ? outsideHostsIn(key, value) : [],
+  );
+  const alone = /^\S+$/.test(text.trim()) ? outsideHostsIn("", text) : [];
+  return outsideAmong([
+    ...placedIn(text, [...HOST_PLACES, ...CLIENT_PLACES]),
+    ...ofSettings,
+    ...alone,
+  ]);
+}
+
+function placedIn(text: string, places: readonly RegExp[]): readonly string[] {
+  return places.flatMap((place) => [...text.matchAll(place)].map(([, host = ""]) => host));
+}
+
+function outsideAmong(hosts: readonly string[]): readonly string[] {
+  return [...new Set(hosts.map((host) => host.toLowerCase().replace(/^\[|\]$/g, "")))].filter(
+    isOutside,
+  );
+}
+
+export function isOutside(host: string): boolean {
   const ip = parseIpAddress(host);
   if (ip !== undefined) return !isLoopback(ip) && !["0.0.0.0", "::"].includes(ip);
-  return !/^tasks\.[\w-]+$|\.localhost$|\.\d+$/.test(host);
+  return !NO_NAME.test(host) && !/^tasks\.[\w-]+$|\.localhost$|\.\d+$/.test(host);
 }
 
 /** @param found the hosts by the name of their variable. It must not be empty */

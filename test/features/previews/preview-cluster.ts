@@ -153,8 +153,14 @@ export class PreviewCluster extends MoveCluster {
     const { Stack, ID } = await client.open(name);
     await this.run(5);
     const site = { ...SITE, "skep.http": `web-${name}.preview.test:80` };
-    await client.deploy(Stack, shopIn(Stack, site), { Preview: ID });
+    await client.deploy(Stack, shopIn(Stack, site), { Preview: ID, ...this.variablesOf(Stack) });
     await this.run(5);
+  }
+
+  /** Returns what a deploy of the stack must say about its variables. */
+  variablesOf(stack) {
+    const record = this.store.view((tx) => tx.get("stackVariables", stack));
+    return record && { Variables: { Revision: record.revision } };
   }
 
   named(kind, name) {

@@ -23,6 +23,7 @@ beforeEach(async () => {
 afterEach(() => cluster.stop());
 
 const contentOf = (volume) => cluster.disk(cluster.homes()[volume]).contentOf(volume);
+const otherNodes = (volume) => ["a", "b", "c"].filter((id) => id !== cluster.homes()[volume]);
 const enable = (change) => admin.act("enable-previews", "staging", change);
 const remove = async (stack = STACK) => {
   await admin.act("remove-preview", stack);
@@ -190,13 +191,6 @@ describe("a preview's data", () => {
     expect(contentOf(`${STACK}_data`)).toBeLessThan(SNAPSHOT_WRITES);
   });
 
-  test("stay if a reset could not get others", async () => {
-    await cluster.up();
-    await cluster.store.update((tx) => tx.remove("volumeBackup", "staging_data"));
-    await admin.open();
-    await expect(admin.open("pr-42", { Resets: true })).rejects.toThrow("no paused snapshot");
-  });
-
   test("leave out a cache without backups, and say so", async () => {
     await admin.create(
       "service",
@@ -259,11 +253,106 @@ describe("a preview's variables", () => {
     await enable({ SharedVariables: ["DSN"] });
     expect((await admin.open("pr-42", { Overridden: ["DB"] })).AcceptedHosts).toEqual([
       "sentry.io",
+      "mailpit",
     ]);
   });
 });
 
+describe("the reset of a preview", () => {
+  const DATA = `${STACK}_data`;
+  const reset = (rest = {}) => admin.open("pr-42", { ResetID: cluster.previews()[0].ID, ...rest });
+  const variables = () => cluster.store.view((tx) => tx.get("stackVariables", STACK)?.values);
+
+  beforeEach(async () => {
+    await admin.act("change-variables", "staging", { IsImport: true });
+    await cluster.up();
+    await admin.act("change-variables", STACK, { Set: [{ Name: "OWN", Value: "only copy" }] });
+    await cluster.run(60);
+  });
+
+  test("keeps its own values, its place and no data, also if its client leaves", async () => {
+    await enable({ Max: 1 });
+    const [before, written] = [variables(), contentOf(DATA)];
+    expect(await reset()).toMatchObject({
+      State: "resetting",
+      Notes: [expect.stringContaining("5c1f09ab")],
+    });
+    await expect(admin.open("pr-43")).rejects.toThrow("at most 1 preview");
+    cluster.failOver();
+    await cluster.run(15);
+    expect(cluster.previews()).toMatchObject([{ State: "new" }]);
+    await expect(admin.deploy(STACK, shopIn(STACK), cluster.variablesOf(STACK))).rejects.toThrow(
+      "does not have the data",
+    );
+    await cluster.up();
+    expect(contentOf(DATA)).toBeGreaterThan(SNAPSHOT_WRITES);
+    expect(contentOf(DATA)).toBeLessThan(written);
+    expect(variables()).toEqual(before);
+  });
+
+  test("with --empty leaves it without data", async () => {
+    await reset({ Empty: true });
+    await cluster.run(15);
+    await cluster.up();
+    expect(contentOf(DATA)).toBeLessThan(SNAPSHOT_WRITES);
+  });
+
+  test("waits for no node that has none of its data", async () => {
+    await cluster.setState(otherNodes(DATA)[0], "down");
+    await reset();
+    await cluster.run(15);
+    expect(cluster.previews()).toMatchObject([{ State: "new" }]);
+  });
+
+  const reader = {
+    Name: "reader",
+    TaskTemplate: app("x", "x", { container: mounting(DATA) }).TaskTemplate,
+  };
+  test.each([
+    [
+      "no paused snapshot",
+      () => cluster.store.update((tx) => tx.remove("volumeBackup", "staging_data")),
+    ],
+    ["which may have its data", () => cluster.setState(cluster.homes()[DATA], "down")],
+    ["the service reader", () => admin.create("service", reader)],
+    [
+      "password",
+      () =>
+        cluster.store.update((tx) => tx.remove("secret", cluster.named("secret", "password").id)),
+    ],
+  ])("is refused before it removes anything: %s", async (why, spoil) => {
+    await spoil();
+    await expect(admin.open("pr-42", { Resets: true })).rejects.toThrow(why);
+    await expect(reset()).rejects.toThrow(why);
+    await cluster.run(5);
+    expect(cluster.previews()).toMatchObject([{ State: "deployed" }]);
+  });
+
+  test("yields to a removal, and brings no removed preview back", async () => {
+    const { ID } = await reset();
+    await remove();
+    await expect(admin.open("pr-42", { ResetID: ID })).rejects.toThrow("was removed meanwhile");
+    expect(cluster.tracesOf(STACK)).toEqual([]);
+  });
+});
+
 describe("the removal of a preview", () => {
+  test("waits for a node with an old copy, and for no other that is down", async () => {
+    await cluster.up();
+    const first = cluster.homes()[`${STACK}_data`];
+    const [second, unrelated] = otherNodes(`${STACK}_data`);
+    await cluster.move(`${STACK}_data`, `host-${second}`);
+    await cluster.run(20);
+    for (const id of [first, unrelated]) await cluster.setState(id, "down");
+    await remove();
+    expect(cluster.previews()[0].WaitsFor).toEqual([
+      `the node host-${first}, which may have its data`,
+    ]);
+    await cluster.setState(first, "ready");
+    await cluster.run(20);
+    expect(cluster.tracesOf(STACK)).toEqual([]);
+  });
+
   test("deletes all that it has made, and nothing else", async () => {
     const others = () =>
       ["shop", "staging_", "staging-pr-4_"].map((name) => cluster.tracesOf(name));
@@ -278,7 +367,7 @@ describe("the removal of a preview", () => {
 
   test("leaves a node's own volume of the same name", async () => {
     await cluster.up();
-    const other = ["a", "b", "c"].find((id) => id !== cluster.homes()[`${STACK}_data`]);
+    const [other] = otherNodes(`${STACK}_data`);
     cluster.disk(other).volumes.set(`${STACK}_data`, "created:by-hand");
     await remove();
     expect(cluster.tracesOf(STACK)).toEqual([`the disk of ${other}`]);

@@ -104,6 +104,10 @@ export async function branches(world: World): Promise<void> {
     ["gift", 0],
     ["", 0],
   ]);
+  await pulls.ok("skep env set -p staging-pr-1 --no-deploy BANNER=own");
+  await pulls.ok("skep up staging --preview pr-1 --reset-data");
+  assert.deepEqual(await seen(hostOf("pr-1")), ["coupon", 0]);
+  assert.equal((await world.page(hostOf("pr-1"))).banner, "own");
   await pulls.ok("skep preview rm pr-1 pr-2");
   await expectGone(world, "-pr-");
 
