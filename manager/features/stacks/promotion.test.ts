@@ -31,6 +31,25 @@ test("gives the version that runs once it has come up, and an earlier one by its
   await expect(images("?version=9")).rejects.toThrow("shop has no version 9");
 });
 
+test("gives no registry login with the images, and a promoted service keeps its own", async () => {
+  const { ok, end, images, service } = await shopWithVersions();
+  const deploy = (stack, Image, RegistryAuth) => {
+    const Labels = { "com.docker.stack.namespace": stack };
+    const Spec = { Services: [{ ...app("web", { Image }), Name: `${stack}_web`, Labels }] };
+    return ok("POST", `/skep/v1/stacks/${stack}/deploy`, { Spec, RegistryAuth });
+  };
+  const tested = `registry.test/app:1@sha256:${"2".repeat(64)}`;
+  await deploy("live", tested.replaceAll("22", "11"), { live_web: btoa("of live") });
+  await deploy("shop", tested, { shop_web: btoa("of shop") });
+  await end("completed");
+  const answer = await images();
+  expect(JSON.stringify(answer)).not.toMatch(/registryAuth|of shop|b2Ygc2hvc/i);
+  await deploy("live", answer.Services[0].TaskTemplate.ContainerSpec.Image, {});
+  const { spec, registryAuth } = service("live_web");
+  expect(spec.TaskTemplate.ContainerSpec.Image).toBe(tested);
+  expect(Buffer.from(registryAuth).toString()).toBe("of live");
+});
+
 test("remembers the versions that had failed when they were replaced, also the first", async () => {
   const { deploy, end, images } = await shopWithVersions();
   for (const [value, state] of ["paused", "completed", "paused", "completed"].entries()) {

@@ -149,6 +149,16 @@ test("a rollback past a set needs a yes, and takes the value back", async () => 
   expect(await shop.values()).toEqual({ ...VALUES, UNUSED: "1", PW: "waits" });
 });
 
+test("any text survives a set and a rollback", async () => {
+  const shop = await shopWithVariables();
+  const text = `$$ \${PW} "a" 'b' # c\n{{.Node.ID}}`;
+  await shop.set({ KEY: text });
+  await shop.set({ KEY: "k3" });
+  await shop.goBack("accept");
+  expect(shop.dataOf("shop_web")).toEqual([text]);
+  expect(await shop.values()).toHaveProperty("KEY", text);
+});
+
 test("a rollback keeps a variable that was added since, for the next deploy", async () => {
   const shop = await shopWithVariables(withEnvFile);
   await shop.set({ NEW: "only copy" });
