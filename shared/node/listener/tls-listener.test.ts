@@ -65,7 +65,7 @@ async function dial(port: number, pair?: KeyPair, alpn = ALPN): Promise<Dialed> 
     port,
     ca: root.certPem,
     servername: "manager.skep",
-    ALPNProtocols: [alpn],
+    ...(alpn !== "" && { ALPNProtocols: [alpn] }),
     ...(pair && { cert: pair.certPem, key: pair.keyPem }),
   });
   cleanups.push(() => socket.destroy());
@@ -120,6 +120,15 @@ test("a missing, foreign or expired certificate makes the caller anonymous", asy
   await dial(listener.port, await certify("w1", root, Date.now() - 3 * HOUR_MS));
   const stranger: Caller = { kind: "anonymous" };
   expect(callers()).toEqual([stranger, stranger, stranger]);
+});
+
+test.each([
+  [[ALPN, ""], [{ protocol: "" }]],
+  [[ALPN], []],
+])("admits a client that names no protocol only if asked to: %j", async (alpn, admitted) => {
+  const { listener, connections } = await open({ alpn });
+  await dial(listener.port, undefined, "");
+  expect(connections).toMatchObject(admitted);
 });
 
 test("closes a connection with an unknown protocol", async () => {

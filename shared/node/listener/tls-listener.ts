@@ -36,6 +36,7 @@ export interface TlsListenerOptions {
   readonly port: number;
   /** New connections use its current certificate. */
   readonly identity: TlsKeys;
+  /** An empty name admits a client that names no protocol. */
   readonly alpn: readonly string[];
   /** Called after each handshake, and by `recheck`. */
   readonly admit: (caller: Caller, from: PeerAddress) => ClusterError | undefined;
@@ -95,7 +96,7 @@ export class TlsListener {
       // New machines get their first certificate here.
       rejectUnauthorized: false,
       handshakeTimeout: HANDSHAKE_TIMEOUT_MS,
-      ALPNProtocols: [...options.alpn],
+      ALPNProtocols: options.alpn.filter((name) => name !== ""),
     });
     const renew = (): void => this.#tls.setSecureContext(contextOf(options.identity));
     options.identity.addCaCertificateListener(renew);
