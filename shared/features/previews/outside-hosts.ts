@@ -1,6 +1,6 @@
 /**
- * Finds the hosts that a value names, such as a mail server or a managed database. The caller leaves
- * out the preview's own. A name without a dot may be outside too, by the nodes' search domains.
+ * Finds the hosts that a value names, such as a mail server or a managed database. The caller
+ * leaves out the preview's own. A name without a dot may be outside, by a node's search domains.
  */
 import { sh } from "../../util/command-line.ts";
 import { isLoopback, parseIpAddress } from "../../util/ip.ts";
