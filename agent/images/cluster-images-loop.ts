@@ -9,7 +9,7 @@ import type { BuildRequest, SharedBuild } from "../../shared/domain/images/share
 import { Reconciler } from "../../shared/node/reconciler.ts";
 import { Slots } from "../../shared/node/slots.ts";
 import { withTimeout } from "../../shared/node/with-timeout.ts";
-import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { type Clock, type Instant, nextTick } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
 import type { Digest, NodeId } from "../../shared/util/ids.ts";
 import type { Logger } from "../../shared/util/logger.ts";
@@ -163,7 +163,7 @@ export class ClusterImages {
 
   async #look(): Promise<Instant> {
     const { images, clock, life, signal } = this.#options;
-    const next = clock.now() + LOOK_MS;
+    const next = nextTick(clock, LOOK_MS);
     const unusedSinceMs = clock.now() - UNUSED_LIFE_MS;
     const { state, isManager, controlAvailable } = life.status();
     // What it has published, or kept as a manager: the managers have what services use.

@@ -1,7 +1,7 @@
 /** Sends on the stream of one session, and ends the stream when the manager is silent. */
 import type { skep } from "../../proto/messages.ts";
 import { sleep } from "../../shared/node/sleep.ts";
-import type { Clock, Instant } from "../../shared/util/clock.ts";
+import { type Clock, type Instant, untilTick } from "../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../shared/util/errors.ts";
 import type { AgentMessage, ManagerConnection } from "./manager-connection.ts";
 import { PathWatch } from "./path-watch.ts";
@@ -122,8 +122,9 @@ export class SessionStream {
   async beat(): Promise<void> {
     const { clock, nextHeartbeatSeq } = this.#options;
     for (;;) {
-      const dueAt = clock.now() + this.#periodMs;
-      if (!(await this.lasts(this.#periodMs))) return;
+      const pauseMs = untilTick(clock, this.#periodMs);
+      const dueAt = clock.now() + pauseMs;
+      if (!(await this.lasts(pauseMs))) return;
       const lateMs = Math.max(0, clock.now() - dueAt);
       if (lateMs > this.#periodMs) this.#heardAt = clock.now() - this.#periodMs;
       else this.#heardAt = Math.min(clock.now(), this.#heardAt + lateMs);

@@ -6,7 +6,7 @@ import type { skep } from "../../proto/messages.ts";
 import type { Loop } from "../../shared/domain/nodes/failing-loop.ts";
 import type { OomKills } from "../../shared/domain/tasks/oom-topic.ts";
 import { clearFailures, noteFailure } from "../../shared/node/loop-health.ts";
-import { sleep } from "../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../shared/node/sleep.ts";
 import { bounded } from "../../shared/node/with-timeout.ts";
 import type { Clock, Instant } from "../../shared/util/clock.ts";
 import { messageOf } from "../../shared/util/errors.ts";
@@ -67,7 +67,7 @@ export class UsageLoop {
     const { clock, intervalMs = INTERVAL_MS } = this.#options;
     while (!signal.aborted) {
       await this.sample(signal);
-      await sleep(clock, intervalMs, signal);
+      await sleepUntilTick(clock, intervalMs, signal);
     }
   }
 

@@ -8,6 +8,8 @@ const MAX_TIMEOUT_MS = 2 ** 31 - 1;
 
 export const systemClock: Clock = {
   now: () => Date.now(),
+  // Node's timers count whole milliseconds of this clock, in all processes of a machine.
+  uptimeMs: () => Number(process.hrtime.bigint() / 1_000_000n),
   after(delayMs, fire) {
     // setTimeout waits a millisecond at least, and a task's status passes several such waits.
     if (delayMs <= 0) {

@@ -2,7 +2,7 @@
  * Runs passes one at a time. A `wake` during a pass causes one more, and a failed pass runs again.
  */
 import type { Loop } from "../domain/nodes/failing-loop.ts";
-import type { Clock, Instant, Timer } from "../util/clock.ts";
+import { type Clock, type Instant, type Timer, untilTick } from "../util/clock.ts";
 import { clearFailures, noteAttempt, noteFailure } from "./loop-health.ts";
 
 export interface ReconcilerOptions {
@@ -84,8 +84,7 @@ export class Reconciler {
     if (due === null || signal.aborted) return;
     const from = clock.now();
     this.#seenAt = from;
-    // All reconcilers look at the same instants, so that an idle process wakes once for them.
-    const delayMs = Math.max(0, Math.min(due - from, LOOK_MS - (from % LOOK_MS)));
+    const delayMs = Math.max(0, Math.min(due - from, untilTick(clock, LOOK_MS)));
     this.#timer = clock.after(delayMs, () => {
       const now = clock.now();
       this.#clockWentBack = now < from + delayMs - CLOCK_SLACK_MS;

@@ -2,11 +2,14 @@
  * Gives a resting process's unused heap back to the system. V8 does that only after further
  * collections, and a process at rest allocates too little to cause them.
  */
+
 import { performance } from "node:perf_hooks";
 import { getHeapStatistics } from "node:v8";
 import * as vm from "node:vm";
+import { untilTick } from "../util/clock.ts";
 import { messageOf } from "../util/errors.ts";
 import type { Logger } from "../util/logger.ts";
+import { systemClock } from "./clock.ts";
 
 const MIB = 2 ** 20;
 const LOOK_MS = 5_000;
@@ -62,11 +65,14 @@ export function compactHeapAtRest(
   };
   const lookAfter = (delayMs: number): void => {
     const before = performance.eventLoopUtilization();
-    setTimeout(() => {
-      look(performance.eventLoopUtilization(before).utilization).catch((error: unknown) => {
-        logger.info({ reason: messageOf(error) }, "this Node.js cannot compact its heap at rest");
-      });
-    }, delayMs).unref();
+    setTimeout(
+      () => {
+        look(performance.eventLoopUtilization(before).utilization).catch((error: unknown) => {
+          logger.info({ reason: messageOf(error) }, "this Node.js cannot compact its heap at rest");
+        });
+      },
+      untilTick(systemClock, delayMs),
+    ).unref();
   };
   lookAfter(LOOK_MS);
 }

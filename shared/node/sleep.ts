@@ -1,4 +1,4 @@
-import type { Clock } from "../util/clock.ts";
+import { type Clock, untilTick } from "../util/clock.ts";
 
 /** Resolves after `ms`, or when `signal` aborts. Never rejects. */
 export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
@@ -12,4 +12,13 @@ export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<v
     const timer = clock.after(ms, done);
     signal?.addEventListener("abort", done);
   });
+}
+
+/** Pauses between two rounds of periodic work. See `untilTick`. */
+export function sleepUntilTick(
+  clock: Clock,
+  periodMs: number,
+  signal?: AbortSignal,
+): Promise<void> {
+  return sleep(clock, untilTick(clock, periodMs), signal);
 }

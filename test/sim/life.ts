@@ -5,11 +5,13 @@ import { EPOCH_MS, type World } from "./world.ts";
 export class Life {
   readonly name: string;
   readonly #world: World;
+  readonly #startedAt: number;
   #alive = true;
   #pausedUntil = 0;
 
   constructor(world: World, name: string) {
     this.#world = world;
+    this.#startedAt = world.now();
     this.name = name;
   }
 
@@ -53,6 +55,7 @@ export class Life {
     return {
       now: () => this.#world.now(),
       after: (delayMs, fire) => this.after(delayMs, fire),
+      uptimeMs: () => Math.floor(this.#world.now() - this.#startedAt),
     };
   }
 
@@ -61,6 +64,7 @@ export class Life {
     return {
       now: () => Math.floor(EPOCH_MS + this.#world.now() + offsetMs()),
       after: (delayMs, fire) => this.after(delayMs, fire),
+      uptimeMs: () => Math.floor(this.#world.now() - this.#startedAt),
     };
   }
 }

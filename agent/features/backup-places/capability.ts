@@ -9,7 +9,7 @@ import {
   type PlaceOrder,
 } from "../../../shared/features/backup-places/tests-topic.ts";
 import { hostRoot } from "../../../shared/node/host-root.ts";
-import { sleep } from "../../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../../shared/node/sleep.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Capability } from "../../capability/capability.ts";
 import { lookAt } from "../../paths/look-driver.ts";
@@ -32,7 +32,7 @@ export const backupPlaces: Capability = {
           // The last report stands, and the next backup says what is wrong with the folder.
           logger.debug({ err: messageOf(error) }, "cannot look at a folder of backups");
         }
-        await sleep(clock, LOOK_EVERY_MS, end);
+        await sleepUntilTick(clock, LOOK_EVERY_MS, end);
       }
       return { isShare: false };
     };

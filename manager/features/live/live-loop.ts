@@ -31,7 +31,7 @@ import { type Election, electionEvent, happeningsOf } from "./timeline-events.ts
 import { type AskUsage, LiveUsageLoop } from "./usage-loop.ts";
 
 const GROUP_MS = 200;
-const ALIVE_MS = 1_500;
+const ALIVE_MS = 2_000;
 const FLUSH_MS = 2_000;
 const RETRY_HISTORY_MS = 60_000;
 const MAX_EVENTS = 1_000;

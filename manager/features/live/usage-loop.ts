@@ -18,7 +18,7 @@ import {
   type UsagePoint,
   usageChart,
 } from "../../../shared/features/live/usage-lines.ts";
-import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
+import { type Clock, type Instant, type Timer, untilTick } from "../../../shared/util/clock.ts";
 import type { LiveUsageRequest } from "../../api/requests.ts";
 import { activityChart, replicasOf, sampleOf } from "./activity.ts";
 import type { History } from "./history-driver.ts";
@@ -69,7 +69,7 @@ export class LiveUsageLoop {
 
   #again(): void {
     if (this.#isClosed) return;
-    this.#timer = this.#options.clock.after(WATCHED_MS, () => {
+    this.#timer = this.#options.clock.after(untilTick(this.#options.clock, WATCHED_MS), () => {
       void this.#measure().then(() => this.#again());
     });
   }

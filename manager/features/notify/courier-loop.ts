@@ -2,7 +2,7 @@
 
 import type { Outbox, Receiver } from "../../../shared/domain/objects.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
-import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import { type Clock, type Instant, nextTick } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import { newId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
@@ -104,7 +104,7 @@ export function startCourier(ports: CourierPorts, outboxes: Outboxes, signal: Ab
       const look = outboxes.look(clock.now());
       const results = await Promise.allSettled(receivers.map((one) => serve(one, look)));
       for (const result of results) if (result.status === "rejected") throw result.reason;
-      return clock.now() + PASS_MS;
+      return nextTick(clock, PASS_MS);
     },
     onFailure: (error) => logger.warn({ error: messageOf(error) }, "cannot store a notification"),
   });

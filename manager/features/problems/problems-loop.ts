@@ -17,7 +17,7 @@ import type { Verdict } from "../../../shared/domain/verdict/verdict.ts";
 import type { NodeDisk } from "../../../shared/features/problems/disks-topic.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import { bounded } from "../../../shared/node/with-timeout.ts";
-import type { Clock, Instant, Timer } from "../../../shared/util/clock.ts";
+import { type Clock, type Instant, type Timer, untilTick } from "../../../shared/util/clock.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ManagerFeature } from "../../api/feature.ts";
@@ -244,7 +244,7 @@ export class ProblemsLoop implements ProblemKeeper {
     if (this.#signal.aborted) return;
     this.#tell();
     const pauseMs = Math.min(MAX_PAUSE_MS, Math.max(PASS_MS, workMs * PAUSE_A_WORK));
-    this.#timer = clock.after(pauseMs, () => void this.#tick());
+    this.#timer = clock.after(untilTick(clock, pauseMs), () => void this.#tick());
   }
 
   /** Returns how long the checks took. */

@@ -12,7 +12,7 @@ import type { GrpcServer } from "../../../shared/node/grpc/server.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
 import { sleep } from "../../../shared/node/sleep.ts";
 import type { TlsIdentity } from "../../../shared/node/tls.ts";
-import type { Clock, Instant } from "../../../shared/util/clock.ts";
+import { type Clock, type Instant, nextTick } from "../../../shared/util/clock.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
 import type { Logger } from "../../../shared/util/logger.ts";
@@ -145,7 +145,7 @@ export class SuccessionLoop implements SecondCluster {
     const missed = this.#peers().filter(({ reachable }) => !reachable);
     await Promise.all([this.#askPeers(missed), this.#tellFormer()]);
     const successor = await this.#judge();
-    if (successor === undefined) return this.#ports.clock.now() + LOOK_MS;
+    if (successor === undefined) return nextTick(this.#ports.clock, LOOK_MS);
     this.#supersede(successor);
     return null;
   }

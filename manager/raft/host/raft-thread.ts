@@ -18,8 +18,8 @@ export type RaftThreadOptions = Omit<ConsensusOptions, "machine" | "logger" | "s
 
 /** The wall clock may jump. */
 const steadyClock: Clock = {
+  ...systemClock,
   now: () => performance.timeOrigin + performance.now(),
-  after: (delayMs, fire) => systemClock.after(delayMs, fire),
 };
 
 export interface RaftThread {

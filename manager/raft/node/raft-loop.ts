@@ -218,8 +218,8 @@ export class RaftLoop {
       this.#lastPromotionMs = now;
       this.#members.maybePromote();
     }
-    // A timer may be a little later than the next one.
-    if (now - this.#lastReportMs > REPORT_MS - timing.tickMs) {
+    // A timer may be a little later than the next one. A lone leader has one timer for each report.
+    if (this.#pace() === "alone" || now - this.#lastReportMs > REPORT_MS - timing.tickMs) {
       this.#lastReportMs = now;
       void this.#members.maybeAnnounceAddress();
       this.#taker.maybeStart();

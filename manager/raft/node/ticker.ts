@@ -3,7 +3,7 @@
  * at rest sleeps in between. If this thread was blocked, it reads waiting messages first and makes
  * up for no more than that timer's ticks, so that the leader does not seem silent.
  */
-import type { Instant, Timer } from "../../../shared/util/clock.ts";
+import { type Instant, type Timer, untilTick } from "../../../shared/util/clock.ts";
 import type { LoopContext } from "./loop-context.ts";
 
 export type TickerLoop = Pick<LoopContext, "clock" | "defer" | "signal" | "timing" | "counters">;
@@ -65,7 +65,10 @@ export class Ticker {
 
   #arm(ticks: number): void {
     const { clock, timing } = this.#loop;
-    const dueMs = this.#lastMs + ticks * timing.tickMs;
+    const dueMs =
+      this.#pace() === "alone"
+        ? clock.now() + untilTick(clock, ALONE_MS)
+        : this.#lastMs + ticks * timing.tickMs;
     this.#timer?.cancel();
     this.#timer = clock.after(Math.max(0, dueMs - clock.now()), () => this.#fire(ticks, dueMs));
   }

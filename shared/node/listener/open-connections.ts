@@ -2,8 +2,11 @@
  * Closes connections whose certificate expires or whose root is no longer trusted: TLS only checks
  * in the handshake, and a connection may last for months.
  */
+
 import { X509Certificate } from "node:crypto";
 import type { PeerCertificate } from "node:tls";
+import { every, type Timer } from "../../util/clock.ts";
+import { systemClock } from "../clock.ts";
 import { splitPem } from "../split-pem.ts";
 import type { TlsKeys } from "../tls-keys.ts";
 import type { TlsConnection } from "./tls-listener.ts";
@@ -23,11 +26,11 @@ interface Checked {
 export class OpenConnections {
   readonly #identity: TlsKeys;
   readonly #open = new Map<TlsConnection, Checked>();
-  readonly #timer: NodeJS.Timeout;
+  readonly #timer: Timer;
 
   constructor(identity: TlsKeys) {
     this.#identity = identity;
-    this.#timer = setInterval(() => this.#check(Date.now()), CHECK_EVERY_MS);
+    this.#timer = every(systemClock, CHECK_EVERY_MS, () => this.#check(Date.now()));
   }
 
   get admitted(): readonly TlsConnection[] {
@@ -50,7 +53,7 @@ export class OpenConnections {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#timer.cancel();
     for (const { socket } of this.#open.keys()) socket.destroy();
   }
 

@@ -3,8 +3,11 @@
  * idle process 100 times a second. An immediate that is not referenced wakes nothing, and yet runs
  * in each iteration of the loop, so it sees how long each one has worked.
  */
+
 import { type EventLoopUtilization, performance } from "node:perf_hooks";
+import { untilTick } from "../../util/clock.ts";
 import { gauge, type MetricFamily, type MetricLabels } from "../../util/metrics.ts";
+import { systemClock } from "../clock.ts";
 
 /** The quantiles are those of the delays that an event at each multiple of this time would meet. */
 const RESOLUTION_MS = 10;
@@ -27,8 +30,7 @@ export class EventLoopLag {
   #younger: Turn = beginTurn();
   /** The loop's time at work, until the end of the last iteration. */
   #activeMs = performance.now() - performance.nodeTiming.idleTime;
-  #firedMs = performance.now();
-  readonly #timer: NodeJS.Timeout = setInterval(() => this.#onTimer(), TIMER_MS).unref();
+  #timer: NodeJS.Timeout = this.#startTimer();
   readonly #onIteration = (): void => {
     this.#immediate = setImmediate(this.#onIteration).unref();
     const now = performance.now();
@@ -74,19 +76,24 @@ export class EventLoopLag {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
     clearImmediate(this.#immediate);
   }
 
-  #onTimer(): void {
+  #startTimer(): NodeJS.Timeout {
+    const pauseMs = untilTick(systemClock, TIMER_MS);
+    const dueMs = performance.now() + pauseMs;
+    return setTimeout(() => this.#onTimer(dueMs), pauseMs).unref();
+  }
+
+  #onTimer(dueMs: number): void {
     const now = performance.now();
     if (now - this.#younger.sinceMs >= TURN_MS) {
       this.#older = this.#younger;
       this.#younger = beginTurn();
     }
-    const lateMs = now - this.#firedMs - TIMER_MS;
-    this.#younger.longestPauseMs = Math.max(this.#younger.longestPauseMs, lateMs);
-    this.#firedMs = now;
+    this.#younger.longestPauseMs = Math.max(this.#younger.longestPauseMs, now - dueMs);
+    this.#timer = this.#startTimer();
   }
 }
 

@@ -46,7 +46,6 @@ const HAS_NETWORKS = process.argv.includes("--networks");
 
 const logger = createLogger({ name: "fleet", level: "warn", format: "json" });
 const rng = systemRng();
-const clock = systemClock;
 const over = new AbortController();
 
 /** Creates its TLS context once: real agents do so in parallel. */
@@ -211,6 +210,9 @@ async function startAgent(
   { nodeId, hostname, identity }: Member,
   tls: NonNullable<NodeDescription["tls"]>,
 ): Promise<void> {
+  // Each agent stands for a machine, and so has ticks of its own.
+  const bootMs = rng.below(1_000);
+  const clock = { ...systemClock, uptimeMs: () => Math.floor(performance.now()) + bootMs };
   const runtime = new NetworkedRuntime({ clock, rng, hostname });
   const description: NodeDescription = {
     ...(await runtime.describe()),

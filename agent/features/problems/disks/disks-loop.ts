@@ -10,7 +10,7 @@ import {
 } from "../../../../shared/features/problems/disks-topic.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
 import { noteFailure } from "../../../../shared/node/loop-health.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import { withTimeout } from "../../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
@@ -100,7 +100,7 @@ export async function reportDisks(
     if (device !== undefined && imagesPath)
       await measureApart("images", hostRoot(), imagesPath, device).catch(lostFolder);
     await measureApart("skepd", "", config.dataRoot, device).catch(failed);
-    await sleep(clock, PERIOD_MS, signal);
+    await sleepUntilTick(clock, PERIOD_MS, signal);
   }
   client?.close();
 }

@@ -6,7 +6,7 @@ import {
   type DiskFault,
 } from "../../../../shared/features/problems/disk-faults.ts";
 import type { DiskUse } from "../../../../shared/features/problems/disks-topic.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleep, sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import { cached } from "../../../../shared/util/cached.ts";
 import type { Clock } from "../../../../shared/util/clock.ts";
 import { resultOfError } from "./write-driver.ts";
@@ -58,7 +58,7 @@ export async function probeDisks(options: DiskProbeOptions, signal: AbortSignal)
     // The leader keeps what it knew before a restart of skepd until each disk has a result.
     if (results.size === disks.size) options.report(results);
     if (![...disks.values()].some((disk) => disk.isInDoubt))
-      await sleep(clock, DISK_PROBE_PERIOD_MS - ROUND_MS, signal);
+      await sleepUntilTick(clock, DISK_PROBE_PERIOD_MS - ROUND_MS, signal);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Pings the engine every few seconds, and looks for its firewall rules. */
 import type { EngineFault } from "../../../../shared/features/problems/engine-topic.ts";
 import { hostRoot } from "../../../../shared/node/host-root.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
@@ -27,7 +27,7 @@ export async function checkEngine(
       () => false,
     );
     if (!signal.aborted) tell(isUp);
-    await sleep(clock, PERIOD_MS, signal);
+    await sleepUntilTick(clock, PERIOD_MS, signal);
   }
 }
 
@@ -47,7 +47,7 @@ export async function checkRules(
     );
     if (!signal.aborted) tell(lost);
     // The rules are gone for a moment while the engine or firewalld restarts.
-    await sleep(clock, lost === undefined ? RULES_PERIOD_MS : PERIOD_MS, signal);
+    await sleepUntilTick(clock, lost === undefined ? RULES_PERIOD_MS : PERIOD_MS, signal);
   }
   engine.close();
 }

@@ -1,6 +1,6 @@
 /** Looks for running tasks that cannot work, because somebody has frozen them. It changes nothing. */
 import type { FrozenTask } from "../../../../shared/features/problems/frozen-topic.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
@@ -32,7 +32,7 @@ export async function checkFreezes(ports: FreezePorts): Promise<void> {
       if (!isSame(before.get(id)?.frozen, frozen)) report(id, frozen);
     }
     before = found;
-    await sleep(clock, PERIOD_MS, signal);
+    await sleepUntilTick(clock, PERIOD_MS, signal);
   }
 }
 

@@ -2,7 +2,7 @@
 import type { FailingLoop } from "../../../../shared/domain/nodes/failing-loop.ts";
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
 import { failingLoops } from "../../../../shared/node/loop-health.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import type { Capability } from "../../../capability/capability.ts";
 import { openProbe } from "../../../capability/probe.ts";
 
@@ -21,7 +21,7 @@ export const loopCheck: Capability = {
           const failing = [...failingLoops(), ...(membership.failingManagerLoops?.() ?? [])];
           const results = new Map(failing.map((loop) => [loop.name, resultOf(loop)]));
           probe.report(failing.length > 0 ? results : new Map([["all", { state: "ok" }]]));
-          await sleep(clock, failing.length > 0 ? FAILING_PERIOD_MS : PERIOD_MS, signal);
+          await sleepUntilTick(clock, failing.length > 0 ? FAILING_PERIOD_MS : PERIOD_MS, signal);
         }
       },
     };

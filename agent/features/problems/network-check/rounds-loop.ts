@@ -1,6 +1,6 @@
 /** Runs a probe's rounds: slowly at rest, and quickly while a doubt needs settling. */
 import type { ProbeResult } from "../../../../shared/domain/verdict/probe-topic.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleep, sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
 import type { Probe } from "../../../capability/probe.ts";
@@ -23,7 +23,7 @@ export async function runRounds(
 ): Promise<void> {
   await sleep(clock, START_MS, signal);
   for (let isFirst = true; !signal.aborted; isFirst = false) {
-    const next = sleep(clock, ROUND_MS, signal);
+    const next = sleepUntilTick(clock, ROUND_MS, signal);
     try {
       const results = await rounds.round();
       // The leader keeps what the last skepd has found until the first report.

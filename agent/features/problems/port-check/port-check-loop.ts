@@ -9,7 +9,7 @@ import {
   MAX_PORTS,
   tcpPortsIn,
 } from "../../../../shared/features/problems/ports-topic.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import type { TaskId } from "../../../../shared/util/ids.ts";
 import { isSame } from "../../../../shared/util/is-same.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
@@ -60,7 +60,7 @@ export async function checkPorts(ports: CheckPorts): Promise<void> {
       if (!isSame(old?.ipv4Only, now?.ipv4Only)) reportIpv4Only(id, now?.ipv4Only);
     }
     before = found;
-    await sleep(clock, PERIOD_MS, signal);
+    await sleepUntilTick(clock, PERIOD_MS, signal);
   }
 }
 

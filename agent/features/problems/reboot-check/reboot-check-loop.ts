@@ -2,7 +2,7 @@
 import { readdir, stat } from "node:fs/promises";
 import { uptime } from "node:os";
 import { REBOOT_REQUIRED } from "../../../../shared/features/problems/reboot-topic.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import type { CapabilityNode } from "../../../capability/capability.ts";
 
 const PERIOD_MS = 15_000;
@@ -11,7 +11,7 @@ export async function checkReboot(
   { clock, signal }: CapabilityNode,
   tell: (isDue: boolean) => void,
 ): Promise<void> {
-  for (; !signal.aborted; await sleep(clock, PERIOD_MS, signal)) {
+  for (; !signal.aborted; await sleepUntilTick(clock, PERIOD_MS, signal)) {
     // Without unattended-upgrades, Debian's kernels make no such file.
     const kernels = (await readdir("/boot").catch(() => [])).filter((name) =>
       /^vmlinu.-/.test(name),

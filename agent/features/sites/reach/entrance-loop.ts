@@ -3,7 +3,7 @@
  * wait while HAProxy hangs.
  */
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
-import type { Instant } from "../../../../shared/util/clock.ts";
+import { type Instant, nextTick } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import type { EdgeFirewall } from "../firewall-driver.ts";
@@ -95,7 +95,7 @@ export class Entrance {
         this.#trouble = troubleOf(port, outcome, this.#isClosed, this.#turnsAway);
       onRound();
     }
-    return clock.now() + PERIOD_MS;
+    return nextTick(clock, PERIOD_MS);
   }
 
   async #readFirewall(): Promise<void> {

@@ -6,7 +6,7 @@
 
 import { Reconciler } from "../../../../shared/node/reconciler.ts";
 import { sleep } from "../../../../shared/node/sleep.ts";
-import type { Clock, Instant } from "../../../../shared/util/clock.ts";
+import { type Clock, type Instant, nextTick } from "../../../../shared/util/clock.ts";
 import { messageOf } from "../../../../shared/util/errors.ts";
 import type { Logger } from "../../../../shared/util/logger.ts";
 import type { DeviceMonitor, JoinedNode } from "../../../membership/lifecycle.ts";
@@ -52,7 +52,7 @@ export function watchContainers(options: ContainerChecksOptions): void {
       logger.warn({}, "restoring a container's virtual addresses or routes");
       passes.look("other");
     }
-    return clock.now() + Math.max(PERIOD_MS, containers.size * PER_CONTAINER_MS);
+    return nextTick(clock, Math.max(PERIOD_MS, containers.size * PER_CONTAINER_MS));
   };
   const onFailure = (error: unknown): void =>
     logger.debug({ err: messageOf(error) }, "could not check containers");
