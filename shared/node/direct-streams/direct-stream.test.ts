@@ -212,3 +212,43 @@ describe("reused buffers", () => {
     expect(mostHeld).toBeLessThan(3 << 20);
   }, 60_000);
 });
+
+describe("a pipe from a socket", () => {
+  async function pipe() {
+    const [[writer, from], { a, b }] = await Promise.all([socketPair(), streamPair()]);
+    vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout"] });
+    onTestFinished(() => void vi.useRealTimers());
+    pipeBytes(from, a);
+    const seen = { bytes: 0 };
+    b.on("data", ({ length }) => (seen.bytes += length));
+    const arrival = async (bytes: number) => {
+      while (seen.bytes < bytes) await once(b, "data");
+    };
+    // A push makes one chunk, which a socket's read need not.
+    const feed = async (bytes: number) => {
+      from.push(Buffer.alloc(bytes));
+      await new Promise(setImmediate);
+    };
+    return { writer, a, b, seen, feed, arrival };
+  }
+
+  test("sends small chunks without a wait", async () => {
+    const { feed, arrival, seen } = await pipe();
+    for (const total of [1, 2, 3]) await feed(1).then(() => arrival(total));
+    expect([seen.bytes, vi.getTimerCount()]).toEqual([3, 0]);
+  });
+
+  test.each([
+    ["a batch is full", ({ feed }) => feed(160 << 10), 224 << 10],
+    ["the source pauses", () => vi.advanceTimersByTime(3), 64 << 10],
+    ["the source ends", ({ writer }) => writer.end(), 64 << 10],
+  ])("holds large chunks back until %s", async (_name, release, bytes) => {
+    const piped = await pipe();
+    await piped.feed(32 << 10).then(() => piped.arrival(32 << 10));
+    await piped.feed(32 << 10);
+    expect(piped.a.writableLength).toBe(32 << 10);
+    await release(piped);
+    await piped.arrival(bytes);
+    expect(piped.seen.bytes).toBe(bytes);
+  });
+});

@@ -61,8 +61,10 @@ export class Sender {
   async measure(order: SourceOrder, signal: AbortSignal): Promise<Progress> {
     const finder = new ChangeFinder(undefined);
     const opened = await this.#open(order, false, signal);
-    await listVolume({ ...opened, finder }, signal);
-    await requireNoTrusted(opened, signal);
+    // Both walk the whole volume, and the second finds in the cache what the first has read.
+    const walks = [listVolume({ ...opened, finder }, signal), requireNoTrusted(opened, signal)];
+    for (const walk of await Promise.allSettled(walks))
+      if (walk.status === "rejected") throw walk.reason;
     return { bytes: finder.totals.bytes, files: finder.totals.files };
   }
 
