@@ -36,7 +36,7 @@ const DEFAULT_INTERVAL_MS = 30_000;
 const DEFAULT_TIMEOUT_MS = 30_000;
 export const DEFAULT_RETRIES = 3;
 const DEFAULT_START_INTERVAL_MS = 5_000;
-const EARLY_INTERVAL_MS = 1_000;
+const EARLY_INTERVAL_MS = 250;
 
 /** Null without an enabled health check. */
 export function planHealth(config: HealthConfig | undefined): HealthPlan | null {
@@ -94,7 +94,7 @@ export function firstProbeMs({
 }
 
 /**
- * Returns the settings that probe a new container every second, until it passes or its first probe
+ * Returns the settings that probe a new container every 250 ms, until it passes or its first probe
  * that counts would be due. Failures count from then on, so it turns unhealthy no sooner than
  * without them. Undefined if the container has no check, or a start interval of its own.
  *

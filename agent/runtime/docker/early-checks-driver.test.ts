@@ -4,7 +4,7 @@ import { applyProbe, planHealth, startHealth } from "../../health/health.ts";
 import { withEarlyCheck } from "./early-checks-driver.ts";
 
 const CHECK = { Test: ["CMD", "x"], Interval: 30e9 };
-const EARLY = { StartPeriod: 30e9, StartInterval: 1e9 };
+const EARLY = { StartPeriod: 30e9, StartInterval: 250e6 };
 
 async function checkOf(ContainerSpec, { Config = {}, version = "1.51", ...task } = {}) {
   const client = {
@@ -24,7 +24,7 @@ const on = (Source?: string) => ({
 });
 const WITH_VOLUME = { Config: { Volumes: { "/data/": {} } } };
 
-test("checks every second, whether the file or the image has the check", async () => {
+test("checks every 250 ms, whether the file or the image has the check", async () => {
   expect(await checkOf({ Healthcheck: CHECK })).toEqual({ ...CHECK, ...EARLY });
   expect(await checkOf({}, { Config: { Healthcheck: CHECK } })).toEqual(EARLY);
   expect(await checkOf(on("old"), WITH_VOLUME)).toEqual({ ...CHECK, ...EARLY });
@@ -56,6 +56,7 @@ function unhealthyAtMs(check): number {
 test.each([
   [30, 0],
   [2.5, 0],
+  [1, 0],
   [300, 0],
   [30, 12],
   [10, 61],
@@ -64,7 +65,7 @@ test.each([
   async (every, period) => {
     const Healthcheck = { ...CHECK, Interval: every * 1e9, StartPeriod: period * 1e9 };
     const early = await checkOf({ Healthcheck });
-    expect(early.StartInterval).toBe(1e9);
+    expect(early.StartInterval).toBe(250e6);
     expect(unhealthyAtMs(early)).toBeGreaterThanOrEqual(unhealthyAtMs(Healthcheck));
   },
 );

@@ -1,4 +1,4 @@
-/** Has the engine check an update's new container every second, without a change of the task's spec. */
+/** Has the engine check an update's new container every 250 ms, without a change of the task's spec. */
 
 import type { ContainerSpec, HealthConfig } from "../../../shared/domain/spec.ts";
 import { targetOf } from "../../../shared/domain/volumes/kept-mounts.ts";

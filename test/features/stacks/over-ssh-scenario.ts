@@ -43,7 +43,7 @@ function stepsFor(hosts: Hosts, desk: Desk) {
     "an update is checked early, and its history has the laptop's user": async () => {
       write("two");
       const lines = (await skep("up")).split("\n").filter((line) => /^[·✔] /.test(line));
-      assert.equal((await engineCheck()).StartInterval, 1e9);
+      assert.equal((await engineCheck()).StartInterval, 250e6);
       assert.doesNotMatch(await skep("service inspect shop_web --json"), /StartInterval/);
       const history = await skep("stack history shop");
       assert.match(history, /ada \(unverified\) via host-1 +deploy: shop_web: image content$/m);
