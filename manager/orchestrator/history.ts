@@ -40,6 +40,11 @@ export function hasUpdateEnded(service: Service): boolean {
   return service.updateStatus?.state.endsWith("completed") ?? isFinished(service);
 }
 
+/** True from the write of a new spec until its update ends or pauses. */
+export function isUpdating(service: Service): boolean {
+  return !hasUpdateEnded(service) && !service.updateStatus?.state.endsWith("paused");
+}
+
 export function withVersion(service: Service, version: number): readonly number[] {
   const others = historyOf(service).filter((one) => one !== version);
   return [...others, version].slice(-MAX_VERSIONS);

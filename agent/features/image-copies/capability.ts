@@ -1,10 +1,12 @@
 /** Makes the copies of images that the leader orders, and exchanges images with other nodes. */
 import {
   type CopyOrder,
+  IMAGE_PREFETCH,
   IMAGE_WORK,
   type ImageWork,
   imageKey,
   MAX_ERROR_LENGTH,
+  type PrefetchOrder,
 } from "../../../shared/features/image-copies/topics.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { Capability, CapabilityNode } from "../../capability/capability.ts";
@@ -55,6 +57,7 @@ export function imageCopies(images: Images): Capability {
           ? copy(work, signal)
           : transfers.send(work.id, work.transferId, signal),
       );
+      const stopPrefetching = prefetch(node, transfers);
       await held.load();
       const statuses = node.worker.onStatus((id, { state }) => {
         if (["starting", "running", "complete"].includes(state)) held.noteTask(id);
@@ -71,14 +74,35 @@ export function imageCopies(images: Images): Capability {
         async run() {
           for (const id of node.worker.running()) held.noteTask(id);
         },
-        stop() {
+        async stop() {
           images.holders = undefined;
           statuses.close();
-          return stopWork();
+          await Promise.all([stopWork(), stopPrefetching()]);
         },
       };
     },
   };
+}
+
+/** A failure needs no warning, because a task that needs the image pulls it again, and reports its own. */
+function prefetch(node: CapabilityNode, transfers: ImageTransfers): () => Promise<void> {
+  const attempt = async ({ image, registryAuth }: PrefetchOrder, signal: AbortSignal) => {
+    try {
+      await transfers.requireRoom(0, isCrowded, signal);
+      await node.runtime.pull?.(
+        image,
+        registryAuth ? Buffer.from(registryAuth) : undefined,
+        signal,
+      );
+      return { error: "" };
+    } catch (cause) {
+      const error = messageOf(cause).slice(0, MAX_ERROR_LENGTH);
+      if (!signal.aborted)
+        node.logger.info({ image, error }, "cannot pull an update's image early");
+      return { error };
+    }
+  };
+  return carryOutOrders(node.session.topics, IMAGE_PREFETCH, attempt, node.signal);
 }
 
 function carryOut(

@@ -140,3 +140,12 @@ export const IMAGE_WORK: Topic<ImageWork, { readonly error: string }> = {
     error: plainLine(conform(document, OUTCOME, "").error ?? "", MAX_ERROR_LENGTH),
   }),
 };
+
+export type PrefetchOrder = Pick<CopyOrder, "image" | "registryAuth">;
+
+/** The image of an update that will reach the node's task. A node of 0.6.0 does not follow this topic. */
+export const IMAGE_PREFETCH: Topic<PrefetchOrder, { readonly error: string }> = {
+  name: "image-prefetch",
+  maxReports: IMAGE_WORK.maxReports,
+  parseReport: IMAGE_WORK.parseReport,
+};
