@@ -4,6 +4,7 @@ import { taggedImage } from "../../shared/domain/images/image-name.ts";
 import { LABEL_PREFIX } from "../../shared/domain/labels/service-labels.ts";
 import { bareLabelName } from "../../shared/domain/labels/unknown-labels.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
+import { PARALLELISM_LABEL } from "../../shared/domain/specs/joint-start.ts";
 import { splitKeyValue } from "../../shared/util/key-value.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { parseCount, parsePairs } from "../base/units.ts";
@@ -149,6 +150,7 @@ function applySingles(spec: Document, flags: FlagValues): void {
   for (const policy of ["UpdateConfig", "RollbackConfig"]) {
     if (sets(policy)) spec[policy] ??= { Parallelism: 1 };
   }
+  if (sets("UpdateConfig.Parallelism")) delete Object(spec["Labels"])[PARALLELISM_LABEL];
   for (const { name, path, parse } of given) {
     setAt(spec, path, parse(String(flags[name]), `--${name}`));
   }

@@ -1,7 +1,7 @@
 /** How a feature reads what tasks have used lately. */
 import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { ServiceId } from "../../shared/util/ids.ts";
+import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
 
 export interface UsageReader {
   /**
@@ -10,4 +10,6 @@ export interface UsageReader {
    * has one. So a duty must not take a missing sample for an idle task.
    */
   ofService(id: ServiceId, now: Instant): readonly TaskUsageSample[];
+  /** The memory that the node's kernel last called available. Undefined where a task has no sample. */
+  freeBytesOn(id: NodeId, now: Instant): number | undefined;
 }

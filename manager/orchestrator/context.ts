@@ -9,6 +9,7 @@ import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import type { UsageReader } from "../api/usage.ts";
 import type { Change } from "../store/types.ts";
 import { hasRun, wasReady } from "../volumes/home.ts";
 import { mayWriteTwice } from "../volumes/sole-writers.ts";
@@ -56,6 +57,9 @@ export interface PlanContext extends FailoverContext {
   readonly hasRefuge?: (task: Task) => boolean;
   /** See `LACKS_VOLUMES`. */
   readonly lacksVolumes?: ((task: Task) => boolean | undefined) | undefined;
+  readonly usage?: UsageReader | undefined;
+  /** Counts the services whose tasks an update has yet to replace. */
+  readonly countUpdates?: () => number;
   /** See `RECENT_LOADS`. */
   readonly recentLoadOf?: ((task: Task) => number | undefined) | undefined;
 }

@@ -7,6 +7,7 @@ import type { Task } from "../../shared/domain/objects.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ServiceId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
+import type { UsageReader } from "../api/usage.ts";
 import type { NewTaskPlacer, WithNode } from "../scheduler/new-tasks.ts";
 import type { Refuges } from "../scheduler/refuges.ts";
 import { type DutyOptions, runDuty } from "../store/duty.ts";
@@ -41,6 +42,8 @@ export interface OrchestratorLoopOptions extends DutyOptions {
   readonly scheduler?: NewTaskPlacer & { refuges(): Refuges };
   /** Without it, no running task leaves a failing disk, and a scale-down ignores the load. */
   readonly views?: ViewReader;
+  /** Without it, no successors start together. */
+  readonly usage?: UsageReader;
 }
 
 interface Round {
@@ -203,6 +206,8 @@ export class OrchestratorLoop {
       },
       lacksVolumes: this.#options.views?.read(LACKS_VOLUMES),
       recentLoadOf: this.#options.views?.read(RECENT_LOADS),
+      usage: this.#options.usage,
+      countUpdates: () => this.#view.countUpdates(),
       maxSlots: this.#shares.get(id),
       now: clock.now(),
       leadingSince: this.#leadingSince,

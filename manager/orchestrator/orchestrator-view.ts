@@ -9,6 +9,7 @@ import type { Change, ReadTx } from "../store/types.ts";
 import { Followers } from "../volumes/followers.ts";
 import { homedVolumesOf } from "../volumes/policy.ts";
 import { deepEqual } from "./dirty.ts";
+import { isUpdating } from "./history.ts";
 import { ServiceView } from "./service-view.ts";
 import { freesRoom } from "./slot-successor.ts";
 import { type Dependent, Dependents } from "./stop-order.ts";
@@ -120,6 +121,13 @@ export class OrchestratorView {
       }
     }
     return false;
+  }
+
+  /** Also counts the services of a deploy that have not been planned yet. */
+  countUpdates(): number {
+    const all = this.services.values();
+    const updating = all.filter(({ service }) => service !== undefined && isUpdating(service));
+    return updating.toArray().length;
   }
 
   /** Returns the home of one of the service's volumes that can't move. */

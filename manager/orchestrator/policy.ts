@@ -5,6 +5,7 @@ import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { hasFixedAddress } from "../../shared/domain/network/fixed-addresses.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import { DEFAULTS, type ServiceSpec } from "../../shared/domain/spec.ts";
+import { mayStartJointly } from "../../shared/domain/specs/joint-start.ts";
 import { wantedReplicas } from "../../shared/domain/specs/replica-range.ts";
 import { orderOf } from "../../shared/domain/specs/update-order.ts";
 import { compareTaskStates } from "../../shared/domain/task-state.ts";
@@ -111,6 +112,8 @@ export function shouldRestart(task: Task, slot: readonly Task[], rules: RestartR
 export interface UpdateRules {
   /** 0: all at once. */
   readonly parallelism: number;
+  /** Then joint-starts.ts decides in place of `parallelism`. */
+  readonly mayStartJointly: boolean;
   readonly delayMs: number;
   readonly failureAction: "pause" | "continue" | "rollback";
   readonly monitorMs: number;
@@ -128,16 +131,18 @@ export function updateRulesOf(
   const field =
     service.updateStatus?.state === "rollback_started" ? "RollbackConfig" : "UpdateConfig";
   const config = service.spec[field] ?? DEFAULTS.service[field];
+  const startFirst =
+    orderOf(service.spec, field) === "start-first" &&
+    !writesAlone(service, ties) &&
+    !hasFixedAddress(service.spec);
   return {
     parallelism: config.Parallelism ?? DEFAULTS.update.Parallelism,
+    mayStartJointly: startFirst && field === "UpdateConfig" && mayStartJointly(service.spec),
     delayMs: (config.Delay ?? 0) / NS_PER_MS,
     failureAction: config.FailureAction ?? DEFAULTS.update.FailureAction,
     monitorMs: (config.Monitor || DEFAULTS.update.Monitor) / NS_PER_MS,
     maxFailureRatio: config.MaxFailureRatio ?? DEFAULTS.update.MaxFailureRatio,
-    startFirst:
-      orderOf(service.spec, field) === "start-first" &&
-      !writesAlone(service, ties) &&
-      !hasFixedAddress(service.spec),
+    startFirst,
     timeoutMs: labelOf(service.spec, UPDATE_TIMEOUT_LABEL),
   };
 }

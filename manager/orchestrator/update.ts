@@ -20,6 +20,7 @@ import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { lastWorking } from "./fallback.ts";
 import { isFinished } from "./history.ts";
+import { jointStartsOf } from "./joint-starts.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 import { desire } from "./orchestrator-actions.ts";
 import {
@@ -344,13 +345,13 @@ function startSlots(
   staleKeys: () => readonly string[],
   mayUpdate: (key: string) => boolean,
 ): void {
-  const { run, rules } = input;
+  const { run } = input;
   const { view } = input.plan;
-  const limit = rules.parallelism === 0 ? Number.POSITIVE_INFINITY : rules.parallelism;
   if (run.queue.length === 0 && view.stale.size > 0) {
     run.queue = staleKeys().filter((key) => !run.inFlight.has(key) && !run.refused.has(key));
     run.queue.reverse();
   }
+  const limit = limitOf(input);
   let started = 0;
   const later: string[] = [];
   const takesTurns = view.serve === "one";
@@ -374,6 +375,13 @@ function startSlots(
     started += 1;
   }
   run.queue.unshift(...later);
+}
+
+/** After a tolerated failure, the remaining slots go one at a time. */
+function limitOf({ plan, service, rules, run }: Input): number {
+  if (rules.mayStartJointly && run.queue.length > 0 && run.failed.size === 0)
+    return jointStartsOf(plan, service, run.total);
+  return rules.parallelism === 0 ? Number.POSITIVE_INFINITY : rules.parallelism;
 }
 
 /**

@@ -4,18 +4,19 @@ import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { Usage, UsageTotals } from "../../shared/features/live/protocol.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { ServiceId } from "../../shared/util/ids.ts";
+import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
 import type { UsageReader } from "../api/usage.ts";
 import type { UsageBatch } from "./telemetry-store.ts";
 
 interface NodeReport {
   readonly atMs: Instant;
   readonly node: Usage;
+  readonly freeBytes: number;
   /** The samples of each service's tasks on the node. */
   readonly services: ReadonlyMap<string, readonly TaskUsageSample[]>;
 }
 
-export const NO_USAGE: UsageReader = { ofService: () => [] };
+export const NO_USAGE: UsageReader = { ofService: () => [], freeBytesOn: () => undefined };
 
 /** Nodes report at least once a minute, unless they are away. */
 const MAX_AGE_MS = 60_000;
@@ -35,12 +36,18 @@ export class RecentUsage implements UsageReader {
       if (service) cached(services, service, () => []).push(sample);
     }
     const usage = [node.cpuRatio, node.memoryBytes] as const;
-    this.#reports.set(node.nodeId, { atMs: node.timestampMs, node: usage, services });
+    const freeBytes = node.memoryTotalBytes - node.memoryBytes;
+    this.#reports.set(node.nodeId, { atMs: node.timestampMs, node: usage, freeBytes, services });
   }
 
   ofService(id: ServiceId, now: Instant): readonly TaskUsageSample[] {
     this.#forgetOld(now);
     return [...this.#reports.values()].flatMap(({ services }) => services.get(id) ?? []);
+  }
+
+  freeBytesOn(id: NodeId, now: Instant): number | undefined {
+    const report = this.#reports.get(id);
+    return report && report.atMs >= now - MAX_AGE_MS ? report.freeBytes : undefined;
   }
 
   totals(now: Instant): UsageTotals {

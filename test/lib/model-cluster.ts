@@ -1,5 +1,6 @@
 /** A real store and orchestrator on virtual time; `step` plays scheduler and agents. */
 
+import type { UsageReader } from "../../manager/api/usage.ts";
 import { RebalanceLoop } from "../../manager/features/rebalance/rebalance-loop.ts";
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import { OrchestratorLoop } from "../../manager/orchestrator/orchestrator-loop.ts";
@@ -30,6 +31,8 @@ export class ModelCluster extends VirtualCluster {
   isUnfit: (task: Task) => boolean = () => false;
   /** False leaves pending tasks to a real scheduler. */
   schedules = true;
+  /** Set it before `start`. */
+  usage: UsageReader | undefined;
   orchestrator: OrchestratorLoop | undefined;
 
   start(): Promise<void> {
@@ -38,7 +41,7 @@ export class ModelCluster extends VirtualCluster {
 
   override async failOver(): Promise<void> {
     const { ports, signal } = this.newTerm();
-    this.orchestrator = new OrchestratorLoop(ports);
+    this.orchestrator = new OrchestratorLoop({ ...ports, usage: this.usage ?? ports.usage });
     this.orchestrator.start(signal);
     new RebalanceLoop(ports).start(signal);
     await this.clock.advance(0);

@@ -128,8 +128,9 @@ function tasks(count: number, one: string, several: string): string {
 }
 
 function rulesText({ UpdateRules: rules }: PlannedService): string {
-  const { Parallelism, DelayMs, Order } = rules;
-  const pace = Parallelism === 0 ? "all at once" : `${Parallelism} at a time`;
+  const { Parallelism, MaxParallelism = 0, DelayMs, Order } = rules;
+  const count = MaxParallelism > Parallelism ? `up to ${MaxParallelism}` : Parallelism;
+  const pace = count === 0 ? "all at once" : `${count} at a time`;
   const delay = DelayMs > 0 ? `, ${formatGoDuration(DelayMs)} apart` : "";
   return `, ${pace}${delay}, ${Order}; on failure: ${rules.FailureAction}`;
 }

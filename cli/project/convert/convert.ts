@@ -10,7 +10,7 @@ import { PROJECT } from "../table/fields.ts";
 import { devicesOf } from "./devices.ts";
 import { type FileKind, fileSpecOf, ownFiles, referencesOf } from "./files.ts";
 import { labelsOf } from "./labels.ts";
-import { lifecycleOf } from "./lifecycle.ts";
+import { lifecycleOf, withOpenParallelism } from "./lifecycle.ts";
 import { limitsOf } from "./limits.ts";
 import { mountsOf } from "./mounts.ts";
 import { networkKeysOf, networkSpecOf, networksOf } from "./networks.ts";
@@ -116,7 +116,7 @@ function serviceSpecOf(scope: ServiceScope): ServiceSpec {
   const Image = imageOf(project, name, service);
   const container: ContainerSpec = Object.assign({ Image }, ...parts.map((part) => part.container));
   const task: TaskSpec = Object.assign({}, ...parts.map((part) => part.task));
-  return withSocketLimit(scope, {
+  const spec = withSocketLimit(scope, {
     Name: `${project.name}_${name}`,
     Labels: stackLabels(project, {
       ...fieldLabels(scope, parts),
@@ -129,6 +129,7 @@ function serviceSpecOf(scope: ServiceScope): ServiceSpec {
     },
     ...Object.assign({}, ...parts.map((part) => part.service)),
   });
+  return withOpenParallelism(scope, spec);
 }
 
 /** The labels that stand for fields. A label that the file sets itself wins over them. */

@@ -15,6 +15,12 @@ import {
   type TaskSpec,
   type UpdateConfig,
 } from "../../../shared/domain/spec.ts";
+import {
+  maxJointStarts,
+  PARALLELISM_LABEL,
+  suitsJointStart,
+} from "../../../shared/domain/specs/joint-start.ts";
+import { rangeOf } from "../../../shared/domain/specs/replica-range.ts";
 import type { Changes, Dependency, Project, Service } from "../read/model.ts";
 import { defined, nanoseconds, type Part, type ServiceScope, someOf } from "./scope.ts";
 
@@ -97,6 +103,17 @@ function changesOf(changes: Changes | undefined): UpdateConfig | undefined {
     MaxFailureRatio: changes.max_failure_ratio,
     Order: changes.order as UpdateConfig["Order"],
   });
+}
+
+/** Only a service that can gain from it gets the label. */
+export function withOpenParallelism({ service }: ServiceScope, spec: ServiceSpec): ServiceSpec {
+  if (service.deploy?.update_config?.parallelism !== undefined || !suitsJointStart(spec))
+    return spec;
+  const mayHaveSeveral =
+    maxJointStarts(rangeOf(spec)?.max ?? spec.Mode?.Replicated?.Replicas ?? 1) > 1;
+  return mayHaveSeveral
+    ? { ...spec, Labels: { [PARALLELISM_LABEL]: "auto", ...spec.Labels } }
+    : spec;
 }
 
 function restartOf(scope: ServiceScope): RestartPolicy | undefined {

@@ -8,6 +8,7 @@ import type {
 import { updateDependenciesOf } from "../../../shared/domain/labels/after-labels.ts";
 import type { Service, Task } from "../../../shared/domain/objects.ts";
 import { SERVICE_SPEC, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import { maxJointStarts } from "../../../shared/domain/specs/joint-start.ts";
 import { rangeOf, wantedReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isHeld } from "../../../shared/domain/specs/served-spec.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
@@ -120,6 +121,8 @@ function serviceChange(
       ...(after && scaleOf(after)),
       UpdateRules: {
         Parallelism: rules.parallelism,
+        ...(after &&
+          rules.mayStartJointly && { MaxParallelism: maxJointStarts(wantedReplicas(after)) }),
         DelayMs: rules.delayMs,
         Order: rules.startFirst ? "start-first" : "stop-first",
         FailureAction: rules.failureAction,

@@ -11,6 +11,7 @@ import {
   type ServiceSpec,
   type TaskSpec,
 } from "../../../shared/domain/spec.ts";
+import { MAX_JOINT_STARTS, mayStartJointly } from "../../../shared/domain/specs/joint-start.ts";
 import { orderOf } from "../../../shared/domain/specs/update-order.ts";
 import { containerSettings } from "./container-settings.ts";
 import type { Names } from "./names.ts";
@@ -153,8 +154,9 @@ function updateRows(spec: ServiceSpec, field: "UpdateConfig" | "RollbackConfig")
   if ((spec.Mode?.ReplicatedJob ?? spec.Mode?.GlobalJob) !== undefined) return [];
   const rules = { ...DEFAULTS.update, ...(spec[field] ?? DEFAULTS.service[field]) };
   const { Parallelism, Delay, FailureAction, Monitor, MaxFailureRatio } = rules;
+  const isJoint = field === "UpdateConfig" && mayStartJointly(spec);
   return [
-    row("Tasks at a time", Parallelism || "All"),
+    row("Tasks at a time", isJoint ? `Up to ${MAX_JOINT_STARTS}` : Parallelism || "All"),
     row("Order", ORDERS[orderOf(spec, field)]),
     row("Delay", durationText(Delay)),
     row("Watched for", durationText(Monitor || DEFAULTS.update.Monitor)),

@@ -63,6 +63,8 @@ export interface WaitingTasks {
 interface UpdateRulesReport {
   /** 0: all at once. */
   readonly Parallelism: number;
+  /** Set if more tasks start at once where the nodes have enough free memory. */
+  readonly MaxParallelism?: number;
   readonly DelayMs: number;
   readonly Order: "start-first" | "stop-first";
   readonly FailureAction: "pause" | "continue" | "rollback";

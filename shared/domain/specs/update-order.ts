@@ -31,7 +31,7 @@ export function asksToStartFirst({ UpdateConfig, RollbackConfig }: ServiceSpec):
 }
 
 /** False if two tasks of one slot could write the same files, or would need the same thing. */
-function mayRunTwice(spec: ServiceSpec): boolean {
+export function mayRunTwice(spec: ServiceSpec): boolean {
   const { Mounts = [], FromLabels } = spec.TaskTemplate?.ContainerSpec ?? {};
   const { Devices = [], Gpus = [], EngineOptions } = FromLabels ?? {};
   return (

@@ -22,6 +22,7 @@ import { originalSpec, replicasOf, specDigest } from "./swarm-spec.ts";
 const DEPLOY_LABELS: readonly string[] = [
   ...["com.docker.stack.image", "skep.image-id", "io.skep.build", "skep.paths"],
   ...["skep.start.timeout", "skep.after", "skep.after.updates", "io.skep.shared-home"],
+  "io.skep.parallelism",
 ];
 
 /**
