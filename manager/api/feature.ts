@@ -18,13 +18,13 @@ import type { DutyOptions } from "../store/duty.ts";
 import type { Change, ReadTx, Store, WriteTx } from "../store/types.ts";
 import type { DutyViews, ViewReader } from "../topics/duty-views.ts";
 import type { LeaderTopics } from "../topics/leader-topic.ts";
+import type { UsageReader } from "../topics/usage-reader.ts";
 import type { ClusterAction, ServiceAction } from "./action.ts";
 import type { EventAttributes, FeatureEvent } from "./event.ts";
 import type { GatewayPorts } from "./ports.ts";
 import type { ProblemSource } from "./problem-source.ts";
 import type { LeaderRequests } from "./requests.ts";
 import type { ApiAnswer, ApiRequest, Route } from "./route.ts";
-import type { UsageReader } from "./usage.ts";
 
 export interface ManagerFeature {
   /** The manager validates these labels, and the feature reads them with `labelOf`. */

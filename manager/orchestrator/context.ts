@@ -9,8 +9,8 @@ import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, TaskId } from "../../shared/util/ids.ts";
 import type { Rng } from "../../shared/util/rng.ts";
-import type { UsageReader } from "../api/usage.ts";
 import type { Change } from "../store/types.ts";
+import type { UsageReader } from "../topics/usage-reader.ts";
 import { hasRun, wasReady } from "../volumes/home.ts";
 import { mayWriteTwice } from "../volumes/sole-writers.ts";
 import {

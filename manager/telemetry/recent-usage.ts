@@ -5,7 +5,7 @@ import type { Usage, UsageTotals } from "../../shared/features/live/protocol.ts"
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
-import type { UsageReader } from "../api/usage.ts";
+import type { UsageReader } from "../topics/usage-reader.ts";
 import type { UsageBatch } from "./telemetry-store.ts";
 
 interface NodeReport {

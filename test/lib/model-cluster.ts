@@ -1,10 +1,10 @@
 /** A real store and orchestrator on virtual time; `step` plays scheduler and agents. */
 
-import type { UsageReader } from "../../manager/api/usage.ts";
 import { RebalanceLoop } from "../../manager/features/rebalance/rebalance-loop.ts";
 import { changedService, newService } from "../../manager/orchestrator/next-spec.ts";
 import { OrchestratorLoop } from "../../manager/orchestrator/orchestrator-loop.ts";
 import { isLost } from "../../manager/orchestrator/policy.ts";
+import type { UsageReader } from "../../manager/topics/usage-reader.ts";
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Node, Service, Task } from "../../shared/domain/objects.ts";
 import type { NodeSpec, ServiceSpec } from "../../shared/domain/spec.ts";

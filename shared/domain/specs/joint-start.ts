@@ -42,7 +42,7 @@ export function mayStartJointly(spec: ServiceSpec): boolean {
 
 /**
  * Returns how many of so many tasks get their successors at once if memory suffices. It is never
- * all of them, so a version that crashes soon after its first check still finds an old task running.
+ * all of them, so a version that crashes right after its first check leaves an old task running.
  */
 export function maxJointStarts(tasks: number): number {
   return Math.max(1, Math.min(MAX_JOINT_STARTS, tasks - 1));

@@ -1,4 +1,4 @@
-/** How a feature reads what tasks have used lately. */
+/** How a duty reads what tasks and nodes have used lately. */
 import type { TaskUsageSample } from "../../shared/domain/api/usage-report.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NodeId, ServiceId } from "../../shared/util/ids.ts";
