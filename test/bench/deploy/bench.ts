@@ -10,10 +10,14 @@ import { type Site, TOOLS } from "./tools.ts";
 
 const SERVES = "an edited line, until all replicas serve it (s)";
 const UNCHANGED = "nothing has changed (s)";
+const ENDS = "until its command ends (s)";
 const AIMS = [
   { figure: SERVES, peer: "swarm", aim: 0.2 },
-  { figure: UNCHANGED, peer: "compose", aim: 1 },
+  { figure: SERVES, peer: "compose", aim: 0.8 },
+  { figure: ENDS, peer: "compose", aim: 0.33 },
+  { figure: UNCHANGED, peer: "compose", aim: 0.3 },
 ];
+const THIS_BUILD = ["skep", "start-first"];
 
 /** By name. */
 type Figures = Readonly<Record<string, number>>;
@@ -28,12 +32,26 @@ async function playRound({ desk, urls, ...commands }: Site, round: number): Prom
   });
   return {
     [SERVES]: visits.seconds,
-    "until its command ends (s)": edited.seconds,
+    [ENDS]: edited.seconds,
     "requests that failed meanwhile": visits.failed,
     ...both("nothing has changed", await desk.run(commands.up)),
     ...both("status", await desk.run(commands.status)),
     ...both("logs", await desk.run(commands.logs)),
   };
+}
+
+async function traceDeploys({ desk, up }: Site): Promise<void> {
+  desk.write("page", "traced");
+  const beganMs = Date.now();
+  console.error((await desk.run(`${TRACING} ${up}`)).stderr);
+  const tasks = "$(docker service ps --quiet shop_web)";
+  const { stdout } = await desk.run(`docker inspect --type task ${tasks}`);
+  for (const { Slot, CreatedAt, UpdatedAt, Status } of JSON.parse(stdout)) {
+    const [created, updated] = [CreatedAt, UpdatedAt].map((time) => Date.parse(time) - beganMs);
+    if (updated > 0)
+      console.error(`slot ${Slot}: created at ${created} ms, ${Status.State} at ${updated} ms`);
+  }
+  console.error((await desk.run(`${TRACING} ${up}`)).stderr);
 }
 
 function report(results: ReadonlyMap<string, readonly Figures[]>): string {
@@ -44,11 +62,11 @@ function report(results: ReadonlyMap<string, readonly Figures[]>): string {
     figure,
     ...Object.fromEntries(tools.map((tool) => [tool, +middle(tool, figure).toFixed(2)])),
   }));
-  const ratios = AIMS.filter(({ peer }) => results.has("skep") && results.has(peer)).map(
-    ({ figure, peer, aim }) => {
-      const ratio = middle("skep", figure) / middle(peer, figure);
-      return `${figure}: ${ratio.toFixed(2)} of ${peer}; the aim is ${aim}\n`;
-    },
+  const ratios = THIS_BUILD.filter((tool) => results.has(tool)).flatMap((tool) =>
+    AIMS.filter(({ peer }) => results.has(peer)).map(({ figure, peer, aim }) => {
+      const ratio = middle(tool, figure) / middle(peer, figure);
+      return `${tool}, ${figure}: ${ratio.toFixed(2)} of ${peer}; the aim is ${aim}\n`;
+    }),
   );
   const columns = { figure: "", ...Object.fromEntries(tools.map((tool) => [tool, tool])) };
   return `\n${table(rows, columns)}\n${ratios.join("")}`;
@@ -60,7 +78,7 @@ export const program = declare({
     tools: some("what deploys, each on hosts of its own", Object.keys(TOOLS)),
     rounds: whole("how often each command runs", 3),
     delay: whole("the round trip of ssh, in ms", 50, 0),
-    trace: flag("deploys one more edit with `skep`, and prints its requests"),
+    trace: flag("prints the requests and tasks of one more edit, and of an unchanged deploy"),
   },
   async run({ tools, rounds, delay, trace }, run) {
     const results = new Map<string, readonly Figures[]>();
@@ -75,10 +93,7 @@ export const program = declare({
         figures.push(await playRound(site, round));
         run.note(`${name}: ${JSON.stringify(figures.at(-1))}`);
       }
-      if (trace && name === "skep") {
-        site.desk.write("page", "traced");
-        console.error((await site.desk.run(`${TRACING} ${site.up}`)).stderr);
-      }
+      if (trace && THIS_BUILD.includes(name)) await traceDeploys(site);
       results.set(name, figures);
       hosts.stop();
     }

@@ -39,12 +39,12 @@ export function writeProject(desk: Desk, differences: object = {}): void {
 const onEach = ({ nodes }: Hosts): string[] =>
   nodes.map(({ address }) => `http://${address}:8080/page`);
 
-function skep(release?: Release): Tool {
+function skep(differences: object, release?: Release): Tool {
   return {
     hosts: async () => ({ count: 3, program: release && (await releaseProgram(release)) }),
     async prepare(hosts, roundTripMs) {
       const [desk] = await Promise.all([Desk.start(hosts, roundTripMs), hosts.init()]);
-      writeProject(desk);
+      writeProject(desk, differences);
       const program = release ? await copyRelease(release, hosts) : "skep";
       const [up, status, logs] = ["up", "status", "logs shop"].map((one) => `${program} ${one}`);
       return { desk, urls: onEach(hosts), up, status, logs };
@@ -102,4 +102,13 @@ const swarm: Tool = {
   },
 };
 
-export const TOOLS = { skep: skep(), [LAST_RELEASE]: skep(LAST_RELEASE), compose, swarm };
+/** A site with routes has this order by default. One with only a published port must ask for it. */
+const START_FIRST = { deploy: { ...WEB.deploy, update_config: { order: "start-first" } } };
+
+export const TOOLS = {
+  skep: skep({}),
+  "start-first": skep(START_FIRST),
+  [LAST_RELEASE]: skep({}, LAST_RELEASE),
+  compose,
+  swarm,
+};
