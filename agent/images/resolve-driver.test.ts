@@ -25,7 +25,8 @@ function managerWith(named: string) {
   });
   return async (YieldsTo: string) => {
     await resolver.shareBuild({ Name: NAME, ID: "refused", YieldsTo });
-    return (await resolver.resolve(NAME, vi.fn(), true)).answer.value.Descriptor.digest;
+    return (await resolver.resolve(NAME, vi.fn(), { needsAnswer: true })).answer.value.Descriptor
+      .digest;
   };
 }
 
@@ -35,4 +36,29 @@ test.for([
   ["gives it to no image that never had it", "refused", "sha256:b", "digest of refused"],
 ])("an overtaken build %s", async ([, named, yieldsTo, expected]) => {
   expect(await managerWith(named)(yieldsTo)).toBe(expected);
+});
+
+test.for([
+  ["no digest for a new build", [], [], undefined],
+  ["the digest of this engine's packed build", [{ engineId: "new", digest: WINNER }], [], WINNER],
+  ["the digest that a report has for it", [], [{ digest: WINNER, host: "m1", atMs: 2 }], WINNER],
+  ["no digest of an older build", [], [{ digest: WINNER, host: "m1", atMs: 1 }], undefined],
+])("a plan packs and copies nothing, and has %s", async ([, kept, builds, digest]) => {
+  const record = { image: { id: "new", origin: "built", atMs: 2 } };
+  const images = {
+    kept,
+    report: async () => ({ host: "m1", nowMs: 3, builds, record }),
+    publish: vi.fn(),
+    keep: vi.fn(),
+    describe: async () => ({ platforms: [] }),
+  };
+  const resolver = new Resolver({
+    images,
+    nodes: { others: async () => [] },
+    clock: { now: () => 3 },
+    signal: new AbortController().signal,
+  });
+  const { answer } = await resolver.resolve(NAME, vi.fn(), { needsAnswer: true, isPlan: true });
+  expect(answer?.value.Descriptor.digest).toBe(digest);
+  expect([images.publish.mock.calls, images.keep.mock.calls]).toEqual([[], []]);
 });

@@ -34,7 +34,7 @@ import { pinnedImage } from "./service-image.ts";
 export interface ResolverOptions {
   readonly images: Pick<
     Images,
-    "report" | "noteSighting" | "publish" | "keep" | "describe" | "progressOf"
+    "kept" | "report" | "noteSighting" | "publish" | "keep" | "describe" | "progressOf"
   >;
   readonly nodes: Pick<Nodes, "others" | "ask" | "read">;
   readonly clock: Clock;
@@ -45,6 +45,13 @@ export interface ResolverOptions {
 
 /** Asks the registry about a tag or a digest, through the engine. */
 export type AskRegistry = (image: string) => Promise<DistributionAnswer>;
+
+export interface Purpose {
+  /** False if the caller has no use for the digest of a registry's image. */
+  readonly needsAnswer: boolean;
+  /** A plan packs no image. */
+  readonly isPlan?: boolean | undefined;
+}
 
 interface Reports {
   /** This node's comes first. */
@@ -79,29 +86,27 @@ export class Resolver {
     this.#options = options;
   }
 
-  /**
-   * @param name as `taggedImage` writes it, without a digest
-   * @param needsAnswer false if the caller has no use for the digest of a registry's image
-   */
+  /** @param name as `taggedImage` writes it, without a digest */
   async resolve(
     name: string,
     askRegistry: AskRegistry,
-    needsAnswer: boolean,
+    purpose: Purpose,
     timeoutMs: number = ASK_TIMEOUT_MS,
   ): Promise<Resolution> {
     const { reports: before, authors, silent, hasSlowNode } = await this.#gather(name, timeoutMs);
     const first = surveyOf(name, before, silent);
     const [newest] = first.candidates;
-    const asks = dependsOnRegistry(first) && (needsAnswer || newest !== undefined);
+    const asks = dependsOnRegistry(first) && (purpose.needsAnswer || newest !== undefined);
     const answer = asks ? await askRegistry(name) : undefined;
     const word = wordOf(answer);
     const reports = await this.#learn(name, before, word, newest, askRegistry);
     const { candidate, warnings } = chooseImage(surveyOf(name, reports, silent), word);
     const resolution = { name, reports, answer, warnings };
+    if (candidate !== undefined && purpose.isPlan) return this.#foresee(resolution, candidate);
     if (candidate !== undefined) return this.#share(resolution, candidate, authors);
     if (word.kind !== "refusal") return resolution;
     if (hasSlowNode && timeoutMs < LAST_ASK_TIMEOUT_MS)
-      return this.resolve(name, askRegistry, needsAnswer, LAST_ASK_TIMEOUT_MS);
+      return this.resolve(name, askRegistry, purpose, LAST_ASK_TIMEOUT_MS);
     return { ...resolution, warnings: [...warnings, ...(await this.#warnOfUntrusted(name))] };
   }
 
@@ -253,6 +258,28 @@ export class Resolver {
     return reports.map((report, at) =>
       at === 0 ? { ...report, record: applySighting(report.record, sighting) } : report,
     );
+  }
+
+  /** An image has a digest only once it is packed, so the answer is undefined for a new one. */
+  async #foresee(resolution: Resolution, candidate: Candidate): Promise<Resolution> {
+    const { name, reports, warnings } = resolution;
+    const { place, host, atMs } = candidate;
+    const packed =
+      place.kind === "kept"
+        ? place
+        : (this.#options.images.kept.find(({ engineId }) => engineId === place.id) ??
+          reports
+            .flatMap(({ builds }) => builds)
+            .find((build) => build.host === host && build.atMs === atMs));
+    if (packed === undefined) {
+      const note = `${name}: a plan copies no image, so it has no digest for ${describe(candidate)}.`;
+      return { ...resolution, candidate, answer: undefined, warnings: [...warnings, note] };
+    }
+    const answer = await this.describe({ digest: packed.digest, source: host });
+    if (answer !== undefined) return { ...resolution, candidate, answer };
+    // This manager lacks an image that the managers keep, and would soon fetch it anyway.
+    const kept = { kind: "kept", digest: packed.digest } as const;
+    return this.#share(resolution, { ...candidate, place: kept }, []);
   }
 
   /** Never falls back on another image, which would be an older one. */

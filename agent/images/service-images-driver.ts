@@ -49,6 +49,7 @@ export interface ServiceWrite {
   readonly userAgent: string;
   /** The path of the service that is updated, which may be in a plan. */
   readonly servicePath: string | undefined;
+  readonly isPlan?: boolean;
   readonly registry: RegistryAccess;
   /** `SKEPD` for an admin. */
   readonly caller: ApiCaller;
@@ -107,10 +108,12 @@ export class ServiceImages {
     }
     const name = taggedImage(image);
     // During an election, the question may fail and the write that follows it succeed.
-    const resolution = await resolver.resolve(name, ask, true).catch((error: unknown) => {
-      const answer = { status: 503, value: { message: messageOf(error) } };
-      return { name, answer, reports: [], warnings: [] };
-    });
+    const resolution = await resolver
+      .resolve(name, ask, { needsAnswer: true })
+      .catch((error: unknown) => {
+        const answer = { status: 503, value: { message: messageOf(error) } };
+        return { name, answer, reports: [], warnings: [] };
+      });
     this.#answers = [...this.#answers, { resolution, atMs: clock.now() }].slice(-MOST_ANSWERS);
     return resolution.answer ?? ask(image);
   }
@@ -149,7 +152,7 @@ export class ServiceImages {
     const needsAnswer = pinsRegistry || pinned !== undefined || isCli29Update(write.query);
     const resolution =
       answered === undefined || asksAgain
-        ? await this.#options.resolver.resolve(name, ask, needsAnswer)
+        ? await this.#options.resolver.resolve(name, ask, { needsAnswer, isPlan: write.isPlan })
         : answered;
     const failed = resolution.failure !== undefined && { failure: resolution.failure };
     const why = pinned && whyKeep(resolution, await this.#running(pinned, resolution, ask));
@@ -159,7 +162,11 @@ export class ServiceImages {
       return { document: give(pinned), warnings: [...others, why], ...failed };
     }
     const warnings = [...resolution.warnings, ...notesOf(resolution, answered)];
-    const found = image.includes("@") ? undefined : pinnedImage(resolution, pinsRegistry);
+    const isUnpacked = resolution.candidate !== undefined && resolution.answer === undefined;
+    const newest = isUnpacked
+      ? { image: name, platforms: service?.platforms ?? [] }
+      : pinnedImage(resolution, pinsRegistry);
+    const found = image.includes("@") ? undefined : newest;
     const built = resolution.candidate !== undefined && { isBuilt: true };
     return { ...(found && { document: give(found) }), warnings, ...failed, ...built };
   }

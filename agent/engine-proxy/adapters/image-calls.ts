@@ -220,7 +220,8 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const userAgent = incoming.headers["user-agent"] ?? "";
   const registry = registryOf(parts, exchange);
   const caller = limitedCallerOf(parts);
-  const write = { document, query, userAgent, servicePath, registry, caller };
+  const isPlan = target.path.startsWith("/skep/v1/plans/");
+  const write = { document, query, userAgent, servicePath, isPlan, registry, caller };
   const settled = await images.names
     .settle(write)
     .catch(notingRefusal(parts, `POST ${target.path}`));

@@ -7,7 +7,12 @@ import { fullTaskName } from "../../project/names/find-task.ts";
 import { planOfCommand } from "../plan/plan-driver.ts";
 import { withSizes } from "../plan/sizes-driver.ts";
 import { diffText, isService, planText, whyText } from "../plan/words.ts";
-import { withProjectOptions } from "../stacks/command.ts";
+import {
+  type ComposeNames,
+  withComposeNames,
+  withComposeOptions,
+  withProjectOptions,
+} from "../stacks/command.ts";
 import { type DiffOptions, diffOf } from "./diff-driver.ts";
 
 interface PlanOptions extends ValuesOption {
@@ -32,15 +37,18 @@ export function registerPlan(program: Command, context: CliContext): void {
       }
       tellChange(report, options);
     });
-  withPlanOptions(withProjectOptions(program.command("diff")))
+  withPlanOptions(withComposeOptions(withProjectOptions(program.command("diff"))))
     .description("Show the fields in which a Compose file differs from what runs")
     .argument("[stack]", "Default: the project's name, as for docker compose")
-    .action(async (stack: string | undefined, options: DiffOptions & PlanOptions) => {
-      const report = await diffOf(context, stack, options);
-      context.write(options.json === true ? json(fieldsOf(report.Objects)) : diffText(report));
-      tellHidden(context, report, options);
-      tellChange(report, options);
-    });
+    .action(
+      async (argument: string | undefined, given: DiffOptions & PlanOptions & ComposeNames) => {
+        const { stack, ...options } = withComposeNames(argument, given);
+        const report = await diffOf(context, stack, options);
+        context.write(options.json === true ? json(fieldsOf(report.Objects)) : diffText(report));
+        tellHidden(context, report, options);
+        tellChange(report, options);
+      },
+    );
   program
     .command("why")
     .description("Say what a service waits for, or why a task is on its node")

@@ -76,9 +76,15 @@ async function mayBeDockers(
   options: DiffOptions,
   skeps: Attempt,
 ): Promise<boolean> {
-  const { composeFile = ["-"], envFile, profile } = options;
+  const { composeFile = [], envFile, profile } = options;
   if (options.imagesFrom !== undefined || options.set !== undefined) return false;
-  if (composeFile.includes("-") || envFile !== undefined || profile !== undefined) return false;
+  if (
+    composeFile.length === 0 ||
+    composeFile.includes("-") ||
+    envFile !== undefined ||
+    profile !== undefined
+  )
+    return false;
   const { running } = await clusterFacts(context, stack);
   if (running.length === 0) return "error" in skeps;
   // The conversion gives each new service this label.

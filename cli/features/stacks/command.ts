@@ -41,35 +41,33 @@ interface CommandOptions extends ProjectOptions, SetOption, ImageOptions, GuardO
   readonly isLikeDocker?: boolean;
 }
 
-interface UpOptions extends CommandOptions, PreviewOptions {
+export interface ComposeNames extends Pick<ProjectOptions, "composeFile"> {
   readonly file?: readonly string[];
-  readonly detach?: boolean;
   readonly projectName?: string;
+}
+
+interface UpOptions extends CommandOptions, PreviewOptions, ComposeNames {
+  readonly detach?: boolean;
   readonly removeOrphans?: boolean;
 }
 
 export function registerStack(program: Command, context: CliContext): void {
-  withPreviewOptions(withDeployOptions(program.command("up")))
+  withComposeOptions(withPreviewOptions(withDeployOptions(program.command("up"))))
     .description("Run a Compose file on the cluster, and wait until it runs")
     .argument("[stack]", "Default: the project's name, as for docker compose")
     .option("-d, --detach", "Do not wait")
     .option("--rollback", "Go back to the last good version if a new task fails")
     // These are for the fingers that know docker compose.
-    .option("-f, --file <file>", "The same as --compose-file", gather)
-    .option("-p, --project-name <stack>", "The same as the argument")
     .option("--remove-orphans", "The same as --prune")
     .option("--wait", "Wait, also with --detach")
-    .action((stack: string | undefined, given: UpOptions) => {
-      const { projectName = stack, composeFile = [], file = [], wait = !given.detach } = given;
-      if (stack !== undefined && projectName !== stack) {
-        throw usageError("--project-name", String(projectName), `${stack}, as the argument says`);
-      }
+    .action((argument: string | undefined, given: UpOptions) => {
+      const { stack, wait = !given.detach, ...named } = withComposeNames(argument, given);
       if (given.rollback && !wait)
         throw new CliError(EXIT.usage, "--rollback and --detach exclude each other");
       const prune = given.prune === true || given.removeOrphans === true;
-      const options = { ...given, composeFile: [...composeFile, ...file], prune, wait };
-      return upWithPreview(context, projectName, options, (inner, preview) =>
-        deploy(inner, preview?.stack ?? projectName, { ...options, strict: true }, preview),
+      const options = { ...named, prune, wait };
+      return upWithPreview(context, stack, options, (inner, preview) =>
+        deploy(inner, preview?.stack ?? stack, { ...options, strict: true }, preview),
       );
     });
   const stacks = program.command("stack").description("Deploy, list and roll back stacks");
@@ -82,6 +80,23 @@ export function registerStack(program: Command, context: CliContext): void {
       deploy(context, stack, { ...options, isLikeDocker: true }),
     );
   registerStackCommands(stacks, context);
+}
+
+/** Adds the names that `docker compose` has for the files and the stack. */
+export function withComposeOptions(command: Command): Command {
+  return command
+    .option("-f, --file <file>", "The same as --compose-file", gather)
+    .option("-p, --project-name <stack>", "The same as the argument");
+}
+
+export function withComposeNames<Given extends ComposeNames>(
+  argument: string | undefined,
+  given: Given,
+): Given & { readonly stack: string | undefined } {
+  const { projectName: stack = argument, composeFile = [], file = [] } = given;
+  if (argument !== undefined && stack !== argument)
+    throw usageError("--project-name", String(stack), `${argument}, as the argument says`);
+  return { ...given, stack, composeFile: [...composeFile, ...file] };
 }
 
 export function withProjectOptions(command: Command): Command {
