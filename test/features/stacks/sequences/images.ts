@@ -216,6 +216,30 @@ async function buildFlags(stage: Stage): Promise<void> {
   );
 }
 
+async function skippedBuild(stage: Stage): Promise<void> {
+  const folder = builtProject(stage, "skip", "one", { steps: ["COPY . /all"] });
+  const write = (path: string, text: string) => writeFileSync(join(folder, path), text);
+  const isSkipped = async (...flags: readonly string[]): Promise<boolean> =>
+    (await ok(stage.skepIn(folder, "up", "--detach", ...flags))).includes("is not built again");
+  write(".dockerignore", "*.log");
+  write("app.log", "one");
+  assert.deepEqual([await isSkipped(), await isSkipped()], [false, true]);
+  write("app.log", "two");
+  assert.deepEqual([await isSkipped(), await isSkipped("--build")], [true, false]);
+  await stage.manager.engine("tag", BUSYBOX_IMAGE, BUSYBOX_IMAGE);
+  assert.deepEqual([await isSkipped(), await isSkipped()], [false, true]);
+
+  write("content", "two");
+  await ok(shell(stage, folder, `docker -H ${stage.manager.host} compose build`));
+  const kept = () => stage.manager.runOk("find", join(stage.manager.plan.dataRoot, "swarm/images"));
+  const before = await kept();
+  assert.match(await ok(stage.skepIn(folder, "diff", "-f", "compose.yaml")), /skip_web/);
+  assert.equal(await kept(), before, "a diff packs no image");
+  await ok(stage.skepIn(folder, "up"));
+  assert.equal(await contentOf(stage, "skip_web"), "two");
+  await ok(stage.skepIn(folder, "diff", "--exit-code"));
+}
+
 async function afterUpgrade(stage: Stage): Promise<void> {
   const compose = { services: { web: BUILT, worker: { ...IDLE, image: "kept-web" } } };
   const folder = builtProject(stage, "kept", "one", { compose });
@@ -263,6 +287,10 @@ export const IMAGES: Sequences = {
     },
   },
   "build-flags": { title: "builds follow the project's files and --no-cache", play: buildFlags },
+  "skipped-build": {
+    title: "only a build with unchanged inputs is skipped, and a diff packs no image",
+    play: skippedBuild,
+  },
   "old-engine": {
     title: "Docker 20.10 builds, and a failure names the line that it needs",
     hosts: { engine: "docker-20" },
