@@ -8,6 +8,7 @@ import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { MANAGERS_HEADER, MANAGERS_PATH } from "../../shared/features/access/api.ts";
 import { certifyPort, createAccessCa } from "../../shared/node/access-ca.ts";
 import { createSigningRequest } from "../../shared/node/pki.ts";
+import { endTunnelsAfterTest } from "../../test/lib/end-tunnels.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 import { contextMeta, readContext, writeContext } from "./docker-context.ts";
@@ -36,6 +37,8 @@ const managers = (...names) => names.map((ID) => ({ ID, Node: ID, Address: ID, N
 const POST = { method: "POST", body: {} } as const;
 
 let [folder, env, notes, seen] = ["", {}, [], []];
+
+beforeEach(endTunnelsAfterTest);
 
 beforeEach(() => {
   folder = tempFolder();

@@ -5,6 +5,7 @@ import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { buffer, text } from "node:stream/consumers";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
+import { endTunnelsAfterTest } from "../../test/lib/end-tunnels.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 import { tunnelOverSsh } from "./ssh-tunnel.ts";
@@ -18,6 +19,8 @@ echo welcome
 exec sh -c "$command"`;
 
 let folder = "";
+
+beforeEach(endTunnelsAfterTest);
 
 beforeEach(() => {
   folder = tempFolder();

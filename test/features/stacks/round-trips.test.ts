@@ -4,12 +4,13 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
 import { Command } from "commander";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { ApiClient, targetFrom } from "../../../cli/connection/api-client.ts";
 import { SPARE_CHANNELS } from "../../../cli/connection/ssh-channels-driver.ts";
 import { registerLogs } from "../../../cli/features/logs/command.ts";
 import { registerStatus } from "../../../cli/features/problems/command.ts";
 import { registerStack } from "../../../cli/features/stacks/command.ts";
+import { endTunnelsAfterTest } from "../../lib/end-tunnels.ts";
 import { fakeCompose } from "../../lib/fake-compose.ts";
 
 /** On a shared connection, ssh opens the session, runs its command, and gets its first output. */
@@ -96,6 +97,8 @@ function countRounds(api: ApiClient): () => number {
   }
   return () => answered;
 }
+
+beforeEach(endTunnelsAfterTest);
 
 test.each([
   ["status --json", 6],
