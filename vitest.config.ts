@@ -10,6 +10,7 @@ import UNIT_DURATIONS from "./test/runner/unit-durations.json" with { type: "jso
 
 const raftSource = fileURLToPath(new URL("./shared/raft-ts/src/index.ts", import.meta.url));
 const oneSeed = fileURLToPath(new URL("./test/lib/one-seed.ts", import.meta.url));
+const compileCache = fileURLToPath(new URL("./test/lib/compile-cache.ts", import.meta.url));
 const tempFolders = fileURLToPath(new URL("./test/lib/temp-folder.ts", import.meta.url));
 const alias = { "raft-ts": raftSource };
 const tags = [
@@ -44,15 +45,15 @@ const moduleCache =
   RUN === undefined ? {} : { fsModuleCache: true, fsModuleCachePath: join(RUN, "modules") };
 
 /**
- * Node itself loads what these tests import, and tsconfig.json leads it to raft-ts's source. That is
+ * Node itself loads what these tests import, and the condition leads it to raft-ts's source. That is
  * faster than Vite's runner, in which every use of an import calls a getter.
  */
 const inOneProcess = {
   tags,
-  execArgv: ["--import", "tsx"],
-  setupFiles: [oneSeed],
+  execArgv: ["--conditions=raft-source"],
+  setupFiles: [compileCache, oneSeed],
   ...moduleCache,
-  server: { deps: { external: [/(?<!\.test)\.tsx?$/] } },
+  server: { deps: { external: [/(?<!\.test)\.ts$/] } },
   // They keep nothing in modules, so that files can share a process and what it has loaded.
   isolate: false,
   maxWorkers: availableParallelism(),

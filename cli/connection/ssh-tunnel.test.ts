@@ -5,7 +5,8 @@ import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
-import { expect, onTestFinished, test } from "vitest";
+import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { endTunnelsAfterTest } from "../../test/lib/end-tunnels.ts";
 import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { ApiClient, targetFrom } from "./api-client.ts";
 
@@ -34,6 +35,8 @@ const ANSWERING = SSH.replace(
   "socket.pipe(connect(remote)).pipe(socket)",
   'socket.resume().end("400")',
 );
+
+beforeEach(endTunnelsAfterTest);
 
 test("calls go through one ssh, which names its errors", async () => {
   const folder = mkdtempSync(join(tmpdir(), "skep-ssh-test-"));
@@ -71,7 +74,7 @@ sleep 0.2; exec ${folder}/forward "$@"`;
     console.log(await slow());`;
   const { stdout } = await promisify(execFile)(
     process.execPath,
-    ["--import", "tsx", "--input-type=module", "-e", script],
+    ["--input-type=module", "-e", script],
     { env: { ...process.env, PATH: `${folder}:${process.env["PATH"]}` }, timeout: 60_000 },
   );
   expect(stdout).toMatch(/api\.sock\n$/);
@@ -96,7 +99,7 @@ esac`;
     process.kill(process.pid, "SIGKILL");`;
   const { stdout } = await promisify(execFile)(
     process.execPath,
-    ["--import", "tsx", "--input-type=module", "-e", script],
+    ["--input-type=module", "-e", script],
     { env: { ...process.env, PATH: `${folder}:${process.env["PATH"]}` }, timeout: 60_000 },
   ).catch((killed) => killed);
   const path = stdout.trim();

@@ -7,7 +7,7 @@ test.each(["err", "error"])("writes an error as %s with its message and stack", 
     import { createLogger } from ${JSON.stringify(packageFile("shared/node/logger.ts"))};
     const logger = createLogger({ name: "skepd", level: "info", format: "json" });
     logger.error({ ${name}: new TypeError("broken") }, "it failed");`;
-  const args = ["--import", "tsx", "--input-type=module", "--eval", program];
+  const args = ["--input-type=module", "--eval", program];
   const { stderr } = spawnSync(process.execPath, args, { encoding: "utf8", timeout: 200_000 });
   expect(JSON.parse(stderr)).toMatchObject({
     msg: "it failed",

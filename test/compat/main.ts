@@ -2,7 +2,7 @@
  * Runs a release on loopback, and keeps its log, its snapshot, a backup and its types.proto in
  * testdata/VERSION.tar.gz, for golden.test.ts. The keys in them belong to that cluster alone.
  *
- *     npm run inside -- node --import tsx test/compat/main.ts VERSION
+ *     npm run inside -- node test/compat/main.ts VERSION
  */
 
 import { execFileSync } from "node:child_process";

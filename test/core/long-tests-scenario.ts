@@ -8,7 +8,7 @@ export const program = declare({
   async run(_options, run) {
     // With CI set, a test that this machine cannot run fails instead of being skipped.
     const env = { ...process.env, CI: "true", SKEP_TEST_LONG: "1" };
-    const args = ["--import", "tsx", "test/verify.ts"];
+    const args = ["--conditions=raft-source", "test/verify.ts"];
     // In a group of its own, so that one signal ends all its processes.
     const verify = spawn(process.execPath, args, {
       stdio: ["ignore", "inherit", "inherit"],

@@ -42,12 +42,13 @@ test("a generated client lists problems and rolls a stack back", async () => {
     return result.stdout;
   };
   await run(COMMANDS.replace(/^npm install .*/, "true &&"));
-  await run("npx tsc --noEmit --strict --skipLibCheck --module nodenext --types node undo.mts");
+  const check = "npx tsc --noEmit --strict --skipLibCheck --allowImportingTsExtensions";
+  await run(`${check} --module nodenext --types node undo.mts`);
 
   await eventually("the second version is a problem", 30_000, async () =>
     (await node.api("/skep/v1/problems")).problems.some(({ title }) => title.includes("shop_web")),
   );
-  const printed = await run("npx tsx undo.mts");
+  const printed = await run("node undo.mts");
   expect(printed).toMatch(/^(critical|warning): .*shop_web/m);
   expect(printed).toContain("shop returns to version 1\n");
   await eventually("the first version runs again", 30_000, async () =>

@@ -125,7 +125,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("simulated hosts", { timeout: 6 * BO
 
   test("leave nothing behind when their owner is killed", LONG, async () => {
     const main = fileURLToPath(new URL("../lib/hosts/main.ts", import.meta.url));
-    const args = ["--import", "tsx", main, "--count", "1"];
+    const args = [main, "--count", "1"];
     const owner = spawn(process.execPath, args, { stdio: ["ignore", "pipe", "inherit"] });
     try {
       let folder = "";

@@ -43,7 +43,7 @@ describe.skipIf(isSkipped)("a login", { ...LONG, timeout: 600_000 }, () => {
     await shown(root, `skep node retire --yes ${retired.name}`);
     expect.soft(await shown(jane, "skep node ls")).toContain("so skep goes on through");
 
-    const [enter, ...words] = [...hosts.enterRouter, process.execPath, "--import", "tsx", ISSUER];
+    const [enter, ...words] = [...hosts.enterRouter, process.execPath, ISSUER];
     const child = spawn(enter, [...words, ROUTER_ADDRESS], { stdio: ["ignore", 1, 2, "ipc"] });
     onTestFinished(() => void child.kill());
     const [issuer] = await once(child, "message");

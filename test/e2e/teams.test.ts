@@ -340,7 +340,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))("teams:", () => {
   );
 
   test("a CI job deploys with its token, and no other job does", LONG, async () => {
-    const [enter, ...words] = [...hosts.enterRouter, process.execPath, "--import", "tsx", ISSUER];
+    const [enter, ...words] = [...hosts.enterRouter, process.execPath, ISSUER];
     const child = spawn(enter, [...words, ROUTER_ADDRESS], { stdio: ["ignore", 1, 2, "ipc"] });
     onTestFinished(() => void child.kill());
     const [issuer] = await once(child, "message");

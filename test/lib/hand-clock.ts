@@ -29,12 +29,7 @@ export class HandClock implements Clock {
   after(delayMs: number, fire: () => void): Timer {
     const entry = { at: this.#now + Math.max(0, delayMs), seq: this.#seq++, fire };
     const waiting = this.#waiting.add(entry);
-    return {
-      // A method, because tsx names each arrow function by a slow call.
-      cancel(): void {
-        waiting.delete(entry);
-      },
-    };
+    return { cancel: () => void waiting.delete(entry) };
   }
 
   async advance(ms: number): Promise<void> {

@@ -41,7 +41,7 @@ async function playHere(): Promise<number> {
 }
 
 async function playInNewProcess(): Promise<number> {
-  const main = ["--import", "tsx", "test/programs/main.ts", kind, name];
+  const main = ["--conditions=raft-source", "test/programs/main.ts", kind, name];
   const words = ["SKEP_TEST_PREPARED=1", process.execPath, ...nodeFlags, ...main, ...own];
   if (needs === "debian") {
     // The exit removes the Debian, with all that runs in it.

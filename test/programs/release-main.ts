@@ -69,7 +69,13 @@ async function runPart(name: string, { args, minutes, onlyComputes }: Part): Pro
   writeSync(log, `$ ${again}\n`);
   console.log(`started ${name}, about ${minutes} min`);
   const since = performance.now();
-  const main = ["--import", "tsx", "test/programs/main.ts", "scenario", name, "--no-build"];
+  const main = [
+    "--conditions=raft-source",
+    "test/programs/main.ts",
+    "scenario",
+    name,
+    "--no-build",
+  ];
   const child = spawn(
     "nice",
     ["-n", onlyComputes ? "10" : "0", process.execPath, ...main, ...args],

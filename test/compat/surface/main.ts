@@ -1,7 +1,7 @@
 /**
  * Freezes this build's surface for its release, unless it has a break that is not accepted.
  *
- *     npx tsx test/compat/surface/main.ts
+ *     node test/compat/surface/main.ts
  */
 import { SKEP_VERSION } from "../../../shared/domain/version.ts";
 import { ACCEPTED_BREAKS } from "./accepted-breaks.ts";

@@ -165,7 +165,7 @@ function rules(command: () => Promise<string>): void {
     );
     const script = `const { askTable, probeTable } = await import("${driver}");
       console.log(${calls});`;
-    const node = ["--import=tsx", "--input-type=module", "-e", script];
+    const node = ["--input-type=module", "-e", script];
     return first.station.runOk(process.execPath, ...node);
   };
 

@@ -89,7 +89,7 @@ describe("rsync's sandbox", needing("root"), () => {
       const { VOLUME, SCRIPT } = process.env, { signal } = new AbortController();
       const sandbox = await Sandbox.open(${JSON.stringify(HOST)}, VOLUME, signal);
       sandbox.run(VOLUME, "write", ["sh", "-c", SCRIPT], signal).stdout.pipe(process.stdout);`;
-    const child = spawn(process.execPath, ["--import=tsx", "--input-type=module", "-e", skepd], {
+    const child = spawn(process.execPath, ["--input-type=module", "-e", skepd], {
       env: { ...process.env, VOLUME: volume, SCRIPT: script },
     });
     await once(child.stdout, "data");

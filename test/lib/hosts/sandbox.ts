@@ -4,10 +4,9 @@
  */
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
 import { mkdtempSync, readdirSync, readFileSync, rmSync, statfsSync, statSync } from "node:fs";
-import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import { kill } from "../../../cli/local/processes.ts";
 import { findCommand } from "../machine.ts";
 import { IMAGE_SUFFIX, thawImage } from "./loop-mount.ts";
@@ -54,9 +53,8 @@ function mountMemory(folder: string): void {
 
 /** Sweeps if its input closes without a word from the owner. */
 function startReaper(folder: string): ChildProcess {
-  const tsx = pathToFileURL(createRequire(import.meta.url).resolve("tsx")).href;
-  const script = 'read -r word || exec "$0" --import "$1" "$2"';
-  const child = spawn("sh", ["-c", script, process.execPath, tsx, REAPER], {
+  const script = 'read -r word || exec "$0" "$1"';
+  const child = spawn("sh", ["-c", script, process.execPath, REAPER], {
     stdio: ["pipe", "ignore", "ignore"],
     detached: true,
     // `sweep` kills processes that name the folder on their command line.

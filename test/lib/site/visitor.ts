@@ -16,7 +16,7 @@ export class Visitor {
   #calls = 0;
 
   constructor(station: Pick<Station, "enter">) {
-    const [command = "", ...words] = [...station.enter, process.execPath, "--import=tsx", MAIN];
+    const [command = "", ...words] = [...station.enter, process.execPath, MAIN];
     this.#child = spawn(command, words, { stdio: ["ignore", "inherit", "inherit", "ipc"] });
     this.#child.on("message", (reply: Reply) => this.#waiting.get(reply.id)?.(reply));
     this.#child.once("exit", () => {

@@ -1,6 +1,6 @@
 /**
  * Writes the test data of cli/features/migration/swarm/raft from real Swarms:
- * `npm run inside -- node --import tsx test/features/migration/capture-raft/main.ts`
+ * `npm run inside -- node test/features/migration/capture-raft/main.ts`
  */
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

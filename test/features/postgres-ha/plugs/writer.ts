@@ -20,7 +20,7 @@ export class Writer {
   readonly #child: ChildProcess;
 
   constructor(from: Station, address: string, host: string) {
-    const [command, ...args] = [...from.enter, process.execPath, "--import", "tsx", MAIN];
+    const [command, ...args] = [...from.enter, process.execPath, MAIN];
     this.#child = spawn(command, [...args, address, host], {
       stdio: ["ignore", "pipe", "inherit"],
     });

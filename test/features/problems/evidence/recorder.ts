@@ -24,7 +24,7 @@ export class Recorder {
       address,
       socket: plan.socket,
     }));
-    const [command, ...args] = [...outsider.enter, process.execPath, "--import", "tsx", OBSERVER];
+    const [command, ...args] = [...outsider.enter, process.execPath, OBSERVER];
     this.#observer = spawn(command, args, {
       // A power cut kills every process whose arguments name a file of that host.
       env: { ...process.env, TARGETS: JSON.stringify(targets) },

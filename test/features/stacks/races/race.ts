@@ -66,7 +66,7 @@ export class Race {
   constructor(stage: Stage, note: (what: string) => void) {
     this.#stage = stage;
     this.#note = note;
-    const words = [process.execPath, "--import", "tsx", here("recorder-main.ts")];
+    const words = [process.execPath, here("recorder-main.ts")];
     this.#recorder = new Background(stage.hosts.enterRouter, process.cwd(), words, DAY_MS);
   }
 
