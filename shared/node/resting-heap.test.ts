@@ -77,6 +77,22 @@ test("drops the bytecode of functions that don't run, and they still work", () =
   expect(result).toBe(1001);
 });
 
+test.runIf(process.report.getReport().header.glibcVersionRuntime)(
+  "gives back the freed buffers between those that live on",
+  () => {
+    const { freed, kept } = node(`
+      let buffers = Array.from({ length: 2_000 }, () => Buffer.alloc(50_000, 1));
+      buffers = buffers.filter((_, at) => at % 10 === 9);
+      await heap.compactHeap();
+      await heap.compactHeap();
+      const before = process.memoryUsage.rss();
+      heap.trimAllocator();
+      console.log(JSON.stringify({ freed: before - process.memoryUsage.rss(), kept: buffers.length }));`);
+    expect(kept).toBe(200);
+    expect(freed).toBeGreaterThan(50 * MIB);
+  },
+);
+
 test("does not keep its process alive", () => {
   expect(node("heap.compactHeapAtRest(console); console.log(true);")).toBe(true);
 });

@@ -62,6 +62,11 @@ export function compactHeapAtRest(
     quietLooks = 0;
     logger.debug({ residentBytes, compactedBytes }, "compacted the heap");
     lookAfter(AFTER_COMPACTION_MS);
+    try {
+      trimAllocator();
+    } catch (error) {
+      logger.debug({ reason: messageOf(error) }, "the C library keeps its free memory");
+    }
   };
   const lookAfter = (delayMs: number): void => {
     const before = performance.eventLoopUtilization();
@@ -83,15 +88,17 @@ export function compactHeapAtRest(
  * those of a measurement do, and they run in small steps.
  */
 export async function dropUnusedBytecode(): Promise<void> {
-  for (let age = 0; age < BYTECODE_LIFE; age++) await measureSilently();
+  for (let age = 0; age < BYTECODE_LIFE; age++) {
+    await silently(() => vm.measureMemory({ execution: "eager" }));
+  }
 }
 
-/** Node would write into the log that the function is experimental. */
-function measureSilently(): Promise<unknown> {
+/** Node would write into the log that a function is experimental. */
+function silently<Result>(call: () => Result): Result {
   const { emitWarning } = process;
   process.emitWarning = () => {};
   try {
-    return vm.measureMemory({ execution: "eager" });
+    return call();
   } finally {
     process.emitWarning = emitWarning;
   }
@@ -114,4 +121,14 @@ export async function compactHeap(): Promise<void> {
     await new Promise((resolve) => setImmediate(resolve));
     session.disconnect();
   }
+}
+
+/**
+ * Gives back the free pages of `malloc`, which holds buffers, TLS and the compilers' memory. glibc
+ * by itself returns only those at the end of an arena. Throws with another C library.
+ */
+export function trimAllocator(): void {
+  const ffi = silently(() => process.getBuiltinModule("node:ffi"));
+  using libc = ffi.dlopen(null, { malloc_trim: { arguments: ["u64"], return: "i32" } });
+  libc.functions.malloc_trim(0n);
 }
