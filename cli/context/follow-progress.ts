@@ -11,36 +11,35 @@ const LINE_MS = 5_000;
 /** The work goes on through an election, or a restart of this manager. */
 const UNAVAILABLE_MS = 120_000;
 
-/**
- * Polls after a short pause, and goes on while the managers are away.
- *
- * @param hint follows the error if they stay away
- */
+/** Polls after a short pause, with `askPatiently`. */
 export function pollPatiently<Answer>(
   context: CliContext,
   hint: string,
   how: Pick<Poll<Answer>, "ask" | "until" | "meanwhile" | "deadline">,
 ): Promise<Answer> {
-  const ask = (round: number): Promise<Answer> =>
-    poll(context, {
-      everyMs: POLL_MS,
-      deadline: context.now() + UNAVAILABLE_MS,
-      ask: () => how.ask(round),
-      until: () => true,
-      retries: mayPass,
-    }).catch((error: unknown) => {
-      throw mayPass(error) ? new CliError(error.exitCode, `${error.message}; ${hint}`) : error;
-    });
+  const ask = (round: number): Promise<Answer> => askPatiently(context, hint, () => how.ask(round));
   return poll(context, { ...how, ask, everyMs: POLL_MS, pausesFirst: true });
 }
 
-/** Like `pollPatiently`, for one answer. */
+/**
+ * Asks at once, and again while the managers are away.
+ *
+ * @param hint follows the error if they stay away
+ */
 export function askPatiently<Answer>(
   context: CliContext,
   hint: string,
-  ask: () => Promise<Answer>,
+  ask: () => Answer | Promise<Answer>,
 ): Promise<Answer> {
-  return pollPatiently(context, hint, { ask, until: () => true });
+  return poll(context, {
+    everyMs: POLL_MS,
+    deadline: context.now() + UNAVAILABLE_MS,
+    ask,
+    until: () => true,
+    retries: mayPass,
+  }).catch((error: unknown) => {
+    throw mayPass(error) ? new CliError(error.exitCode, `${error.message}; ${hint}`) : error;
+  });
 }
 
 function mayPass(error: unknown): error is CliError {

@@ -59,14 +59,15 @@ export async function readHoldings(context: CliContext, facts: ClusterFacts): Pr
   const { ID } = facts.node;
   // The engine comes first: a copy that is set aside in between is then known under both names.
   const listed = await askEngine<{ Volumes: ApiVolume[] | null }>(context, ID, "/volumes");
-  return {
-    engineVolumes: listed === undefined ? mountedVolumes(facts) : (listed.Volumes ?? []),
-    copies: await readCopies(context, facts),
-    mounts: await readMounts(context, facts),
-    builtImages: await readBuiltImages(context, facts),
-    repositories: await readRepositories(context, ID),
-    keptImages: await context.api().call(`/skep/v1/images/missing?node=${ID}`),
-  };
+  const engineVolumes = listed === undefined ? mountedVolumes(facts) : (listed.Volumes ?? []);
+  const [copies, mounts, builtImages, repositories, keptImages] = await Promise.all([
+    readCopies(context, facts),
+    readMounts(context, facts),
+    readBuiltImages(context, facts),
+    readRepositories(context, ID),
+    context.api().call(`/skep/v1/images/missing?node=${ID}`),
+  ]);
+  return { engineVolumes, copies, mounts, builtImages, repositories, keptImages };
 }
 
 /** The managers know these without the node. */
