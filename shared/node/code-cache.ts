@@ -5,7 +5,7 @@
  *
  * INVARIANT: a bundle's name contains a hash of its text. V8 checks only the text's length.
  */
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -30,6 +30,11 @@ function load(bundle: string, filename: string): Script {
   return new Script(readFileSync(bundle, "utf8"), { filename, ...readCache(bundle) });
 }
 
+function hasUsableCache(bundle: string): boolean {
+  // Under another name, or V8 would reuse this lazy compilation for the new cache.
+  return existsSync(cacheOf(bundle)) && load(bundle, "trial").cachedDataRejected === false;
+}
+
 /** @param bundle an absolute path */
 export function runBundle(bundle: string): Promise<void> {
   const url = pathToFileURL(bundle).href;
@@ -48,8 +53,7 @@ export async function writeCaches(folder: string): Promise<readonly string[]> {
   const stale = readdirSync(folder, { recursive: true, encoding: "utf8" })
     .filter((name) => name.endsWith(".js"))
     .map((name) => join(folder, name))
-    // Under another name, or V8 would reuse this lazy compilation below.
-    .filter((bundle) => load(bundle, "trial").cachedDataRejected !== false);
+    .filter((bundle) => !hasUsableCache(bundle));
   for (const bundle of stale) {
     // All functions, not only the outermost. The cache records the flags, so they go back first.
     setFlagsFromString("--no-lazy");
