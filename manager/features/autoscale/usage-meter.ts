@@ -2,7 +2,7 @@
  * Adds up the CPU and memory that demand causes in a service's tasks, without the work of their
  * starts. One task's usage can't tell the two apart, but the tasks share the demand. So the best
  * tasks of this table are the yardstick, and count fully. Another busy task counts as at most
- * their mean.
+ * their mean. Of serving tasks, only the oldest is the yardstick.
  *
  * | stage    | the task                                                               |
  * |----------|------------------------------------------------------------------------|
@@ -46,6 +46,7 @@ interface Past {
 
 interface Measured {
   readonly usage: TaskUsage;
+  readonly ageMs: number;
   readonly stage: Stage;
   /** False if the task may be busy without having any share of the demand. */
   readonly hasShare: boolean;
@@ -93,7 +94,7 @@ export class UsageMeter {
       pasts.set(task.id, past);
       if (past.wasCalm && ageMs < START_MS.short) this.#quickVersion = task.specVersion;
       const isQuick = this.#quickVersion === task.specVersion;
-      measured.push({ usage, ...judge(policy, usage, past, ageMs, isQuick) });
+      measured.push({ usage, ageMs, ...judge(policy, usage, past, ageMs, isQuick) });
     }
     this.#past = pasts;
     this.#maybeStarting = measured.filter(({ mayBeStarting }) => mayBeStarting).length;
@@ -148,7 +149,7 @@ function judge(
   { wasCalm, trafficSeconds }: Past,
   ageMs: number,
   isQuick: boolean,
-): Omit<Measured, "usage"> {
+): Omit<Measured, "usage" | "ageMs"> {
   const { warmupMs, checksReadiness } = policy;
   const provenMs = warmupMs ?? (wasCalm || isQuick ? START_MS.long : START_MS.longest);
   if (ageMs >= provenMs) return { stage: "proven", hasShare: true, mayBeStarting: false };
@@ -164,18 +165,27 @@ function judge(
   };
 }
 
+/** @returns the tasks that count fully, and those that are measured against them */
+function split(measured: readonly Measured[]) {
+  const best = YARDSTICKS.find((stage) => measured.some((one) => one.stage === stage));
+  const own = measured.filter(({ stage }) => stage === best);
+  if (best === "proven" || best === "calm") {
+    return { own, others: measured.filter(({ stage, hasShare }) => stage !== best && hasShare) };
+  }
+  // A serving task may still be starting, and its successors would each double that error. The
+  // oldest is the least likely to be.
+  own.sort((a, b) => b.ageMs - a.ageMs);
+  return { own: own.slice(0, 1), others: own.slice(1) };
+}
+
 /** @returns the sum, how many tasks are in it with all of their usage, and what it leaves out */
 function addUp(measured: readonly Measured[], field: 0 | 1, target: number) {
-  const best = YARDSTICKS.find((stage) => measured.some((one) => one.stage === stage));
-  const own = measured.filter(({ stage }) => stage === best).map(({ usage }) => usage[field]);
-  let total = own.reduce((sum, amount) => sum + amount, 0);
+  const { own, others } = split(measured);
+  let total = own.reduce((sum, { usage }) => sum + usage[field], 0);
   let whole = own.length;
   let discounted = 0;
-  // A serving task may still be starting, and its successors would each double that error.
-  if (best === undefined || best === "serving") return { total, whole, discounted };
   const mean = total / own.length;
-  for (const { usage, stage, hasShare } of measured) {
-    if (stage === best || !hasShare) continue;
+  for (const { usage, stage } of others) {
     // Up to the target, a task asks for no other one whatever it does.
     const isWhole = usage[field] <= Math.max(mean, target);
     total += isWhole ? usage[field] : mean;

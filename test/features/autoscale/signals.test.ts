@@ -51,6 +51,14 @@ describe("CPU", () => {
     expect(cluster.counts).toEqual([1, 2]);
   });
 
+  test("of a new task that warms up counts as no more than that of an always busy one", async () => {
+    const cluster = await ScaleCluster.start(scaled("1..6", CPU));
+    cluster.coresOf = (ageMs, { slot }) =>
+      (cluster.running("web").length > 1 ? 0.52 : 1) + (slot > 1 && ageMs < 60_000 ? 1 : 0);
+    await cluster.run(120);
+    expect(cluster.counts).toEqual([1, 2]);
+  });
+
   test("of a new task whose start pauses counts as no more than that of an old one", async () => {
     const cluster = await ScaleCluster.start(scaled("1..6", CPU));
     await cluster.run(130);
