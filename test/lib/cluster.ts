@@ -62,6 +62,11 @@ export class TestNode {
     return [];
   }
 
+  /** The Node.js that runs its skepd. */
+  get runtime(): string {
+    return process.execPath;
+  }
+
   get name(): string {
     return this.plan.name;
   }
@@ -82,11 +87,7 @@ export class TestNode {
 
   async start(): Promise<void> {
     const variables = this.environment.length === 0 ? [] : ["env", ...this.environment];
-    this.#running = startNode(this.plan, this.program, [
-      ...this.enter,
-      ...variables,
-      process.execPath,
-    ]);
+    this.#running = startNode(this.plan, this.program, [...this.enter, ...variables, this.runtime]);
     await eventually(`${this.name} answers`, START_TIMEOUT_MS, async () => {
       if (this.pid === undefined) throw new Error(`${this.name} has ended:\n${this.log()}`);
       await this.api("/_ping");

@@ -1,5 +1,6 @@
 /** Provides what a program needs. Both functions end the process if they can't. */
 import { spawnSync } from "node:child_process";
+import { installCondaPackages } from "../lib/hosts/conda.ts";
 import { prepareInside } from "../lib/hosts/inside.ts";
 import { HOSTS_NEED } from "../lib/hosts.ts";
 import { cannotInstall, install, missing } from "../lib/machine.ts";
@@ -14,7 +15,10 @@ export async function provide(needs: Program["needs"]): Promise<void> {
   let reason: string | undefined;
   if (needs === "debian") reason = await prepareInside();
   if (needs === "hosts") {
-    if (cannotInstall() === undefined) for (const tool of HOSTS_NEED) install(tool);
+    if (cannotInstall() === undefined) {
+      for (const tool of HOSTS_NEED) install(tool);
+      await installCondaPackages(["node-24"]);
+    }
     reason = missing(...HOSTS_NEED);
   }
   if (reason !== undefined) giveUp(`It can't run here: ${reason}.`);

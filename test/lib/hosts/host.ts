@@ -12,6 +12,7 @@ import { CACHE, debianRoot } from "./debian.ts";
 import { type Disk, type DiskLayout, type DiskUser, planDisks } from "./disk.ts";
 import { ENGINES, type EngineName } from "./engines.ts";
 import { type Lan, outputOf, Station } from "./lan.ts";
+import { releaseRuntime } from "./release-runtime.ts";
 import { powerOff, type Sandbox } from "./sandbox.ts";
 import { STANDARD_PATH, System } from "./system.ts";
 
@@ -39,6 +40,7 @@ export class Host extends TestNode {
   readonly #engine: EngineName;
   readonly #orchestrator: Orchestrator;
   readonly #disks: Readonly<Partial<Record<DiskUser, Disk>>>;
+  readonly #releaseRuntime = releaseRuntime();
   #system: System | undefined;
   #daemon: ChildProcess | undefined;
 
@@ -125,6 +127,10 @@ export class Host extends TestNode {
   }
 
   /** Starts neither the engine nor skepd. */
+  override get runtime(): string {
+    return this.program.startsWith(RELEASES_FOLDER) ? this.#releaseRuntime.program : super.runtime;
+  }
+
   async boot(): Promise<void> {
     const base = await debianRoot(ENGINES[this.#engine].release);
     mkdirSync(RELEASES_FOLDER, { recursive: true }); // a release may be built after the boot
@@ -134,7 +140,12 @@ export class Host extends TestNode {
       name: this.name,
       base,
       disk: join(this.folder, "disk"),
-      shared: [dirname(this.folder), ...this.#programs, RELEASES_FOLDER],
+      shared: [
+        dirname(this.folder),
+        ...this.#programs,
+        ...this.#releaseRuntime.folders,
+        RELEASES_FOLDER,
+      ],
       network: this.station.enter,
       resolver: this.#lan.resolver,
     });
