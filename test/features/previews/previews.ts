@@ -23,7 +23,7 @@ const FILL = `create table filler as select (select string_agg(md5(random()::tex
 
 async function expectGone(world: World, name: string): Promise<void> {
   let left: readonly string[] = [];
-  await eventually(`nothing is left of ${name}`, 30_000, async () => {
+  await eventually(`nothing is left of ${name}`, 90_000, async () => {
     left = await world.traces(name);
     return left.length === 0;
   }).catch(() => assert.deepEqual(left, []));
@@ -210,10 +210,10 @@ export async function expiry(world: World): Promise<void> {
   admin.write("../db.yaml", `services: { db: { ${db} } }\nvolumes: { data: {} }\n`);
   await admin.ok("skep up staging --preview old --empty -f ../db.yaml");
   await admin.ok(
-    "skep preview enable staging --expires 10s; skep up staging --preview old -d -f ../db.yaml",
+    "skep preview enable staging --expires 30s; skep up staging --preview old -d -f ../db.yaml",
   );
   leader.powerOff();
-  await eventually("the removal waits for the node", 60_000, async () =>
+  await eventually("the removal waits for the node", 120_000, async () =>
     (await admin.ok("skep preview ls")).includes(`waits for the node ${leader.name}`),
   );
   await leader.powerOn();

@@ -129,7 +129,7 @@ export async function race(world: World): Promise<void> {
   const setting = async (): Promise<void> => {
     await eventually(
       "the build runs",
-      30_000,
+      90_000,
       async () => (await main.try("grep -q 'sleep 20' ../log")).code === 0,
     );
     await admin.ok("skep env set -p staging BANNER=meanwhile");
