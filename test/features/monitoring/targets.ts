@@ -71,9 +71,10 @@ export function targets(hosts: () => Hosts): void {
       },
     };
     const wrong = exporter({}, { "prometheus.network": "front" }, { replicas: 0 });
+    const migrate = { image: BUSYBOX_IMAGE, command: ["true"], restart: "no" };
     person.write("compose.yaml", {
       name: "app",
-      services: { ...SERVICES, prometheus, wrong },
+      services: { ...SERVICES, prometheus, wrong, migrate },
       networks: { back: { internal: true } },
       configs: { swarm: { file: "swarm.yml" } },
     });
@@ -110,6 +111,23 @@ export function targets(hosts: () => Hosts): void {
       return true;
     });
     expect(await manager.curl("http://127.0.0.1:9090/api/v1/rules")).toContain("ShopMetricsDown");
+
+    const lacking = async (expression: string): Promise<readonly string[]> => {
+      const query = new URLSearchParams({ query: `${expression} > 0` });
+      const { data } = JSON.parse(
+        await manager.curl(`http://127.0.0.1:9090/api/v1/query?${query}`),
+      );
+      return data.result.map(({ metric }) => metric.service).sort();
+    };
+    const unplaced = ["--name", "unplaced", "--constraint", "node.labels.none==1", BUSYBOX_IMAGE];
+    onTestFinished(() => person.sh("skep service rm unplaced"));
+    await manager.dockerOk("service", "create", "-d", "--no-resolve-image", ...unplaced);
+    await eventually("an ended migration is not short of a replica", WAIT_MS, async () => {
+      const gap = "skep_service_replicas_desired - skep_service_replicas_running";
+      expect(await lacking(gap)).toEqual(["app_migrate", "unplaced"]);
+      expect(await lacking("skep:service_replicas_missing")).toEqual(["unplaced"]);
+      return true;
+    });
     const visit = await hosts().client.curl(`http://${manager.address}:9090/metrics.txt`);
     expect(visit).toBe("visits 1");
   });
