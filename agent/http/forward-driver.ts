@@ -105,7 +105,8 @@ export async function relay(
   response.writeHead(answer.statusCode ?? 502, answer.statusMessage, headers);
   // Most answers arrive with their head, and then leave in one write too.
   if (!staysOpen && answer.complete && answer.rawTrailers.length === 0) {
-    response.end(answer.read() ?? undefined);
+    // Without a size, `read` returns only the first of the buffered pieces.
+    response.end(answer.read(answer.readableLength) ?? undefined);
     answer.resume();
     return;
   }
