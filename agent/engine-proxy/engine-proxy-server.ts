@@ -26,7 +26,6 @@ import { endToEnd, forward, relayJson } from "../http/forward-driver.ts";
 import {
   HTTP_LIMITS,
   hasBody,
-  keepBody,
   readBody,
   readDocument,
   sendRefusal,
@@ -382,7 +381,7 @@ async function handleUpgrade(
   const api = await choose(incoming, whole);
   const target = admit(api.parts, incoming);
   if (await api.upgrade(api.parts, { incoming, target, socket, head })) return;
-  await withoutUpgrade(api, incoming, socket, head);
+  await withoutUpgrade(api, incoming, socket);
 }
 
 async function upgrade(parts: ProxyParts, asked: Upgrade): Promise<boolean> {
@@ -413,13 +412,8 @@ function isUpgradable(path: string): boolean {
 }
 
 /** Answers with HTTP/1.1 when a client offers HTTP/2. */
-async function withoutUpgrade(
-  api: Api,
-  incoming: IncomingMessage,
-  socket: Duplex,
-  head: Buffer,
-): Promise<void> {
-  if (hasBody(incoming)) keepBody(incoming, (await readUpgradeBody(incoming, socket, head)).body);
+async function withoutUpgrade(api: Api, incoming: IncomingMessage, socket: Duplex): Promise<void> {
+  await readUpgradeBody(incoming);
   const response = new ServerResponse(incoming);
   response.shouldKeepAlive = false;
   response.assignSocket(socket as Parameters<ServerResponse["assignSocket"]>[0]);

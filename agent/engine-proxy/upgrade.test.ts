@@ -17,10 +17,10 @@ beforeEach(async () => {
         socket.resume().end("HTTP/1.1 404 Not Found\r\nContent-Length: 2\r\n\r\n{}");
         return;
       }
-      readUpgradeBody(request, socket, head).then(
-        ({ body, rest }) => {
+      readUpgradeBody(request).then(
+        (body) => {
           socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
-          socket.write(`body ${body}, input ${rest}`);
+          socket.write(`body ${body}, input ${head}`);
           socket.pipe(socket);
         },
         () => socket.destroy(),

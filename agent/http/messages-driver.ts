@@ -41,7 +41,7 @@ export function readBody(incoming: IncomingMessage): Promise<Uint8Array> {
   return body;
 }
 
-/** Gives `readBody` a body that Node did not pass to the request. */
+/** Replaces the body that `readBody` returns. */
 export function keepBody(incoming: IncomingMessage, body: Uint8Array): void {
   read.set(incoming, Promise.resolve(body));
 }

@@ -20,7 +20,7 @@ export async function forwardUpgrade(
   upstream: Upstream,
   target: string,
 ): Promise<void> {
-  const { body, rest } = await readUpgradeBody(incoming, socket, head);
+  const body = await readUpgradeBody(incoming);
   const gone = new AbortController();
   whenClosed(socket, () => gone.abort());
   const { answer, socket: engine } = await upstream.upgrade({
@@ -34,7 +34,7 @@ export async function forwardUpgrade(
   socket.write(headOf(answer));
   // An engine resets the connection of a command that has left input unread. To another node, that
   // must not look like a failure of the network.
-  join(socket, engine, rest, socket instanceof DirectStream || socket instanceof ByteStream);
+  join(socket, engine, head, socket instanceof DirectStream || socket instanceof ByteStream);
 }
 
 /**

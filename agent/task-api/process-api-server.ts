@@ -185,11 +185,11 @@ export class ProcessApi {
       await this.#running(task);
       return forwardToPort(incoming, socket, head, undefined);
     }
-    const { rest } = await readUpgradeBody(incoming, socket, head);
+    await readUpgradeBody(incoming);
     if (call.exec !== "" && call.action === "start") {
       const session = await this.#startExec(call);
       acceptUpgrade(call, socket, session.tty);
-      if (rest.length > 0) socket.unshift(rest);
+      if (head.length > 0) socket.unshift(head);
       connectExec(socket, session);
       return;
     }

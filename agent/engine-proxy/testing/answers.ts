@@ -41,9 +41,9 @@ export const echo = (request: IncomingMessage, socket: Duplex, head: Buffer): vo
   socket.write(
     `HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\nX-Path: ${request.url}\r\n\r\n`,
   );
-  readUpgradeBody(request, socket, head).then(
-    ({ body, rest }) => {
-      socket.write(Buffer.concat([body, rest]));
+  readUpgradeBody(request).then(
+    (body) => {
+      socket.write(Buffer.concat([body, head]));
       socket.pipe(socket);
     },
     () => socket.destroy(),

@@ -25,14 +25,14 @@ export async function forwardToPort(
 ): Promise<void> {
   const text = new URLSearchParams(splitTarget(incoming.url ?? "/").query).get("port") ?? "";
   const port = parsePort(Number(text)) ?? refuse("port", `${show(text)}: expected 1 to 65535`);
-  const { rest } = await readUpgradeBody(incoming, socket, head);
+  await readUpgradeBody(incoming);
   const task = await dialInside(pid, port);
   if (task === undefined) {
     throw new ClusterError("ABORTED", `nothing listens on port ${port} of the task`);
   }
   if (socket.destroyed) return void task.destroy();
   socket.write("HTTP/1.1 101 UPGRADED\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n\r\n");
-  join(socket, task.setNoDelay(), rest);
+  join(socket, task.setNoDelay(), head);
 }
 
 /** Starts a program for each connection to another network namespace. */
