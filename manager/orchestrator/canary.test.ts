@@ -247,6 +247,21 @@ describe("an update", () => {
     await expect(act(model, promoteUpdate)).rejects.toThrow("expected an update with a canary");
   });
 
+  test("that a user has paused stays paused when the service is scaled", async () => {
+    const model = await started(web({}));
+    await changeImage(model, "web:2", 7);
+    await act(model, pauseUpdate);
+    await model.run(50);
+    const old = images(model)["web:1"];
+    await model.changeService("s", (spec) => ({ ...spec, Mode: { Replicated: { Replicas: 6 } } }));
+    await model.run(100);
+    expect(stateOf(model)).toBe("paused");
+    expect(images(model)).toEqual({ "web:1": old, "web:2": 6 - old });
+    await act(model, resumeUpdate);
+    await model.run(100);
+    expect(images(model)).toEqual({ "web:2": 6 });
+  });
+
   test("that was scaled in between and fails is rolled back to what ran before", async () => {
     const UpdateConfig = { Parallelism: 1, FailureAction: "rollback" } as const;
     const model = await started(web({}, { UpdateConfig }));

@@ -13,12 +13,14 @@ import type { UpdateFailure } from "../../shared/domain/specs/update-reason.ts";
 import { scaleAfter } from "../../shared/features/autoscale/count.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import { type ServiceId, specRevisionId } from "../../shared/util/ids.ts";
+import { isSame } from "../../shared/util/is-same.ts";
 import { endpointOf } from "../allocator/allocation.ts";
 import { isScheduled } from "../features/cron/labels.ts";
 import { scheduleOf } from "../features/cron/schedule.ts";
 import { newMeta } from "../store/new-meta.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { canaryAfter, previousAfter } from "./canary.ts";
+import { compareSpecs } from "./dirty.ts";
 import { historyAfter, historyOf, withVersion } from "./history.ts";
 import { holdAfter, holdOfNew, withHold } from "./hold.ts";
 import { isSkipped, skipped, staysSkipped } from "./one-shot.ts";
@@ -52,7 +54,7 @@ export function newService(
 }
 
 /**
- * Drops an earlier update's status.
+ * Drops an earlier update's status, except that scaling leaves a user's pause in place.
  * @param cause what changed it, if it is no plain update
  */
 export function changedService(
@@ -70,6 +72,7 @@ export function changedService(
       ? withVersion(service, service.specVersion + 1)
       : historyAfter(service, spec),
     ...(canary && { canary }),
+    ...pauseAfter(service, spec),
   };
   const changed = moved(service, spec, registryAuth, now, fields, cause);
   // The status tells a waiting client that no task will come.
@@ -83,6 +86,14 @@ export function changedService(
   const { endpoint } = service;
   const keepsPorts = isHeld(held) && endpoint !== undefined && !hold.hasNewPorts;
   return { ...next, service: keepsPorts ? { ...held, endpoint } : held };
+}
+
+function pauseAfter(service: Service, next: ServiceSpec): Pick<Service, "updateStatus"> {
+  const { spec, updateStatus } = service;
+  // Skep gives a reason for each pause of its own.
+  if (!updateStatus?.state.endsWith("paused") || updateStatus.reason !== undefined) return {};
+  const isScaled = compareSpecs(spec, next) === "none" && !isSame(spec.Mode, next.Mode);
+  return isScaled ? { updateStatus } : {};
 }
 
 /** Replaces all tasks with the same settings, like `docker service update --force`. */
