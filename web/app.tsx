@@ -8,7 +8,7 @@ import { session } from "./api-client.ts";
 import { missingPast, Notices } from "./notices.tsx";
 import { Empty } from "./parts/empty.tsx";
 import type { IconName } from "./parts/icon.tsx";
-import { clusterName, isStale, problems, verdict } from "./problems.ts";
+import { clusterName, isStale, isUnjudged, problems, verdict } from "./problems.ts";
 import { type Destination, SideBar } from "./side-bar.tsx";
 import { OverviewView } from "./views/overview.tsx";
 import { TimelineStrip } from "./views/timeline-strip.tsx";
@@ -107,8 +107,14 @@ export function App(): JSX.Element {
   const { view, name } = routeOf(address.value);
   const listed = Object.hasOwn(VIEWS, view) ? VIEWS[view] : undefined;
   const shown = view === "nodes" && name !== "" ? NODE : listed;
+  const marks = {
+    past: moment.value !== undefined,
+    stale: isStale.value,
+    unjudged: isUnjudged.value,
+  };
+  const classes = Object.entries(marks).flatMap(([mark, isSet]) => (isSet ? mark : []));
   return (
-    <div class={`app ${moment.value === undefined ? "" : "past"} ${isStale.value ? "stale" : ""}`}>
+    <div class={`app ${classes.join(" ")}`}>
       <a class="skip" href="#view">
         Skip to the view
       </a>

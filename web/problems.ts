@@ -29,6 +29,11 @@ export const isStale: ReadonlySignal<boolean> = computed(
   () => moment.value === undefined && (connection.value.kind === "lost" || !hasLeader.value),
 );
 
+/** True if the page shows a moment whose problems were not recorded. */
+export const isUnjudged: ReadonlySignal<boolean> = computed(
+  () => moment.value !== undefined && list.value === undefined,
+);
+
 /** The critical problems come first. */
 export const problems: ReadonlySignal<readonly Problem[]> = computed(
   () => list.value?.problems ?? [],

@@ -46,12 +46,13 @@ function AvailabilityForm({ node, wanted, close }: FormProps): JSX.Element {
   );
   if (seen === undefined) return <Unready problem={problem} close={close} />;
   const body = { ...seen.Spec, Availability: wanted };
+  const path = `/nodes/${id}/update?version=${seen.Version.Index}&warnings=1` as const;
   return (
     <ActionForm
       title={`${LABELS[wanted]} ${name}`}
       explanation={wanted === "drain" ? explainDrain(node) : ACTIVATE}
       submit={LABELS[wanted]}
-      run={() => api("POST", `/nodes/${id}/update?version=${seen.Version.Index}`, { body })}
+      run={async (guard) => (await api("POST", `${path}&guard=${guard}`, { body }))?.Warnings}
       findConflict={findConflict}
       close={close}
     />

@@ -2,6 +2,7 @@
 
 import type { ComponentType, JSX } from "preact";
 import { useState } from "preact/hooks";
+import { isUpdateFailure } from "../../../shared/domain/specs/update-reason.ts";
 import type { LiveService } from "../../../shared/features/live/protocol.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { formatMoment } from "../../format.ts";
@@ -62,11 +63,14 @@ function Scale({ service, seen, frame }: ServiceFormProps): JSX.Element {
   const change =
     wanted === undefined ? "Enter a whole number of replicas." : explainScale(replicas, wanted);
   const Replicas = wanted ?? replicas;
+  const { update } = service;
+  const resumes = update?.state === "paused" && isUpdateFailure(update.reason);
+  const scaling = resumes ? `${change} This also resumes the update that has failed.` : change;
   return (
     <ActionForm
       {...frame}
       title={`${pins ? "Pin" : "Scale"} ${service.name}`}
-      explanation={pins ? `${change} The count ignores the load until it is unpinned.` : change}
+      explanation={pins ? `${change} The count ignores the load until it is unpinned.` : scaling}
       submit={`${pins ? "Pin at" : "Scale to"} ${wanted ?? "…"}`}
       disabled={wanted === undefined || (!pins && wanted === replicas)}
       run={(guard) =>

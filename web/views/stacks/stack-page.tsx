@@ -98,7 +98,7 @@ export function StackPage({ stack }: { readonly stack: StackRow }): JSX.Element 
         )
       )}
       {at === undefined && PLAIN_NAME.test(name) && (
-        <Variables stack={name} path={path} specs={specs} />
+        <Variables key={name} stack={name} path={path} specs={specs} />
       )}
       {at === undefined && <VolumesOf services={services} />}
     </div>

@@ -1,6 +1,6 @@
 /** Lists the variables that the cluster keeps for a stack, and lets an operator change them. */
 import type { JSX } from "preact";
-import { useState } from "preact/hooks";
+import { useRef, useState } from "preact/hooks";
 import type { Guard } from "../../../shared/domain/api/guard.ts";
 import type {
   VariableReport,
@@ -45,11 +45,15 @@ export function Variables({ stack, path, specs }: VariablesProps): JSX.Element {
   const [changes, setChanges] = useState(0);
   const [showsValues, setShowsValues] = useState(false);
   const mayChange = canAct.value;
-  const { value, problem } = useAnswer(
+  const answer = useAnswer(
     mayChange ? `${path}/variables/values` : `${path}/variables`,
     `${specs} ${changes}`,
     REFRESH_MS,
   );
+  // A failed refresh must not close a dialog with what the user has typed.
+  const last = useRef(answer.value);
+  last.current = answer.value ?? last.current;
+  const [value, problem] = [last.current, answer.problem];
   if (value === undefined || value.Revision === 0) {
     return (
       <Card title="Variables" flush>
@@ -84,6 +88,7 @@ export function Variables({ stack, path, specs }: VariablesProps): JSX.Element {
   );
   return (
     <Card title="Variables" aside={controls} flush>
+      {problem !== undefined && <Unanswered what="The latest variables" problem={problem} />}
       <Table
         caption="Variables"
         class="listing"
