@@ -19,6 +19,8 @@ test.each([
   ["DB_HOST", "host.docker.internal", ["host.docker.internal"]],
   ["DATABASE_URL", "postgres://shop:pw@proddb:5432/shop", ["proddb"]],
   ["API", "http://billing/v1", ["billing"]],
+  ["MONGO", "mongodb://u:p@db,m2.example.com/x", ["db", "m2.example.com"]],
+  ["CACHES", "redis://a:6379,redis://b", ["a", "b"]],
   ["PGHOST", "proddb", ["proddb"]],
   ["KAFKA_BROKERS", "k1:9092,k2:9092", ["k1", "k2"]],
 ])("%s=%s names an outside host", (name, value, hosts) => {
@@ -26,6 +28,7 @@ test.each([
 });
 
 test.each([
+  ["RABBITMQ_DEFAULT_VHOST", "shop"],
   ["APP_SERVER", "gunicorn"],
   ["USE_X_FORWARDED_HOST", "True"],
   ["LOG", "php://stderr"],
@@ -46,7 +49,15 @@ test.each([
 
 test.each([
   ["worker --broker=redis://cache.corp:6379", ["cache.corp"]],
-  ["sync --to https://api.example.com/v1", ["api.example.com"]],
+  ["sync --verbose --api-url https://api.example.com/v1", ["api.example.com"]],
+  ["https://hooks.example.com/secret\n", ["hooks.example.com"]],
+  ["proxy_pass https://prod.example.com;", ["prod.example.com"]],
+  ["define('DB_HOST', 'prod.example.com');", ["prod.example.com"]],
+  ["relayhost = [smtp.example.com]:587", ["smtp.example.com"]],
+  ["redis-server --replicaof prod.example.com 6379", ["prod.example.com"]],
+  ["curl https://github.com/x", []],
+  ['<script src="https://cdn.example.com/a.js">', []],
+  ["insert into links values ('https://example.com:8443/a');", []],
   ["app --db-host proddb --verbose", ["proddb"]],
   ["psql -U shop -h proddb -c vacuum", ["proddb"]],
   ["[mail]\nsmtp_host = mail.corp\nfrom = a@example.com", ["mail.corp"]],
