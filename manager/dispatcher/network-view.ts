@@ -16,6 +16,7 @@ import type {
   Service,
   Task,
 } from "../../shared/domain/objects.ts";
+import { mayStartJointly } from "../../shared/domain/specs/joint-start.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { NetworkId, NodeId, ServiceId, TaskId } from "../../shared/util/ids.ts";
 import { isSame } from "../../shared/util/is-same.ts";
@@ -232,7 +233,9 @@ export class NetworkView {
   #noteMembers(id: TaskId, before: Task | undefined, after: Task | undefined): void {
     const known = after ?? before;
     const node = after && this.#nodes.get(after.nodeId);
-    const serving = known ? this.#serving.put(known, after, node) : NONE;
+    const spec = known && this.#services.get(known.serviceId)?.service.spec;
+    const keepsReserve = spec !== undefined && mayStartJointly(spec);
+    const serving = known ? this.#serving.put(known, after, node, keepsReserve) : NONE;
     for (const otherId of [...serving, ...this.#shared.put(id, before, after)]) {
       const other = this.#tasks.get(otherId);
       if (other !== undefined) this.#setMembers(other);
@@ -347,10 +350,12 @@ export class NetworkView {
   }
 
   #noteMembersOf(nodeId: NodeId): void {
-    for (const taskId of this.#tasksByNode.get(nodeId)) {
-      const task = this.#tasks.get(taskId);
-      this.#noteMembers(taskId, task, task);
-    }
+    for (const taskId of this.#tasksByNode.get(nodeId)) this.#noteMembersAgain(taskId);
+  }
+
+  #noteMembersAgain(taskId: TaskId): void {
+    const task = this.#tasks.get(taskId);
+    this.#noteMembers(taskId, task, task);
   }
 
   #announce(nodeId: NodeId): void {
@@ -390,6 +395,8 @@ export class NetworkView {
     else {
       const row = serviceRow(after, networkIds);
       this.#services.set(id, { service: after, row, networkIds });
+      if (service && mayStartJointly(service.spec) !== mayStartJointly(after.spec))
+        for (const task of this.#serving.tasksOf(id)) this.#noteMembersAgain(task);
       if (isSame(before?.row, row)) return;
     }
     const touched = new Set([...(before?.networkIds ?? NONE), ...networkIds]);

@@ -41,3 +41,31 @@ test("a task on a failing disk has traffic only while no healthy node has one", 
   expect(serving.put(healthy, undefined, undefined)).toEqual(["sick"]);
   expect(ready()).toEqual(["sick"]);
 });
+
+test("an old task gets no connections while its successor is healthy, and then again", () => {
+  const serving = new ServingTasks();
+  const node = { status: { state: "ready" }, spec: {} };
+  const taskOf = (id, specVersion, slot = 1) => ({
+    id,
+    serviceId: "web",
+    slot,
+    specVersion,
+    desiredState: "running",
+    status: { state: "running" },
+  });
+  const [old, other, next] = [taskOf("old", 1), taskOf("other", 1, 2), taskOf("next", 2)];
+  const put = (task, on = node) => serving.put(task, task, on, true);
+  const ready = () =>
+    [old, other, next].filter((task) => serving.isReady(task)).map(({ id }) => id);
+  for (const task of [old, other]) put(task);
+  expect([put(next), ready()]).toEqual([["old"], ["other", "next"]]);
+  expect([put({ ...next, status: { state: "failed" } }), ready()]).toEqual([
+    ["old"],
+    ["old", "other"],
+  ]);
+  put(next);
+  put(next, { ...node, status: { state: "down" } });
+  expect(ready()).toEqual(["old", "other"]);
+  for (const task of [old, next]) serving.put(task, task, node, false);
+  expect(ready()).toEqual(["old", "other", "next"]);
+});

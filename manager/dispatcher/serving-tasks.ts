@@ -3,7 +3,8 @@
  * balancing, unless they are their service's last ones: a node that only the managers can't reach
  * still serves, and otherwise nothing is lost by trying. The same holds for a node without an
  * address, whose own containers still reach its tasks. Tasks on a failing disk leave too, unless
- * no healthy node has one. A task that fails its traffic check gets none.
+ * no healthy node has one. A task that fails its traffic check gets none. Nor does an old task that
+ * an update keeps in reserve, as long as its successor is healthy.
  */
 import { failsCheck } from "../../shared/domain/labels/check-labels.ts";
 import { lacksAddress } from "../../shared/domain/nodes/data-address.ts";
@@ -27,11 +28,21 @@ export class ServingTasks {
     silent: new SetMap(),
   };
 
+  /** The tasks that have a tier, by slot. Kept only for services that may keep a reserve. */
+  readonly #slots = new Map<string, Map<TaskId, Task>>();
+
   /**
    * @param task undefined once it has left its node
+   * @param keepsReserve the task's service may keep an old task beside its successor
    * @returns the other tasks that get connections now, or no longer
    */
-  put({ id, serviceId }: Task, task: Task | undefined, node: Node | undefined): readonly TaskId[] {
+  put(
+    known: Task,
+    task: Task | undefined,
+    node: Node | undefined,
+    keepsReserve = false,
+  ): readonly TaskId[] {
+    const { id, serviceId } = known;
     const before = this.#bestOf(serviceId);
     const own = task && tierOf(task, node);
     for (const tier of TIERS) {
@@ -39,20 +50,50 @@ export class ServingTasks {
       else this.#tiers[tier].remove(serviceId, id);
     }
     const after = this.#bestOf(serviceId);
-    if (before === after) return NONE;
-    return [before, after]
-      .flatMap((tier) => [...this.#tiers[tier].get(serviceId)])
-      .filter((other) => other !== id);
+    const ofSlot = this.#putInSlot(known, keepsReserve && own !== undefined);
+    if (before === after && ofSlot.length === 0) return NONE;
+    const tiers = before === after ? [] : [before, after];
+    const others = [...ofSlot, ...tiers.flatMap((tier) => [...this.#tiers[tier].get(serviceId)])];
+    return others.filter((other) => other !== id);
   }
 
   /** RUNNING includes healthy. */
-  isReady({ id, serviceId }: Task): boolean {
-    return this.#tiers[this.#bestOf(serviceId)].has(serviceId, id);
+  isReady(task: Task): boolean {
+    const { id, serviceId } = task;
+    return this.#tiers[this.#bestOf(serviceId)].has(serviceId, id) && !this.#isReserve(task);
+  }
+
+  /** Those that have a tier. */
+  tasksOf(serviceId: ServiceId): readonly TaskId[] {
+    return TIERS.flatMap((tier) => [...this.#tiers[tier].get(serviceId)]);
+  }
+
+  /** Returns the slot's tasks. */
+  #putInSlot(task: Task, belongs: boolean): readonly TaskId[] {
+    if (!belongs && this.#slots.size === 0) return NONE;
+    const key = slotOf(task);
+    const tasks = this.#slots.get(key) ?? new Map<TaskId, Task>();
+    if (belongs) tasks.set(task.id, task);
+    else tasks.delete(task.id);
+    if (tasks.size === 0) this.#slots.delete(key);
+    else this.#slots.set(key, tasks);
+    return [...tasks.keys()];
+  }
+
+  #isReserve(task: Task): boolean {
+    const tasks = this.#slots.size === 0 ? undefined : this.#slots.get(slotOf(task));
+    const isSuccessor = ({ id, serviceId, specVersion }: Task): boolean =>
+      specVersion > task.specVersion && this.#tiers.healthy.has(serviceId, id);
+    return tasks?.has(task.id) === true && tasks.values().some(isSuccessor);
   }
 
   #bestOf(serviceId: ServiceId): Tier {
     return TIERS.find((tier) => this.#tiers[tier].has(serviceId)) ?? "healthy";
   }
+}
+
+function slotOf({ serviceId, slot }: Task): string {
+  return `${serviceId} ${slot}`;
 }
 
 /** Returns undefined for a task that gets no connections in any case. */

@@ -43,13 +43,13 @@ const serving = (model) =>
     .filter((one) => one.status.state === "running" && one.desiredState === "running");
 
 test.each([
-  [2, "three replicas", {}],
-  [1, "two replicas", { Replicas: 2 }],
+  [3, "three replicas", {}],
+  [2, "two replicas", { Replicas: 2 }],
   [4, "twenty replicas", { Replicas: 20 }],
   [3, "room for three on the fullest node", { Replicas: 20, free: { a: 4_000, b: 700 } }],
   [1, "room for none", { free: { a: 4_000, b: 100 } }],
   [
-    2,
+    3,
     "a full node that is excluded",
     { free: { a: 4_000, b: 1 }, task: { Placement: { Constraints: ["node.id!=b"] } } },
   ],
@@ -83,7 +83,7 @@ test.each([
 
 test.each([0, 2, 5, 7])("keeps all replicas serving, with an election at step %d", async (step) => {
   const model = await updating({ Replicas: 6 });
-  for (let at = 0; at < 80; at++) {
+  for (let at = 0; at < 140; at++) {
     if (at === step) await model.failOver();
     await model.step();
     expect(new Set(serving(model).map(({ slot }) => slot)).size).toBe(6);
@@ -106,11 +106,33 @@ test.each([
   expect(serving(model).map(({ id }) => id)).toEqual(before);
 });
 
-test("keeps an old task for a version that crashes right after its first check", async () => {
-  const model = await updating();
-  model.fate = (task) => (isNew(task) && task.status.state === "running" ? "failed" : undefined);
-  await model.run(8);
-  expect(model.service("web").updateStatus.state).toBe("paused");
-  await model.run(100, 500);
+const crashes = [3, 5, 9].flatMap((replicas) => [0, 5, 20, 45].map((life) => [replicas, life]));
+
+test.each([...crashes, [3, 20, 8], [5, 20, 14]])(
+  "of %d replicas, one serves throughout if the version crashes after %d steps",
+  async (Replicas, life, electionAt) => {
+    const model = await updating({ Replicas });
+    const ages = new Map();
+    model.fate = (task) => {
+      if (!isNew(task) || task.status.state !== "running") return undefined;
+      ages.set(task.id, (ages.get(task.id) ?? 0) + 1);
+      return ages.get(task.id) > life ? "failed" : undefined;
+    };
+    for (let at = 0; at < (electionAt === undefined ? 200 : 50); at++) {
+      if (at === electionAt) await model.failOver();
+      await model.step();
+      expect(serving(model).some((one) => !isNew(one))).toBe(true);
+    }
+  },
+);
+
+test("stops the reserve after one watch, which is also the update's, despite a short timeout", async () => {
+  const Labels = { [PARALLELISM_LABEL]: "auto", "skep.update.timeout": "25s" };
+  const model = await updating({ Labels, rules: { Monitor: 60e9 } });
+  await model.run(10);
+  await model.run(58, 1_000);
   expect(serving(model).filter((one) => !isNew(one))).toHaveLength(1);
+  await model.run(3, 1_000);
+  expect(serving(model).every(isNew)).toBe(true);
+  expect(model.service("web").updateStatus.state).toBe("completed");
 });

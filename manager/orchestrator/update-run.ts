@@ -53,3 +53,9 @@ export function newUpdateRun(
     progressMs: 0,
   };
 }
+
+/** Returns `now` if that time is not known, as after an election. */
+export function lastArrivalOf({ made }: UpdateRun, now: Instant): Instant {
+  if (made.size === 0) return now;
+  return made.values().reduce((last: Instant, arrived) => Math.max(last, arrived ?? now), 0);
+}

@@ -20,7 +20,7 @@ import { chooseCanary, hasNewSpec, planWaitingCanary } from "./canary-plan.ts";
 import type { Plan } from "./context.ts";
 import { lastWorking } from "./fallback.ts";
 import { isFinished } from "./history.ts";
-import { jointStartsOf } from "./joint-starts.ts";
+import { hasLastOldTask, jointStartsOf } from "./joint-starts.ts";
 import { UPDATE_TIMEOUT_LABEL } from "./labels.ts";
 import { desire } from "./orchestrator-actions.ts";
 import {
@@ -36,7 +36,7 @@ import type { Slot } from "./service-view.ts";
 import { standInOf } from "./slot-sick.ts";
 import { isAtWork, REFUSAL_MS } from "./slot-successor.ts";
 import { awaitedBy, hasArrived, rankOf, takeTurn, waitsForTurnOf } from "./turns.ts";
-import { newUpdateRun, type UpdateRun } from "./update-run.ts";
+import { lastArrivalOf, newUpdateRun, type UpdateRun } from "./update-run.ts";
 import { becauseOf, failUpdate, finished, putService, withStatus } from "./update-status.ts";
 
 interface Input {
@@ -245,6 +245,8 @@ function maybeTimeOut({ plan, service, rules, run }: Input, touched: readonly st
   const waiting = [...run.inFlight].flatMap(([key, id]) =>
     run.resting.has(key) ? [] : slotTasks(key).filter((task) => task.id === id),
   );
+  // The watch of a task beside its reserve may be longer than the timeout.
+  if (rules.mayStartJointly && waiting.every((task) => hasArrived(service, task))) return false;
   waiting.sort((a, b) => a.meta.createdMs - b.meta.createdMs);
   const [oldest, newest] = [waiting[0], waiting.at(-1)];
   if (oldest === undefined || newest === undefined) return false;
@@ -294,7 +296,8 @@ function free(run: UpdateRun, key: string): void {
   run.resting.delete(key);
 }
 
-function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): void {
+function settle(input: Input, slot: Slot, task: Task): void {
+  const { plan, service, rules, run } = input;
   // The update began as start-first, and now its task waits for the end of the old one.
   const isUnheld = task.status.state === "pending" && task.desiredState === "running";
   if (!rules.startFirst && isUnheld && slot.stale && slot.tasks.some(isAtWork)) {
@@ -311,8 +314,16 @@ function settle({ plan, service, rules, run }: Input, slot: Slot, task: Task): v
   if (!gone && isOnItsWay(service, task)) return;
   // Start-first: the old tasks may stop now.
   const relieves = task.status.state === "running" || hasEndedWell(plan, service, run, task);
-  if (relieves && !gone && !stopOutdated(plan, slot)) return;
+  if (relieves && !gone && (keepsReserve(input, slot, task) || !stopOutdated(plan, slot))) return;
   if (!run.resting.has(slot.key)) run.resting.set(slot.key, plan.context.now);
+}
+
+/** True while the slot's old task stays beside `next`, which has arrived. */
+function keepsReserve({ plan, rules, run }: Input, slot: Slot, next: Task): boolean {
+  if (!rules.mayStartJointly || !hasLastOldTask(plan, slot)) return false;
+  const until = plan.waitingSince(run.made.get(next.id) ?? next.meta.updatedMs) + monitorMs(rules);
+  if (plan.context.now < until) plan.wake(until, slot.key);
+  return plan.context.now < until;
 }
 
 /**
@@ -420,7 +431,7 @@ function startSlot({ plan, service, rules, run }: Input, slot: Slot): void {
   const kept = present(clean) ?? clean[0];
   if (kept !== undefined) {
     const runs = hasArrived(service, kept) && !isAway(plan, kept);
-    if (runs) stopOutdated(plan, slot);
+    if (runs && !rules.mayStartJointly) stopOutdated(plan, slot);
     else if (!rules.startFirst) stopOutdated(plan, slot, (task) => !isAtWork(task));
     run.inFlight.set(slot.key, kept.id);
     plan.wake(now, slot.key);
@@ -446,7 +457,7 @@ function maybeComplete({ plan, service, rules, run }: Input): void {
     run.idleSince = null;
     return;
   }
-  run.idleSince ??= plan.context.now;
+  run.idleSince ??= rules.mayStartJointly ? lastArrivalOf(run, plan.context.now) : plan.context.now;
   const doneAt = plan.waitingSince(run.idleSince) + monitorMs(rules);
   if (plan.context.now < doneAt) {
     plan.wake(doneAt);

@@ -356,7 +356,7 @@ test.each([
   ["start-first", {}, "auto"],
   ["a parallelism of 1", { update_config: { order: "start-first", parallelism: 1 } }, undefined],
   ["the default order", { update_config: {} }, undefined],
-  ["two replicas", { replicas: 2 }, undefined],
+  ["one replica", { replicas: 1 }, undefined],
 ])("labels an open parallelism only where it counts: %s", (_what, fields, value) => {
   const deploy = { replicas: 3, update_config: { order: "start-first" }, ...fields };
   const { labels } = convertWeb({ healthcheck: { test: ["CMD", "true"] }, deploy });

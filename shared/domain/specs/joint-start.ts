@@ -40,10 +40,7 @@ export function mayStartJointly(spec: ServiceSpec): boolean {
   return spec.Labels?.[PARALLELISM_LABEL] === "auto" && suitsJointStart(spec);
 }
 
-/**
- * Returns how many of so many tasks get their successors at once if memory suffices. It is never
- * all of them, so a version that crashes right after its first check leaves an old task running.
- */
+/** Returns how many of so many tasks get their successors at once if memory suffices. */
 export function maxJointStarts(tasks: number): number {
-  return Math.max(1, Math.min(MAX_JOINT_STARTS, tasks - 1));
+  return Math.min(MAX_JOINT_STARTS, tasks);
 }
