@@ -57,7 +57,7 @@ export function imageCopies(images: Images): Capability {
           ? copy(work, signal)
           : transfers.send(work.id, work.transferId, signal),
       );
-      const stopPrefetching = prefetch(node, transfers);
+      const stopPrefetching = prefetch(node, held, transfers);
       await held.load();
       const statuses = node.worker.onStatus((id, { state }) => {
         if (["starting", "running", "complete"].includes(state)) held.noteTask(id);
@@ -85,10 +85,26 @@ export function imageCopies(images: Images): Capability {
 }
 
 /** A failure needs no warning, because a task that needs the image pulls it again, and reports its own. */
-function prefetch(node: CapabilityNode, transfers: ImageTransfers): () => Promise<void> {
-  const attempt = async ({ image, registryAuth }: PrefetchOrder, signal: AbortSignal) => {
+function prefetch(
+  node: CapabilityNode,
+  held: HeldImages,
+  transfers: ImageTransfers,
+): () => Promise<void> {
+  const { worker } = node;
+  // Nobody knows the new image's size yet, so the old one's stands for it.
+  const estimateBytes = async (serviceId: string): Promise<number> => {
+    const task = [...worker.running()].find(
+      (id) => worker.withSpec(id)?.task.serviceId === serviceId,
+    );
+    const imageId = task && worker.lastSeenOf(task)?.imageId;
+    return (imageId && (await held.inspect(imageId))?.Size) || 0;
+  };
+  const attempt = async (
+    { serviceId, image, registryAuth }: PrefetchOrder,
+    signal: AbortSignal,
+  ) => {
     try {
-      await transfers.requireRoom(0, isCrowded, signal);
+      await transfers.requireRoom(await estimateBytes(serviceId), isCrowded, signal);
       await node.runtime.pull?.(
         image,
         registryAuth ? Buffer.from(registryAuth) : undefined,

@@ -50,7 +50,7 @@ test("has the nodes of all old tasks pull at the commit, until the update has en
   start();
   expect(await pulls()).toEqual({});
   await update({ Image: pinned("2") });
-  const order = { image: pinned("2") };
+  const order = { serviceId: "s", image: pinned("2") };
   expect(await pulls()).toEqual({ a: order, b: order, c: order });
   await model.run(100);
   expect(await pulls()).toEqual({});
@@ -83,7 +83,11 @@ test.each([
 });
 
 test.each([
-  ["gives a node the login that its task has", "old", { image: pinned("2"), registryAuth: "old" }],
+  [
+    "gives a node the login that its task has",
+    "old",
+    { serviceId: "s", image: pinned("2"), registryAuth: "old" },
+  ],
   ["gives a node no new login", "new", undefined],
 ])("%s", async (_what, login, order) => {
   const { model, start, update, pulls } = await open();

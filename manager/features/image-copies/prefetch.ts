@@ -40,7 +40,7 @@ export function planPrefetch(tx: ReadTx, service: Service): Prefetch {
   const tasks = tx.by("task", "service", id).filter(needsIt);
   tasks.sort((a, b) => a.slot - b.slot || (a.nodeId < b.nodeId ? -1 : 1));
   return {
-    order: { image, ...(login && { registryAuth: login }) },
+    order: { serviceId: id, image, ...(login && { registryAuth: login }) },
     nodes: [...new Set(tasks.map(({ nodeId }) => nodeId))],
   };
 }

@@ -141,7 +141,9 @@ export const IMAGE_WORK: Topic<ImageWork, { readonly error: string }> = {
   }),
 };
 
-export type PrefetchOrder = Pick<CopyOrder, "image" | "registryAuth">;
+export interface PrefetchOrder extends Pick<CopyOrder, "image" | "registryAuth"> {
+  readonly serviceId: string;
+}
 
 /** The image of an update that will reach the node's task. A node of 0.6.0 does not follow this topic. */
 export const IMAGE_PREFETCH: Topic<PrefetchOrder, { readonly error: string }> = {
