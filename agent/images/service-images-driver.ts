@@ -41,6 +41,8 @@ export interface RegistryAccess {
   /** The client's X-Registry-Auth; empty without one. */
   readonly credentials: string;
   readonly ask: (image: string, credentials: string) => Promise<DistributionAnswer>;
+  /** The client's request is a plan's, or a mere question, so no image is packed for it. */
+  readonly isPlan?: boolean;
 }
 
 export interface ServiceWrite {
@@ -49,7 +51,6 @@ export interface ServiceWrite {
   readonly userAgent: string;
   /** The path of the service that is updated, which may be in a plan. */
   readonly servicePath: string | undefined;
-  readonly isPlan?: boolean;
   readonly registry: RegistryAccess;
   /** `SKEPD` for an admin. */
   readonly caller: ApiCaller;
@@ -84,6 +85,12 @@ interface ImageChange {
   readonly pinsRegistry: boolean;
 }
 
+interface Answered {
+  readonly resolution: Resolution;
+  readonly isPlan: boolean;
+  readonly atMs: Instant;
+}
+
 /** The docker CLI writes the service right after its question. */
 export const ANSWER_LIFE_MS = 60_000;
 export const MOST_ANSWERS = 1_000;
@@ -91,7 +98,7 @@ export const MOST_ANSWERS = 1_000;
 export class ServiceImages {
   readonly #options: ServiceImagesOptions;
   /** An answer cannot carry warnings and does not know the service, so the write takes it up. */
-  #answers: readonly { readonly resolution: Resolution; readonly atMs: Instant }[] = [];
+  #answers: readonly Answered[] = [];
 
   constructor(options: ServiceImagesOptions) {
     this.#options = options;
@@ -107,15 +114,19 @@ export class ServiceImages {
       return (kept && (await resolver.describe(kept))) ?? ask(image);
     }
     const name = taggedImage(image);
+    const { isPlan = false } = registry;
     // During an election, the question may fail and the write that follows it succeed.
     const resolution = await resolver
-      .resolve(name, ask, { needsAnswer: true })
+      .resolve(name, ask, { needsAnswer: true, isPlan })
       .catch((error: unknown) => {
         const answer = { status: 503, value: { message: messageOf(error) } };
         return { name, answer, reports: [], warnings: [] };
       });
-    this.#answers = [...this.#answers, { resolution, atMs: clock.now() }].slice(-MOST_ANSWERS);
-    return resolution.answer ?? ask(image);
+    this.#answers = [...this.#answers, { resolution, isPlan, atMs: clock.now() }].slice(
+      -MOST_ANSWERS,
+    );
+    if (!isUnpacked(resolution)) return resolution.answer ?? ask(image);
+    return { status: 404, value: { message: `${name} is a build that has no digest yet` } };
   }
 
   async settle(write: ServiceWrite): Promise<SettledWrite> {
@@ -152,7 +163,10 @@ export class ServiceImages {
     const needsAnswer = pinsRegistry || pinned !== undefined || isCli29Update(write.query);
     const resolution =
       answered === undefined || asksAgain
-        ? await this.#options.resolver.resolve(name, ask, { needsAnswer, isPlan: write.isPlan })
+        ? await this.#options.resolver.resolve(name, ask, {
+            needsAnswer,
+            isPlan: write.registry.isPlan,
+          })
         : answered;
     const failed = resolution.failure !== undefined && { failure: resolution.failure };
     const why = pinned && whyKeep(resolution, await this.#running(pinned, resolution, ask));
@@ -162,8 +176,7 @@ export class ServiceImages {
       return { document: give(pinned), warnings: [...others, why], ...failed };
     }
     const warnings = [...resolution.warnings, ...notesOf(resolution, answered)];
-    const isUnpacked = resolution.candidate !== undefined && resolution.answer === undefined;
-    const newest = isUnpacked
+    const newest = isUnpacked(resolution)
       ? { image: name, platforms: service?.platforms ?? [] }
       : pinnedImage(resolution, pinsRegistry);
     const found = image.includes("@") ? undefined : newest;
@@ -172,10 +185,13 @@ export class ServiceImages {
   }
 
   /** @returns the resolution from which a client made `image`, if it has just asked */
-  #takeAnswer(image: string, { sharesAnswer = false }: ServiceWrite): Resolution | undefined {
+  #takeAnswer(image: string, write: ServiceWrite): Resolution | undefined {
+    const { sharesAnswer = false, registry } = write;
     const oldestMs = this.#options.clock.now() - ANSWER_LIFE_MS;
     const recent = this.#answers.filter(({ atMs }) => atMs >= oldestMs);
-    const taken = recent.findLast(({ resolution }) => {
+    const taken = recent.findLast(({ resolution, isPlan }) => {
+      // A real write needs an image that the nodes can get.
+      if (isPlan && !registry.isPlan) return false;
       return taggedImage(image) === (pinnedImage(resolution, true)?.image ?? resolution.name);
     });
     this.#answers = recent.filter((one) => sharesAnswer || one !== taken);
@@ -243,6 +259,10 @@ export class ServiceImages {
       leavesIt && (await images.has(image, signal)) && (await ask(image)).status !== 200;
     return { digest, sinceMs: first ? Date.parse(first.CreatedAt) : 0, isClustersOnly };
   }
+}
+
+function isUnpacked({ candidate, answer }: Resolution): boolean {
+  return candidate !== undefined && answer === undefined;
 }
 
 /** A service that a plan has created is not in the cluster. */

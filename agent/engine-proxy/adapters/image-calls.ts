@@ -2,6 +2,7 @@
 
 import type { LineOf } from "../../../shared/contract/lookup.ts";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
+import { ONLY_ASKS_HEADER } from "../../../shared/domain/api/docker-api.ts";
 import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import { IMAGE_PROGRESS_PATH } from "../../../shared/domain/images/image-progress.ts";
@@ -188,7 +189,10 @@ async function resolve(parts: ProxyParts, exchange: Exchange): Promise<void> {
   sendJson(exchange.response, value, status);
 }
 
-export function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): RegistryAccess {
+export function registryOf(
+  parts: ProxyParts,
+  { incoming, target, signal }: Exchange,
+): RegistryAccess {
   const ask = async (name: string, credentials: string): Promise<DistributionAnswer> => {
     const headers = { [AUTH_HEADER]: credentials };
     const inTime = withTimeout(signal, REGISTRY_TIMEOUT_MS);
@@ -205,7 +209,8 @@ export function registryOf(parts: ProxyParts, { incoming, signal }: Exchange): R
       return { status: 503, value, isUnsupported: parts.engineUpstream === undefined };
     }
   };
-  return { credentials: String(incoming.headers[AUTH_HEADER] ?? ""), ask: askingOnce(ask) };
+  const isPlan = target.path.startsWith("/skep/v1/plans/") || ONLY_ASKS_HEADER in incoming.headers;
+  return { credentials: String(incoming.headers[AUTH_HEADER] ?? ""), ask: askingOnce(ask), isPlan };
 }
 
 /** Creates or updates a service, in the cluster or in a plan. */
@@ -220,8 +225,7 @@ export async function writeService(parts: ProxyParts, exchange: Exchange): Promi
   const userAgent = incoming.headers["user-agent"] ?? "";
   const registry = registryOf(parts, exchange);
   const caller = limitedCallerOf(parts);
-  const isPlan = target.path.startsWith("/skep/v1/plans/");
-  const write = { document, query, userAgent, servicePath, isPlan, registry, caller };
+  const write = { document, query, userAgent, servicePath, registry, caller };
   const settled = await images.names
     .settle(write)
     .catch(notingRefusal(parts, `POST ${target.path}`));

@@ -197,7 +197,6 @@ async function settleServices(
         query,
         userAgent: incoming.headers["user-agent"] ?? "",
         servicePath: serviceId && `${root}/services/${serviceId}`,
-        isPlan: root !== "",
         registry: { ...registry, credentials: logins.get(name) ?? "" },
         caller,
         sharesAnswer: names.lastIndexOf(names[at]) > at,

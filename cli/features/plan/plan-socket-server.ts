@@ -1,12 +1,17 @@
 /**
  * The Docker API that a plan's client sees: the swarm is the plan, and the rest can only be read.
  */
+
 import { rm } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { pipeline } from "node:stream/promises";
-import { isSwarmNetwork, splitTarget } from "../../../shared/domain/api/docker-api.ts";
+import {
+  isSwarmNetwork,
+  ONLY_ASKS_HEADER,
+  splitTarget,
+} from "../../../shared/domain/api/docker-api.ts";
 import { listenOnSocket } from "../../../shared/node/unix-socket.ts";
 import { messageOf } from "../../../shared/util/errors.ts";
 import type { ApiClient } from "../../connection/api-client.ts";
@@ -49,7 +54,8 @@ async function serve(
   response: ServerResponse,
   refused: string[],
 ): Promise<void> {
-  const { method = "GET", url = "/", headers } = request;
+  const { method = "GET", url = "/" } = request;
+  const headers = { ...request.headers, [ONLY_ASKS_HEADER]: "1" };
   const { path } = splitTarget(url);
   const destination = destinationOf(method, path);
   const body = destination === "refused" ? undefined : await buffer(request);

@@ -20,6 +20,8 @@ export const CLIENT_HEADER = "skep-client";
 export const USER_HEADER = "skep-user";
 /** Marks skepd's own calls to its manager below `/agent`, which the proxy passes on for nobody. */
 export const AGENT_HEADER = "skep-agent";
+/** With this header, `GET /distribution/NAME/json` packs and copies no image. */
+export const ONLY_ASKS_HEADER = "skep-only-asks";
 /** A parameter of a service's create and update: whether skepd pins the image, always or never. */
 export const RESOLVE_IMAGE = "resolveImage";
 

@@ -1,5 +1,6 @@
 /** Builds on the manager's engine, and has the managers keep those very images. */
 
+import { ONLY_ASKS_HEADER } from "../../../../../shared/domain/api/docker-api.ts";
 import { markOf } from "../../../../../shared/domain/images/own-builds.ts";
 import {
   BUILDS_PATH,
@@ -69,7 +70,8 @@ export async function registryDigestOf(
   context: CliContext,
   image: string,
 ): Promise<string | undefined> {
-  const options = { signal: context.signal, timeoutMs: REGISTRY_TIMEOUT_MS };
+  const headers = { [ONLY_ASKS_HEADER]: "1" };
+  const options = { headers, signal: context.signal, timeoutMs: REGISTRY_TIMEOUT_MS };
   const answer = await context
     .api()
     .call<Distribution>(`/distribution/${image}/json`, options)
