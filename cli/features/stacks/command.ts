@@ -12,6 +12,7 @@ import {
   parseSetOption,
   readValues,
   type SetOption,
+  type ValuesSource,
 } from "../../project/variables/values-driver.ts";
 import { awaitStack, NotUp } from "../../waiting/await-stack.ts";
 import {
@@ -25,6 +26,7 @@ import { changeLine, deployProject, printStackFile } from "./compose/deploy-driv
 import { type ImageOptions, RESOLVE_CHOICES } from "./compose/images/images-driver.ts";
 import { readPromoted } from "./compose/images/promotion-driver.ts";
 import { withStart } from "./order-driver.ts";
+import { withStackValues } from "./stack-values-driver.ts";
 import { undoDeploy } from "./undo-driver.ts";
 
 interface CommandOptions extends ProjectOptions, SetOption, ImageOptions, GuardOptions {
@@ -159,19 +161,20 @@ async function deploy(
     throw new CliError(EXIT.usage, "--no-cache and --no-build exclude each other");
   }
   const set = parseSetOption(options);
-  const read = (mayHave: (stack: string) => Promise<boolean> = async () => true) =>
-    resolveProject(context, stack, {
-      ...options,
-      values: async (name) =>
-        set.size > 0 || (await mayHave(name)) ? readValues(context, name, set) : undefined,
-    }).then(toPreview?.rewrite);
+  const resolve = (values: ValuesSource) =>
+    resolveProject(context, stack, { ...options, values }).then(toPreview?.rewrite);
+  const read = () => withStackValues(context, set, resolve);
   if (options.dryRun) {
     if (options.imagesFrom !== undefined)
       throw new CliError(
         EXIT.usage,
         "--dry-run prints no digests. `skep diff --images-from` shows them",
       );
-    const resolved = await read((name) => mayHaveVariables(context, name));
+    const resolved = await resolve(async (name) =>
+      set.size > 0 || (await mayHaveVariables(context, name))
+        ? readValues(context, name, set)
+        : undefined,
+    );
     return printStackFile(context, resolved, options.strict === true);
   }
   // `skep plan` sets this variable. In a plan the end is reached at once, or never.

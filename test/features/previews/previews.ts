@@ -40,7 +40,7 @@ export async function enable(world: World): Promise<void> {
   await pulls.refused("skep up staging --preview pr-1", /EMAIL_HOST names smtp.example.com/);
   await admin.ok("skep env set -p staging --previews EMAIL_HOST=mailpit");
   await pulls.refused("skep up staging --preview pr-1", /no paused snapshot of staging_data/);
-  await pulls.refused("skep up staging", /staging/);
+  await pulls.refused("skep up staging", /"staging" is no stack of pulls/);
   assert.deepEqual(await world.traces("pr-1"), []);
   await admin.ok(`docker exec staging_db.1 psql -h localhost -c "${FILL}"`);
   await admin.ok("skep volume backup --stack staging");
