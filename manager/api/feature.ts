@@ -161,8 +161,8 @@ export interface ClientWrite {
   readonly name: string;
   /** The id of the object, or the `subject` of a cluster action. */
   readonly subject: string;
-  /** That of a create or an update. It may have a secret's data. */
-  readonly specJson?: Uint8Array;
+  /** The parsed JSON of a create or an update. It may have a secret's data. */
+  readonly document?: unknown;
   /** Those of a cluster action. */
   readonly argumentsJson?: Uint8Array;
   readonly caller: ApiCaller;

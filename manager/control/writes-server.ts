@@ -71,7 +71,7 @@ import { createUiToken, parseUiToken, removeUiToken } from "./ui-token-writes.ts
 // biome-ignore lint/suspicious/noConfusingVoidType: most writes return nothing
 type Write = (tx: WriteTx, context: WriteContext) => readonly string[] | void;
 
-type Asked = Pick<ClientWrite, "call" | "name" | "subject" | "specJson" | "argumentsJson">;
+type Asked = Pick<ClientWrite, "call" | "name" | "subject" | "document" | "argumentsJson">;
 
 export interface WritePorts extends MemoryOption {
   readonly store: Store;
@@ -101,12 +101,7 @@ export class LeaderWrites {
     const document = parseDocument(request);
     const fresh = newId<string>(this.#ports.rng);
     const id = request.kind === "network" && isNodeLocalSpec(document) ? nodeLocalId(fresh) : fresh;
-    const asked = {
-      call: "create",
-      name: request.kind,
-      subject: id,
-      specJson: request.specJson,
-    } as const;
+    const asked = { call: "create", name: request.kind, subject: id, document } as const;
     const plan = this.#planCreate(request, document, id);
     return { id, warnings: [...(await this.#write(request, asked, plan, signal))] };
   }
@@ -164,9 +159,9 @@ export class LeaderWrites {
   }
 
   async update(request: UpdateRequest & Signed, signal: AbortSignal): Promise<UpdateResult> {
-    const { kind, id: subject, specJson } = request;
-    const asked = { call: "update", name: kind, subject, specJson } as const;
-    const plan = await this.#planUpdate(request);
+    const document = this.#ports.store.view((tx) => parseUpdateDocument(tx, request));
+    const asked = { call: "update", name: request.kind, subject: request.id, document } as const;
+    const plan = await this.#planUpdate(request, document);
     return { warnings: [...(await this.#write(request, asked, plan, signal))] };
   }
 
@@ -187,9 +182,8 @@ export class LeaderWrites {
     };
   }
 
-  async #planUpdate(request: UpdateRequest): Promise<Write> {
+  async #planUpdate(request: UpdateRequest, document: unknown): Promise<Write> {
     const { store, now } = this.#ports;
-    const document = store.view((tx) => parseUpdateDocument(tx, request));
     switch (request.kind) {
       case "service": {
         // If the spec changes before the write, the write fails as out of sequence.

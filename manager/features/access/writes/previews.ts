@@ -1,6 +1,6 @@
 /** Finds the preview that a request writes to. Whoever asks, such a request has only its rights. */
 import { stackOrRunsStack } from "../../../../shared/domain/labels/run-label.ts";
-import { map, object, refuse, string } from "../../../../shared/util/document.ts";
+import { conform, map, object, refuse, string } from "../../../../shared/util/document.ts";
 import type { ClientWrite } from "../../../api/feature.ts";
 import { lookUp } from "../../../api/lookup.ts";
 import { isPreview, type PreviewStack, previewOfOwner } from "../../../store/previews.ts";
@@ -37,7 +37,7 @@ function refuseRemoved(stack: string): never {
 }
 
 function previewOf(tx: ReadTx, asked: ClientWrite): PreviewStack | undefined {
-  const { call, name, subject, specJson } = asked;
+  const { call, name, subject, document } = asked;
   const named = (stack = ""): PreviewStack | undefined =>
     [tx.get("ownedStack", stack)].find(isPreview);
   if (call === "cluster-action") {
@@ -48,6 +48,5 @@ function previewOf(tx: ReadTx, asked: ClientWrite): PreviewStack | undefined {
   if (kind === undefined) return undefined;
   if (call !== "create")
     return previewOfOwner(tx, tx.get(kind, subject as IdOf<typeof kind>)?.owner);
-  const spec = specJson && argumentsOf({ ...asked, argumentsJson: specJson }, LABELLED);
-  return spec && named(stackOrRunsStack(spec));
+  return named(stackOrRunsStack(conform(document ?? {}, LABELLED, "")));
 }

@@ -8,7 +8,7 @@ import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
 import { networksOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { FOLDER_LABEL } from "../../../../shared/domain/volumes/folder-volumes.ts";
 import { mountsOf, withMounts } from "../../../../shared/domain/volumes/kept-mounts.ts";
-import { list, map, object, show, string } from "../../../../shared/util/document.ts";
+import { conform, list, map, object, show, string } from "../../../../shared/util/document.ts";
 import type { ClientWrite } from "../../../api/feature.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { MEMBER_KINDS } from "../../stacks/members.ts";
@@ -49,8 +49,9 @@ function notesOf(kind: string, spec: ServiceSpec): ReadonlyMap<string, string> {
 
 /** Throws PERMISSION_DENIED, or returns the networks as the request names them. */
 export function checkWritten(tx: ReadTx, rights: Rights, asked: ClientWrite): readonly string[] {
-  const { specJson } = asked;
-  const body = argumentsOf(specJson ? { ...asked, argumentsJson: specJson } : asked, REQUEST);
+  const { document } = asked;
+  const body =
+    document === undefined ? argumentsOf(asked, REQUEST) : conform(document, REQUEST, "");
   const { Services = [], Networks: network, Secrets: secret, Configs: config } = body.Spec ?? {};
   const run = withMounts({}, [...(body.Mounts ?? []), ...(body.Run?.Mounts ?? [])]);
   const written = { service: [...Services, run], network, secret, config, [asked.name]: [body] };
