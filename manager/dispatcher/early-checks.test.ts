@@ -23,7 +23,38 @@ test.each([
   const { old, spec = on("data"), service = { updateStatus: { state: "updating" } } } = given;
   const tx = {
     get: (kind: string) => (kind === "service" ? service : { spec: on("data") }),
-    by: () => [{ ...OLD, ...old }, NEW],
+    by: (kind: string) => (kind === "task" ? [{ ...OLD, ...old }, NEW] : []),
   };
+  expect(earlyChecksIn(tx)(NEW, spec)).toBe(expected);
+});
+
+const MOVED = { step: "starting", volumes: [{ name: "data" }] };
+const RESTORED = { step: "keeping", volumes: [{ name: "data", snapshot: { id: "1" } }] };
+const STATELESS = { Labels };
+const TWO_VOLUMES = {
+  Labels,
+  TaskTemplate: {
+    ContainerSpec: { Mounts: ["data", "other"].map((Source) => ({ Type: "volume", Source })) },
+  },
+};
+
+test.each([
+  ["the task of a moved volume", { move: MOVED, earlier: [{ ...OLD, ...ENDED }] }, true],
+  ["the task of a moved volume that no task has set up", { move: MOVED }, false],
+  ["a first start on a restored volume", { move: RESTORED }, true],
+  ["a later start on that volume", { move: { ...RESTORED, startedMs: 1 } }, false],
+  ["a start after a restore has failed", { move: { ...RESTORED, step: "failed" } }, false],
+  ["a start with a restored and a new volume", { move: RESTORED, spec: TWO_VOLUMES }, false],
+  ["a first start without volumes", { spec: STATELESS }, false],
+  ["a preview's task without volumes", { spec: STATELESS, preview: {} }, true],
+  ["a preview's task with an empty volume", { preview: {} }, false],
+])("decides whether %s is checked early", (_, given, expected) => {
+  const { move, earlier = [], spec = on("data"), preview } = given;
+  const rows = (key: string) => ({
+    task: [...earlier, NEW],
+    volumeMove: move && key === "data" ? [move] : [],
+    ownedStack: [{ preview }],
+  });
+  const tx = { get: () => ({ owner: "shop" }), by: (kind, _index, key) => rows(key)[kind] };
   expect(earlyChecksIn(tx)(NEW, spec)).toBe(expected);
 });

@@ -1,9 +1,10 @@
 /**
- * Chooses the tasks whose first health check need not wait for its interval: those that an update
- * of `skep up` starts. The choice goes with the assignment and is not stored.
+ * Chooses the tasks of `skep up` whose first health check need not wait for its interval: those that
+ * an update, a move or a restore starts, and those of previews. The choice goes with the assignment
+ * and is not stored.
  *
- * A first start is left alone, and so is a start with new storage. A database may then set itself
- * up with a temporary server, which passes an early check.
+ * Other first starts are left alone, and so is a start with new storage. A database may then set
+ * itself up with a temporary server, which passes an early check.
  */
 
 import { labelOf } from "../../shared/domain/labels/label-values.ts";
@@ -16,6 +17,7 @@ import { hasRun } from "../../shared/domain/tasks/milestones.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
+import { isPreviewOwner } from "../store/previews.ts";
 import type { ReadTx } from "../store/types.ts";
 
 /** The result reads each service's tasks once, so it is valid only as long as `tx`. */
@@ -25,17 +27,39 @@ export function earlyChecksIn(tx: ReadTx): (task: Task, spec: ServiceSpec) => bo
     const { serviceId, specVersion, status } = task;
     // `docker stack deploy` sets no such label, and its tasks start as in a Swarm.
     if (labelOf(spec, START_TIMEOUT_LABEL) === undefined || !isInStack(spec)) return false;
-    const update = tx.get("service", serviceId)?.updateStatus;
-    if (update === undefined || update.completedMs !== undefined) return false;
     if (compareTaskStates(status.state, "running") >= 0) return false;
-    const bySlot = cached(slots, serviceId, () =>
-      Map.groupBy(tx.by("task", "service", serviceId).filter(hasRun), slotOf),
-    );
-    return (bySlot.get(slotOf(task)) ?? []).some((earlier) => {
+    const earlierRuns = (): readonly Task[] =>
+      cached(slots, serviceId, () =>
+        Map.groupBy(tx.by("task", "service", serviceId).filter(hasRun), slotOf),
+      ).get(slotOf(task)) ?? [];
+    const service = tx.get("service", serviceId);
+    const written = mountsOf(spec).filter(isWritable);
+    const hasData = ({ Source = "" }: Mount): boolean =>
+      hasJustArrived(tx, Source, () => earlierRuns().length > 0);
+    if (written.every(hasData) && (written.length > 0 || isPreviewOwner(tx, service?.owner)))
+      return true;
+    const update = service?.updateStatus;
+    if (update === undefined || update.completedMs !== undefined) return false;
+    return earlierRuns().some((earlier) => {
       const then = tx.get("specRevision", specRevisionId(serviceId, earlier.specVersion))?.spec;
       return earlier.specVersion !== specVersion && then !== undefined && hasStorageOf(then, spec);
     });
   };
+}
+
+/**
+ * True if a move or a restore has filled the volume, and its tasks have yet to start.
+ * @param wasUsed tells whether a moved volume has been set up. A snapshot has.
+ */
+function hasJustArrived(tx: ReadTx, name: string, wasUsed: () => boolean): boolean {
+  return tx.by("volumeMove", "volume", name).some(({ step, startedMs, volumes }) => {
+    const isFresh = step === "starting" || (step === "keeping" && startedMs === undefined);
+    return isFresh && (volumes.some((one) => one.name === name && one.snapshot) || wasUsed());
+  });
+}
+
+function isWritable({ ReadOnly, Type }: Mount): boolean {
+  return !ReadOnly && Type !== "tmpfs";
 }
 
 function slotOf({ slot, nodeId }: Task): number | string {
@@ -46,7 +70,5 @@ function hasStorageOf(earlier: ServiceSpec, spec: ServiceSpec): boolean {
   const placeOf = ({ Source, VolumeOptions }: Mount): string =>
     `${Source} ${VolumeOptions?.Subpath ?? ""}`;
   const known = mountsOf(earlier).map(placeOf);
-  return mountsOf(spec).every(
-    (mount) => mount.ReadOnly || mount.Type === "tmpfs" || known.includes(placeOf(mount)),
-  );
+  return mountsOf(spec).every((mount) => !isWritable(mount) || known.includes(placeOf(mount)));
 }
