@@ -22,11 +22,10 @@ class Migration(migrations.Migration):
 const FILL = `create table filler as select (select string_agg(md5(random()::text || n || i), '') from generate_series(1, 30) i) from generate_series(1, 35000) n; checkpoint`;
 
 async function expectGone(world: World, name: string): Promise<void> {
-  let left: readonly string[] = [];
-  await eventually(`nothing is left of ${name}`, 90_000, async () => {
-    left = await world.traces(name);
-    return left.length === 0;
-  }).catch(() => assert.deepEqual(left, []));
+  await eventually(`nothing is left of ${name}`, 30_000, async () => {
+    assert.deepEqual(await world.traces(name), []);
+    return true;
+  });
 }
 
 export async function enable(world: World): Promise<void> {
@@ -156,7 +155,7 @@ networks: { default: { name: shop_default, external: ${external} } }
   assert.equal(await admin.ok("docker exec staging-evil_thief.1 ls /stolen"), "mark\n");
   const update = "docker service update --detach staging-evil_thief";
   await admin.refused(`${update} --mount-add source=shop_data,target=/x`, /--volume shop_data/);
-  await admin.refused(`${update} --network-add shop_default`, /--network shop_default/);
+  await admin.refused(`${update} --network-add shop_default`, /Networks.*a preview has no grant/);
   await admin.refused(`${update} --publish-add 8443:1`, /no preview can have that/);
   await admin.ok("skep preview rm evil");
   await expectGone(world, "evil");

@@ -101,9 +101,10 @@ export async function makeWorld(run: Run) {
 
     /** Lists what the cluster and the nodes' engines have with this text in its name. */
     async traces(text: string): Promise<readonly string[]> {
-      const kinds = ["service", "network", "secret", "config", "volume", "preview"];
+      const kinds = ["service", "secret", "config", "volume", "preview"];
       const lists = await Promise.all([
         admin.ok(kinds.map((kind) => `skep ${kind} ls`).join("; ")),
+        admin.ok("docker network ls"),
         manager.api("/skep/v1/uploads").then(JSON.stringify),
         ...nodes.map((node) => node.engine("volume", "ls", "-q")),
         ...nodes.map((node) => node.engine("ps", "-a", "--format", "{{.Names}}")),
