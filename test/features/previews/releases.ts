@@ -113,7 +113,7 @@ export async function laptop(world: World): Promise<void> {
     await admin.ok("docker service inspect $(docker service ls -q)"),
     new RegExp(MARKER),
   );
-  await main.ok("rm .env; skep logs -p staging -n 1 web; skep diff staging");
+  await main.ok("rm .env; skep logs -n 1 staging_web; skep diff staging");
   assert.match(await main.ok("skep run -p staging web env"), /DATABASE_PASSWORD=of-staging/);
 }
 
