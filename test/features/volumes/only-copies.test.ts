@@ -44,11 +44,14 @@ const DELETES_NO_ONLY_COPY = {
     volume ls, volume moves, volume snapshots, network doctor, http ls, http edges, http ca,
     http password, http claim ls, http address ls, backup check, backup ls, backup sheet, node ls, node inspect,
     node ps, settings ls, settings get, notify ls, migrate check, migrate status, raft status,
-    raft check, context show, access ls, access inspect, access whoami`,
+    raft check, context show, access ls, access inspect, access whoami,
+    env ls, env export, preview ls, http logs`,
   "only adds, and refuses a name that is taken": `volume import, volume extract, service create,
     secret create, config create, migrate import, init, join, setup, node add, recover, local up`,
   "sets aside what it replaces": `volume move, volume use, migrate move, migrate back, raft repair,
     secret set, config set`,
+  "replaces or removes only the variables that the user names or confirms": `env import, env set,
+    env rm`,
   "leaves the data on their node": `service rm, stack rm, node rm, volume forget, volume leave,
     service accept-data`,
   "replaces tasks, which keep their volumes": `up, scale, service update, service scale,
@@ -63,7 +66,9 @@ const DELETES_NO_ONLY_COPY = {
     http claim rm, http acme, http address add, http address rm, node promote, node demote, notify add, notify rm,
     notify test, raft resume, context use, context update, context clear, login, ui token create,
     ui token rm, access listen, access create, access trust, access update, access grant,
-    access hand-over, access rm, access confirm, join-token, reconnect, unlock, unlock-key`,
+    access hand-over, access rm, access confirm, join-token, reconnect, unlock, unlock-key,
+    preview enable, preview disable`,
+  "deletes a preview, whose data are a copy that is meant to expire": "preview rm",
 };
 
 /** Returns the commands that do something themselves. The settings count as one. */
