@@ -46,6 +46,9 @@ test.each([
   ["a start after a restore has failed", { move: { ...RESTORED, step: "failed" } }, false],
   ["a start with a restored and a new volume", { move: RESTORED, spec: TWO_VOLUMES }, false],
   ["a first start without volumes", { spec: STATELESS }, false],
+  ["a restart on the same node", { spec: STATELESS, earlier: [{ ...OLD, ...ENDED }] }, false],
+  ["a replica from another node", { spec: STATELESS, earlier: [{ ...OLD, nodeId: "b" }] }, true],
+  ["such a replica whose volume has not come along", { earlier: [{ ...OLD, nodeId: "b" }] }, false],
   ["a preview's task without volumes", { spec: STATELESS, preview: {} }, true],
   ["a preview's task with an empty volume", { preview: {} }, false],
 ])("decides whether %s is checked early", (_, given, expected) => {

@@ -1,7 +1,7 @@
 /**
- * Chooses the tasks of `skep up` whose first health check need not wait for its interval: those that
- * an update, a move or a restore starts, and those of previews. The choice goes with the assignment
- * and is not stored.
+ * Chooses the tasks of `skep up` whose first health check need not wait for its interval: those
+ * that an update, a change of node or a restore starts, and those of previews. The choice goes with
+ * the assignment and is not stored.
  *
  * Other first starts are left alone, and so is a start with new storage. A database may then set
  * itself up with a temporary server, which passes an early check.
@@ -36,8 +36,11 @@ export function earlyChecksIn(tx: ReadTx): (task: Task, spec: ServiceSpec) => bo
     const written = mountsOf(spec).filter(isWritable);
     const hasData = ({ Source = "" }: Mount): boolean =>
       hasJustArrived(tx, Source, () => earlierRuns().length > 0);
-    if (written.every(hasData) && (written.length > 0 || isPreviewOwner(tx, service?.owner)))
-      return true;
+    if (written.length > 0 && written.every(hasData)) return true;
+    if (written.length === 0) {
+      const hasChangedNode = earlierRuns().some(({ nodeId }) => nodeId !== task.nodeId);
+      if (hasChangedNode || isPreviewOwner(tx, service?.owner)) return true;
+    }
     const update = service?.updateStatus;
     if (update === undefined || update.completedMs !== undefined) return false;
     return earlierRuns().some((earlier) => {
