@@ -284,6 +284,10 @@ export const CATALOG: Readonly<Record<Kind, Readonly<Record<string, Entry>>>> = 
       "times `skep up` beside `docker compose up`, and `skep status` beside `docker service ls`",
     ],
     run: ["bench/run/bench.ts", "times `skep run` beside `docker compose run`"],
+    commands: [
+      "bench/commands/bench.ts",
+      "times `diff`, `env set`, a promotion, a preview, a backup, a restore, `setup` and `node replace`",
+    ],
     exec: [
       "bench/exec/bench.ts",
       "times a stream through `docker exec` from another node, beside the task's own engine",
