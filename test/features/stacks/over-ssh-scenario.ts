@@ -78,6 +78,27 @@ function stepsFor(hosts: Hosts, desk: Desk) {
       assert.match(said, /waits for its health check, which may take 6s \(host-2\)/);
       assert.match(said, /spent \d+ s stopping shop_web, which did not end on SIGTERM/);
     },
+    "successors start together, and an old task outlasts their crash": async () => {
+      const deploy = { ...on("host-1", 3).deploy, update_config: { order: "start-first" } };
+      const quick = { deploy, healthcheck: { ...healthcheck, interval: "2s" } };
+      const urls = hosts.nodes.map(({ address }) => `http://${address}:8080/page`);
+      write("steady", quick);
+      await skep("up");
+      write("joint", quick);
+      const [, visits] = await desk.visiting(urls, "joint", () => skep("up"));
+      assert.equal(visits.failed, 0);
+      const filters = JSON.stringify({ "desired-state": ["running"] });
+      const tasks = await hosts.first.api(`/tasks?${new URLSearchParams({ filters })}`);
+      assert.equal(new Set(tasks.map(({ CreatedAt }) => CreatedAt)).size, 1);
+      const command = ["sh", "-c", "busybox httpd -p 8080 -h /www; sleep 4; exit 3"];
+      write("crashes late", { ...quick, command });
+      assert.match(await skep("up", 5), /its update is paused/);
+      const { stdout } = await desk.run(
+        "docker service ps --quiet -f desired-state=running shop_web",
+      );
+      assert.equal(tasks.filter(({ ID }) => stdout.includes(ID.slice(0, 12))).length, 1);
+      await eventually("the old task serves", 10_000, async () => (await shown()) === "joint");
+    },
   };
 }
 
