@@ -210,7 +210,8 @@ async function askToJoin(
   };
   const { stateDir, hostname } = start;
   const addresses = { listen: endpoint, advertise: endpoint };
-  const options = { stateDir, hostname, request, addresses, clock: systemClock, log };
+  const overlays = { kind: "encrypted" } as const;
+  const options = { stateDir, hostname, request, addresses, overlays, clock: systemClock, log };
   await joinCluster(options, AbortSignal.timeout(START_MS));
   return { kind: "join", remoteAddrs: [first.addr] };
 }
