@@ -73,9 +73,9 @@ export function createService(
   const { registryAuth, client = "" } = request;
   const auth = registryAuth.length > 0 ? registryAuth : undefined;
   checkNameIsFree(tx, given.Name ?? "");
-  // A service from a Swarm publishes its ports already.
+  // A Swarm's specs lack the ports' addresses, as the docker CLI's do.
   const guard = context.isImport ? undefined : context.guard;
-  const protection = protectSpec(earlierIn(tx), given, undefined, guard);
+  const protection = protectSpec(earlierIn(tx), given, undefined, guard, context.isImport);
   const own = resolveNetworks(tx, completeSpec(features, protection.spec, undefined));
   const heir = context.isImport ? own : withInheritedVolumes(tx, own);
   const renewal = renewVolumes(tx, [{ spec: heir, stored: undefined, login: auth }], context);
@@ -125,7 +125,7 @@ export function updateService(
   const guard = context.isImport ? undefined : context.guard;
   const protection = rollback
     ? protectRollback(earlierIn(tx), service.previousSpec ?? spec, service, guard)
-    : protectSpec(earlierIn(tx), overruled.spec, service, guard);
+    : protectSpec(earlierIn(tx), overruled.spec, service, guard, context.isImport);
   const asked = rollback
     ? withPresentVolumes(protection.spec, service.spec)
     : completeSpec(features, protection.spec, service.spec);

@@ -2,9 +2,15 @@
 
 import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import { isHostImage } from "../../shared/domain/images/host-image.ts";
+import { labelOf } from "../../shared/domain/labels/label-values.ts";
 import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
 import { statedAddresses } from "../../shared/domain/network/limited-ports.ts";
-import { BIND_LABEL, entryOf, mappingOf } from "../../shared/domain/network/port-bindings.ts";
+import {
+  BIND_LABEL,
+  entryOf,
+  formatBindings,
+  mappingOf,
+} from "../../shared/domain/network/port-bindings.ts";
 import { isPublicAddress } from "../../shared/domain/network/public-address.ts";
 import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import type { Node } from "../../shared/domain/objects.ts";
@@ -44,7 +50,6 @@ const MIN_RANGE_PORTS = 100;
 
 const portsOf = (spec: ServiceSpec): readonly PortConfig[] => spec.EndpointSpec?.Ports ?? [];
 
-/** The docker CLI can't name an address, and publishes as it does in a Swarm. */
 export function databasePortDoubts(
   earlier: Earlier,
   spec: ServiceSpec,
@@ -53,19 +58,33 @@ export function databasePortDoubts(
 ): readonly string[] {
   const isOnPurpose = turnsOff(spec, BIND_LABEL) || turnsOff(spec, ADDRESS_LABEL);
   const listensItself = isHostImage(imageOf(spec)) || networksOf(spec).includes("host");
-  if (guard === undefined || isOnPurpose || listensItself) return [];
-  if (portsOf(spec).length >= MIN_RANGE_PORTS) return [];
-  return portsOf(spec).flatMap((port) => {
+  if (isOnPurpose || listensItself || portsOf(spec).length >= MIN_RANGE_PORTS) return [];
+  const opened = portsOf(spec).flatMap((port) => {
     const { targetPort, protocol } = portOf(port);
     const database = DATABASES.get(portKey(targetPort, protocol));
     if (database === undefined || statedAddresses(spec, port) !== undefined) return [];
-    if (isPublished(earlier, port, spec, before) || ![...earlier.tx.all("node")].some(isPublic))
-      return [];
-    const mapping = mappingOf(port);
-    const harm = `${spec.Name} would publish ${mapping}, the port of ${database}, on the nodes' public addresses, where a host's firewall does not protect it`;
-    const local = `Other services reach it without a published port. For the nodes themselves, publish it as ${entryOf("127.0.0.1", mapping)}`;
-    return doubtFor(guard, harm, `${local}. For everybody, as ${entryOf("0.0.0.0", mapping)}`);
+    return isPublished(earlier, port, spec, before) ? [] : { database, mapping: mappingOf(port) };
   });
+  if (opened.length === 0 || ![...earlier.tx.all("node")].some(isPublic)) return [];
+  const mappings = opened.map(({ mapping }) => mapping);
+  const local = "Other services reach it without a published port. For the nodes themselves";
+  return opened.map(({ database, mapping }) => {
+    const harm = `${spec.Name} would publish ${mapping}, the port of ${database}, on the nodes' public addresses, where a host's firewall does not protect it`;
+    return doubtFor(guard, harm, {
+      skep: `${local}, publish it as ${entryOf("127.0.0.1", mapping)}. For everybody, as ${entryOf("0.0.0.0", mapping)}`,
+      docker:
+        `${local}, give the service the label ${labelBinding(spec, "127.0.0.1", mappings)}. ` +
+        `For everybody, ${labelBinding(spec, "0.0.0.0", mappings)}. ` +
+        "The docker CLI drops a port's own address, so use --label, or deploy.labels in a stack file",
+    });
+  });
+}
+
+/** Writes the whole label, because a new value replaces the entries that the service has. */
+function labelBinding(spec: ServiceSpec, address: string, mappings: readonly string[]): string {
+  const present = formatBindings(labelOf(spec, BIND_LABEL) ?? new Map());
+  const entries = [present, ...mappings.map((mapping) => entryOf(address, mapping))];
+  return `${BIND_LABEL.name}=${entries.filter(Boolean).join(",")}`;
 }
 
 /** Also if the port moves here from another service of the stack. */

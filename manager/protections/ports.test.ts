@@ -133,10 +133,11 @@ describe("a database's port", () => {
   test.each(["6379:6379", "16379:6379", ":6379", "6379:6379:host"])(
     "is not published on public addresses as %s",
     async (port) => {
-      const { up, skepService, service } = await clientsForTest(PUBLIC);
+      const { up, skepService, docker, service } = await clientsForTest(PUBLIC);
       const ways = /the port of Redis.* as 127\.0\.0\.1:.* as 0\.0\.0\.0:/;
       await expect(up([db("", port)])).rejects.toThrow(ways);
       await expect(skepService(db("", port))).rejects.toThrow(ways);
+      await expect(docker(db("", port))).rejects.toThrow(`the label ${BIND}=127.0.0.1:`);
       expect(service("shop_db")).toBeUndefined();
     },
   );
@@ -147,19 +148,48 @@ describe("a database's port", () => {
     ["to all on purpose", PUBLIC, db("0.0.0.0:6379:6379", "6379:6379")],
     ["as the number of another port", PUBLIC, db("", "6379:80")],
   ])("is published %s", async (_, address, spec) => {
-    const { up, service } = await clientsForTest(address);
-    await up([spec]);
-    expect(service("shop_db").endpoint.ports).toHaveLength(1);
+    const [ours, theirs] = [await clientsForTest(address), await clientsForTest(address)];
+    await ours.up([spec]);
+    await theirs.docker(spec);
+    for (const { service } of [ours, theirs])
+      expect(service("shop_db").endpoint.ports).toHaveLength(1);
+  });
+
+  test.each(["127.0.0.1", "0.0.0.0"])(
+    "takes the docker CLI's advised label for %s, which keeps the other ports' addresses",
+    async (address) => {
+      const { up, docker, labelOf } = await clientsForTest(PUBLIC);
+      await up([db("127.0.0.2:81:80", "81:80")]);
+      const ports = ["81:80", "9200:9200", ":9300"];
+      const label = `127.0.0.2:81:80/tcp,${address}:9200:9200/tcp,${address}::9300/tcp`;
+      await expect(docker(db("", ...ports))).rejects.toThrow(`${BIND}=${label}. `);
+      await docker(db(label, ...ports));
+      expect(labelOf("shop_db", BIND)).toBe(label);
+    },
+  );
+
+  test("comes from a Swarm as it is, and then keeps deploying", async () => {
+    const { ok, docker, service } = await clientsForTest(PUBLIC);
+    const ports = ["6379:6379", "5432:5432"];
+    for (const Spec of [db("", ports[0]), db("", ...ports)])
+      await ok("POST", "/skep/v1/migration/services", {
+        Spec,
+        SwarmID: "theirs",
+        SwarmDigest: "d",
+      });
+    await docker(db("", ...ports, "81:80"));
+    expect(service("shop_db").spec.EndpointSpec.Ports).toHaveLength(3);
   });
 
   test("is new although a service outside the stack has it on another node", async () => {
     const { up, docker } = await clientsForTest(PUBLIC);
-    await docker({ ...db("", "6379:6379:host"), Name: "other", Labels: {} });
+    await docker({ ...db("", "6379:6379:host"), Name: "other", Labels: { [BIND]: "off" } });
     await expect(up([db("", "6379:6379:host")])).rejects.toThrow("the port of Redis");
   });
 
   test("that is published keeps deploying, also under a new name", async () => {
     const { up, docker } = await clientsForTest(PUBLIC);
+    await docker(db("off", "6379:6379"));
     await docker(db("", "6379:6379"));
     await up([db("", "6379:6379", "81:80")]);
     await up([publishing("cache", {}, "6379:6379")]);

@@ -25,17 +25,21 @@ export interface Protected {
   readonly notes: readonly string[];
 }
 
-/** For a client's own spec. */
+/**
+ * For a client's own spec.
+ * @param isImport true for a service from a Swarm, which publishes its ports already
+ */
 export function protectSpec(
   earlier: Earlier,
   given: ServiceSpec,
   stored: Service | undefined,
   guard: Guard | undefined,
+  isImport = false,
 ): Protected {
   const ports = protectPorts(earlier, given, stored?.spec ?? {}, guard);
   const doubts = [
     ...lostRuleDoubts(earlier, given, stored, guard),
-    ...(ports.doubts.length > 0
+    ...(ports.doubts.length > 0 || isImport
       ? ports.doubts
       : databasePortDoubts(earlier, ports.spec, stored?.spec ?? {}, guard)),
   ];

@@ -109,6 +109,7 @@ async function databasePort(stage: Stage): Promise<void> {
   assert.match(await refused(stage.skepIn(file("6379:6379"), "up")), ways);
   const create = ["service", "create", "-d", "--no-resolve-image", "-p", "6379:6379"];
   assert.match(await refused(stage.skep(...create, BUSYBOX_IMAGE)), ways);
+  assert.match(await refused(stackDeploy(stage, file("127.0.0.1:6379:6379"), "cache")), ways);
   assert.doesNotMatch(await ok(stage.skep("service", "ls")), /6379/);
   await ok(stage.skepIn(file("127.0.0.1:6379:6379"), "up"));
   await expectLocal(stage, 6379);
