@@ -3,6 +3,7 @@
 import { labelProblems, showLabel } from "../../shared/domain/labels/label-problems.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import {
+  harmfulGuessProblem,
   isUnknownLabel,
   nearMissOf,
   unknownLabelWarning,
@@ -25,8 +26,8 @@ export function checkServiceLabels(
   const storedProblems = labelProblems(stored, known);
   for (const [label, value] of Object.entries(spec.Labels ?? {})) {
     const before = stored.Labels?.[label];
-    const meant = before === undefined ? nearMissOf(label, known, value) : undefined;
-    if (meant !== undefined) refuse(fieldOf(label), `unknown label: did you mean ${meant}?`);
+    const ofName = before === undefined ? nameProblem(label, value, known) : undefined;
+    if (ofName !== undefined) refuse(fieldOf(label), ofName);
     const problem = problems.get(label);
     const isOld = value === before && storedProblems.has(label);
     if (problem !== undefined && !isOld) refuse(fieldOf(label), problem);
@@ -34,7 +35,20 @@ export function checkServiceLabels(
   const before = stored.TaskTemplate?.ContainerSpec?.Labels;
   const added = amongContainerLabels(spec, known).find(({ key, value }) => value !== before?.[key]);
   if (added !== undefined) refuse(added.field, added.problem);
+  for (const key of Object.keys(spec.TaskTemplate?.ContainerSpec?.Labels ?? {})) {
+    const guess = before?.[key] === undefined ? harmfulGuessProblem(key, known) : undefined;
+    if (guess !== undefined) refuse(containerFieldOf(key), guess);
+  }
 }
+
+function nameProblem(label: string, value: string, known: readonly Label[]): string | undefined {
+  const meant = nearMissOf(label, known, value);
+  return meant === undefined
+    ? harmfulGuessProblem(label, known)
+    : `unknown label: did you mean ${meant}?`;
+}
+
+const containerFieldOf = (key: string): string => `TaskTemplate.ContainerSpec.${fieldOf(key)}`;
 
 interface MisplacedLabel {
   readonly key: string;
@@ -55,7 +69,7 @@ function amongContainerLabels(
     const problem =
       `${showLabel(name, value)}: expected ${name} among the service's labels, not the container's: ` +
       "use --label, or deploy.labels in a stack file";
-    return [{ key, value, field: `TaskTemplate.ContainerSpec.${fieldOf(key)}`, problem }];
+    return [{ key, value, field: containerFieldOf(key), problem }];
   });
 }
 
@@ -69,7 +83,7 @@ export function labelWarnings(
   const isNamed = ([name, value]: readonly [string, string]): boolean =>
     problems.has(name) ||
     (isUnknownLabel(name, known) && value !== stored.Labels?.[name]) ||
-    nearMissOf(name, known, value) !== undefined;
+    nameProblem(name, value, known) !== undefined;
   const named = Object.entries(spec.Labels ?? {}).filter(isNamed);
   const misplaced = amongContainerLabels(spec, known);
   const warnings = [

@@ -75,6 +75,7 @@ const STORED: readonly (readonly [string, ServiceSpec])[] = [
   ]),
   ["an unknown label", specOf({ "skep.owner": "x" })],
   ["near misses", specOf({ "skep.volumes": "x", SKEP_CRON: "x" })],
+  ["guessed names", specOf({ "skep.http.basicauth": "x" }, { Labels: { "skep.allowlist": "x" } })],
   ["a schedule without a job", specOf({ "skep.cron": "@daily" })],
   ["a schedule without a run", { ...specOf({ "skep.cron": "0 3 30 2 *" }), ...JOB }],
   ["an unknown zone", { ...specOf({ "skep.cron": "@daily", "skep.cron.timezone": "x" }), ...JOB }],
@@ -146,6 +147,43 @@ describe("a new value", () => {
     );
     await update(withActions(1_100));
     expect(stored()?.spec).toEqual(withActions(1_100));
+  });
+});
+
+describe("a guessed name", () => {
+  test.each([
+    ["skep.http.basicauth", "did you mean skep.http.auth?"],
+    ["skep.http.password", "did you mean skep.http.auth?"],
+    ["skep.password", "did you mean skep.http.auth?"],
+    ["SKEP_HTTP_ALLOWLIST", "did you mean skep.http.allow?"],
+    ["skep.bind", "did you mean skep.publish.bind?"],
+    ["skep.backup.schedule", "did you mean skep.backup?"],
+    ["skep.schedule", "did you mean skep.cron?"],
+    ["skep.http.auth.users", "expected one of skep.http."],
+    ["skep.publish.interface", "expected one of skep.publish."],
+  ])("%s is refused, on the service and on the container", async (label, advice) => {
+    const Labels = { [label]: "x" };
+    const message = `Labels["${label}"]: unknown label: ${advice}`;
+    await expect(create(specOf(Labels))).rejects.toThrow(message);
+    await store(specOf({}));
+    await expect(update(specOf({}, { Labels }))).rejects.toThrow(`ContainerSpec.${message}`);
+  });
+
+  test.each(["skep.url", "skep.repository", "skep.note", "basicauth", "caddy.http.basicauth"])(
+    "%s does no harm, and is accepted",
+    async (label) => {
+      await store(specOf({}));
+      await update(specOf({ [label]: "x" }, { Labels: { [label]: "x" } }));
+      expect(stored()?.spec.Labels).toEqual({ [label]: "x" });
+    },
+  );
+
+  test("that is stored may get another value, and each update names it", async () => {
+    await store(specOf({ "skep.http.basicauth": "x" }));
+    for (const value of ["x", "y"]) {
+      const warnings = await update(specOf({ "skep.http.basicauth": value }));
+      expect(warnings.join()).toContain("no effect. Did you mean skep.http.auth?");
+    }
   });
 });
 

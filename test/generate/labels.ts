@@ -46,6 +46,8 @@ ${rows.join("\n")}
   get \`did you mean skep.cron?\`.
 - One of these labels **among the container's labels** (\`--container-label\`, or \`labels:\` outside \`deploy:\`) is refused, unless
   the service has the same value. \`skep up\` moves it to the service.
+- A **guessed name** is refused too, on the service or the container, if ignoring it would do harm: any unknown label below \`skep.http.\`,
+  \`skep.publish.\` or \`skep.backup.\`, and other words for these labels or for a schedule, such as \`skep.basicauth\` and \`skep.schedule\`.
 - **Another \`skep.*\` label** is accepted with a warning, and has no effect. \`docker stack deploy\` prints no warnings for a
   service that it creates; \`skep stack deploy\` prints this one.
 - **What a service has already** is never refused or respelled. An earlier version may have stored a value, a name or a place

@@ -9,6 +9,9 @@ export type KnownLabel = Pick<Label, "name" | "otherWords"> & Partial<Pick<Label
 const ONE_SLIP_FROM = 4;
 /** Only swapped letters: `step.cron` and `keep.volume` are other people's labels. */
 const PREFIX = /^(?:skep|ksep|sekp|skpe)/;
+/** If Skep ignored a guess at one of these labels, it would expose something or lose data. */
+const VITAL_FAMILIES = ["skep.http.", "skep.publish.", "skep.backup."];
+const VITAL_LABELS = ["skep.backup", "skep.cron"];
 
 const nameOf = (label: string): string => lettersOf(label).replace(PREFIX, "");
 
@@ -42,12 +45,35 @@ export function nearMissOf(
   return nearestTo(given, candidates)?.label.name;
 }
 
+function byOtherWord(label: string, known: readonly KnownLabel[]): string | undefined {
+  const given = nameOf(label);
+  return known.find(({ otherWords }) => otherWords?.includes(given))?.name;
+}
+
+/**
+ * Says what is wrong with an unknown label that must not be ignored, such as `skep.http.basicauth`.
+ * Its author would take an open site for protected, or data for backed up, or a job for scheduled.
+ */
+export function harmfulGuessProblem(
+  label: string,
+  known: readonly KnownLabel[],
+): string | undefined {
+  const bare = bareLabelName(label);
+  if (isKnown(bare, known) || !PREFIX.test(lettersOf(label))) return undefined;
+  const meant = byOtherWord(label, known);
+  const family = VITAL_FAMILIES.find((one) => (meant ?? bare).startsWith(one));
+  if (meant !== undefined && (family !== undefined || VITAL_LABELS.includes(meant)))
+    return `unknown label: did you mean ${meant}?`;
+  if (family === undefined) return undefined;
+  const names = known.map(({ name }) => name).filter((name) => name.startsWith(family));
+  return `unknown label: expected one of ${names.join(", ")}`;
+}
+
 export function unknownLabelWarning(label: string, known: readonly KnownLabel[]): string {
   const given = nameOf(label);
-  const byWord = known.find(({ otherWords }) => otherWords?.includes(given));
   // `skep.timezone` lacks only the middle of `skep.cron.timezone`.
   const byEnd = known.find(({ name }) => lettersOf(name.split(".").pop() ?? "") === given);
-  const meant = nearMissOf(label, known) ?? (byWord ?? byEnd)?.name;
+  const meant = nearMissOf(label, known) ?? byOtherWord(label, known) ?? byEnd?.name;
   const hint = meant === undefined ? "" : `. Did you mean ${meant}?`;
   return `Skep does not know this label, so it has no effect${hint}`;
 }

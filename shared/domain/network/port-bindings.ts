@@ -23,6 +23,7 @@ export const BIND_LABEL: Label<PortBindings> = {
     parseBindings(text) ? text : respellList(text).replace(/\blocalhost:/gi, "127.0.0.1:"),
   misplaced: whyUnbindable,
   isProtection: true,
+  otherWords: ["bind"],
   about:
     "Each of these published ports answers [only on the given " +
     "addresses](../guides/networks.md#ports-on-one-address) of a node.",

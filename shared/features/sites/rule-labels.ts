@@ -19,7 +19,15 @@ export const ALLOW_LABEL: Label<readonly Network[]> = {
   ...NETWORKS,
   misplaced,
   isProtection: true,
-  otherWords: ["httpallowlist", "httpwhitelist", "httpipallowlist", "httpips", "allowlist"],
+  otherWords: [
+    "httpallowlist",
+    "httpwhitelist",
+    "httpipallowlist",
+    "httpips",
+    "allow",
+    "allowlist",
+    "whitelist",
+  ],
   about: "Only visitors from [these networks](../guides/https.md#who-may-enter) may enter.",
 };
 
@@ -32,7 +40,15 @@ export const AUTH_LABEL: Label<string> = {
   respell: (text) => TLS_LABEL.respell?.(text) ?? text,
   misplaced,
   isProtection: true,
-  otherWords: ["basicauth", "httpbasicauth", "httppassword", "httpusers", "htpasswd"],
+  otherWords: [
+    "auth",
+    "basicauth",
+    "password",
+    "htpasswd",
+    "httpbasicauth",
+    "httppassword",
+    "httpusers",
+  ],
   about: "Visitors need [a password](../guides/https.md#a-password) from that secret.",
 };
 
