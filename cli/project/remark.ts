@@ -1,7 +1,7 @@
 /** What a deploy has to say about one place in a Compose file. */
 
 /**
- * - `refused`: no command deploys the file.
+ * - `refused`: no command deploys the file. A protection that can't be applied is always refused.
  * - `lost`: the application would not be the same. `skep up` and `--strict` refuse the file;
  *   `skep stack deploy` deploys it with a notice, because scripts rely on that.
  * - `no-effect`: the field means nothing in a cluster, and the application stays the same.

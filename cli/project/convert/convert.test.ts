@@ -132,6 +132,12 @@ describe("the process", () => {
     const { container, engine } = convertWeb({ security_opt }, {}, { files });
     expect([container.Privileges, engine.SecurityOpt]).toEqual([privileges, others]);
   });
+
+  test.each(["missing.json", "broken.json"])("the seccomp profile %s is refused", (name) => {
+    const files = new Map([["/srv/shop/broken.json", fileWith("{")]]);
+    const { said } = convertWeb({ security_opt: [`seccomp=${name}`] }, {}, { files });
+    expect(said).toEqual(saying(`^refused services.web.security_opt.0: ${name}: expected`));
+  });
 });
 
 describe("restarts and order", () => {

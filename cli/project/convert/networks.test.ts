@@ -1,6 +1,18 @@
 import { describe, expect, test } from "vitest";
 import { convertWeb, running, saying } from "../testing.ts";
 
+test.each([
+  ["enable_icc", "false", false, "refused"],
+  ["enable_icc", "false", true, "refused"],
+  ["enable_icc", "true", false, "no-effect"],
+  ["enable_ip_masquerade", "0", false, "refused"],
+  ["enable_ip_masquerade", "false", true, "no-effect"],
+])("a bridge's %s=%s with internal: %s is %s", (option, value, internal, verdict) => {
+  const driver_opts = { [`com.docker.network.bridge.${option}`]: value };
+  const { said } = convertWeb({}, { networks: { default: { driver_opts, internal } } });
+  expect(said).toEqual(saying(`^${verdict} networks.default.driver_opts.*${option}`));
+});
+
 describe("ports", () => {
   const port = (published, host_ip) => ({ target: 80, published, protocol: "tcp", host_ip });
 

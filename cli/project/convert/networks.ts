@@ -29,10 +29,12 @@ import {
 export const PREDEFINED: readonly string[] = ["host", "none", "bridge"];
 export const PORTS_ADDRESS_OPTION = "com.docker.network.bridge.host_binding_ipv4";
 
+const MASQUERADE_OPTION = "com.docker.network.bridge.enable_ip_masquerade";
+
 /** Options of a bridge that keep packets from going somewhere, and what does that on an overlay. */
 const BARRIERS: Readonly<Record<string, string>> = {
-  "com.docker.network.bridge.enable_icc": "Put the services on different networks",
-  "com.docker.network.bridge.enable_ip_masquerade": "Use internal: true",
+  "com.docker.network.bridge.enable_icc": "Remove it, and put the services on different networks",
+  [MASQUERADE_OPTION]: "Use internal: true",
 };
 
 /** Returns the file's names of the networks that the service joins. */
@@ -81,13 +83,15 @@ function ipv4Of({ enable_ipv4: enabled }: Network, say: Say): true | undefined {
 }
 
 /** Without a driver the file may be a stack file, whose options are an overlay's. */
-function overlayOptions({ driver, driver_opts = {} }: Network, say: Say): NetworkSpec["Options"] {
+function overlayOptions(network: Network, say: Say): NetworkSpec["Options"] {
+  const { driver, driver_opts = {}, internal } = network;
   const kept = Object.entries(driver_opts).filter(([name, value]) => {
     const isForBridge = driver === "bridge" || name.startsWith("com.docker.network.bridge.");
     if (!isForBridge || name === MTU_OPTION || name === ENCRYPTED_OPTION) return true;
-    const instead = /^(?:0|f|false)$/i.test(value) ? BARRIERS[name] : undefined;
+    const isReplaced = name === MASQUERADE_OPTION && internal === true;
+    const instead = /^(?:0|f|false)$/i.test(value) && !isReplaced ? BARRIERS[name] : undefined;
     const why = "the network is an overlay, and this option is a bridge's";
-    if (instead !== undefined) say("lost", ["driver_opts", name], `${why}. ${instead}`);
+    if (instead !== undefined) say("refused", ["driver_opts", name], `${why}. ${instead}`);
     else if (name !== PORTS_ADDRESS_OPTION) say("no-effect", ["driver_opts", name], why);
     return false;
   });

@@ -106,13 +106,13 @@ function seccompOf(value: string, { folder, files, say }: ServiceScope, at: numb
   if (value === "builtin") return { Seccomp: { Mode: "default" } };
   const file = files.get(resolve(folder, value)) ?? { error: "expected a file, or unconfined" };
   if ("error" in file) {
-    say("lost", ["security_opt", at], `${value}: ${file.error}`);
+    say("refused", ["security_opt", at], `${value}: ${file.error}`);
     return {};
   }
   try {
     JSON.parse(Buffer.from(file.data).toString("utf8"));
   } catch {
-    say("lost", ["security_opt", at], `${value}: expected a seccomp profile in JSON`);
+    say("refused", ["security_opt", at], `${value}: expected a seccomp profile in JSON`);
     return {};
   }
   return { Seccomp: { Mode: "custom", Profile: Buffer.from(file.data).toString("base64") } };
