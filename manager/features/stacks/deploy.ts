@@ -36,7 +36,14 @@ import { hiddenNames, warnOfHiddenNames } from "./hidden-names.ts";
 import { membersOf, nameOf, ownObject } from "./members.ts";
 import { changesOf, composeFilesOf, noteDeploy, settleStackMounts } from "./mount-writes.ts";
 import { deployNetworks } from "./network-writes.ts";
-import { laterCommands, noteCommand, refuseOvertaken, refuseStaleRead, spares } from "./order.ts";
+import {
+  laterCommands,
+  noteCommand,
+  refuseOvertaken,
+  refuseStaleRead,
+  refuseStopped,
+  spares,
+} from "./order.ts";
 import { noteOrigin } from "./origin.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
@@ -115,6 +122,11 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
   const hiddenBefore = hiddenNames(tx, stack);
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   refuseOvertaken(write, later, (name) => listed.has(nameKey(name)));
+  refuseStopped(
+    write,
+    later,
+    wanted.flatMap(({ stored }) => stored ?? []),
+  );
   guardUnaskedChanges(write, wanted, deploy);
   const images = deploy.isCheck && lastImages(write, wanted);
   guardHiddenFiles(write, deploy, comparisons);

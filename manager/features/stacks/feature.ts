@@ -1,5 +1,6 @@
 /** Deploys a whole stack in one Raft entry, and keeps the versions that it can go back to. */
 import type { ManagerFeature } from "../../api/feature.ts";
+import { noteChanges } from "./changes.ts";
 import { deployStack } from "./deploy.ts";
 import { notePrune } from "./docker-deploys.ts";
 import { forgetRemovedStacks } from "./forget-loop.ts";
@@ -14,6 +15,7 @@ export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
   routes: [...STACK_ROUTES, ...VARIABLE_ROUTES],
   beforeRemove: notePrune,
+  aroundWrite: noteChanges,
   clusterActions: {
     "begin-command": beginCommand,
     "announce-stack-removal": announceRemoval,

@@ -1,4 +1,5 @@
 import { describe, expect, test } from "vitest";
+import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { START_PATH } from "../../../shared/domain/api/stack.ts";
 import { isSameSpec } from "../../../shared/domain/specs/same-spec.ts";
 import { app, changesOf, file, replicas, secret, shopForTest } from "./testing.ts";
@@ -6,8 +7,8 @@ import { app, changesOf, file, replicas, secret, shopForTest } from "./testing.t
 const web = (version: number) => app("web", { Env: [`V=${version}`] });
 const LATER = "service shop_web: a deploy by ada that began later has asked for something else";
 
-async function orderedShop() {
-  const shop = await shopForTest();
+async function orderedShop(caller: ApiCaller = { kind: "admin", name: "ada", from: "her desk" }) {
+  const shop = await shopForTest(undefined, undefined, caller);
   /** Begins a command, and returns its deploy. */
   const begin = async () => {
     const Began = await shop.ok("GET", START_PATH);
@@ -128,12 +129,92 @@ describe("a deploy that began earlier", () => {
   });
 });
 
-test("clients that take no place are never refused, and refuse nobody", async () => {
+describe("a slow deploy and a change of single objects", () => {
+  const stack = (version: number, key = "old") => [
+    [app("web", { Env: [`V=${version}`], ...secret("shop_key") })],
+    {},
+    { Secrets: [file("key", key)] },
+  ];
+  const post = (path, body) => (shop) => shop.ok("POST", path, body);
+  const update = (change) => (shop) => shop.update("shop_web", change);
+  const stop = post("/skep/v1/stop", { Services: ["shop_web"] });
+  const setKey = async (shop) => {
+    const { Version } = await shop.ok("GET", "/secrets/shop_key");
+    const path = `/skep/v1/secrets/shop_key/update?version=${Version.Index}`;
+    await shop.ok("POST", path, file("key", "new"));
+  };
+
+  async function during(change, caller?: ApiCaller) {
+    const shop = await orderedShop(caller);
+    await shop.up(...stack(1));
+    await shop.up(...stack(2));
+    const slow = await shop.begin();
+    await change(shop);
+    return { shop, slow };
+  }
+
+  test.each([
+    ["an update", update((spec) => ({ ...spec, Labels: { ...spec.Labels, fix: "1" } }))],
+    ["a service's rollback", post("/skep/v1/services/shop_web/rollback", { To: 1 })],
+    ["docker stack deploy", (shop) => shop.stockDeploy(web(9))],
+    ["a service's removal", (shop) => shop.ok("DELETE", "/services/shop_web")],
+    ["a secret's new data", setKey],
+    ["a stop", stop],
+  ])("does not undo %s, but the next deploy does", async (_, change) => {
+    const { shop, slow } = await during(change);
+    const before = shop.index();
+    await expect(slow(...stack(2))).rejects.toThrow("a change by ada that began later has");
+    expect(shop.index()).toBe(before);
+    await shop.up(...stack(2));
+  });
+
+  test.each([
+    ["a scaling", update((spec) => ({ ...spec, ...replicas(3) }))],
+    ["a restart", post("/skep/v1/services/shop_web/restart", {})],
+    [
+      "--force",
+      update((spec) => ({ ...spec, TaskTemplate: { ...spec.TaskTemplate, ForceUpdate: 1 } })),
+    ],
+    ["a change of another service", (shop) => shop.stockDeploy(app("db"))],
+    [
+      "a stop that has ended",
+      async (shop) => {
+        await stop(shop);
+        await shop.ok("POST", "/skep/v1/start", { Services: ["shop_web"] });
+      },
+    ],
+  ])("succeeds after %s", async (_, change) => {
+    const { shop, slow } = await during(change);
+    await slow(...stack(3));
+    expect(shop.envOf("shop_web")).toEqual(["V=3"]);
+  });
+
+  test("succeeds after a write of Skep's own", async () => {
+    const { shop, slow } = await during(setKey, SKEPD);
+    await slow(...stack(3));
+    expect(shop.envOf("shop_web")).toEqual(["V=3"]);
+  });
+
+  test("succeeds if it has the secret's new data too", async () => {
+    const { shop, slow } = await during(setKey);
+    await slow(...stack(3, "new"));
+    expect(shop.dataOf("shop_web")).toEqual(["new"]);
+  });
+
+  test("many changes push no deploy's record out", async () => {
+    const { shop } = await during(async (one) => {
+      for (let at = 0; at < 51; at++) await one.stockDeploy(app(`s${at}`));
+    });
+    const kinds = shop.store.view((tx) => [...tx.all("stackCommand")].map(({ kind }) => kind));
+    expect([kinds.length, kinds.includes("deploy")]).toEqual([51, true]);
+  });
+});
+
+test("a deploy that takes no place is never refused, and refuses nobody", async () => {
   const shop = await orderedShop();
   const slow = await shop.begin();
   await shop.up([app("db")]);
   await shop.deploy({ Services: [web(1), app("db", { Env: ["V=1"] })] });
-  await shop.stockDeploy(web(2));
   await slow([web(3)]);
   expect(shop.envOf("shop_web")).toEqual(["V=3"]);
 });

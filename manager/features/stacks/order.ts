@@ -3,8 +3,14 @@
  * A command leaves a record only with its write, so one that is killed blocks nobody.
  */
 
-import type { CommandStart, ProjectSource, StackResult } from "../../../shared/domain/api/stack.ts";
+import type {
+  CommandStart,
+  ProjectSource,
+  StackRemark,
+  StackResult,
+} from "../../../shared/domain/api/stack.ts";
 import type { Service, StackCommand } from "../../../shared/domain/objects.ts";
+import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { AnsweringAction } from "../../api/action.ts";
@@ -22,8 +28,13 @@ import { runsAsIn } from "./versions.ts";
 const MAX_COMMANDS_PER_STACK = 50;
 const MAX_COMMANDS = 1_000;
 
+/** The kind of a command on single objects (changes.ts). */
+export const CHANGE = "change";
+/** Stands in a change's objects, in place of `service`, for a service that it has stopped. */
+export const STOP = "stop";
+
 interface Asked {
-  readonly kind: "deploy" | "rollback" | "removal";
+  readonly kind: "deploy" | "rollback" | "removal" | typeof CHANGE;
   /** A command that builds nothing begins with its write. */
   readonly began?: CommandStart;
   readonly version?: number | undefined;
@@ -55,6 +66,17 @@ type Start = Pick<StackCommand, "beganIndex" | "beganCount">;
 
 function latestFirst(a: Start, b: Start): number {
   return b.beganIndex - a.beganIndex || b.beganCount - a.beganCount;
+}
+
+export function isChange({ kind }: StackCommand): boolean {
+  return kind === CHANGE;
+}
+
+/** True if the last command on the whole stack was its removal. */
+export function isRemoved(tx: ReadTx, stack: string): boolean {
+  const commands = tx.by("stackCommand", "stack", stack);
+  const whole = commands.filter((one) => one.kind !== PRUNE && !isChange(one));
+  return whole.sort(latestFirst)[0]?.kind === "removal";
 }
 
 function keyOf(kind: string, name: string): string {
@@ -137,13 +159,36 @@ export function refuseOvertaken(
     if (service && runsAsIn(version, service.spec)) continue;
     const which = asker.version > 0 ? ` (version ${asker.version})` : "";
     const what = asker.objects.includes(keyOf(Kind, Name)) ? "something else" : "its removal";
-    const Message = `${describe(asker)} has asked for ${what}${which}. To overrule it, deploy again`;
-    outcome.refusals.push({ Kind, Name, Message, Reason: { kind: "overtaken" } });
+    outcome.refusals.push({ Kind, Name, ...overtakenBy(asker, `asked for ${what}${which}`) });
   }
 }
 
-/** Stores the command, and forgets those that it makes needless, and the oldest of too many. */
-export function noteCommand(write: StackWrite, asked: Asked): void {
+/** Refuses to start a service that a later command has stopped. */
+export function refuseStopped(
+  { outcome }: StackWrite,
+  later: readonly StackCommand[],
+  services: readonly Service[],
+): void {
+  for (const Name of services.filter(isStopped).map(nameOf)) {
+    const stopper = askerOf(later, STOP, Name);
+    if (stopper === undefined || outcome.isRefused("service", Name)) continue;
+    outcome.refusals.push({ Kind: "service", Name, ...overtakenBy(stopper, "stopped it") });
+  }
+}
+
+function overtakenBy(command: StackCommand, deed: string): Pick<StackRemark, "Message" | "Reason"> {
+  const Message = `${describe(command)} has ${deed}. To overrule it, deploy again`;
+  return { Message, Reason: { kind: "overtaken" } };
+}
+
+/**
+ * Stores the command, and forgets those that it makes needless, and the oldest of too many. Changes
+ * are counted apart and push no other command out, because a deploy's record also has its source.
+ */
+export function noteCommand(
+  write: Pick<StackWrite, "tx" | "stack" | "client" | "newId">,
+  asked: Asked,
+): void {
   const { tx, stack } = write;
   const { began = { Index: tx.index, Count: Number.MAX_SAFE_INTEGER }, prunes, kept = [] } = asked;
   const { source } = asked;
@@ -167,6 +212,7 @@ export function noteCommand(write: StackWrite, asked: Asked): void {
   const isNeedless = (old: StackCommand): boolean =>
     latestFirst(command, old) <= 0 &&
     (prunes || !old.prunes) &&
+    (isChange(old) || !isChange(command)) &&
     old.objects.every((key) => named.has(key) || (source !== undefined && isSourceEntry(key)));
   const forget = (commands: readonly StackCommand[]): void => {
     for (const { id } of commands) tx.remove("stackCommand", id);
@@ -174,7 +220,9 @@ export function noteCommand(write: StackWrite, asked: Asked): void {
   const own = (): readonly StackCommand[] => tx.by("stackCommand", "stack", stack);
   forget(own().filter(isNeedless));
   tx.create("stackCommand", command);
-  forget(own().toSorted(latestFirst).slice(MAX_COMMANDS_PER_STACK));
+  const alike = (commands: Iterable<StackCommand>): readonly StackCommand[] =>
+    [...commands].filter((one) => isChange(one) === isChange(command)).sort(latestFirst);
+  forget(alike(own()).slice(MAX_COMMANDS_PER_STACK));
   if (tx.count("stackCommand") > MAX_COMMANDS)
-    forget([...tx.all("stackCommand")].sort(latestFirst).slice(MAX_COMMANDS));
+    forget(alike(tx.all("stackCommand")).slice(MAX_COMMANDS));
 }

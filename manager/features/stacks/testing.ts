@@ -1,6 +1,7 @@
 /** A gateway with one stack, `shop`, for the tests of this folder. */
 
 import { onTestFinished } from "vitest";
+import { type ApiCaller, callerHeaders, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import type { StackResult, StackSpec } from "../../../shared/domain/api/stack.ts";
 import type { Service } from "../../../shared/domain/objects.ts";
 import type { ContainerSpec, SecretSpec, ServiceSpec } from "../../../shared/domain/spec.ts";
@@ -42,13 +43,20 @@ export function changesOf({ Changes }: StackResult): readonly string[] {
   return Changes.filter(({ Action }) => Action !== "none").map((c) => `${c.Action} ${c.Name}`);
 }
 
-export async function shopForTest(features?: readonly ManagerFeature[], views?: ViewReader) {
+export async function shopForTest(
+  features?: readonly ManagerFeature[],
+  views?: ViewReader,
+  caller: ApiCaller = SKEPD,
+) {
   const gateway = await gatewayForTest(features, views);
   const { store } = gateway;
   const { ask, close } = await listen(gateway.listener);
   onTestFinished(close);
   const ok = async (method: string, path: string, body?: object) => {
-    const answer = await ask(method, path, body, { "skep-client": "ada" });
+    const answer = await ask(method, path, body, {
+      ...callerHeaders(caller),
+      "skep-client": "ada",
+    });
     if (answer.status >= 300) throw new Error(answer.json.message);
     return answer.text === "" ? undefined : answer.json;
   };

@@ -3,7 +3,7 @@
 import type { OwnDeploy } from "../../../shared/domain/api/stack.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { hasBegun } from "../../orchestrator/attempts.ts";
-import { laterCommands } from "./order.ts";
+import { isChange, laterCommands } from "./order.ts";
 import type { StackWrite } from "./outcome.ts";
 import { versionBefore } from "./rollback-target.ts";
 import { attemptsOf } from "./service-writes.ts";
@@ -21,7 +21,8 @@ function obstacleOf(
 ): string | undefined {
   const { stack } = write;
   const deployed = history.versions[history.stored - 1];
-  if (deployed?.version !== Version || laterCommands(write, Began).length > 0)
+  // The history tells whether the undo would go against a change of single objects.
+  if (deployed?.version !== Version || !laterCommands(write, Began).every(isChange))
     return `another command has deployed or rolled back ${stack} since`;
   // Such a version may have served for months.
   if (deployed.meta.versionIndex <= Began.Index) return "this deploy has made no new version";

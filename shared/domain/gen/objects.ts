@@ -1646,7 +1646,7 @@ export interface StackCommand {
   /** see CommandStart */
   readonly beganIndex: number;
   readonly beganCount: number;
-  /** "deploy", "rollback" or "removal" */
+  /** "deploy", "rollback", "removal", or "change" for single objects */
   readonly kind: string;
   /** who gave it */
   readonly client: string;
