@@ -3,23 +3,49 @@ import { expect, test } from "vitest";
 import { CliError } from "../base/exit.ts";
 import { registerFiles } from "./file.ts";
 
-const OF_STACK = { Name: "shop_db_password", Labels: { "com.docker.stack.namespace": "shop" } };
+const inStack = (stack: string) => ({ "com.docker.stack.namespace": stack });
+const OF_STACK = { ID: "id1", Version: {}, Spec: { Name: "shop_users", Labels: inStack("shop") } };
+const STRAY = { ID: "id2", Version: {}, Spec: { Name: "users" } };
+const MOUNTS = { TaskTemplate: { ContainerSpec: { Secrets: [{ SecretName: "users" }] } } };
+const site = (stack: string) => ({
+  Labels: { ...inStack(stack), "skep.http.auth": "secret:users" },
+});
+
+/** Runs `set` in a cluster with these files and services. Returns its writes, or its error. */
+async function set(kind: string, name: string, files, specs = []) {
+  const writes = [];
+  const named = (path) =>
+    files.find(({ ID, Spec }) => [ID, Spec.Name].includes(path.split("/")[2]));
+  const call = async (path, { body } = {}) => {
+    if (body) writes.push(`${path.split("/").at(-1)} ${body.Name}`);
+    if (path === "/services") return specs.map((Spec) => ({ Spec }));
+    return path === `/${kind}s` ? files : { ID: "new" };
+  };
+  const program = new Command();
+  registerFiles(program, { api: () => ({ find: async (path) => named(path), call }), write() {} });
+  await program
+    .parseAsync([kind, "set", name, import.meta.filename], { from: "user" })
+    .catch((error) => writes.push(error.message));
+  return writes.join();
+}
+
+test.each(["secret", "config"])("%s set refuses the short name of a stack's file", async (kind) => {
+  expect(await set(kind, "users", [OF_STACK])).toBe(
+    `there is no ${kind} users. Give the full name of a stack's ${kind}: shop_users. ` +
+      `To create users, run \`skep ${kind} create users FILE\``,
+  );
+});
 
 test.each([
-  ["db_password", /^warning: .*new secret db_password.* is called shop_db_password\n$/],
-  ["password", /^$/],
-])("secret set %s creates it, and warns if a stack's file has that name", async (name, warning) => {
-  const [calls, notes] = [[], []];
-  const call = async (path) => {
-    calls.push(path);
-    return path === "/secrets" ? [{ Spec: OF_STACK }] : { ID: "new" };
-  };
-  const api = () => ({ find: async () => undefined, call });
-  const program = new Command();
-  registerFiles(program, { api, write: () => {}, note: (text) => notes.push(text) });
-  await program.parseAsync(["secret", "set", name, import.meta.filename], { from: "user" });
-  expect(calls).toContain("/secrets/create");
-  expect(notes.join("")).toMatch(warning);
+  ["a name that no stack has", "sers", [], /^create sers$/],
+  ["the full name", "shop_users", [], /^update shop_users$/],
+  ["a namesake that nothing uses", "users", [], /^no service uses .*shop_users.*its id, id2$/],
+  ["a namesake that the stack's label does not mean", "users", [site("shop")], /^no service uses/],
+  ["that namesake's id", "id2", [], /^update users$/],
+  ["a namesake that a service mounts", "users", [MOUNTS], /^update users$/],
+  ["a namesake that another stack's label means", "users", [site("blog")], /^update users$/],
+])("secret set with %s", async (_, name, specs, outcome) => {
+  expect(await set("secret", name, [OF_STACK, STRAY], specs)).toMatch(outcome);
 });
 
 function secretCommand(find) {

@@ -2,15 +2,22 @@
 
 import type { Command } from "commander";
 import { STACK_LABEL } from "../../shared/domain/labels/service-labels.ts";
-import { MAX_FILE_BYTES, SECRET_SPEC, type SecretSpec } from "../../shared/domain/spec.ts";
+import {
+  MAX_FILE_BYTES,
+  SECRET_SPEC,
+  type SecretSpec,
+  type ServiceSpec,
+} from "../../shared/domain/spec.ts";
 import { withoutValues } from "../../shared/domain/specs/private-fields.ts";
+import { filesOf } from "../../shared/domain/specs/spec-parts.ts";
 import { FileTooLarge, readInputFile } from "../../shared/node/input-file.ts";
+import { sh } from "../../shared/util/command-line.ts";
 import { matchOf } from "../api/find-named.ts";
 import { CliError, EXIT } from "../base/exit.ts";
 import { type OutputOptions, renderRows } from "../base/output.ts";
 import { reasonOf } from "../base/system-errors.ts";
 import { formatAgo, parsePairs } from "../base/units.ts";
-import { type CliContext, gather, warn, withOutput } from "../context/context.ts";
+import { type CliContext, gather, withOutput } from "../context/context.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 
 const KINDS = {
@@ -76,10 +83,11 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
       const api = context.api();
       const at = `${path}/${encodeURIComponent(name)}` as const;
       const { whole: found } = await matchOf(name, api.find(at));
-      if (found === undefined) await warnOfStacks(context, kind, name);
+      await refuseShortName(context, kind, name, found);
+      const Name = found?.Spec.Name ?? name;
       const body = {
         ...found?.Spec,
-        Name: name,
+        Name,
         Data: readSource(kind, source).toString("base64"),
       };
       const query = { version: found?.Version.Index };
@@ -88,7 +96,7 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
         query,
         body,
       });
-      context.write(`${(await api.call(at)).ID}\n`);
+      context.write(`${(await api.call(`${path}/${encodeURIComponent(Name)}`)).ID}\n`);
     });
   withOutput(file.command("history"))
     .description(`List the versions of a ${kind}, and the services and tasks that use each`)
@@ -113,18 +121,53 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
     .argument("<name...>");
 }
 
-/** A Compose file's name for it lacks the stack's prefix, so its service would keep the old data. */
-async function warnOfStacks(
+/**
+ * A Compose file's name for it lacks the stack's prefix. The command would succeed on another file,
+ * and the stack's services would keep the old data.
+ * @param found the file with exactly this name
+ */
+async function refuseShortName(
   context: CliContext,
   kind: keyof typeof KINDS,
   name: string,
+  found: { readonly ID: string; readonly Spec: SecretSpec } | undefined,
 ): Promise<void> {
+  if (found?.Spec.Labels?.[STACK_LABEL] !== undefined) return;
   const all = await context.api().call(KINDS[kind].path);
-  const meant = all.find(({ Spec }) => Spec.Name === `${Spec.Labels?.[STACK_LABEL]}_${name}`);
-  if (meant === undefined) return;
-  warn(
-    context,
-    `this creates a new ${kind} ${name}. That of the stack is called ${meant.Spec.Name}`,
+  const meant = all.flatMap(({ Spec: { Name, Labels } }) =>
+    Name === `${Labels?.[STACK_LABEL]}_${name}` ? Name : [],
+  );
+  if (meant.length === 0) return;
+  if (found !== undefined) {
+    const services = await context.api().call("/services");
+    if (services.some(({ Spec }) => usesFile(Spec, kind, name, meant))) return;
+  }
+  const [fact, other] =
+    found === undefined
+      ? [
+          `there is no ${kind} ${name}`,
+          `To create ${name}, run \`${sh`skep ${kind} create ${name} FILE`}\``,
+        ]
+      : [
+          `no service uses the ${kind} ${name}`,
+          `To change ${name} itself, give its id, ${found.ID}`,
+        ];
+  const full = `Give the full name of a stack's ${kind}: ${meant.join(" or ")}`;
+  throw new CliError(EXIT.usage, `${fact}. ${full}. ${other}`);
+}
+
+/** @param meant the stacks' files that have this name after their prefix */
+function usesFile(
+  spec: ServiceSpec,
+  kind: keyof typeof KINDS,
+  name: string,
+  meant: readonly string[],
+): boolean {
+  if (filesOf(spec).some((file) => file.kind === kind && file.name === name)) return true;
+  // A label of a site or a backup means its own stack's secret first.
+  if (kind !== "secret" || meant.includes(`${spec.Labels?.[STACK_LABEL]}_${name}`)) return false;
+  return Object.entries(spec.Labels ?? {}).some(
+    ([label, value]) => label.startsWith("skep.") && value.replace(/^secret:/, "") === name,
   );
 }
 
