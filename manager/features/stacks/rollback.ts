@@ -55,6 +55,7 @@ import { noteCommand } from "./order.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { acceptRollbacks } from "./retries.ts";
 import { chooseTarget, type Target } from "./rollback-target.ts";
+import { guardRotatedSecret } from "./rotated-secrets.ts";
 import {
   attemptsOf,
   awaitSteps,
@@ -188,15 +189,19 @@ function neededFiles({ tx }: StackWrite, version: StackVersion): readonly StackF
  * A site's users stay as they are, so that no rollback gives back a password that was taken away.
  * The site of any version counts, because this rollback or a later one may bring it back.
  */
-function fileAfter(write: StackWrite, { versions }: StackHistory, file: StackFile): StackFile {
+function fileAfter(write: StackWrite, history: StackHistory, file: StackFile): StackFile {
   const { tx } = write;
+  const { versions } = history;
   const { kind, name } = file;
   const [newest] = kind === "secret" ? tx.by(kind, "name", name) : [];
   if (newest === undefined || newest.id === file.id) return reviveFile(write, file);
   const isUsers =
     sitesWithUsersIn(tx, name).length > 0 ||
     versions.some(({ services }) => services.some(({ spec }) => usersSecretOf(tx, spec) === name));
-  if (!isUsers) return reviveFile(write, file);
+  if (!isUsers) {
+    guardRotatedSecret(write, history, file);
+    return reviveFile(write, file);
+  }
   write.outcome.warn(kind, name, [
     `the secret ${name} has a site's users, so it keeps its newest data`,
   ]);

@@ -3,6 +3,7 @@
 import type { StackVersion } from "../../../../shared/domain/objects.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import type { StackWrite } from "../outcome.ts";
+import { guardRevival } from "../rotated-secrets.ts";
 import type { StackHistory } from "../versions.ts";
 import { differingNames, someNames, storeVariables, valuesOf, withVariablesOf } from "./record.ts";
 import { reaching } from "./uses.ts";
@@ -19,7 +20,7 @@ export function restoreVariables(
   target: StackVersion,
   isUndo: boolean,
 ): readonly string[] {
-  const { tx, stack, outcome, guard } = write;
+  const { tx, stack, outcome } = write;
   const record = tx.get("stackVariables", stack);
   // A version from before the import is taken to have had the imported values.
   const then = versions.find((one) => one.version >= target.version && one.variables)?.variables;
@@ -38,14 +39,7 @@ export function restoreVariables(
   if (revived.length > 0 && !isUndo) {
     const names = revived.map(({ name }) => name).join(", ");
     const Message = `version ${target.version} has an earlier value of ${names}, which may be a key that has leaked`;
-    const remark = { Kind: "variables", Name: stack, Message } as const;
-    if (guard === "accept") outcome.warnings.push(remark);
-    else
-      outcome.refusals.push({
-        ...remark,
-        Message: `${Message}. To go back anyway, add --yes`,
-        IsGuarded: true,
-      });
+    guardRevival(write, { Kind: "variables", Name: stack, Message });
   }
   const waiting = differingNames(running.values, record.values);
   const taken = changed.filter((name) => !waiting.includes(name) && (!isUndo || isOfDeploy(name)));
