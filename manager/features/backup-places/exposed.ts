@@ -3,6 +3,7 @@
 import { wentToPlace } from "../../../shared/domain/migration/volume-backups.ts";
 import type { BackupSecrets, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
+import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
@@ -12,6 +13,7 @@ import { binds } from "../../volumes/home.ts";
 import { lastBackupOf } from "../../volumes/last-backup.ts";
 import { isBorrower } from "../../volumes/policy.ts";
 import { secretsOfService } from "../../volumes/repository-access.ts";
+import { type TieFacts, tiedFoldersOf, tieFactsOf } from "../../volumes/ties.ts";
 import { whyStoredThere } from "../restore-on-loss/storage.ts";
 import { isBound } from "../volume-backups/bound.ts";
 import { jobsOf, volumesToBackUp } from "../volume-backups/jobs.ts";
@@ -33,11 +35,15 @@ export interface ExposedVolume {
    * - `place`: the service asks for them, and has no place.
    * - `run`: the place has no backup of the volume's present data yet.
    * - `distance`: the place is on the volume's own machine.
+   * - `mount`: the data are in a plain bind mount, which a backup leaves out.
    */
-  readonly lacks: "label" | "place" | "run" | "distance";
+  readonly lacks: "label" | "place" | "run" | "distance" | "mount";
 }
 
-/** Only the services that could have the label count, so a removed stack's volume does not. */
+/**
+ * Only data for which the user can get a backup count. So a removed stack's volume does not, and
+ * neither does one that each node has separately.
+ */
 export function exposedVolumes(tx: ReadTx, shares: Shares): readonly ExposedVolume[] {
   const services = [...tx.all("service")].filter((one) => mayNeedBackups(tx, one));
   const lacking = new Map<string, ExposedVolume | undefined>();
@@ -51,7 +57,21 @@ export function exposedVolumes(tx: ReadTx, shares: Shares): readonly ExposedVolu
     for (const name of volumesWithData(tx, service))
       if (!lacking.has(name)) lacking.set(name, { name, service, lacks: "label" });
   }
+  const ties = tieFactsOf(tx);
+  for (const service of services) {
+    for (const name of tiedBindsOf(service, ties))
+      if (!lacking.has(name)) lacking.set(name, { name, service, lacks: "mount" });
+  }
   return [...lacking.values()].filter((one) => one !== undefined);
+}
+
+/** Leaves out the folders that volumes bind, because those are backed up by the volumes' names. */
+function tiedBindsOf(service: Service, ties: TieFacts): readonly string[] {
+  const tied = tiedFoldersOf(service, ties).map(({ name }) => name);
+  if (tied.length === 0) return [];
+  return writtenBy(service)
+    .map(({ name }) => name)
+    .filter((name) => tied.includes(name));
 }
 
 function mayNeedBackups(tx: ReadTx, service: Service): boolean {

@@ -62,6 +62,9 @@ const STEPS: Readonly<Record<ExposedVolume["lacks"], (volumes: Some, tx: ReadTx)
       whyNoPlace(tx, secretsOfService(tx, service), service.owner) !== undefined;
     return volumes.some(lacksPlace) ? `${step} ${placeStep(volumes, tx)}` : step;
   },
+  mount: (volumes) =>
+    `A backup leaves out a plain bind mount. Deploy ${serviceNames(volumes)} with \`skep up\`, or add the mount again with ` +
+    "`skep service update --mount-add` and the option bind-create-src. If the data need no backup, set the label skep.backup=none.",
   place: placeStep,
   run(volumes) {
     const commands = volumes.slice(0, 1).map(({ name }) => backupCommand(name));

@@ -4,6 +4,7 @@ import { describe, expect, test } from "vitest";
 import { FirstDataLoop } from "../../../agent/features/volumes/first-data-loop.ts";
 import { TaskRejected } from "../../../agent/runtime/runtime.ts";
 import { convertProject } from "../../../cli/project/testing.ts";
+import { backupStateOf } from "../../../manager/features/backup-places/coverage.ts";
 import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
 import { startTies } from "../../../manager/features/volumes/ties-loop.ts";
@@ -493,3 +494,33 @@ test.for([{}, { identity: "shared" }, { identity: `filled:${"1".repeat(200)}` }]
   "refuses the report %j",
   (report) => expect(() => FIRST_DATA.parseReport(report, "key")).toThrow("expected that of"),
 );
+
+describe("the headline", () => {
+  const notices = (cluster: FolderCluster) =>
+    cluster.store.view((tx) => backupStateOf(tx).notices.map(({ text }) => text));
+
+  test("names a bind mount once it has data, until its service needs no backup", async () => {
+    const { cluster, first } = await withDb();
+    expect(notices(cluster)).toEqual([]);
+    cluster.fill(first);
+    await cluster.run(1);
+    expect(notices(cluster)).toEqual([
+      expect.stringMatching(/^The folder \/srv\/pg has no backup off .*bind-create-src/),
+    ]);
+    await cluster.update("db", { Labels: { "skep.backup": "none" } });
+    expect(notices(cluster)).toEqual([]);
+  });
+
+  test("has a step that keeps the folder's home, and lets it have the label", async () => {
+    const { cluster, first } = await withData();
+    await cluster.update("db", mounting([{ ...bind(), BindOptions: { CreateMountpoint: true } }]));
+    await cluster.run();
+    expect(cluster.nodeOf("db")).toBe(first);
+    expect(notices(cluster)).toEqual([expect.stringContaining("Give db the label skep.backup=@")]);
+  });
+
+  test("names a volume that binds a folder only once", async () => {
+    const { cluster } = await withData({ mount: boundVolume() });
+    expect(notices(cluster)).toEqual([expect.stringMatching(/^The volume pg has no backup/)]);
+  });
+});
