@@ -1,23 +1,18 @@
 /** A plain folder ties its task once it holds data: from the node's watch to the scheduler. */
 
 import { describe, expect, test } from "vitest";
-import { FirstDataLoop } from "../../../agent/features/volumes/first-data-loop.ts";
 import { TaskRejected } from "../../../agent/runtime/runtime.ts";
 import { convertProject } from "../../../cli/project/testing.ts";
 import { backupStateOf } from "../../../manager/features/backup-places/coverage.ts";
 import { obstacleOf } from "../../../manager/features/rebalance/rebalance-plan.ts";
 import { deployStack } from "../../../manager/features/stacks/deploy.ts";
-import { startTies } from "../../../manager/features/volumes/ties-loop.ts";
 import { withSharing } from "../../../manager/volumes/sharing.ts";
 import type { Mount, ServiceSpec } from "../../../shared/domain/spec.ts";
 import { FIRST_DATA } from "../../../shared/domain/volumes/first-data-topic.ts";
-import { silentLogger } from "../../../shared/util/logger.ts";
-import { HandTopics } from "../../lib/hand-topics.ts";
 import { labelled, on, START_FIRST } from "../../lib/volume-cases.ts";
-import { mounting, VolumeCluster } from "../../lib/volume-cluster.ts";
+import { mounting } from "../../lib/volume-cluster.ts";
+import { FolderCluster, NODES, PATH } from "./folder-cluster.ts";
 
-const NODES = ["a", "b", "c"];
-const PATH = "/srv/pg";
 const bind = (Source = PATH): Mount => ({ Type: "bind", Source, Target: "/data" });
 const boundVolume = (device = PATH): Mount => ({
   Type: "volume",
@@ -26,64 +21,6 @@ const boundVolume = (device = PATH): Mount => ({
   VolumeOptions: { DriverConfig: { Options: { type: "none", o: "bind", device } } },
 });
 const replicas = (Replicas: number): ServiceSpec => ({ Mode: { Replicated: { Replicas } } });
-
-class FolderCluster extends VolumeCluster {
-  override guard = undefined;
-  /** Nodes whose folders have only placeholders. */
-  readonly withoutData = new Set<string>();
-  /** Nodes that ignore the topic, as those of 0.6.0 do. */
-  readonly older = new Set<string>();
-  #topics: HandTopics;
-  readonly #watchers = new Map();
-
-  protected override startMore(ports, signal): void {
-    this.#topics = new HandTopics();
-    startTies({ ...ports, topics: this.#topics.leader }, signal);
-  }
-
-  protected override onStep(): void {
-    const topic = this.#topics.of(FIRST_DATA);
-    for (const id of NODES) {
-      const isReady = this.store.view((tx) => tx.get("node", id).status.state === "ready");
-      if (!isReady || this.older.has(id) || topic.orders === undefined) {
-        topic.reports.delete(id);
-        continue;
-      }
-      const watcher = this.#watchers.get(id) ?? this.#startWatcher(id);
-      watcher.onOrders(topic.orders.get(id) ?? new Map());
-      topic.reports.set(id, new Map(watcher.reports));
-      topic.onChange(id);
-    }
-  }
-
-  #startWatcher(id: string) {
-    const watcher = { reports: new Map(), onOrders: undefined };
-    const report = (key, row) =>
-      row
-        ? watcher.reports.set(key, FIRST_DATA.parseReport(row, key))
-        : watcher.reports.delete(key);
-    new FirstDataLoop({
-      topics: { follow: (_, onOrders) => Object.assign(watcher, { onOrders }) && { report } },
-      folderIdentity: this.machine(id).folderIdentity,
-      disk: { survey: async () => ({ hasData: !this.withoutData.has(id), size: { files: 0 } }) },
-      volumes: this.machine(id).volumes,
-      clock: this.clock,
-      logger: silentLogger,
-    });
-    this.#watchers.set(id, watcher);
-    return watcher;
-  }
-
-  fill(id: string, path = PATH): void {
-    this.machine(id).folders.set(path, `filled:${id}`);
-  }
-
-  async powerOff(id: string): Promise<void> {
-    await this.setState(id, "down");
-    this.machine(id).endAll(255);
-    await this.run(40);
-  }
-}
 
 interface Setup {
   readonly mount?: Mount;
