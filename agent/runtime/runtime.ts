@@ -29,6 +29,8 @@ export interface RunnableTask extends LogDefaults {
   readonly registryAuth?: Uint8Array;
   /** The image of the task's earlier container, which was removed before its start. */
   readonly imageId?: string | undefined;
+  /** The task gets the image of this earlier task, wherever its tag has moved (../task/kept-image.ts). */
+  readonly keepsImageOf?: TaskId;
   readonly secrets: readonly RunnableFile[];
   readonly configs: readonly RunnableFile[];
   /** The owners of teams' volumes, by the indexes of their mounts. */

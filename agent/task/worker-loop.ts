@@ -134,6 +134,7 @@ export class TaskWorker {
       },
       runnable: (id) => ({
         ...this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),
+        ...this.#assignment.keptImage(id, () => this.withContainers()),
         ...this.#logDefaults,
       }),
       containerOf: (id) =>

@@ -115,6 +115,33 @@ test.each([
   expect(await got.then(({ name }) => name, String)).toContain(outcome);
 });
 
+test.each([
+  ["its tag", "sha256:old", { "app:1": "old" }, ["app:1", 0]],
+  [
+    "its id, after another pull",
+    "sha256:old",
+    { "app:1": "new", "sha256:old": "old" },
+    ["sha256:old", 0],
+  ],
+  ["the node's tag, after a prune of the container", undefined, { "app:1": "old" }, ["app:1", 0]],
+  ["a pull, if the node has none", undefined, {}, ["app:1", 1]],
+])("a task keeps an earlier task's image by %s", async (_, imageId, held, outcome) => {
+  const images = { ...held };
+  let pulls = 0;
+  const client = await engine(({ url = "", method }, response) => {
+    if (method === "POST") [images["app:1"], pulls] = ["new", pulls + 1];
+    const name = /images\/(.*)\/json/.exec(decodeURIComponent(url))?.[1] ?? "";
+    if (method === "GET" && !images[name]) response.statusCode = 404;
+    response.end(`${JSON.stringify({ Id: `sha256:${images[name]}` })}\n`);
+  });
+  const puller = new ImagePuller(client, Date.now, undefined, undefined);
+  const { name } = await puller.ensureFor(
+    { image: "app:1", keepsImageOf: "t1", keptImageId: imageId },
+    signal,
+  );
+  expect([name, pulls]).toEqual(outcome);
+});
+
 const BRIDGE_ID = `local-${"0".repeat(19)}`;
 const BRIDGE = `skep-stack.${BRIDGE_ID}`;
 

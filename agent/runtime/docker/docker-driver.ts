@@ -194,8 +194,10 @@ export class DockerRuntime implements Runtime {
     const cdiDevices = await this.#devices.namesFor(runnable.task, FromLabels, () =>
       this.#client.call("GET", "/info", {}, signal),
     );
+    const last = runnable.keepsImageOf && (await this.#containerOf(runnable.keepsImageOf, signal));
+    const request = { image, ...runnable, keptImageId: last?.Image };
     const { name: known, ...ofImage } =
-      image === "" ? { name: "" } : await this.#puller.ensureFor({ image, ...runnable }, signal);
+      image === "" ? { name: "" } : await this.#puller.ensureFor(request, signal);
     await this.#networks.ensure(id, runnable.nodeLocalNetworks ?? [], signal);
     const logDriver = await this.#logOptions.driverFor(runnable, known, signal);
     const engine = { client: this.#client, volumes: this.#volumes };

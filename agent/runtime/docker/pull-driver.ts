@@ -1,5 +1,5 @@
 /**
- * Pulls each image once for all waiting tasks. As in Swarm, a tag is pulled every time, since it
+ * Pulls each image once for all waiting tasks. As in Swarm, a tag is pulled for each task, since it
  * may have moved. After a failed pull, a task gets the image that ran last, from any node.
  */
 
@@ -11,7 +11,7 @@ import { untilAborted } from "../../../shared/node/until-aborted.ts";
 import { withTimeout } from "../../../shared/node/with-timeout.ts";
 import { type Backoff, backoffMs } from "../../../shared/util/backoff.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
-import type { NodeId } from "../../../shared/util/ids.ts";
+import type { NodeId, TaskId } from "../../../shared/util/ids.ts";
 import {
   type EngineClient,
   EngineError,
@@ -114,6 +114,9 @@ export interface ImageRequest {
 
 interface ContainerImageRequest extends ImageRequest {
   readonly imageId?: string | undefined;
+  readonly keepsImageOf?: TaskId;
+  /** That task's image. If its container is gone, the engine's image of the tag stands in. */
+  readonly keptImageId?: string | undefined;
 }
 
 interface ContainerImage {
@@ -306,14 +309,18 @@ export class ImagePuller {
 
   /**
    * Like `ensure`, for a container. A tag may move, so a task that had a container gets that one's
-   * image, or none.
+   * image, or none. A task that keeps an earlier task's image needs a pull only if that image is gone.
    */
   async ensureFor(request: ContainerImageRequest, signal: AbortSignal): Promise<ContainerImage> {
-    const { image, imageId: earlier } = request;
+    const { image, imageId: earlier, keepsImageOf, keptImageId } = request;
     if (isPinned(image)) return { name: await this.ensure(request, signal) };
-    if (earlier !== undefined) {
-      if ((await this.#idOf(image, signal)) === earlier) return { name: image, imageId: earlier };
-      if (await this.#isPresent(earlier, signal)) return { name: earlier, imageId: earlier };
+    if (earlier !== undefined || keepsImageOf !== undefined) {
+      await this.#cluster?.pulls?.willUse(image, signal);
+      const tagged = await this.#idOf(image, signal);
+      const wanted = earlier ?? keptImageId ?? tagged;
+      if (wanted && wanted === tagged) return { name: image, imageId: wanted };
+      if (wanted && (await this.#isPresent(wanted, signal)))
+        return { name: wanted, imageId: wanted };
     }
     const name = await this.ensure(request, signal);
     const imageId = await this.#idOf(name, signal);
