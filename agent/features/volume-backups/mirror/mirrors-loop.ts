@@ -20,7 +20,7 @@ import { duringAll } from "../../../../shared/node/abort-with.ts";
 import { clearFailures, noteFailure } from "../../../../shared/node/loop-health.ts";
 import { runProgram } from "../../../../shared/node/programs/run.ts";
 import { startProgram } from "../../../../shared/node/programs/start.ts";
-import { sleep } from "../../../../shared/node/sleep.ts";
+import { sleepUntilTick } from "../../../../shared/node/sleep.ts";
 import { SerialQueue } from "../../../../shared/node/slots.ts";
 import { untilAborted } from "../../../../shared/node/until-aborted.ts";
 import { bounded } from "../../../../shared/node/with-timeout.ts";
@@ -118,7 +118,7 @@ export class Mirrors {
         () => clearFailures(DELETING),
         (error: unknown) => noteFailure(DELETING, error),
       );
-      await sleep(clock, WATCH_MS, signal);
+      await sleepUntilTick(clock, WATCH_MS, signal);
     }
     clearFailures(DELETING);
   }
