@@ -52,6 +52,16 @@ test.each([
 
 test.each<[Partial<ServiceSpec>, string]>([
   [
+    {
+      Mode: { Replicated: { Replicas: 4 } },
+      Labels: { "io.skep.parallelism": "auto" },
+      UpdateConfig: { Parallelism: 1, Order: "start-first" },
+      TaskTemplate: { ContainerSpec: { Healthcheck: { Test: ["CMD", "true"] } } },
+    },
+    "Replaces 4 tasks, up to 4 at a time. New tasks start before old ones stop. " +
+      "If a new task fails, the update pauses.",
+  ],
+  [
     {},
     "Replaces 4 tasks, 1 at a time. Old tasks stop first. If a new task fails, the update pauses.",
   ],

@@ -4,6 +4,7 @@ import type { ServiceVersion } from "../../../shared/domain/api/service-report.t
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
 import { taggedImage } from "../../../shared/domain/images/image-name.ts";
 import { DEFAULTS, type ServiceSpec } from "../../../shared/domain/spec.ts";
+import { maxJointStarts, mayStartJointly } from "../../../shared/domain/specs/joint-start.ts";
 import { mountsLocalVolume } from "../../../shared/domain/volumes/local-volumes.ts";
 import { formatDuration } from "../../../shared/util/duration.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
@@ -111,7 +112,8 @@ export function explainReplacement(
     FailureAction: action,
   } = { ...DEFAULTS.update, ...rules };
   const isAll = atOnce === 0 || atOnce >= tasks;
-  const steps = isAll ? "at once" : `${atOnce} at a time`;
+  const count = mayStartJointly(spec) ? `up to ${maxJointStarts(tasks)}` : atOnce;
+  const steps = isAll ? "at once" : `${count} at a time`;
   const pause = delay > 0 && !isAll ? `, ${formatDuration(delay / NS_PER_MS)} apart` : "";
   // Only the managers know the cluster's policy for volumes.
   const exception = mountsLocalVolume(spec) ? ", unless their volume allows only one writer" : "";
