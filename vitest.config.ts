@@ -2,7 +2,7 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "vitest/config";
-import { IS_LONG, LATER_TAGS, LONG_TAG } from "./test/lib/later.ts";
+import { LATER_TAGS, LONG_TAG } from "./test/lib/later.ts";
 import { FileReporter } from "./test/runner/file-reporter.ts";
 import { runFolder } from "./test/runner/run-folder.ts";
 import { slowFiles } from "./test/runner/slow-files.ts";
@@ -15,7 +15,7 @@ const tempFolders = fileURLToPath(new URL("./test/lib/temp-folder.ts", import.me
 const alias = { "raft-ts": raftSource };
 const tags = [
   ...Object.entries(LATER_TAGS).map(([name, description]) => ({ name, description })),
-  { name: LONG_TAG, description: "left to the release check", ...(!IS_LONG && { skip: true }) },
+  { name: LONG_TAG, description: "left to the release check" },
 ];
 
 const BUILT = ["**/node_modules/**", "**/dist/**"];

@@ -24,7 +24,8 @@ export const IS_LONG: boolean = process.env["SKEP_TEST_LONG"] === "1";
 export const LONG_TAG = "long";
 
 /** `test("…", LONG, …)` or `describe("…", LONG, …)`. Such tests run only if `IS_LONG`. */
-export const LONG: LaterOptions = { tags: LONG_TAG };
+// A `skip` in the tag's definition would not do: `test.skipIf(false)` overrides it.
+export const LONG: LaterOptions = { tags: LONG_TAG, ...(!IS_LONG && { skip: true }) };
 
 /** For a table of cases, of which CI keeps some. */
 export function longIf(isLong: boolean | undefined): LaterOptions {
