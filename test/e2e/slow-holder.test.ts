@@ -16,6 +16,8 @@ test.skipIf(unavailable(...HOSTS_NEED))(
     const [manager, worker] = hosts.nodes;
     buildTestImages(manager.engineAddress);
     await hosts.init();
+    // No task waits for a manager that is down, which by default is after three seconds.
+    await manager.dockerOk("swarm", "update", "--dispatcher-heartbeat", "60s");
     const flags = [
       "--detach",
       "--name",
