@@ -91,13 +91,14 @@ describe.skipIf(unavailable("chromium"))("a choice of commands", () => {
       await expectChoice(page.locator(".volumes"));
     });
 
-    test("is one paragraph with whole commands from a leader of 0.4.0", async () => {
+    test("is one paragraph with whole commands if the advice has only a text", async () => {
       const { text, command } = lost.problem.next;
       server.stage("lost-node", { next: { text, command } });
       const card = page.locator("[data-problem]");
       await card.getByRole("button", { name: "Copy the command" }).waitFor();
       expect(await card.locator("code").allInnerTexts()).toEqual([
         ...lost.problem.next.alternatives.slice(0, 2).map((one) => one.command),
+        "skep node replace host-c USER@HOST",
         "skep volume ls",
       ]);
       expect(await brokenWords(card)).toEqual([]);
