@@ -210,8 +210,9 @@ describe.skipIf(skipped).each(RELEASES)("a cluster of version %s", (release) => 
       );
       const [failed] = await tasksIn("failed", "outside");
       const mount = "type=bind,source=/srv/app,target=/srv/app,readonly";
+      // The reading roles see this error, and may see no argument of a command.
       expect(failed?.Status.Err).toContain(
-        `does not see the machine's /srv/app/run: add --mount ${mount}`,
+        `does not see the machine's [hidden]: add --mount ${mount}`,
       );
       await manager.dockerOk("service", "update", ...QUIET, "--mount-add", mount, "outside");
       await tasksIn("running", "outside");
