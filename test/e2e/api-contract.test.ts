@@ -44,6 +44,7 @@ const NOT_REACHED = {
   "a lost node or cluster": ["POST /recovery/nodes", "POST /raft/resume"],
   "a network of its own": ["POST /http/addresses", "DELETE /http/addresses/{id}"],
   "a site on an edge": ["POST /http/claims/drop"],
+  "a stack with a site and a backup": ["POST /stacks/{id}/previews", "DELETE /previews/{id}"],
   "a CI system": ["POST /access/oidc"],
 };
 
@@ -366,6 +367,23 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
       await get(path);
     for (const path of [`/ui/tokens/${ID}`, "/access/logins/jane", "/access/port"])
       await remove(path);
+  });
+
+  test("the settings of previews", async () => {
+    await cluster.first.api("/secrets/create", {
+      method: "POST",
+      body: {
+        Name: "visitors",
+        Data: btoa("ann:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ="),
+      },
+    });
+    await post("/stacks/shop/preview-settings", {
+      Domain: "pr.example.com",
+      AuthSecret: "visitors",
+      ACME: true,
+    });
+    await get("/previews");
+    await remove("/stacks/shop/preview-settings");
   });
 
   test("removals", async () => {

@@ -111,15 +111,19 @@ async function requireReturn(daemon: Daemon, before: Use): Promise<number> {
 /** Makes each call undisturbed, which must work. Returns the time that each has taken. */
 async function rehearseAll(stage: Stage, calls: readonly Call[]): Promise<Map<Call, number>> {
   const [times, wrong] = [new Map<Call, number>(), []];
-  await inTurns(
+  const rehearseOne = async (call: Call): Promise<void> => {
+    const { head, usualMs } = await rehearse(stage, call);
+    times.set(call, usualMs);
+    if (!(call.isRefused ? /^HTTP\/1.1 [45]/ : /^HTTP\/1.1 [12]/).test(head))
+      wrong.push(`${textOf(call)}: ${head.replace(/\r\n.*?\r\n\r\n/s, " ").slice(0, 300)}`);
+  };
+  // A manager keeps only a few plans open at a time.
+  const { alone = [], together = [] } = Object.groupBy(
     calls.filter(({ isUnfinished }) => !isUnfinished),
-    async (call) => {
-      const { head, usualMs } = await rehearse(stage, call);
-      times.set(call, usualMs);
-      if (!(call.isRefused ? /^HTTP\/1.1 [45]/ : /^HTTP\/1.1 [12]/).test(head))
-        wrong.push(`${textOf(call)}: ${head.replace(/\r\n.*?\r\n\r\n/s, " ").slice(0, 300)}`);
-    },
+    ({ path }) => (/\/(plans|why)\b/.test(path) ? "alone" : "together"),
   );
+  await inTurns(together, rehearseOne);
+  for (const call of alone) await rehearseOne(call);
   assert(wrong.length === 0, `these calls need another example in calls.ts:\n${wrong.join("\n")}`);
   return times;
 }

@@ -130,6 +130,7 @@ export class Stage {
     const on = (Source: string) => ({ Mounts: [{ Type: "volume", Source, Target: "/data" }] });
     await create("keep", KEEP, this.#isWhole ? { Labels } : {}, on("data"));
     if (this.#isWhole) await create("move", KEEP, {}, on("moved"));
+    await this.manager.skepOk("settings", "set", "http-access-log", "on");
     const login = ["--role", "deploy", "--stack", "team", "-o", join(this.hosts.folder, "login")];
     await this.manager.skepOk("access", "create", "talk", ...login);
   }
