@@ -72,9 +72,11 @@ export class Given {
   readonly byHand: Mark[] = [];
   readonly #handedOver = new Set<Mark>();
 
-  /** Those that exist, without the runs. */
+  /** Those that exist, without the runs. They are sorted, so that no choice depends on their ids. */
   get present(): readonly (Service & { readonly spec: ServiceSpec })[] {
-    return [...this.services.values()].filter(({ spec, isRun }) => spec && !isRun);
+    return [...this.services.values()]
+      .filter(({ spec, isRun }) => spec && !isRun)
+      .sort((a, b) => a.spec.Name.localeCompare(b.spec.Name));
   }
 
   /** The first stack that mounts a name has the volume. */

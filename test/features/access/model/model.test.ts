@@ -33,7 +33,7 @@ test.each([
   ],
   [
     "a login writes to the volume of a task that has just started",
-    "root seal 5930 1.5, joan edit 7162 0.5, joan exec 2348 8",
+    "root seal 5930 1.5, joan edit 1 0.5, joan exec 6 8",
     /^joan\$ skep exec store_web +# on host-.$/m,
   ],
   [
