@@ -104,6 +104,7 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
     const containers = () => Promise.all(servers.machines.map(containersOn));
     const before = await containers();
     expect(before.join("\n").match(/\/shop\./g)).toHaveLength(4);
+    expect(before.join("\n").match(/\/pg_(db|etcd)\./g)).toHaveLength(6);
     const { answers, failures } = await tenants.writeDuring(() => visitor.during(loads, change));
     console.log(`${answers} requests were answered, and ${failures.length} failed`);
     expect(failures).toEqual([]);
@@ -186,6 +187,8 @@ describe.skipIf(isMissing)("skep upgrade", { ...LONG, timeout: 1_500_000 }, () =
 
   test("the release runs a database with backups, and a team's stack", () =>
     tenants.deploy(d, released));
+
+  test("the release runs its PostgreSQL stack", () => tenants.deployReplicated());
 
   test("rolls a package that does not start back, and touches no other node", async () => {
     const own = servers.laptop.variables["SKEP_PACKAGE"];

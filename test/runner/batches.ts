@@ -25,7 +25,8 @@ export interface Batch {
 export type Lane = Iterable<Batch>;
 
 /** These install packages, so they need the machine's network. */
-const DOWNLOADS = /^test\/e2e\/(package(-from-git)?|tutorial|hoster|private)\.test\.ts$/;
+const DOWNLOADS =
+  /^test\/e2e\/(package(-from-git)?|tutorial|hoster|private|setup-upgrade)\.test\.ts$/;
 /** These try one program or a browser, and start no cluster. */
 const LIGHT = /^test\/(conformance|page)\//;
 

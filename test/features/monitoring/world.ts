@@ -6,11 +6,10 @@ import { join } from "node:path";
 import { inspect } from "node:util";
 import { type CommandResult, runCommand } from "../../lib/cluster.ts";
 import { WELL_BUT_FOR_BACKUPS } from "../../lib/headline.ts";
-import { outputOf } from "../../lib/hosts/lan.ts";
 import type { Machine, Machines } from "../../lib/hosts/machines.ts";
 import { eventually } from "../../lib/wait.ts";
 import type { Run } from "../../programs/program.ts";
-import { copyProject, loadBaseImage } from "../postgres-ha/stack.ts";
+import { buildImageOn, copyProject } from "../postgres-ha/stack.ts";
 import { startServers } from "../setup/operator.ts";
 import { loadMonitoringImages, PROJECT } from "./images.ts";
 import { type Alarm, SENDERS, type Sender, Webhook } from "./webhook.ts";
@@ -117,25 +116,9 @@ export class World {
     return this.#up(folder, []);
   }
 
-  /** To copy an image of this size between the machines takes minutes, so each builds its own. */
   async deployDatabase(): Promise<CommandResult> {
     const project = copyProject(this.servers.folder, "pg");
-    const build = [
-      "docker",
-      "-H",
-      "unix:///run/docker.sock",
-      "build",
-      "-t",
-      "pg-postgres",
-      project,
-    ];
-    await Promise.all(
-      this.managers.map(async (one) => {
-        await loadBaseImage([one]);
-        const [command, ...args] = [...one.enter, ...build];
-        outputOf(one.name, build, await runCommand(command, args, { timeoutMs: LONG_MS }));
-      }),
-    );
+    await buildImageOn(this.managers, project);
     return this.#up(project, [], "--no-build");
   }
 

@@ -19,6 +19,7 @@ import { runCommand } from "../../lib/cluster.ts";
 import { aptRepository, aptSources, serveRepositories } from "../../lib/hosts/apt-repository.ts";
 import { BUILD_TIMEOUT_MS, type DebianRelease, debianRoot } from "../../lib/hosts/debian.ts";
 import { outputOf } from "../../lib/hosts/lan.ts";
+import type { Machine } from "../../lib/hosts/machines.ts";
 import type { Hosts } from "../../lib/hosts.ts";
 
 export const PROJECT = fileURLToPath(
@@ -107,6 +108,19 @@ interface WithEngine {
  */
 export function loadBaseImage(hosts: readonly WithEngine[]): Promise<void> {
   return load(hosts, BASE_SYSTEM, PACK_INSTALLED);
+}
+
+/** To copy an image of this size between machines takes minutes, so each builds its own. */
+export async function buildImageOn(machines: readonly Machine[], project: string): Promise<void> {
+  const build = ["docker", "-H", "unix:///run/docker.sock", "build", "-t", "pg-postgres", project];
+  await Promise.all(
+    machines.map(async (machine) => {
+      await loadBaseImage([machine]);
+      const [command, ...args] = [...machine.enter, ...build];
+      const built = await runCommand(command, args, { timeoutMs: BUILD_TIMEOUT_MS });
+      outputOf(machine.name, build, built);
+    }),
+  );
 }
 
 /** Gives the first host a base image without the packages. Its real apt gets them from the router. */

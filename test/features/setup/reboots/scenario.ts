@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
-import { type CommandResult, runCommand } from "../../../lib/cluster.ts";
+import type { CommandResult } from "../../../lib/cluster.ts";
 import { commandPid } from "../../../lib/command-pid.ts";
 import { aptSources } from "../../../lib/hosts/apt-repository.ts";
 import { debianRoot } from "../../../lib/hosts/debian.ts";
@@ -14,7 +14,7 @@ import type { Machine, Machines } from "../../../lib/hosts/machines.ts";
 import { flag } from "../../../lib/options.ts";
 import { eventually } from "../../../lib/wait.ts";
 import { declare, type Run } from "../../../programs/program.ts";
-import { copyProject, loadBaseImage, SECRETS } from "../../postgres-ha/stack.ts";
+import { buildImageOn, copyProject, SECRETS } from "../../postgres-ha/stack.ts";
 import { loadPostgresImage } from "../../volumes/entrusted/postgres-image.ts";
 import { startServers } from "../operator.ts";
 import { Client } from "./clients.ts";
@@ -189,26 +189,11 @@ async function startCluster(run: Run, isSingle: boolean): Promise<Machines> {
   }
   machines[1].write("/run/reboot-required", "");
   run.note("the machines are up");
-  // To copy an image of this size between the machines takes minutes, so each builds its own.
   const project = copyProject(folder, "pg");
-  const build = async (one: Machine): Promise<void> => {
-    await loadBaseImage([one]);
-    const [command, ...args] = [
-      ...one.enter,
-      "docker",
-      "-H",
-      "unix:///run/docker.sock",
-      "build",
-      "--tag",
-      "pg-postgres",
-      project,
-    ];
-    outputOf(one.name, ["docker build"], await runCommand(command, args, { timeoutMs: WAIT_MS }));
-  };
   await Promise.all([
     laptop.runOk("skep", "setup", "--yes", ...machines.map(({ login }) => login)),
     loadPostgresImage(machines),
-    isSingle || Promise.all(machines.map(build)),
+    isSingle || buildImageOn(machines, project),
   ]);
   run.note("the cluster is set up");
   const up = (at: string, ...flags: string[]): Promise<string> =>
