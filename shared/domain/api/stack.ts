@@ -57,7 +57,7 @@ export interface StackDeploy {
   readonly Orphans?: readonly string[];
   /** Values of the header `X-Registry-Auth`, by the service's name. Others keep what they have. */
   readonly RegistryAuth?: Readonly<Record<string, string>>;
-  /** Answers as a deploy would, and changes nothing. */
+  /** Answers as a deploy would, and changes nothing. What needs a yes is a warning, unless the query has `guard=refuse`. */
   readonly Check?: boolean;
   /** No job runs again for a service that `Spec` lacks. */
   readonly IsPart?: boolean;
