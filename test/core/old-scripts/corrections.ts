@@ -7,6 +7,8 @@ export interface Correction {
   readonly command: string;
   /** The release's result, and today's. */
   readonly results: readonly [before: string, now: string];
+  /** The difference is a fault with any other CLI. */
+  readonly onlyWith?: "old-cli";
   readonly reason: string;
 }
 
@@ -26,4 +28,12 @@ export const CORRECTIONS: readonly Correction[] = [
     results: ["exit 0", "exit 1"],
     reason: "a script is refused a restart that loses the anonymous volumes of several replicas",
   },
+  ...["skep down --volumes --yes", "PASSWORD=one skep down --volumes --yes"].map(
+    (command): Correction => ({
+      command,
+      results: ["exit 0", "exit 1"],
+      onlyWith: "old-cli",
+      reason: "the release's CLI can't confirm the deletion of an only copy",
+    }),
+  ),
 ];

@@ -78,15 +78,24 @@ function checkRelease(played: Played, mode: Mode, run: Run): void {
 }
 
 /** Returns the corrections that explain a difference. Every other difference is a fault. */
-function compare(release: Played, today: Played, where: string, run: Run): readonly Correction[] {
+function compare(
+  release: Played,
+  today: Played,
+  side: string,
+  mode: Mode,
+  run: Run,
+): readonly Correction[] {
   return [...release].flatMap(([script, outcomes]) =>
     stepsOf(script).flatMap(({ command }, at) => {
       const [before, now] = [outcomes[at], today.get(script)?.[at]];
       const results = [before?.result ?? "no end", now?.result ?? "no end"];
       if (results[0] === results[1]) return [];
-      const difference = `${script}.sh, ${where}: ${results.join(" became ")}: ${command}`;
+      const difference = `${script}.sh, ${side}, ${mode}: ${results.join(" became ")}: ${command}`;
       const known = CORRECTIONS.find(
-        (one) => one.command === command && one.results.join() === results.join(),
+        (one) =>
+          one.command === command &&
+          one.results.join() === results.join() &&
+          (one.onlyWith ?? side) === side,
       );
       if (known) run.note(`${difference}\n  corrected: ${known.reason}`);
       else run.fault(`${difference}\n--- before\n${before?.output}\n--- now\n${now?.output}`);
@@ -128,8 +137,8 @@ export const program = declare({
     const met = MODES.flatMap((mode, at) => {
       checkRelease(release[at], mode, run);
       return [
-        ...compare(release[at], today[at], `today, ${mode}`, run),
-        ...compare(release[at], oldCli[at], `old-cli, ${mode}`, run),
+        ...compare(release[at], today[at], "today", mode, run),
+        ...compare(release[at], oldCli[at], "old-cli", mode, run),
       ];
     });
     if (scripts.length < SCRIPTS.length) return;
