@@ -58,11 +58,17 @@ export class DeclaredVolumes {
   }
 
   /** Returns undefined if there is no such image. The pull outlasts the caller, for a later question. */
-  async filesAt(image: string, path: string, pull: Pull): Promise<Files | undefined> {
+  async filesAt(
+    image: string,
+    path: string,
+    pull: Pull,
+    caller: AbortSignal,
+  ): Promise<Files | undefined> {
     const signal = AbortSignal.timeout(PULL_TIMEOUT_MS);
     const isHere = (await this.#inEngine(image, signal)) !== undefined;
     const name = isHere ? image : await this.#pull(image, pull, signal);
-    if (name === undefined || this.#engine === undefined) return undefined;
+    // Each question that a long pull has outlasted would create a container now.
+    if (name === undefined || this.#engine === undefined || caller.aborted) return undefined;
     return readFilesAt(this.#engine.client, name, path, signal);
   }
 

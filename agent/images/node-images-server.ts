@@ -43,7 +43,7 @@ const ANSWERS: ReadonlyMap<string, Answer> = new Map<string, Answer>([
     async (images, query, request, signal) => {
       const { document } = await readDocument(request);
       const { path = "/", credentials = "", volume } = conform(document, FILES_QUESTION, "");
-      const files = await images.declared.filesAt(nameOf(query), path, { credentials });
+      const files = await images.declared.filesAt(nameOf(query), path, { credentials }, signal);
       if (files === undefined || volume === undefined) return files && digestOf(files);
       if (!isVolumeName(volume)) refuse("volume", `${show(volume)}: expected a volume's name`);
       return images.declared.recognize(volume, files, signal);

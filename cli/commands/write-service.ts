@@ -48,7 +48,7 @@ export async function writeService(
       query: { ...query, ...guard, [RESOLVE_IMAGE]: resolves ? "always" : "never" },
       body,
       headers,
-      ...(resolves && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
+      ...(image !== undefined && { timeoutMs: NEW_IMAGE_TIMEOUT_MS }),
     });
     return withImageProgress(context, resolves && !quiet ? [image] : [], sent);
   });

@@ -91,11 +91,11 @@ export function createService(
   const asked = { service: write.service, stored: undefined, isRollback: false, now };
   tx.create("service", { ...admitted(tx, asked, features), specSince: tx.index });
   keepRevision(tx, askedBy(write.revision, client));
+  const read = readImageVolumes(tx, undefined, find(tx, "service", id), { ...context, request });
   const hidden = guardHiddenFiles(tx, renewal.comparisons, { ...context, request });
   const isUnasked = followsTagUnasked(spec) && !context.isImport;
   const doubts = isUnasked ? movedSinceRemovalDoubts(tx, find(tx, "service", id), context) : [];
   const moved = passGuard(doubts, context.guard);
-  const read = readImageVolumes(tx, undefined, find(tx, "service", id), { ...context, request });
   return [...warnings, ...moved, ...hidden, ...settleMounts(tx, id, undefined, context, read)];
 }
 
@@ -162,8 +162,9 @@ export function updateService(
   const next = admitted(tx, change, features);
   tx.update("service", { ...next, ...decidedOn(tx, service, request.versionIndex) });
   keepRevision(tx, askedBy(write.revision, request.client));
-  const hidden = guardHiddenFiles(tx, renewal.comparisons, asking);
+  // The comparison of the images' files needs the pull that this waits for.
   const read = rollback ? [] : readImageVolumes(tx, service, next, asking);
+  const hidden = guardHiddenFiles(tx, renewal.comparisons, asking);
   return [...warnings, ...hidden, ...settleMounts(tx, service.id, service, context, read)];
 }
 

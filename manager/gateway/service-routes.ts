@@ -10,6 +10,7 @@ import {
   strictBooleanOf,
   versionOf,
 } from "../../shared/node/docker-query.ts";
+import { isBecause } from "../../shared/util/error-reason.ts";
 import { ClusterError } from "../../shared/util/errors.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { lookUp, lookUpNewestTask, lookUpNode, lookUpTask } from "../api/lookup.ts";
@@ -81,8 +82,23 @@ function registryAuthOf(request: ApiRequest): Uint8Array {
   return new Uint8Array(bytes);
 }
 
+/** The leader waits 8 s for the pull in each attempt, so these take ten minutes. */
+const MAX_PULL_ATTEMPTS = 75;
+
+/** Repeats a write while it needs an image that a node is pulling. Such a write has stored nothing. */
+async function writeAfterPull<R>(send: () => Promise<R>): Promise<R> {
+  for (let attempt = 1; attempt < MAX_PULL_ATTEMPTS; attempt++) {
+    try {
+      return await write(send());
+    } catch (error) {
+      if (!isBecause(error, "pull-under-way")) throw error;
+    }
+  }
+  return write(send());
+}
+
 const createService: Handler = async (request, ports) => {
-  const result = await write(
+  const result = await writeAfterPull(() =>
     ports.control.create(
       {
         kind: "service",
@@ -109,7 +125,7 @@ const updateService: Handler = async (request, ports) => {
     refuse("registryAuthFrom", `${from.slice(0, 40)}: expected spec or previous-spec`);
   }
   const service = await read(ports, request.signal, (tx) => lookUp(tx, "service", idOf(request)));
-  const { warnings } = await write(
+  const { warnings } = await writeAfterPull(() =>
     ports.control.update(
       updateRequest({
         kind: "service",

@@ -1,6 +1,7 @@
 /** Asks the nodes what a client's write must know about images and containers. */
 
 import { doubtFor, type Guard, passGuard } from "../../shared/domain/api/guard.ts";
+import { hostnameOf } from "../../shared/domain/nodes/hostname.ts";
 import { isUnreachable } from "../../shared/domain/nodes/node-absence.ts";
 import type { Service } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
@@ -14,6 +15,7 @@ import {
 } from "../../shared/domain/volumes/image-volumes.ts";
 import { mountsOf } from "../../shared/domain/volumes/kept-mounts.ts";
 import { cached } from "../../shared/util/cached.ts";
+import { refuse } from "../../shared/util/document.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { AskFirst } from "../api/action.ts";
 import { deepEqual } from "../orchestrator/dirty.ts";
@@ -83,7 +85,7 @@ export function withLatestVolumes(
 /**
  * Reads the `VOLUME` paths of the image that wrote the service's data and of its next one, so that
  * the check of mounts sees a `VOLUME` that has moved. Only if the earlier image has one, the node
- * pulls the next.
+ * pulls the next. A pull that outlasts the request refuses it, and its route then sends it again.
  */
 export function readImageVolumes(
   tx: ReadTx,
@@ -108,14 +110,21 @@ export function readImageVolumes(
     const earlier = await pathsOf(record.image);
     if (!earlier?.length) return [];
     const place = { image, path: record.target, login: after.registryAuth };
-    const paths =
-      (await pathsOf(image)) ??
-      (await containers.filesOf(place, node.id, signal).then(() => pathsOf(image)));
+    const present = await pathsOf(image);
+    const isLate = !present && (await containers.filesOf(place, node.id, signal)) === "late";
+    const paths = present ?? (await pathsOf(image));
+    if (paths === undefined) return isLate ? "late" : [];
     const read = [{ image: record.image, paths: earlier }];
-    return paths === undefined ? [] : [...read, { image, paths }];
+    return [...read, { image, paths }];
   };
   const key = JSON.stringify([record.image, image]);
-  return answersTo(asking, new Map([[key, ask]])).get(key) ?? [];
+  const read = answersTo(asking, new Map([[key, ask]])).get(key) ?? [];
+  if (read !== "late") return read;
+  if (asking.guard === "accept") return [];
+  const text =
+    `nothing was changed: ${hostnameOf(node)} is still pulling ${image}, so Skep can't tell yet ` +
+    `whether that image finds the data of ${after.spec.Name}. Try again when the node has the image`;
+  return refuse("", text, "FAILED_PRECONDITION", { kind: "pull-under-way" });
 }
 
 /**

@@ -23,6 +23,8 @@ const VALUES = {
   /** A deploy was resolved without the present variables of its stack. */
   "stale-variables": [],
   "too-large": [],
+  /** A node must have the new image before the change can be checked, and is still pulling it. */
+  "pull-under-way": [],
 
   /** The server has no such path. */
   "no-route": [],

@@ -125,7 +125,7 @@ export class DataCluster extends VolumeCluster {
     const now = (): number => this.clock.now();
     const more = { consensus: this.#consensus, features: FEATURES, views: new DutyViews(), now };
     const common = { ...ports, ...more };
-    more.views.publish(CONTAINERS, containersOf(this.hosts), signal);
+    more.views.publish(CONTAINERS, containersOf(this), signal);
     if (this.#judgesProblems) this.#startProblems(common, signal);
     const telemetry = { recordUsage: () => {}, recordHealth: () => {} };
     this.#dispatcher = new Dispatcher({ ...common, telemetry });

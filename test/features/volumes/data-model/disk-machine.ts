@@ -52,6 +52,8 @@ export class DiskMachine extends VolumeMachine {
   volumesOfImage: (image: string) => readonly string[] = () => [];
   /** Returns what an image has at its `VOLUME`. */
   filesOfImage: (image: string) => "none" | { readonly digest: string } = () => "none";
+  /** The images that the engine is still pulling for a question of the leader. */
+  readonly pulling = new Set<string>();
   /** The names of the volumes that the engine has made for each container. */
   readonly #anonymous = new Map<TaskId, readonly string[]>();
   readonly #folders = new Map<string, Folder>();

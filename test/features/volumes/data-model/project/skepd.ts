@@ -2,6 +2,7 @@
 import { ServiceVolumes } from "../../../../../agent/images/service-volumes-driver.ts";
 import { EXIT, RefusalError } from "../../../../../cli/base/exit.ts";
 import type { CallOptions } from "../../../../../cli/connection/api-client.ts";
+import { PULL_TIMEOUT_MS } from "../../../../../manager/image-volumes/containers-driver.ts";
 import { SKEPD } from "../../../../../shared/domain/api/api-caller.ts";
 import type { SeenVolumes, StackDeploy } from "../../../../../shared/domain/api/stack.ts";
 import type { ServiceSpec } from "../../../../../shared/domain/spec.ts";
@@ -13,6 +14,7 @@ import {
 } from "../../../../../shared/domain/volumes/image-volumes.ts";
 import { NODE_CALLS, NODES_PATH } from "../../../../../shared/features/migration/api.ts";
 import { lookAtPath } from "../../../../../shared/node/look-at-path.ts";
+import { sleep } from "../../../../../shared/node/sleep.ts";
 import { silentLogger } from "../../../../../shared/util/logger.ts";
 import type { DataCluster } from "../data-cluster.ts";
 import type { Host } from "../host.ts";
@@ -94,16 +96,23 @@ export class Skepd {
 }
 
 /** Stands in for the leader's streams to the nodes. */
-export function containersOf(hosts: readonly Host[]) {
+export function containersOf({ hosts, clock }: DataCluster) {
+  const machineOf = (nodeId: string) => hosts.find((one) => one.nodeId === nodeId)?.machine;
   return {
     async volumesOf({ id, nodeId }) {
       const { machine } = reached(hosts.find((one) => one.nodeId === nodeId));
       return anonymousVolumesIn(machine.containers.get(id)?.mounts.map(toMountPoint));
     },
-    filesOf: async ({ image }, nodeId) =>
-      hosts.find((one) => one.nodeId === nodeId)?.machine.filesOfImage(image) ?? "none",
+    async filesOf({ image }, nodeId) {
+      const machine = machineOf(nodeId);
+      if (machine?.pulling.has(image)) await sleep(clock, PULL_TIMEOUT_MS);
+      return machine?.pulling.has(image) ? "late" : (machine?.filesOfImage(image) ?? "none");
+    },
     recognize: async () => false,
-    pathsOf: async (image: string) => volumesOfImage(image),
+    async pathsOf(image: string, nodeId) {
+      if (machineOf(nodeId)?.pulling.has(image)) throw new Error(`it lacks the image ${image}`);
+      return volumesOfImage(image);
+    },
   };
 }
 
