@@ -33,6 +33,8 @@ import {
   readSigningRequest,
   readValidity,
   spkiOf,
+  type Validity,
+  validityAsWritten,
   writeCertificate,
   writeSigningRequest,
 } from "./x509.ts";
@@ -128,7 +130,9 @@ export async function issueCertificate(request: IssueRequest): Promise<string> {
     names: certificateNames(nodeId, role),
     keyId: keyIdOf(spki),
   };
-  return `${await writeCertificate(content, issuerOf(root))}${root.chainPem ?? ""}`;
+  const certPem = `${await writeCertificate(content, issuerOf(root))}${root.chainPem ?? ""}`;
+  knownLife(certPem, () => validityAsWritten(content));
+  return certPem;
 }
 
 /** While many nodes join, reading their root again would cost more than signing with it. */
@@ -177,16 +181,20 @@ export interface CertificateLife {
   readonly notAfterMs: Instant;
 }
 
-/** Reading a certificate takes a millisecond, and each join asks for those of all managers. */
+/** Reading a certificate takes a millisecond, and the leader asks for those of all nodes. */
 const lives = new Map<string, CertificateLife>();
-const MAX_LIVES = 1_000;
+const MAX_LIVES = 20_000;
 
 /** Of a certificate that was checked before. Undefined without one, as for a simulated node. */
 export function lifeOf(certPem: string | undefined): CertificateLife | undefined {
   if (certPem === undefined || !certPem.includes("BEGIN CERTIFICATE")) return undefined;
+  return knownLife(certPem, () => readValidity(certPem));
+}
+
+function knownLife(certPem: string, read: () => Validity): CertificateLife {
   if (lives.size >= MAX_LIVES) lives.clear();
   return cached(lives, certPem, () => {
-    const { notBeforeMs, notAfterMs, issuedMs } = readValidity(certPem);
+    const { notBeforeMs, notAfterMs, issuedMs } = read();
     return { issuedMs: issuedMs ?? Math.min(notBeforeMs + BACKDATE_MS, notAfterMs), notAfterMs };
   });
 }

@@ -15,6 +15,7 @@ import {
   readSigningRequest,
   readValidity,
   spkiOf,
+  validityAsWritten,
   writeCertificate,
   writeSigningRequest,
 } from "./x509.ts";
@@ -71,6 +72,35 @@ test("OpenSSL reads names, addresses and dates on both sides of 2050 as written"
   );
   expect(certificate.verify(certificate.publicKey)).toBe(true);
   expect(readFields(pem)).toEqual({ ...content, issuer: subject });
+});
+
+test("knows a certificate's times without reading it", async () => {
+  const times = { notBeforeMs: 1_999, issuedMs: 1_800_000_000_500, notAfterMs: 2_600_000_000_999 };
+  const pem = await writeCertificate({ ...times, subject, spki, keyUsage: 1 }, { subject, key });
+  expect(validityAsWritten(times)).toEqual(readValidity(pem));
+});
+
+test("gives each certificate its own path length, uses and purposes", async () => {
+  for (const [pathLength, keyUsage, purpose, id] of [
+    [0, KEY_USAGE.keyCertSign, "server", "1.3.6.1.5.5.7.3.1"],
+    [1, KEY_USAGE.cRLSign, "client", "1.3.6.1.5.5.7.3.2"],
+    [undefined, KEY_USAGE.digitalSignature, "server", "1.3.6.1.5.5.7.3.1"],
+  ]) {
+    const content = { subject, spki, notBeforeMs: 0, notAfterMs: 0, pathLength, keyUsage };
+    const pem = await writeCertificate({ ...content, purposes: [purpose] }, { subject, key });
+    expect(readFields(pem)).toMatchObject({ pathLength, keyUsage });
+    expect(new X509Certificate(pem).keyUsage).toEqual([id]);
+  }
+});
+
+test("refuses a signing request that is not strict DER", async () => {
+  const der = derOf(await writeSigningRequest(subject, key));
+  const content = der.subarray(3);
+  const trailing = Buffer.concat([der, Buffer.of(0)]);
+  const indefinite = Buffer.concat([Buffer.of(0x30, 0x80), content, Buffer.of(0, 0)]);
+  const padded = Buffer.concat([Buffer.of(0x30, 0x82, 0, content.length), content]);
+  for (const bytes of [trailing, indefinite, padded])
+    expect(() => readSigningRequest(pemOf(bytes))).toThrow();
 });
 
 test("OpenSSL verifies a signing request", needing("openssl"), async () => {

@@ -16,6 +16,7 @@ import { Attributes, CertificationRequest, CertificationRequestInfo } from "@pec
 import * as ecc from "@peculiar/asn1-ecc";
 import { AsnConvert, AsnProp, AsnPropTypes, OctetString } from "@peculiar/asn1-schema";
 import * as asn from "@peculiar/asn1-x509";
+import { cached } from "../util/cached.ts";
 import type { Instant } from "../util/clock.ts";
 import { ClusterError } from "../util/errors.ts";
 import { formatIp, parseIp } from "../util/ip.ts";
@@ -35,7 +36,8 @@ const EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
 const RSA_WITH_SHA256 = { algorithm: "1.2.840.113549.1.1.11", parameters: null };
 const REQUEST_LABEL = "CERTIFICATE REQUEST";
 /** Anyone may send a request. A node's has 200 bytes, in fewer than 30 elements. */
-const REQUEST_LIMITS = { berOptions: { maxContentLength: 8_192, maxNodes: 500 } };
+const REQUEST_LIMITS = { maxContentLength: 8_192, maxNodes: 500 };
+const ONLY_DER = { encodingRules: "DER", requireFullInput: true } as const;
 
 /** By a key's curve or type. Operators' roots may use any of them. */
 const SIGNATURES: ReadonlyMap<string, Signature> = new Map([
@@ -52,8 +54,8 @@ const NODE_KEYS = [
 ];
 
 /**
- * A certificate's signed part, in which the names and the key stay DER. Decoding and encoding a
- * rare name changes it, and a certificate must repeat its issuer's name exactly.
+ * A certificate's signed part as it is read, in which the names and the key stay DER. Decoding and
+ * encoding a rare name changes it, and a certificate must repeat its issuer's name exactly.
  */
 type Body = Omit<asn.TBSCertificate, DerField> & Record<DerField, ArrayBuffer>;
 type DerField = (typeof DER_FIELDS)[number];
@@ -71,6 +73,15 @@ function keyOnCurve(namedCurve: string): asn.AlgorithmIdentifier {
 
 function derOf(value: object): Buffer {
   return Buffer.from(AsnConvert.serialize(value));
+}
+
+/**
+ * Stands for a value that is encoded already, so that the library only copies its bytes. The library
+ * takes an object with `toASN` and `fromASN` in the place of any value.
+ */
+function verbatim<Value>(data: Buffer): Value {
+  const block = { toBER: (_: boolean, out: { write(bytes: Buffer): void }) => out.write(data) };
+  return { toASN: () => block, fromASN: undefined } as Value;
 }
 
 /** The curve of an elliptic key, else the key's type. */
@@ -138,23 +149,36 @@ export async function writeCertificate(
 ): Promise<string> {
   const signatureAlgorithm = signatureOf(issuer.key).id;
   const [notBefore, notAfter] = [dateOf(content.notBeforeMs), dateOf(content.notAfterMs)];
-  const tbsCertificate = Object.assign(new CertificateBody(), {
-    version: asn.Version.v3,
-    serialNumber: newSerial(),
-    signature: signatureAlgorithm,
-    issuer: issuer.subject,
-    validity: new asn.Validity({ notBefore, notAfter }),
-    subject: content.subject,
-    subjectPublicKeyInfo: content.spki,
-    extensions: extensionsOf(content, issuer),
+  const body = derOf(
+    new asn.TBSCertificate({
+      version: asn.Version.v3,
+      serialNumber: newSerial(),
+      signature: signatureAlgorithm,
+      issuer: verbatim(issuer.subject),
+      validity: new asn.Validity({ notBefore, notAfter }),
+      subject: verbatim(content.subject),
+      subjectPublicKeyInfo: verbatim(content.spki),
+      extensions: extensionsOf(content, issuer),
+    }),
+  );
+  const certificate = new asn.Certificate({
+    tbsCertificate: verbatim(body),
+    signatureAlgorithm,
+    signatureValue: await signatureFor(body, issuer.key),
   });
-  const signatureValue = await signatureFor(tbsCertificate, issuer.key);
-  const certificate = new Certificate({ tbsCertificate, signatureAlgorithm, signatureValue });
   return toPem("CERTIFICATE", derOf(certificate));
 }
 
 function extension(extnID: string, value: object, critical = false): asn.Extension {
   return new asn.Extension({ extnID, critical, extnValue: new OctetString(derOf(value)) });
+}
+
+/** The extensions that many certificates share. Encoding takes longer than signing. */
+const commonExtensions = new Map<string, Buffer>();
+
+function commonExtension(extnID: string, value: object, critical = false): asn.Extension {
+  const encode = (): Buffer => derOf(extension(extnID, value, critical));
+  return verbatim(cached(commonExtensions, `${extnID} ${JSON.stringify(value)}`, encode));
 }
 
 function extensionsOf(content: CertificateContent, issuer: Issuer): asn.Extensions {
@@ -164,10 +188,10 @@ function extensionsOf(content: CertificateContent, issuer: Issuer): asn.Extensio
   const uses = purposes?.map((purpose) => PURPOSES[purpose]);
   const authority = issuer.keyId && { keyIdentifier: new asn.KeyIdentifier(issuer.keyId) };
   const extensions = [
-    extension(asn.id_ce_basicConstraints, new asn.BasicConstraints(ca), true),
-    extension(asn.id_ce_keyUsage, new asn.KeyUsage(keyUsage), true),
+    commonExtension(asn.id_ce_basicConstraints, new asn.BasicConstraints(ca), true),
+    commonExtension(asn.id_ce_keyUsage, new asn.KeyUsage(keyUsage), true),
     period && extension(asn.id_ce_privateKeyUsagePeriod, new asn.PrivateKeyUsagePeriod(period)),
-    uses && extension(asn.id_ce_extKeyUsage, new asn.ExtendedKeyUsage(uses)),
+    uses && commonExtension(asn.id_ce_extKeyUsage, new asn.ExtendedKeyUsage(uses)),
     names && alternativeNames(names),
     onlyDomains && extension(asn.id_ce_nameConstraints, nameConstraints(onlyDomains), true),
     keyId && extension(asn.id_ce_subjectKeyIdentifier, new asn.SubjectKeyIdentifier(keyId)),
@@ -225,7 +249,7 @@ export async function writeSigningRequest(
   const request = new CertificationRequest({
     certificationRequestInfo,
     signatureAlgorithm: signatureOf(key).id,
-    signature: await signatureFor(certificationRequestInfo, key),
+    signature: await signatureFor(derOf(certificationRequestInfo), key),
   });
   return toPem(REQUEST_LABEL, derOf(request));
 }
@@ -236,9 +260,8 @@ export async function writeSigningRequest(
  */
 export function readSigningRequest(pem: string): Buffer {
   const der = fromPem(REQUEST_LABEL, pem);
-  const request = AsnConvert.parse(der, CertificationRequest, REQUEST_LIMITS);
-  // The parser also takes BER, wrong lengths and bytes after the end.
-  if (!derOf(request).equals(der)) throw new RangeError("expected a request in DER");
+  const berOptions = { ...REQUEST_LIMITS, ...ONLY_DER };
+  const request = AsnConvert.parse(der, CertificationRequest, { berOptions });
   const { subjectPKInfo } = request.certificationRequestInfo;
   const key = nodeKeyOf(subjectPKInfo);
   const kind = [...SIGNATURES.values()].find(({ id }) => id.isEqual(request.signatureAlgorithm));
@@ -268,8 +291,8 @@ function nodeKeyOf(spki: asn.SubjectPublicKeyInfo): KeyObject {
 }
 
 /** Signs on a thread of the pool, because a large RSA key takes 10 ms. */
-async function signatureFor(body: object, key: KeyObject): Promise<ArrayBuffer> {
-  return Uint8Array.from(await promisify(sign)(signatureOf(key).hash, derOf(body), key)).buffer;
+async function signatureFor(body: Buffer, key: KeyObject): Promise<ArrayBuffer> {
+  return Uint8Array.from(await promisify(sign)(signatureOf(key).hash, body, key)).buffer;
 }
 
 function signatureOf(key: KeyObject): Signature {
@@ -303,7 +326,16 @@ export function readFields(pem: string): CertificateFields {
   };
 }
 
-type Validity = Pick<CertificateContent, "notBeforeMs" | "notAfterMs" | "issuedMs">;
+export type Validity = Pick<CertificateContent, "notBeforeMs" | "notAfterMs" | "issuedMs">;
+
+/** Returns what `readValidity` will find in a certificate that is written with these times. */
+export function validityAsWritten({ notBeforeMs, notAfterMs, issuedMs }: Validity): Validity {
+  return {
+    notBeforeMs: dateOf(notBeforeMs).getTime(),
+    notAfterMs: dateOf(notAfterMs).getTime(),
+    issuedMs: issuedMs === undefined ? undefined : dateOf(issuedMs).getTime(),
+  };
+}
 
 /**
  * Reads when the first certificate of a PEM text is valid, without OpenSSL, which would decode its
