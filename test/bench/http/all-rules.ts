@@ -25,12 +25,11 @@ function update(host: Host, routes: string, flags: readonly string[]): Promise<s
   return host.dockerOk(...command, `--label-add=skep.http=${routes}`, ...flags, "bench");
 }
 
-export async function removeRules(host: Host, name: string): Promise<void> {
-  await update(
-    host,
-    `${name}:8080`,
-    Object.keys(LABELS).map((label) => `--label-add=${label}=off`),
-  );
+/** The last release has no value `off`, and ends a rule with its label. */
+export async function removeRules(host: Host, name: string, isRelease: boolean): Promise<void> {
+  const ending = (label: string) =>
+    isRelease ? `--label-rm=${label}` : `--label-add=${label}=off`;
+  await update(host, `${name}:8080`, Object.keys(LABELS).map(ending));
   await host.skepOk("http", "trust", "--none");
 }
 
