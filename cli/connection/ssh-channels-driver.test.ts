@@ -50,6 +50,43 @@ test("more connections than there are spare channels all get their own answers",
   expect(answers.map((answer) => answer.split(" ")[1])).toEqual(requests);
 });
 
+const PING = "HEAD /_ping HTTP/1.1\r\nHost: docker\r\n\r\n";
+
+async function ask(docker, request) {
+  docker.write(request);
+  return String((await once(docker, "data"))[0]);
+}
+
+test("only docker's first ping reaches skepd, and other requests follow a ping", async () => {
+  const [pong, asked] = ["HTTP/1.1 200 OK\r\nApi-Version: 1.55\r\n\r\n", []];
+  const { front } = await serve((channel) =>
+    channel.on("data", (data) => {
+      asked.push(String(data));
+      channel.write(String(data) === PING ? pong : "x".repeat(pong.length));
+    }),
+  );
+  for (const path of ["/version", "/info"]) {
+    const docker = connect(front);
+    expect(await ask(docker, PING)).toBe(pong);
+    expect(await ask(docker, `GET ${path}`)).toMatch(/^x+$/);
+    docker.destroy();
+  }
+  expect(await text(connect(front).end(PING))).toBe(pong);
+  expect(asked).toEqual([PING, "GET /version", "GET /info"]);
+});
+
+test("a failed ping is not repeated", async () => {
+  const answers = ["HTTP/1.1 503 Service Unavailable\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n"];
+  const { front } = await serve((channel, number) =>
+    channel.on("data", () => channel.write(answers[number - 1])),
+  );
+  for (const answer of answers) {
+    const docker = connect(front);
+    expect(await ask(docker, PING)).toBe(answer);
+    docker.destroy();
+  }
+});
+
 test("Ctrl-C ends an upload that the engine does not read", async () => {
   const { front, interrupt, channels } = await serve(() => {});
   const docker = connect(front);

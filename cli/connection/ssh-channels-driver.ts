@@ -7,6 +7,7 @@ import { existsSync, watch } from "node:fs";
 import { connect, createServer, type Socket } from "node:net";
 import { basename, dirname, join } from "node:path";
 import { joinStreams } from "../../shared/node/join-streams.ts";
+import { DockerPings } from "./docker-pings-driver.ts";
 
 /** A shared connection or a forwarding that works says something within this time. */
 export const ANSWER_MS = 5_000;
@@ -62,13 +63,18 @@ export class SpareChannels {
     interrupt.addEventListener("abort", () => {
       for (const channel of used) channel.destroy();
     });
-    const server = createServer({ allowHalfOpen: true }, (client) => {
+    const forward = (client: Socket): Socket => {
       const channel = this.take() ?? connect(path);
       channel.allowHalfOpen = true;
       used.add(channel.once("close", () => used.delete(channel)));
-      joinStreams(client.unref(), channel.unref());
+      joinStreams(client, channel.unref());
       this.#fill(path, DOCKER_SPARES);
-    });
+      return channel;
+    };
+    const pings = new DockerPings();
+    const server = createServer({ allowHalfOpen: true }, (client) =>
+      pings.serve(client.unref(), () => forward(client)),
+    );
     await once(server.listen(front).unref(), "listening");
     return front;
   }

@@ -78,11 +78,13 @@ export interface Comparison {
 /** Each function ends one hold, or does other work that the deploy need not wait for. */
 export type Holds = (() => Promise<unknown>)[];
 
-/**
- * With the containerd image store, attestations give each build another id, and every deploy would
- * replace the tasks.
- */
-const VARIABLES = { BUILDX_NO_DEFAULT_ATTESTATIONS: "1" };
+const VARIABLES = {
+  // With the containerd image store, attestations give each build another id, and every deploy would
+  // replace the tasks.
+  BUILDX_NO_DEFAULT_ATTESTATIONS: "1",
+  // buildx would fetch the build's provenance, in four round trips, for a file that Compose deletes.
+  BUILDX_METADATA_PROVENANCE: "disabled",
+};
 
 const OUT_OF_MEMORY =
   "the manager ran out of memory during the build, and its kernel kills a build before any task. " +
