@@ -12,6 +12,7 @@ import {
 } from "../../shared/domain/specs/protections.ts";
 import { databasePortDoubts } from "./database-ports.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
+import { protectNewSocket } from "./new-socket.ts";
 import { protectPorts } from "./ports.ts";
 import { lostRuleDoubts } from "./rules.ts";
 import { protectSocket } from "./socket.ts";
@@ -27,7 +28,7 @@ export interface Protected {
 
 /**
  * For a client's own spec.
- * @param isImport true for a service from a Swarm, which publishes its ports already
+ * @param isImport true for a service from a Swarm, which has its ports and mounts already
  */
 export function protectSpec(
   earlier: Earlier,
@@ -36,14 +37,17 @@ export function protectSpec(
   guard: Guard | undefined,
   isImport = false,
 ): Protected {
-  const ports = protectPorts(earlier, given, stored?.spec ?? {}, guard);
+  const before = stored?.spec ?? {};
+  const ports = protectPorts(earlier, given, before, guard);
+  const socket = protectNewSocket(ports.spec, isImport ? given : before, guard);
   const doubts = [
     ...lostRuleDoubts(earlier, given, stored, guard),
     ...(ports.doubts.length > 0 || isImport
       ? ports.doubts
-      : databasePortDoubts(earlier, ports.spec, stored?.spec ?? {}, guard)),
+      : databasePortDoubts(earlier, ports.spec, before, guard)),
+    ...socket.doubts,
   ];
-  return { spec: withoutEnded(ports.spec), doubts, notes: ports.notes };
+  return { spec: withoutEnded(socket.spec), doubts, notes: ports.notes };
 }
 
 /**

@@ -79,7 +79,8 @@ describe.skipIf(isLeftOut)("task sockets", { ...LONG, timeout: 240_000 }, () => 
     "on %s both kinds of socket outlast skepd",
     async (_engine, at) => {
       const host = hosts.node(at);
-      await create(`full-${at}`, host, ...bind(SOCKET, `${SOCKET},readonly`));
+      const flags = ["--label", "skep.api=full", ...bind(SOCKET, `${SOCKET},readonly`)];
+      await create(`full-${at}`, host, ...flags);
       await create(`read-${at}`, host, ...READ);
       const [full, read] = [await socketOf(`full-${at}`), await socketOf(`read-${at}`)];
       for (const end of [undefined, "stop", "crash"] as const) {

@@ -90,7 +90,9 @@ export const READ_ONLY_SOCKET: Sequences = {
         "on-manager": reading(on(1)),
         "on-worker": reading(on(2)),
       };
-      await ok(stage.skepIn(stage.project("tools", { services }), "up", "--detach"));
+      const folder = stage.project("tools", { services });
+      assert.match(await refused(stage.skepIn(folder, "up")), /skep\.api=monitor/);
+      await ok(stage.skepIn(folder, "up", "--detach", "--yes"));
       await eventually("all tasks run", START_MS, async () => {
         const replicas = await manager.dockerOk("service", "ls", "--format", "{{.Replicas}}");
         return replicas.split("\n").sort().join() === "1/1,1/1,1/1,1/1,3/3";
@@ -122,7 +124,7 @@ export const READ_ONLY_SOCKET: Sequences = {
     async play(stage) {
       await loadProgramImage([stage.host(2)], CLIENT_IMAGE, ["docker"]);
       const folder = stage.project("tools", { services: { web: WEB, client: reading(on(2)) } });
-      await ok(stage.skepIn(folder, "up"));
+      await ok(stage.skepIn(folder, "up", "--yes"));
       await checkClient(stage, "tools_client", stage.host(2));
       const docker = (...words: string[]) => stage.manager.dockerOk(...words);
       const file = `--compose-file=${folder}/compose.yaml`;
@@ -144,7 +146,7 @@ export const READ_ONLY_SOCKET: Sequences = {
       assert.match(await refused(stage.skepIn(folder, "up")), /Upgrade all managers/);
 
       await stage.upgrade(stage.manager);
-      await ok(stage.skepIn(folder, "up", "--detach"));
+      await ok(stage.skepIn(folder, "up", "--detach", "--yes"));
       await eventually("the task waits for the upgrade", SOON_MS, async () =>
         (await ok(stage.skep("service", "ps", "--no-trunc", "tools_new"))).includes("too old"),
       );

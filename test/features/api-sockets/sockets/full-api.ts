@@ -60,6 +60,7 @@ export function fullApi(site: Site): void {
         "lasting",
         ...on(manager),
         "--read-only",
+        "--label=skep.api=full",
         ...bind(`${SOCKET},ro`),
         CLIENT_IMAGE,
       );

@@ -116,7 +116,7 @@ export function programs(site: Site): void {
 
     test("work on the manager", { ...LONG, timeout: TEST_MS }, async () => {
       const group = await site.manager.runOk("stat", "-L", "-c", "%g", "/var/run/docker.sock");
-      await discovers(site.manager, "", group);
+      await discovers(site.manager, "skep.api: monitor", group);
     });
 
     test.skipIf(ON_SWARM)(
