@@ -14,6 +14,7 @@ import { checkLabels, conform, refuse } from "../../shared/util/document.ts";
 import type { NodeId } from "../../shared/util/ids.ts";
 import { DAY_MS } from "../../shared/util/time-units.ts";
 import { parseSwitch } from "../../shared/util/typed-text.ts";
+import { hasWriter } from "../orchestrator/failover.ts";
 import type { RaftMember } from "../raft/consensus.ts";
 import { checkMayManage } from "../store/managers-level.ts";
 import { onlyCluster } from "../store/the-cluster.ts";
@@ -124,7 +125,7 @@ export function removeNode(
     const message = `node ${id} is not down and can't be removed`;
     refuse("", message, "FAILED_PRECONDITION", { kind: "node-not-down", node: id });
   }
-  if (!force && isAnswering(node)) {
+  if (!force && isAnswering(node) && hasWriter(tx, node)) {
     const ahead = `${SILENCE_IT} and wait 10 s. If you have stopped its containers, add --force`;
     refuse("", `${answeringText(node)}. ${ahead}`, "FAILED_PRECONDITION");
   }

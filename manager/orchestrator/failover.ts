@@ -21,10 +21,10 @@ import { taskError, withError } from "../../shared/domain/task-reasons/words.ts"
 import { isOnNode, isWanted } from "../../shared/domain/task-state.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { Instant } from "../../shared/util/clock.ts";
-import type { NodeId } from "../../shared/util/ids.ts";
+import { type NodeId, specRevisionId } from "../../shared/util/ids.ts";
 import { shellWord } from "../../shared/util/plain-text.ts";
 import { isScheduled } from "../features/cron/labels.ts";
-import type { FrozenTx } from "../store/types.ts";
+import type { FrozenTx, ReadTx } from "../store/types.ts";
 import { mayWriteTwice, SILENCE_IT } from "../volumes/sole-writers.ts";
 import { type TieFacts, tieFactsOf, waitsForData } from "../volumes/ties.ts";
 import { FAILOVER_LABEL } from "./labels.ts";
@@ -72,6 +72,13 @@ export function failoverMsOf(spec: ServiceSpec, node: Node | undefined): number 
 export function writesData({ TaskTemplate: template }: ServiceSpec): boolean {
   const mounts = template?.ContainerSpec?.Mounts ?? [];
   return mounts.some(({ Type, ReadOnly }) => Type !== "tmpfs" && ReadOnly !== true);
+}
+
+export function hasWriter(tx: ReadTx, { id }: Node): boolean {
+  return tx.by("task", "node", id).some((task) => {
+    const revision = tx.get("specRevision", specRevisionId(task.serviceId, task.specVersion));
+    return isOnNode(task) && writesData(revision?.spec ?? {});
+  });
 }
 
 /** Whether the task was told to run, and its node is down and may come back with it. */

@@ -13,3 +13,9 @@ export function sitesIn(tx: Pick<ReadTx, "by">): readonly Service[] {
 export function edgesIn(tx: Pick<ReadTx, "all">): readonly Node[] {
   return [...tx.all("node")].filter(isEdge);
 }
+
+/** Returns the edges if there are sites and all edges are down, and else none. */
+export function lostEdgesIn(tx: Pick<ReadTx, "all" | "by">): readonly Node[] {
+  const edges = sitesIn(tx).length > 0 ? edgesIn(tx) : [];
+  return edges.every(({ status }) => status.state === "down") ? edges : [];
+}

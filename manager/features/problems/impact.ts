@@ -198,7 +198,7 @@ function impactOf(scene: ImpactScene, finding: Finding, more: readonly CheckedSe
     ...recoveries(outages),
     ...say(upSites, "is still up", "are still up"),
   ].join(". ");
-  const outlook = finding.outlook ?? outlookOf(finding, services, prospects);
+  const outlook = finding.outlook ?? outlookOf(finding, services, prospects, failing.length > 0);
   if (summary === "") return { outlook };
   const isInTitle = !OF_NODES.includes(kind) && unreachable.length === 0 && !services.some(isSite);
   return {
@@ -283,13 +283,15 @@ function prospectOf(
   return isReplaced ? "start" : "place";
 }
 
+/** @param failsVisitors true if a site is down although its tasks run */
 function outlookOf(
   { kind, needsAction, isExpected, nodes }: Finding,
   services: readonly Service[],
   prospects: ReadonlyMap<Prospect, readonly CheckedService[]>,
+  failsVisitors: boolean,
 ): string {
   if (isExpected) return PLANNED;
-  if (kind === "lost-node" && nodes.length > 0) return lostNodeOutlook(prospects);
+  if (kind === "lost-node" && nodes.length > 0) return lostNodeOutlook(prospects, failsVisitors);
   if (kind === "lost-node") return "Skep starts what it can, and reports it if a start is stuck.";
   if (needsAction || LASTING.includes(kind)) return "This lasts until you act.";
   if (RESTARTED.includes(kind))
@@ -299,8 +301,11 @@ function outlookOf(
   return "Unless the cause is temporary, you need to act.";
 }
 
-function lostNodeOutlook(prospects: ReadonlyMap<Prospect, readonly CheckedService[]>): string {
-  if (prospects.size === 0)
+function lostNodeOutlook(
+  prospects: ReadonlyMap<Prospect, readonly CheckedService[]>,
+  failsVisitors: boolean,
+): string {
+  if (prospects.size === 0 && !failsVisitors)
     return "No service is down because of this now. Bring the machine back, or replace it.";
   const sentences = Object.entries(PROSPECTS).flatMap(([prospect, text]) => {
     const own = prospects.get(prospect as Prospect);
@@ -310,6 +315,7 @@ function lostNodeOutlook(prospects: ReadonlyMap<Prospect, readonly CheckedServic
     (one) => prospects.get(one) ?? [],
   );
   const some = prospects.has("restore") ? ` for ${namesIn(stuck)}` : "";
+  if (failsVisitors) return [...sentences, "You need to act."].join(" ");
   const need = stuck.length > 0 ? `You need to act${some}.` : "You need to act only if that fails.";
   return [...sentences, need].join(" ");
 }

@@ -1,17 +1,18 @@
 /**
- * The leader's duty: it has the nodes probe each silent machine whose tasks write data, and stores
- * whether that machine still answers. When it no longer does, its node counts as down from then on.
+ * The leader's duty: it has the nodes probe each silent machine whose tasks write data, or whose
+ * proxy may be the last to serve the sites. It stores whether that machine still answers.
+ * When it no longer does, its node counts as down from then on.
  */
 
 import { absenceOf, isAnswering, withWitness } from "../../../shared/domain/nodes/node-absence.ts";
 import { withState } from "../../../shared/domain/nodes/node-reason.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
-import { isOnNode } from "../../../shared/domain/task-state.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
-import { type NodeId, specRevisionId } from "../../../shared/util/ids.ts";
+import type { NodeId } from "../../../shared/util/ids.ts";
 import type { ActingPorts } from "../../api/feature.ts";
-import { writesData } from "../../orchestrator/failover.ts";
+import { hasWriter } from "../../orchestrator/failover.ts";
 import { runDuty } from "../../store/duty.ts";
+import { lostEdgesIn } from "../../store/sites.ts";
 import type { ReadTx, WriteTx } from "../../store/types.ts";
 import { updateInParts } from "../../store/update-in-parts.ts";
 import { Probes, type ProbeTopic } from "./probes.ts";
@@ -50,7 +51,10 @@ export function startMachineWatch(
     },
     plan: (tx) => {
       const nodes = [...silent].flatMap((id) => tx.get("node", id) ?? []);
-      const verdicts = nodes.flatMap((node) => verdictOn(tx, probes, node, clock.now()) ?? []);
+      const edges = nodes.length > 0 ? lostEdgesIn(tx).map(({ id }) => id) : [];
+      const verdicts = nodes
+        .filter((node) => isAnswering(node) || edges.includes(node.id) || hasWriter(tx, node))
+        .flatMap((node) => verdictOn(tx, probes, node, clock.now()) ?? []);
       probes.send();
       return verdicts;
     },
@@ -65,18 +69,10 @@ export function startMachineWatch(
 
 /** Returns undefined if the store says the right thing already. */
 function verdictOn(tx: ReadTx, probes: Probes, node: Node, now: Instant): Verdict | undefined {
-  if (!isAnswering(node) && !hasWriter(tx, node)) return undefined;
   const { reachedBy, answersDueMs } = probes.reachOf(tx, node, now);
   const [witness] = reachedBy;
   if (witness !== undefined) return isAnswering(node) ? undefined : { node, witness };
   return isAnswering(node) && answersDueMs <= now ? { node, witness } : undefined;
-}
-
-function hasWriter(tx: ReadTx, { id }: Node): boolean {
-  return tx.by("task", "node", id).some((task) => {
-    const revision = tx.get("specRevision", specRevisionId(task.serviceId, task.specVersion));
-    return isOnNode(task) && writesData(revision?.spec ?? {});
-  });
 }
 
 function write(tx: WriteTx, { node: seen, witness }: Verdict, now: Instant): void {

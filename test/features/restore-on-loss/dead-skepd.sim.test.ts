@@ -177,3 +177,61 @@ test("the status names skepd, and offers to give data up only once the machine i
   ]);
   expect(await advice()).toContain("volume forget");
 });
+
+describe("a site without data, whose only edge is host-b", () => {
+  /** The site's label comes last, because this cluster has no ingress network for new tasks. */
+  async function startSite(node: string): Promise<void> {
+    await skep(`service rm ${SERVICE}`);
+    await skep("node update --label-add skep.edge=off host-a");
+    await skep("node update --label-add skep.edge=on host-b");
+    await create("app", `--constraint node.hostname==${node}`);
+    await cluster.run(8);
+    await cluster.store.update((tx) => {
+      const [app] = tx.by("service", "name", "app");
+      tx.update("service", { ...app, spec: { ...app.spec, Labels: { "skep.http": "a.test:80" } } });
+    });
+    await cluster.run(2);
+  }
+  const lostNode = () => cluster.problems.list().problems.find(({ kind }) => kind === "lost-node");
+  const verdict = () => cluster.problems.verdicts().find(({ name }) => name === "app").state;
+
+  test.each([
+    ["host-b", "degraded"],
+    ["host-c", "well"],
+  ])("with its task on %s, is down only once the edge's machine is off", async (node, state) => {
+    await startSite(node);
+    await killSkepd();
+    await cluster.run(60);
+    expect(lostNode()).toMatchObject({
+      title: "skepd on host-b does not answer",
+      severity: "warning",
+    });
+    expect([lostNode().impact.summary, verdict()]).toEqual([undefined, state]);
+
+    await b.powerOff();
+    await cluster.run(25);
+    expect(lostNode()).toMatchObject({
+      severity: "critical",
+      impact: { summary: "a.test is down", outlook: expect.stringMatching(/You need to act\.$/) },
+    });
+    expect(verdict()).toBe("down");
+  });
+
+  test("is down with a drained edge too, until another node is an edge", async () => {
+    await startSite("host-c");
+    await cluster.setAvailability(b.nodeId, "drain");
+    await b.powerOff();
+    await cluster.run(25);
+    expect([lostNode()?.severity, verdict()]).toEqual(["critical", "down"]);
+    await skep("node update --label-add skep.edge=on host-c");
+    await cluster.run(8);
+    expect([lostNode(), verdict()]).toEqual([undefined, "well"]);
+  });
+
+  test("does not keep skep node rm from removing the edge", async () => {
+    await startSite("host-b");
+    await killSkepd();
+    await cluster.run(20);
+    await skep("node rm host-b");
+  });
+});

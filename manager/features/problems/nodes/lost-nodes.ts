@@ -2,6 +2,7 @@
 
 import { onSystem } from "../../../../shared/domain/advice.ts";
 import { labelOf } from "../../../../shared/domain/labels/label-values.ts";
+import { EDGE_LABEL } from "../../../../shared/domain/nodes/edge-nodes.ts";
 import { hostnameOf } from "../../../../shared/domain/nodes/hostname.ts";
 import {
   absenceOf,
@@ -25,6 +26,7 @@ import {
 } from "../../../checks/finding.ts";
 import { namesOf, sentence } from "../../../checks/wording.ts";
 import type { RaftMember } from "../../../raft/consensus.ts";
+import { lostEdgesIn, sitesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../../volumes/advice.ts";
@@ -58,12 +60,15 @@ export function lostNodeFindings(
   members: readonly RaftMember[],
 ): readonly Finding[] {
   const harming = verdicts.filter(({ lostTo }) => lostTo.size > 0);
+  const downNodes = [...down].flatMap((id) => scene.tx.get("node", id) ?? []);
+  const edges = downNodes.length > 0 ? lostEdgesIn(scene.tx) : [];
+  const isLastEdge = (node: Node): boolean => edges.some(({ id }) => id === node.id);
   const isMissed = (node: Node): boolean =>
     !(isRetired(node) || isOldManager(scene.tx, node)) ||
     node.manager !== undefined ||
+    isLastEdge(node) ||
     harming.some(({ lostTo }) => lostTo.has(node.id));
-  const lost = [...down]
-    .flatMap((id) => scene.tx.get("node", id) ?? [])
+  const lost = downNodes
     .filter(isMissed)
     .filter((node) => isListed(scene, node.id))
     .sort((a, b) => downMs(a) - downMs(b) || (a.id < b.id ? -1 : 1));
@@ -86,9 +91,24 @@ export function lostNodeFindings(
   return [...harmed].map(([nodes, hit]) => {
     const short = [...hit].filter(({ shortage }) => shortage !== undefined);
     const waiters = waitersOf(scene.tx, short, verdicts).filter((one) => !hit.has(one));
-    const finding = findingOf(scene, nodes, [...hit], members);
-    return withRestoreOutlooks(scene, withWaiters(finding, waiters));
+    const finding = withWaiters(findingOf(scene, nodes, [...hit], members), waiters);
+    // The proxy of an edge whose machine answers serves on without skepd.
+    const endsSites = nodes.some(isLastEdge) && !edges.some(isAnswering);
+    return withRestoreOutlooks(scene, endsSites ? withLostSites(scene.tx, finding) : finding);
   });
+}
+
+/** Without an edge all sites are down, wherever their tasks run. */
+function withLostSites(tx: ReadTx, finding: Finding): Finding {
+  const sites = sitesIn(tx).map((site) => ({ ...serviceSubject(site), isDown: true }));
+  const others = finding.services.filter(({ id }) => !sites.some((site) => site.id === id));
+  const text = `No edge is left to serve the sites. The label ${EDGE_LABEL}=on makes another node an edge`;
+  return {
+    ...finding,
+    severity: "critical",
+    consequences: [{ text }, ...finding.consequences],
+    services: [...sites, ...others],
+  };
 }
 
 function isListed(scene: Scene, id: NodeId): boolean {
