@@ -75,7 +75,7 @@ export function databasePortDoubts(
       docker:
         `${local}, give the service the label ${labelBinding(spec, "127.0.0.1", mappings)}. ` +
         `For everybody, ${labelBinding(spec, "0.0.0.0", mappings)}. ` +
-        "The docker CLI drops a port's own address, so use --label, or deploy.labels in a stack file",
+        "The docker CLI drops a port's own address, so use --label or --label-add, or deploy.labels in a stack file",
     });
   });
 }

@@ -168,6 +168,14 @@ describe("a database's port", () => {
     },
   );
 
+  test("is named beside another port's doubt, because one yes accepts both", async () => {
+    const { up } = await clientsForTest(PUBLIC);
+    await up([db("127.0.0.1:81:80", "81:80")]);
+    await expect(up([db("", "81:80", "6379:6379")])).rejects.toThrow(
+      /81:80.* would no longer answer only.*the port of Redis/s,
+    );
+  });
+
   test("comes from a Swarm as it is, and then keeps deploying", async () => {
     const { ok, docker, service } = await clientsForTest(PUBLIC);
     const ports = ["6379:6379", "5432:5432"];

@@ -42,9 +42,8 @@ export function protectSpec(
   const socket = protectNewSocket(ports.spec, isImport ? given : before, guard);
   const doubts = [
     ...lostRuleDoubts(earlier, given, stored, guard),
-    ...(ports.doubts.length > 0 || isImport
-      ? ports.doubts
-      : databasePortDoubts(earlier, ports.spec, before, guard)),
+    ...ports.doubts,
+    ...(isImport ? [] : databasePortDoubts(earlier, ports.spec, before, guard)),
     ...socket.doubts,
   ];
   return { spec: withoutEnded(socket.spec), doubts, notes: ports.notes };
