@@ -159,7 +159,13 @@ describe("a guessed name", () => {
     ["skep.bind", "did you mean skep.publish.bind?"],
     ["skep.backup.schedule", "did you mean skep.backup?"],
     ["skep.schedule", "did you mean skep.cron?"],
-    ["skep.http.auth.users", "expected one of skep.http."],
+    ["skep.auth.users", "did you mean skep.http.auth?"],
+    ["skep.cron.schedule", "did you mean skep.cron?"],
+    ["skep.cronjob.schedule", "did you mean skep.cron?"],
+    ["skep.backups.schedule", "expected one of skep.backup,"],
+    ["skep.https.password", "expected one of skep.http,"],
+    ["SKEP_HTTP_AUTH_USERS", "expected one of skep.http,"],
+    ["skep.http.auth.users", "expected one of skep.http,"],
     ["skep.publish.interface", "expected one of skep.publish."],
   ])("%s is refused, on the service and on the container", async (label, advice) => {
     const Labels = { [label]: "x" };
@@ -169,14 +175,20 @@ describe("a guessed name", () => {
     await expect(update(specOf({}, { Labels }))).rejects.toThrow(`ContainerSpec.${message}`);
   });
 
-  test.each(["skep.url", "skep.repository", "skep.note", "basicauth", "caddy.http.basicauth"])(
-    "%s does no harm, and is accepted",
-    async (label) => {
-      await store(specOf({}));
-      await update(specOf({ [label]: "x" }, { Labels: { [label]: "x" } }));
-      expect(stored()?.spec.Labels).toEqual({ [label]: "x" });
-    },
-  );
+  test.each([
+    "skep.url",
+    "skep.repository",
+    "skep.note",
+    "skep.host.role",
+    "skep.cron.owner",
+    "skeptic.auth.users",
+    "basicauth",
+    "caddy.http.basicauth",
+  ])("%s does no harm, and is accepted", async (label) => {
+    await store(specOf({}));
+    await update(specOf({ [label]: "x" }, { Labels: { [label]: "x" } }));
+    expect(stored()?.spec.Labels).toEqual({ [label]: "x" });
+  });
 
   test("that is stored may get another value, and each update names it", async () => {
     await store(specOf({ "skep.http.basicauth": "x" }));

@@ -25,7 +25,7 @@ function needsScheduledJob(spec: ServiceSpec): string | undefined {
 /** The value stays text, because its times depend on the time zone. */
 export const CRON_LABEL: Label<string> = {
   name: "skep.cron",
-  otherWords: ["schedule", "crontab"],
+  otherWords: ["schedule", "crontab", "cronschedule", "cronjob"],
   expected: "a cron expression, like 0 3 * * *",
   examples: ["0 3 * * *", "@daily"],
   parse: (text) => (parseCron(text) === undefined ? undefined : text),

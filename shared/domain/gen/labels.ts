@@ -20,7 +20,7 @@ export const LABELS = {
   backupSshKey: { name: "skep.backup.ssh-key" },
   backupTimezone: { name: "skep.backup.timezone", otherWords: ["backuptz"] },
   copiedFolders: { name: "skep.copied-folders" },
-  cron: { name: "skep.cron", otherWords: ["schedule","crontab"] },
+  cron: { name: "skep.cron", otherWords: ["schedule","crontab","cronschedule","cronjob"] },
   cronOverlap: { name: "skep.cron.overlap" },
   cronTimezone: { name: "skep.cron.timezone", otherWords: ["crontz"] },
   cronWindow: { name: "skep.cron.window" },

@@ -9,9 +9,15 @@ export type KnownLabel = Pick<Label, "name" | "otherWords"> & Partial<Pick<Label
 const ONE_SLIP_FROM = 4;
 /** Only swapped letters: `step.cron` and `keep.volume` are other people's labels. */
 const PREFIX = /^(?:skep|ksep|sekp|skpe)/;
-/** If Skep ignored a guess at one of these labels, it would expose something or lose data. */
-const VITAL_FAMILIES = ["skep.http.", "skep.publish.", "skep.backup."];
-const VITAL_LABELS = ["skep.backup", "skep.cron"];
+/**
+ * If Skep ignored a guess at a label of these families, it would expose something or lose data.
+ * Each has the words that may follow `skep.` in such a guess.
+ */
+const VITAL_FAMILIES: readonly (readonly [family: string, words: readonly string[]])[] = [
+  ["skep.http", ["http", "https"]],
+  ["skep.publish", ["publish"]],
+  ["skep.backup", ["backup", "backups"]],
+];
 
 const nameOf = (label: string): string => lettersOf(label).replace(PREFIX, "");
 
@@ -60,13 +66,21 @@ export function harmfulGuessProblem(
 ): string | undefined {
   const bare = bareLabelName(label);
   if (isKnown(bare, known) || !PREFIX.test(lettersOf(label))) return undefined;
-  const meant = byOtherWord(label, known);
-  const family = VITAL_FAMILIES.find((one) => (meant ?? bare).startsWith(one));
-  if (meant !== undefined && (family !== undefined || VITAL_LABELS.includes(meant)))
-    return `unknown label: did you mean ${meant}?`;
+  const [prefix = "", word = "", ...rest] = bare.split(/[._]/);
+  const isBelowWord = nameOf(prefix) === "" && rest.length > 0;
+  const [family] = VITAL_FAMILIES.find(([, words]) => isBelowWord && words.includes(word)) ?? [];
+  const guessed = [label, ...(isBelowWord && !family ? [`skep.${word}`] : [])];
+  const meant = guessed.map((one) => byOtherWord(one, known)).find(isVital);
+  if (meant !== undefined) return `unknown label: did you mean ${meant}?`;
   if (family === undefined) return undefined;
   const names = known.map(({ name }) => name).filter((name) => name.startsWith(family));
   return `unknown label: expected one of ${names.join(", ")}`;
+}
+
+/** The other words for `skep.http` itself, as in `skep.url`, are likely to be someone's notes. */
+function isVital(name = ""): boolean {
+  if (name === "skep.cron") return true;
+  return name !== "skep.http" && VITAL_FAMILIES.some(([family]) => name.startsWith(family));
 }
 
 export function unknownLabelWarning(label: string, known: readonly KnownLabel[]): string {
