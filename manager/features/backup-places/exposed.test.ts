@@ -3,12 +3,14 @@ import { BACKUP_FOLDERS } from "../../../shared/features/backup-places/folders-t
 import { coverageText } from "../../../shared/features/cluster-backups/coverage.ts";
 import { silentLogger } from "../../../shared/util/logger.ts";
 import {
+  act,
   backUp,
   cluster,
   deploy,
   LABELS,
   setSecret,
   startLeader,
+  succeed,
 } from "../../../test/features/volume-backups/backup-leader.ts";
 import { mounting } from "../../../test/lib/volume-cluster.ts";
 import { DutyViews } from "../../topics/duty-views.ts";
@@ -113,4 +115,26 @@ test("a folder counts while the home reports a share there, also across an elect
   expect(asked()).toContainEqual({ path: "/mnt/c", repositories: [] });
   expect(orders.get(home).has(key)).toBe(false);
   lead.abort();
+});
+
+test("a folder counts as saved if another service backs it up on the same node", async () => {
+  const bind = (Source: string) =>
+    ({ Type: "bind", Source, Target: "/data", BindOptions: { CreateMountpoint: true } }) as const;
+  await setSecret("url", SERVER);
+  const node = await deploy({}, [bind("/srv/app")]);
+  await act("back-up-volume", { Name: "/srv/app" });
+  await succeed();
+  const writer = (name: string, path: string) => {
+    const TaskTemplate = { Placement: { Constraints: [`node.id==${node}`] } };
+    const Labels = { "skep.volume": "shared" };
+    return cluster.create(name, mounting([bind(path)], { Labels, TaskTemplate }));
+  };
+  await writer("cron", "/srv/app");
+  await cluster.run();
+  expect(cluster.nodeOf("cron")).toBe(node);
+  expect(notices()).toEqual([]);
+  // A backup leaves out a file system that is mounted inside its folder.
+  await writer("other", "/srv/app/disk");
+  await cluster.run();
+  expect(notices()).toEqual([expect.stringMatching(/^The folder \/srv\/app\/disk has no backup/)]);
 });

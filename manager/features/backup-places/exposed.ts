@@ -3,6 +3,7 @@
 import { wentToPlace } from "../../../shared/domain/migration/volume-backups.ts";
 import type { BackupSecrets, Service, VolumeHome } from "../../../shared/domain/objects.ts";
 import { isHeldForMigration } from "../../../shared/domain/specs/migration-stage.ts";
+import { shownName } from "../../../shared/domain/volumes/folders.ts";
 import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { needsNoBackup } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { placeHash } from "../../../shared/features/volume-backups/repository.ts";
@@ -62,7 +63,18 @@ export function exposedVolumes(tx: ReadTx, shares: Shares): readonly ExposedVolu
     for (const name of tiedBindsOf(service, ties))
       if (!lacking.has(name)) lacking.set(name, { name, service, lacks: "mount" });
   }
-  return [...lacking.values()].filter((one) => one !== undefined);
+  const saved = new Set([...lacking].flatMap(([name, one]) => (one ? [] : dataKey(tx, name))));
+  return [...lacking.values()]
+    .filter((one) => one !== undefined)
+    .filter(
+      ({ name, lacks }) =>
+        !(lacks === "label" || lacks === "mount") || !saved.has(dataKey(tx, name)),
+    );
+}
+
+/** Each service that writes a folder has its own name for it. All of these have the same key. */
+function dataKey(tx: ReadTx, name: string): string {
+  return `${tx.get("volumeHome", name)?.nodeId} ${shownName(name)}`;
 }
 
 /** Leaves out the folders that volumes bind, because those are backed up by the volumes' names. */

@@ -38,13 +38,18 @@ export function noBackupNotices(tx: ReadTx, exposed: Some): readonly Notice[] {
 
 function titleOf(volumes: Some): string {
   const noun = volumes.every(({ name }) => meansFolder(name)) ? "folder" : "volume";
-  return volumes.length === 1
+  return shownNames(volumes).length === 1
     ? `The ${noun} ${volumeNames(volumes)} has no backup off its machine`
     : `The ${noun}s ${volumeNames(volumes)} have no backup off their machines`;
 }
 
+/** Each service that writes a folder has its own name for it. */
+function shownNames(volumes: Some): readonly string[] {
+  return [...new Set(volumes.map(({ name }) => shownName(name)))];
+}
+
 function volumeNames(volumes: Some): string {
-  return namesOf(volumes.map(({ name }) => shownName(name)));
+  return namesOf(shownNames(volumes));
 }
 
 function serviceNames(volumes: Some): string {
@@ -63,7 +68,8 @@ const STEPS: Readonly<Record<ExposedVolume["lacks"], (volumes: Some, tx: ReadTx)
     return volumes.some(lacksPlace) ? `${step} ${placeStep(volumes, tx)}` : step;
   },
   mount: (volumes) =>
-    `A backup leaves out a plain bind mount. Deploy ${serviceNames(volumes)} with \`skep up\`, or add the mount again with ` +
+    `A backup leaves out a plain bind mount. Deploy ${serviceNames(volumes)} with \`skep up\`, where a mount with type: bind needs ` +
+    "bind.create_host_path: true. Or add the mount again with " +
     "`skep service update --mount-add` and the option bind-create-src. If the data need no backup, set the label skep.backup=none.",
   place: placeStep,
   run(volumes) {

@@ -456,6 +456,16 @@ describe("the headline", () => {
     expect(notices(cluster)).toEqual([expect.stringContaining("Give db the label skep.backup=@")]);
   });
 
+  test("names a folder that two services write only once", async () => {
+    const { cluster, first } = await withData();
+    const Labels = { "skep.volume": "shared" };
+    await cluster.create("cron", mounting([bind()], { ...on(first), Labels }));
+    await cluster.run(3);
+    expect(notices(cluster)).toEqual([
+      expect.stringMatching(/^The folder \/srv\/pg has no backup off .*create_host_path/),
+    ]);
+  });
+
   test("names a volume that binds a folder only once", async () => {
     const { cluster } = await withData({ mount: boundVolume() });
     expect(notices(cluster)).toEqual([expect.stringMatching(/^The volume pg has no backup/)]);
