@@ -53,3 +53,16 @@ test.each([
   const warnings = await store.update((tx) => createNetwork(tx, "n", spec, ["10.0.0.0/16"]));
   expect(warnings).toEqual(parts.map((part) => expect.stringContaining(part)));
 });
+
+test.each([
+  ["enable_icc", true, "different networks"],
+  ["enable_ip_masquerade", false, "internal"],
+])("refuses an overlay that would ignore %s=false", async (option, Internal, advice) => {
+  const { store } = await cluster();
+  const create = (value: string) => {
+    const Options = { [`com.docker.network.bridge.${option}`]: value };
+    return store.update((tx) => createNetwork(tx, "n", { Name: "n", Options, Internal }, []));
+  };
+  await expect(create("false")).rejects.toThrow(new RegExp(`${option}.*${advice}`));
+  await create("true");
+});

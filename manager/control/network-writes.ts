@@ -1,5 +1,6 @@
 /** Creates and removes networks, and allocates subnets in the same transaction. */
 
+import { lostBarrierText } from "../../shared/domain/network/bridge-barriers.ts";
 import { withDefaultEncryption } from "../../shared/domain/network/encrypted.ts";
 import { isNodeLocal } from "../../shared/domain/network/node-local.ts";
 import type { Cluster } from "../../shared/domain/objects.ts";
@@ -55,6 +56,7 @@ export function createNetwork(
     tx.create("network", { id, meta: newMeta(), spec, pendingDelete: false });
     return [];
   }
+  if ((spec.Driver || "overlay") === "overlay") refuseLostBarriers(spec);
   const cluster = onlyCluster(tx);
   const around = aroundNodes(tx);
   const plan = planNetwork(spec, {
@@ -71,6 +73,13 @@ export function createNetwork(
   tx.create("network", { ...network, driverState, ipam, pendingDelete: false });
   const used = [...hostNetworks, ...around.nodeNetworks];
   return [...networkWarnings(spec), ...overlapWarnings(spec, used)];
+}
+
+function refuseLostBarriers({ Options = {}, Internal }: NetworkSpec): void {
+  for (const [name, value] of Object.entries(Options)) {
+    const problem = lostBarrierText(name, value, Internal);
+    if (problem !== undefined) refuse(`Options["${name}"]`, problem);
+  }
 }
 
 /** @param used the machines' networks, routes and name servers (CIDR) */

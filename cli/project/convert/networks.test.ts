@@ -119,3 +119,12 @@ describe("names", () => {
     expect(convertWeb({ networks, scale: 2 }).said).toEqual(saying("^lost .*ipv4_address"));
   });
 });
+
+test.each([
+  [{}, { interal: true }, "refused networks.default.interal: .*did you mean internal"],
+  [{ "read-only": true }, {}, "refused services.web.read-only: .*did you mean read_only"],
+  [{ capdrop: ["ALL"] }, {}, "refused services.web.capdrop: .*did you mean cap_drop"],
+  [{ teleport: true }, {}, "lost services.web.teleport: "],
+])("an unknown field in %j or %j is refused if it is misspelt", (web, network, remark) => {
+  expect(convertWeb(web, { networks: { default: network } }).said).toEqual(saying(`^${remark}`));
+});

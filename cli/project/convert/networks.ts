@@ -1,6 +1,10 @@
 /** Converts networks, a service's place on them, and the names that lead to it. */
 
 import { LABELS } from "../../../shared/domain/gen/labels.ts";
+import {
+  BRIDGE_OPTION_PREFIX,
+  lostBarrierText,
+} from "../../../shared/domain/network/bridge-barriers.ts";
 import { ENCRYPTED_OPTION } from "../../../shared/domain/network/encrypted.ts";
 import { MTU_OPTION } from "../../../shared/domain/network/mtu-option.ts";
 import type {
@@ -28,14 +32,6 @@ import {
 /** Every engine has these networks, and they take no aliases. */
 export const PREDEFINED: readonly string[] = ["host", "none", "bridge"];
 export const PORTS_ADDRESS_OPTION = "com.docker.network.bridge.host_binding_ipv4";
-
-const MASQUERADE_OPTION = "com.docker.network.bridge.enable_ip_masquerade";
-
-/** Options of a bridge that keep packets from going somewhere, and what does that on an overlay. */
-const BARRIERS: Readonly<Record<string, string>> = {
-  "com.docker.network.bridge.enable_icc": "Remove it, and put the services on different networks",
-  [MASQUERADE_OPTION]: "Use internal: true",
-};
 
 /** Returns the file's names of the networks that the service joins. */
 export function networkKeysOf({ network_mode: mode, networks = {} }: Service): readonly string[] {
@@ -86,12 +82,11 @@ function ipv4Of({ enable_ipv4: enabled }: Network, say: Say): true | undefined {
 function overlayOptions(network: Network, say: Say): NetworkSpec["Options"] {
   const { driver, driver_opts = {}, internal } = network;
   const kept = Object.entries(driver_opts).filter(([name, value]) => {
-    const isForBridge = driver === "bridge" || name.startsWith("com.docker.network.bridge.");
+    const isForBridge = driver === "bridge" || name.startsWith(BRIDGE_OPTION_PREFIX);
     if (!isForBridge || name === MTU_OPTION || name === ENCRYPTED_OPTION) return true;
-    const isReplaced = name === MASQUERADE_OPTION && internal === true;
-    const instead = /^(?:0|f|false)$/i.test(value) && !isReplaced ? BARRIERS[name] : undefined;
+    const barrier = lostBarrierText(name, value, internal);
     const why = "the network is an overlay, and this option is a bridge's";
-    if (instead !== undefined) say("refused", ["driver_opts", name], `${why}. ${instead}`);
+    if (barrier !== undefined) say("refused", ["driver_opts", name], barrier);
     else if (name !== PORTS_ADDRESS_OPTION) say("no-effect", ["driver_opts", name], why);
     return false;
   });

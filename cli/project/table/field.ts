@@ -1,4 +1,5 @@
 /** The entries of the table of Compose's fields, and the remarks that follow from the table. */
+import { lettersOf, nearestTo } from "../../../shared/util/spelling.ts";
 import type { Remark } from "../remark.ts";
 
 export type Field =
@@ -45,8 +46,17 @@ export function remarksOn(value: unknown, field: Field, path: Remark["path"] = [
     const known = fields["*"] ?? (Object.hasOwn(fields, name) ? fields[name] : undefined);
     if (known !== undefined) return remarksOn(inner, known, [...path, name]);
     if (name.startsWith("x-") || isUnset(inner)) return [];
-    return [{ verdict: "lost", path: [...path, name], message: UNKNOWN }];
+    return [{ ...remarkOnUnknown(name, fields), path: [...path, name] }];
   });
+}
+
+/** A misspelt field is no field of a later Compose, and may be a protection such as `internal`. */
+function remarkOnUnknown(name: string, fields: Fields): Omit<Remark, "path"> {
+  const known = Object.keys(fields).map((field) => ({ field, name: lettersOf(field) }));
+  const meant = nearestTo(lettersOf(name), known)?.field;
+  return meant === undefined
+    ? { verdict: "lost", message: UNKNOWN }
+    : { verdict: "refused", message: `unknown field: did you mean ${meant}?` };
 }
 
 /** Compose prints some fields that the file does not have. */

@@ -2,6 +2,7 @@
 
 import type { ApiNetwork } from "../../../../shared/domain/api/api-types.ts";
 import { DEFAULT_DATA_PATH } from "../../../../shared/domain/network/beside-swarm.ts";
+import { lostBarrierText } from "../../../../shared/domain/network/bridge-barriers.ts";
 import { SWARM_SUBNETS_LABEL } from "../../../../shared/domain/network/swarm-subnets.ts";
 import type { NetworkSpec } from "../../../../shared/domain/spec.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
@@ -27,7 +28,12 @@ export function isPhysical({ Driver }: ApiNetwork): boolean {
  */
 export function networkSpecOf(network: ApiNetwork, Subnet: string | undefined): NetworkSpec {
   const { Name, Labels = {}, Driver = "overlay", Options: all = {}, ConfigFrom } = network;
-  const { [VNI_OPTION]: _, ...Options } = all;
+  // The Swarm's overlay has ignored a bridge's barrier, which Skep would refuse.
+  const isIgnored = (name: string, value: string): boolean =>
+    Driver === "overlay" && lostBarrierText(name, value, network.Internal) !== undefined;
+  const Options = Object.fromEntries(
+    Object.entries(all).filter(([name, value]) => name !== VNI_OPTION && !isIgnored(name, value)),
+  );
   const kept = isPhysical(network) ? (network.IPAM?.Config ?? []) : [];
   const Config = Subnet === undefined ? kept : [{ Subnet }];
   return {
