@@ -156,4 +156,16 @@ describe.skipIf(unavailable(...HOSTS_NEED))("failing sites", { ...LONG, timeout:
       }
     },
   );
+
+  test("calls the site down when its only edge is off, but not when only skepd is dead", async () => {
+    const stateOfShop = async () =>
+      (await manager.api("/skep/v1/problems")).services.find(({ name }) => name === "shop").state;
+    await shows();
+    await edge.crash();
+    await shows(/^skepd on host-2 does not answer/);
+    expect([(await get()).status, await stateOfShop()]).toEqual([200, "well"]);
+    await edge.powerOff();
+    await shows(/^The node host-2 is down.*No edge is left/);
+    expect(await stateOfShop()).toBe("down");
+  });
 });
