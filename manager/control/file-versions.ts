@@ -8,8 +8,9 @@ import type { Config, Secret } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import type { Instant } from "../../shared/util/clock.ts";
 import type { ConfigId, SecretId } from "../../shared/util/ids.ts";
+import { dataVersionOf, versionsOf } from "../store/data-versions.ts";
 import { newMeta } from "../store/new-meta.ts";
-import type { ReadTx, Tables, WriteTx } from "../store/types.ts";
+import type { ReadTx, WriteTx } from "../store/types.ts";
 
 export type FileKind = "secret" | "config";
 export const FILE_KINDS: readonly FileKind[] = ["secret", "config"];
@@ -48,14 +49,12 @@ export function addVersion(
   forgetVersions(tx, kind, old.spec.Name ?? "");
 }
 
-/** Returns a file's versions, the newest first. */
-export function versionsOf<Kind extends FileKind>(
-  tx: ReadTx,
-  kind: Kind,
-  name: string,
-): readonly Tables[Kind][] {
-  const all = [...tx.all(kind)].filter(({ spec }) => spec.Name === name);
-  return all.sort((a, b) => dataVersionOf(b) - dataVersionOf(a));
+/** Gives the newest version to the services that have gone back from it. */
+export function repeatRollout(tx: WriteTx, kind: FileKind, name: string, now: Instant): void {
+  const [, ...older] = versionsOf(tx, kind, name);
+  if (older.some(({ rolloutAtMs }) => rolloutAtMs !== undefined)) return;
+  const used = older.find(({ id }) => tx.by("service", kind, id).length > 0);
+  if (used !== undefined) tx.update(kind, { ...used, rolloutAtMs: now + ROLLOUT_DELAY_MS });
 }
 
 /** Pairs the id of each older version with this version's id. */
@@ -89,10 +88,6 @@ export function keepVersions(tx: ReadTx, current: ServiceSpec, wanted: ServiceSp
     }),
   );
   return withFiles(wanted, new Map(changes));
-}
-
-export function dataVersionOf({ version = 1 }: Secret | Config): number {
-  return version;
 }
 
 function forgetVersions(tx: WriteTx, kind: FileKind, name: string): void {

@@ -12,6 +12,8 @@ import { sh } from "../../shared/util/command-line.ts";
 import { checkLabels, conform, refuse } from "../../shared/util/document.ts";
 import type { ManagerFeature, SecretWrite } from "../api/feature.ts";
 import type { UpdateRequest } from "../api/requests.ts";
+import { markedAsRotated } from "../protections/rotated-secrets.ts";
+import { versionsOf } from "../store/data-versions.ts";
 import { newMeta } from "../store/new-meta.ts";
 import type { WriteTx } from "../store/types.ts";
 import {
@@ -21,7 +23,7 @@ import {
   type FileKind,
   type NewVersion,
   ROLLOUT_DELAY_MS,
-  versionsOf,
+  repeatRollout,
 } from "./file-versions.ts";
 import { find } from "./find.ts";
 import { refuseInUse } from "./in-use.ts";
@@ -105,6 +107,7 @@ export function updateFile(
   // As in Swarm, an update may omit the data.
   if (data === undefined || Buffer.compare(data, found.data) === 0) {
     tx.update(kind, { ...old, spec: labelled });
+    if (replaceData && data !== undefined) repeatRollout(tx, kind, found.spec.Name ?? "", next.now);
     return;
   }
   if (!takesData) {
@@ -119,7 +122,7 @@ export function updateFile(
   addVersion(
     tx,
     kind,
-    old,
+    kind === "secret" && replaceData ? { ...old, spec: markedAsRotated(old.spec) } : old,
     { spec: labelled, data },
     next,
     replaceData ? ROLLOUT_DELAY_MS : DEPLOY_DELAY_MS,

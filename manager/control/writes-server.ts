@@ -36,6 +36,7 @@ import {
   type UpdateResult,
 } from "../api/requests.ts";
 import { wantedRoot } from "../ca/wanted-root.ts";
+import { deployedSecretDoubts } from "../protections/rotated-secrets.ts";
 import type { Consensus } from "../raft/consensus.ts";
 import type { Store, WriteTx } from "../store/types.ts";
 import type { MemoryOption } from "../task-limit/limit.ts";
@@ -212,7 +213,12 @@ export class LeaderWrites {
         const { kind } = request;
         const file = parseFile(document);
         const next = { id: newId<string>(this.#ports.rng), now: now() };
-        return (tx) => updateFile(tx, kind, request, file, next, this.#ports.features);
+        const isDeployedSecret = kind === "secret" && !request.replaceData;
+        return (tx, { guard }) => {
+          const doubts = isDeployedSecret ? deployedSecretDoubts(tx, file, guard) : [];
+          updateFile(tx, kind, request, file, next, this.#ports.features);
+          return passGuard(doubts, guard);
+        };
       }
       case "volume":
         throw new ClusterError("UNIMPLEMENTED", "cluster volumes are not supported");

@@ -14,6 +14,7 @@ import { databasePortDoubts } from "./database-ports.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
 import { protectNewSocket } from "./new-socket.ts";
 import { protectPorts } from "./ports.ts";
+import { protectSecrets } from "./rotated-secrets.ts";
 import { lostRuleDoubts } from "./rules.ts";
 import { protectSocket } from "./socket.ts";
 
@@ -70,10 +71,11 @@ export function protectRollback(
     ({ name }) =>
       `${spec.Name} keeps its present ${name}, because a rollback opens nothing. To end that protection, set ${name}=${OFF}`,
   );
+  const secrets = protectSecrets(earlier.tx, spec, stored, guard);
   return {
     spec,
-    doubts: lostRuleDoubts(earlier, spec, stored, guard),
-    notes: [...notes, ...socket.notes],
+    doubts: [...lostRuleDoubts(earlier, spec, stored, guard), ...secrets.doubts],
+    notes: [...notes, ...socket.notes, ...secrets.notes],
   };
 }
 

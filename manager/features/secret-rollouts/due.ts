@@ -6,7 +6,6 @@ import type { Instant } from "../../../shared/util/clock.ts";
 import { specRevisionId } from "../../../shared/util/ids.ts";
 import {
   DEPLOY_DELAY_MS,
-  dataVersionOf,
   FILE_KINDS,
   type FileKind,
   fileIds,
@@ -15,6 +14,7 @@ import {
 } from "../../control/file-versions.ts";
 import { rollbackOf } from "../../orchestrator/next-spec.ts";
 import { isOneOffJob } from "../../orchestrator/policy.ts";
+import { dataVersionOf } from "../../store/data-versions.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 /** A file whose newest version has not reached its services. */

@@ -8,7 +8,8 @@ import { specRevisionId } from "../../../shared/util/ids.ts";
 import { renderMeta } from "../../api/json.ts";
 import { lookUp } from "../../api/lookup.ts";
 import { type Handler, idOf, type JsonAnswer, json, type Route, read } from "../../api/route.ts";
-import { dataVersionOf, type FileKind, fileIds, versionsOf } from "../../control/file-versions.ts";
+import { type FileKind, fileIds } from "../../control/file-versions.ts";
+import { dataVersionOf, versionsOf } from "../../store/data-versions.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 /** Lists the versions of a file, newest first, and the services and tasks that use each. */

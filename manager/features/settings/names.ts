@@ -1,7 +1,8 @@
 /** Finds what people call the objects that a spec names by id. */
 import type { StackVersion } from "../../../shared/domain/objects.ts";
 import type { NetworkId } from "../../../shared/util/ids.ts";
-import { dataVersionOf, type FileId, type FileKind } from "../../control/file-versions.ts";
+import type { FileId, FileKind } from "../../control/file-versions.ts";
+import { dataVersionOf } from "../../store/data-versions.ts";
 import type { ReadTx } from "../../store/types.ts";
 
 export interface Names {

@@ -45,9 +45,10 @@ import {
   spares,
 } from "./order.ts";
 import { noteOrigin } from "./origin.ts";
-import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
+import { allOrNothing, raiseDoubt, type StackWrite, specsOf } from "./outcome.ts";
 import { checkStackName, type Deploy, forEachObject, parseDeploy } from "./parse-deploy.ts";
 import { acceptRollbacks, retried, withShortTimeKept } from "./retries.ts";
+import { guardDeployedSecret } from "./rotated-secrets.ts";
 import {
   attemptsOf,
   awaitSteps,
@@ -106,7 +107,11 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
   const removed = deploy.prunes ? removeServices(write, attempts, isPruned) : [];
   deployNetworks(write, deploy, encryption);
   const files = FILE_KINDS.flatMap((kind) =>
-    forEachObject(write, deploy, kind, (one) => ensureFile(write, kind, parseFile(one))),
+    forEachObject(write, deploy, kind, (one) => {
+      const file = parseFile(one);
+      if (kind === "secret") guardDeployedSecret(write, file);
+      return ensureFile(write, kind, file);
+    }),
   );
   const unused = unusedVolumes(tx, write.views, deploy.seen.values());
   const asked = forEachObject(write, deploy, "service", (document, name) =>
@@ -186,11 +191,10 @@ export function sharingOf(
 
 /** A check comes before the build, when the new images may not exist. */
 function guardHiddenFiles(write: StackWrite, deploy: Deploy, all: readonly Comparison[]): void {
-  const { tx, outcome, guard } = write;
+  const { tx, outcome } = write;
   if (deploy.isCheck || outcome.refusals.some(({ IsGuarded }) => !IsGuarded)) return;
   for (const { service: Name, text } of hiddenFiles(tx, all, { ...write, request: deploy })) {
-    if (guard === "accept") outcome.warn("service", Name, [text]);
-    else outcome.refusals.push({ Kind: "service", Name, Message: text, IsGuarded: true });
+    raiseDoubt(write, { Kind: "service", Name, Message: text });
   }
 }
 

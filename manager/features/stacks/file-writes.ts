@@ -5,13 +5,10 @@ import { SECRET_SPEC } from "../../../shared/domain/spec.ts";
 import { differences } from "../../../shared/domain/specs/same-spec.ts";
 import { filesOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { refuse } from "../../../shared/util/document.ts";
-import {
-  dataVersionOf,
-  type FileId,
-  ROLLOUT_DELAY_MS,
-  versionsOf,
-} from "../../control/file-versions.ts";
+import { type FileId, ROLLOUT_DELAY_MS } from "../../control/file-versions.ts";
 import { createFile, type FileSpec, updateFile } from "../../control/file-writes.ts";
+import { withoutRotationMark } from "../../protections/rotated-secrets.ts";
+import { dataVersionOf, versionsOf } from "../../store/data-versions.ts";
 import { membersOf, nameOf, stackOf } from "./members.ts";
 import type { StackWrite } from "./outcome.ts";
 
@@ -24,7 +21,8 @@ export function ensureFile(write: StackWrite, kind: FileKind, file: FileSpec): S
   const [stored] = tx.by(kind, "name", name);
   const hasData = ({ data }: File): boolean => Buffer.compare(data, file.data ?? data) === 0;
   const isSame = (other: File): boolean =>
-    hasData(other) && differences(other.spec, file.spec, SECRET_SPEC).length === 0;
+    hasData(other) &&
+    differences(withoutRotationMark(other.spec), file.spec, SECRET_SPEC).length === 0;
   // New labels alone must not lead to an older version, whose id would replace tasks.
   const versions = stored && (hasData(stored) ? [stored] : versionsOf(tx, kind, nameOf(stored)));
   const known = versions?.find(isSame);
@@ -54,8 +52,9 @@ export function reviveFile({ tx, outcome, now }: StackWrite, file: StackFile): S
   outcome.note(newest.id === id ? "none" : "update", kind, name, id);
   if (newest.id === id) return file;
   const { replacedBy, rolloutAtMs, ...kept } = version;
+  const spec = withoutRotationMark(version.spec);
   tx.update(kind, { ...newest, replacedBy: id, rolloutAtMs: now + ROLLOUT_DELAY_MS });
-  tx.update(kind, { ...kept, version: dataVersionOf(newest) + 1 });
+  tx.update(kind, { ...kept, spec, version: dataVersionOf(newest) + 1 });
   return file;
 }
 

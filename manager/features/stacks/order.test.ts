@@ -137,6 +137,7 @@ describe("a slow deploy and a change of single objects", () => {
   ];
   const post = (path, body) => (shop) => shop.ok("POST", path, body);
   const update = (change) => (shop) => shop.update("shop_web", change);
+  const fix = update((spec) => ({ ...spec, Labels: { ...spec.Labels, fix: "1" } }));
   const stop = post("/skep/v1/stop", { Services: ["shop_web"] });
   const setKey = async (shop) => {
     const { Version } = await shop.ok("GET", "/secrets/shop_key");
@@ -154,11 +155,10 @@ describe("a slow deploy and a change of single objects", () => {
   }
 
   test.each([
-    ["an update", update((spec) => ({ ...spec, Labels: { ...spec.Labels, fix: "1" } }))],
+    ["an update", fix],
     ["a service's rollback", post("/skep/v1/services/shop_web/rollback", { To: 1 })],
     ["docker stack deploy", (shop) => shop.stockDeploy(web(9))],
     ["a service's removal", (shop) => shop.ok("DELETE", "/services/shop_web")],
-    ["a secret's new data", setKey],
     ["a stop", stop],
   ])("does not undo %s, but the next deploy does", async (_, change) => {
     const { shop, slow } = await during(change);
@@ -189,8 +189,13 @@ describe("a slow deploy and a change of single objects", () => {
     expect(shop.envOf("shop_web")).toEqual(["V=3"]);
   });
 
+  test("does not undo a secret's new data", async () => {
+    const { slow } = await during(setKey);
+    await expect(slow(...stack(2))).rejects.toThrow("a change by ada that began later has");
+  });
+
   test("succeeds after a write of Skep's own", async () => {
-    const { shop, slow } = await during(setKey, SKEPD);
+    const { shop, slow } = await during(fix, SKEPD);
     await slow(...stack(3));
     expect(shop.envOf("shop_web")).toEqual(["V=3"]);
   });

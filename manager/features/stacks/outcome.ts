@@ -46,8 +46,11 @@ class Outcome {
     return this.changes.some(({ Action }) => Action !== "none");
   }
 
+  /** A doubt does not count: the checks must go on, because the client accepts all doubts at once. */
   isRefused(kind: StackObjectKind, name: string): boolean {
-    return this.refusals.some(({ Kind, Name }) => Kind === kind && nameKey(Name) === nameKey(name));
+    return this.refusals.some(
+      ({ Kind, Name, IsGuarded }) => !IsGuarded && Kind === kind && nameKey(Name) === nameKey(name),
+    );
   }
 
   note(Action: StackChange["Action"], Kind: StackObjectKind, Name: string, ID: string): void {
@@ -67,6 +70,12 @@ class Outcome {
       Refusals: this.refusals,
     };
   }
+}
+
+/** Refuses the write because of a doubt, or warns if the client has accepted the harm. */
+export function raiseDoubt({ outcome, guard }: StackWrite, doubt: StackRemark): void {
+  if (guard === "accept") outcome.warnings.push(doubt);
+  else outcome.refusals.push({ ...doubt, IsGuarded: true });
 }
 
 /** Returns the specs of these services by their ids, as a client would read them. */

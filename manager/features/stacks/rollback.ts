@@ -55,7 +55,7 @@ import { noteCommand } from "./order.ts";
 import { allOrNothing, type StackWrite, specsOf } from "./outcome.ts";
 import { acceptRollbacks } from "./retries.ts";
 import { chooseTarget, type Target } from "./rollback-target.ts";
-import { guardRotatedSecret } from "./rotated-secrets.ts";
+import { guardRevivedSecret, withRotations } from "./rotated-secrets.ts";
 import {
   attemptsOf,
   awaitSteps,
@@ -113,7 +113,7 @@ function apply(write: StackWrite, given: Arguments): StackRollback {
   const began = Undoes && { Index: 0, Count: 0, ...Undoes.Began };
   if (began) checkUndo(write, history, { Version: Undoes?.Version ?? 0, Began: began });
   const target = chooseTarget(stack, history, To);
-  const { version } = target;
+  const version = began ? withRotations(tx, target.version) : target.version;
   const Variables = restoreVariables(write, history, version, began !== undefined);
   const attempts = attemptsOf(write);
   // No update changes a service's mode, so such a service is made anew.
@@ -189,9 +189,8 @@ function neededFiles({ tx }: StackWrite, version: StackVersion): readonly StackF
  * A site's users stay as they are, so that no rollback gives back a password that was taken away.
  * The site of any version counts, because this rollback or a later one may bring it back.
  */
-function fileAfter(write: StackWrite, history: StackHistory, file: StackFile): StackFile {
+function fileAfter(write: StackWrite, { versions }: StackHistory, file: StackFile): StackFile {
   const { tx } = write;
-  const { versions } = history;
   const { kind, name } = file;
   const [newest] = kind === "secret" ? tx.by(kind, "name", name) : [];
   if (newest === undefined || newest.id === file.id) return reviveFile(write, file);
@@ -199,7 +198,7 @@ function fileAfter(write: StackWrite, history: StackHistory, file: StackFile): S
     sitesWithUsersIn(tx, name).length > 0 ||
     versions.some(({ services }) => services.some(({ spec }) => usersSecretOf(tx, spec) === name));
   if (!isUsers) {
-    guardRotatedSecret(write, history, file);
+    guardRevivedSecret(write, file);
     return reviveFile(write, file);
   }
   write.outcome.warn(kind, name, [

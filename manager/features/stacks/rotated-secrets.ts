@@ -1,31 +1,51 @@
-/** Guards a rollback against data of a secret that somebody has replaced outside a deploy. */
+/** Applies the rule of ../../protections/rotated-secrets.ts to a stack's own secrets. */
 
-import type { StackRemark } from "../../../shared/domain/api/stack.ts";
-import type { StackFile } from "../../../shared/domain/objects.ts";
-import { versionsOf } from "../../control/file-versions.ts";
-import type { StackWrite } from "./outcome.ts";
-import { isDeployed, type StackHistory } from "./versions.ts";
+import type { StackFile, StackService, StackVersion } from "../../../shared/domain/objects.ts";
+import { withFileIds } from "../../../shared/domain/specs/spec-parts.ts";
+import { sh } from "../../../shared/util/command-line.ts";
+import type { SecretId } from "../../../shared/util/ids.ts";
+import type { FileSpec } from "../../control/file-writes.ts";
+import {
+  deployedSecretDoubts,
+  revivedSecrets,
+  rollbackDoubt,
+  rotationAfter,
+} from "../../protections/rotated-secrets.ts";
+import type { ReadTx } from "../../store/types.ts";
+import { nameOf } from "./members.ts";
+import { raiseDoubt, type StackWrite } from "./outcome.ts";
 
-/** Call it before the rollback makes this version of the secret the newest version again. */
-export function guardRotatedSecret(
-  write: StackWrite,
-  { versions }: StackHistory,
-  { id, name }: StackFile,
-): void {
-  const ids: readonly string[] = versionsOf(write.tx, "secret", name).map((one) => one.id);
-  const isOfDeploy = (newer: string): boolean => {
-    const first = versions.find(({ files }) => files.some((file) => file.id === newer));
-    return first !== undefined && isDeployed(first);
-  };
-  // A secret that was removed and made again has no such version, which the rollback refuses.
-  if (!ids.includes(id) || ids.slice(0, ids.indexOf(id)).every(isOfDeploy)) return;
-  const Message = `that version has earlier data of the secret ${name}, which were replaced outside a deploy and may have leaked`;
-  guardRevival(write, { Kind: "secret", Name: name, Message });
+/** Call it before the deploy writes the secret. */
+export function guardDeployedSecret(write: StackWrite, file: FileSpec): void {
+  for (const Message of deployedSecretDoubts(write.tx, file, write.guard))
+    raiseDoubt(write, { Kind: "secret", Name: file.spec.Name ?? "", Message });
 }
 
-/** Refuses to bring back a value that may have leaked, unless the client accepts that. */
-export function guardRevival({ outcome, guard }: StackWrite, remark: StackRemark): void {
-  const Message = `${remark.Message}. To go back anyway, add --yes`;
-  if (guard === "accept") outcome.warnings.push(remark);
-  else outcome.refusals.push({ ...remark, Message, IsGuarded: true });
+/** Call it before the rollback makes this version of the secret the newest version again. */
+export function guardRevivedSecret(write: StackWrite, { id, name }: StackFile): void {
+  const { tx, stack, guard } = write;
+  const secret = tx.get("secret", id as SecretId);
+  if (secret === undefined || rotationAfter(tx, secret) === undefined) return;
+  const Message = rollbackDoubt(stack, secret, guard, sh`skep stack rollback --yes ${stack}`);
+  raiseDoubt(write, { Kind: "secret", Name: name, Message });
+}
+
+/** A failed deploy takes back only its own changes, so the rotations before it stay. */
+export function withRotations(tx: ReadTx, version: StackVersion): StackVersion {
+  const rotatedId = ({ kind, id }: StackFile): string => {
+    const secret = kind === "secret" ? tx.get(kind, id as SecretId) : undefined;
+    return (secret && rotationAfter(tx, secret)) ?? id;
+  };
+  const withNewData = (then: StackService): StackService => {
+    const [stored] = tx.by("service", "name", nameOf(then));
+    const revived: readonly string[] = revivedSecrets(tx, then.spec, stored).map(({ id }) => id);
+    const idOf = (file: StackFile): string =>
+      revived.includes(file.id) ? rotatedId(file) : file.id;
+    return { ...then, spec: withFileIds(then.spec, idOf) };
+  };
+  return {
+    ...version,
+    files: version.files.map((file) => ({ ...file, id: rotatedId(file) })),
+    services: version.services.map(withNewData),
+  };
 }

@@ -6,7 +6,7 @@ import { lastImageOf, movedSinceRemovalDoubts, movedTagDoubts } from "../../cont
 import { earlierIn } from "../../protections/earlier.ts";
 import type { protectSpec } from "../../protections/protect.ts";
 import { nameOf } from "./members.ts";
-import type { StackWrite } from "./outcome.ts";
+import { raiseDoubt, type StackWrite } from "./outcome.ts";
 import type { Deploy } from "./parse-deploy.ts";
 import type { WantedService } from "./service-writes.ts";
 
@@ -42,11 +42,8 @@ export function withProtections(
   });
 }
 
-function raise({ outcome, guard }: StackWrite, Name: string, doubts: readonly string[]): void {
-  if (guard === "accept") outcome.warn("service", Name, doubts);
-  else
-    for (const Message of doubts)
-      outcome.refusals.push({ Kind: "service", Name, Message, IsGuarded: true });
+function raise(write: StackWrite, Name: string, doubts: readonly string[]): void {
+  for (const Message of doubts) raiseDoubt(write, { Kind: "service", Name, Message });
 }
 
 function tagDoubts(write: StackWrite, { spec, stored, login }: WantedService): readonly string[] {

@@ -19,10 +19,11 @@ import {
   withReplicasOf,
 } from "../../../shared/domain/specs/spec-parts.ts";
 import { type NetworkId, specRevisionId } from "../../../shared/util/ids.ts";
-import { dataVersionOf, type FileId } from "../../control/file-versions.ts";
+import type { FileId } from "../../control/file-versions.ts";
 import { isUndeployed } from "../../control/undeployed.ts";
 import { runsToAnEnd } from "../../orchestrator/one-shot.ts";
 import { changedFields } from "../../orchestrator/spec-changes.ts";
+import { dataVersionOf } from "../../store/data-versions.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { hasEarlierDeploy } from "./docker-deploys.ts";

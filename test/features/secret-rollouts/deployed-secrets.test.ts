@@ -1,5 +1,6 @@
 /** New data of a stack's secrets, sent before the services as the docker CLI sends them. */
 import { expect, test } from "vitest";
+import { rotatedSecretNotices } from "../../../manager/features/secret-rollouts/notices.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { member, OrderCluster } from "../../lib/order-cluster.ts";
 
@@ -106,4 +107,29 @@ test("a stack's rollback skips the spec that followed by itself", async () => {
   await cluster.rollBackStack();
   await cluster.run(10);
   expect(pairOf(cluster, "web")).toBe("web:1 pw-old");
+});
+
+test("a rotation whose tasks fail goes back automatically", async () => {
+  const cluster = await OrderCluster.start();
+  const web = using("web", 1, await cluster.setSecret("pw", "old"));
+  await cluster.send({ ...web, UpdateConfig: { FailureAction: "rollback" } });
+  await cluster.run(5);
+  await cluster.setSecret("pw", "wrong", true);
+  await cluster.run(8);
+  expect(pairOf(cluster, "web")).toBe("web:1 pw-wrong");
+  await cluster.crash(cluster.running("web")[0]);
+  await cluster.run(30);
+  expect(pairOf(cluster, "web")).toBe("web:1 pw-old");
+  expect(cluster.store.view((tx) => rotatedSecretNotices({ tx }))).toHaveLength(1);
+});
+
+test("a rollback does not undo the rotation of a secret outside any stack", async () => {
+  const cluster = await deployed();
+  await cluster.setSecret("pw", "new", true);
+  await cluster.run(30);
+  // 0.6.0 has marked no version.
+  await cluster.store.update((tx) => {
+    for (const one of [...tx.all("secret")]) tx.update("secret", { ...one, spec: { Name: "pw" } });
+  });
+  await expect(cluster.rollBack("outside")).rejects.toThrow("earlier data of the secret pw");
 });

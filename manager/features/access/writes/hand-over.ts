@@ -10,7 +10,8 @@ import { conform, list, object, refuse, show, string } from "../../../../shared/
 import type { AnsweringAction } from "../../../api/action.ts";
 import { asking } from "../../../api/ask-leader.ts";
 import type { Route } from "../../../api/route.ts";
-import { FILE_KINDS, versionsOf } from "../../../control/file-versions.ts";
+import { FILE_KINDS } from "../../../control/file-versions.ts";
+import { versionsOf } from "../../../store/data-versions.ts";
 import { newMeta } from "../../../store/new-meta.ts";
 import { stackOfOwner } from "../../../store/owners.ts";
 import { refusePreview } from "../../../store/previews.ts";

@@ -3,7 +3,7 @@
 import type { Secret } from "../../../../shared/domain/objects.ts";
 import type { HostName } from "../../../../shared/features/sites/host-name.ts";
 import { cached } from "../../../../shared/util/cached.ts";
-import { versionsOf } from "../../../control/file-versions.ts";
+import { versionsOf } from "../../../store/data-versions.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { type BadBundle, type Bundle, covers, namesOf, readBundle } from "./pem-bundle.ts";
 

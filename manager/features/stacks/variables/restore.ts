@@ -1,9 +1,9 @@
 /** Takes a stack's variables back with a rollback, so that the next deploy does not undo that. */
 
+import { doubtFor } from "../../../../shared/domain/api/guard.ts";
 import type { StackVersion } from "../../../../shared/domain/objects.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
-import type { StackWrite } from "../outcome.ts";
-import { guardRevival } from "../rotated-secrets.ts";
+import { raiseDoubt, type StackWrite } from "../outcome.ts";
 import type { StackHistory } from "../versions.ts";
 import { differingNames, someNames, storeVariables, valuesOf, withVariablesOf } from "./record.ts";
 import { reaching } from "./uses.ts";
@@ -38,8 +38,9 @@ export function restoreVariables(
   );
   if (revived.length > 0 && !isUndo) {
     const names = revived.map(({ name }) => name).join(", ");
-    const Message = `version ${target.version} has an earlier value of ${names}, which may be a key that has leaked`;
-    guardRevival(write, { Kind: "variables", Name: stack, Message });
+    const harm = `version ${target.version} has an earlier value of ${names}, which may be a key that has leaked`;
+    const Message = doubtFor(write.guard, harm, "To go back anyway, add --yes");
+    raiseDoubt(write, { Kind: "variables", Name: stack, Message });
   }
   const waiting = differingNames(running.values, record.values);
   const taken = changed.filter((name) => !waiting.includes(name) && (!isUndo || isOfDeploy(name)));
