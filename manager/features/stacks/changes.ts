@@ -3,18 +3,22 @@
  * deploy that began earlier does not undo it. Skep's own writes, like the autoscaler's, take none.
  */
 
-import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { isSameSpec } from "../../../shared/domain/specs/same-spec.ts";
 import { withForceUpdateOf, withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import type { ClientWrite } from "../../api/feature.ts";
 import type { Change, WriteTx } from "../../store/types.ts";
 import { nameOf, stackOf } from "./members.ts";
-import { CHANGE, isRemoved, noteCommand, STOP } from "./order.ts";
+import { CHANGE, isRemoved, noteCommand, PAUSE, SCALE, STOP } from "./order.ts";
 import { STACK_NAME } from "./parse-deploy.ts";
 
 /** Other actions, such as a restart, ask for nothing that a deploy would undo. */
-const ORDERED_ACTIONS: readonly string[] = ["rollback", "abort-update", "stop-services"];
+const ORDERED_ACTIONS: readonly string[] = [
+  "rollback",
+  "abort-update",
+  "pause-update",
+  "stop-services",
+];
 
 interface Changed {
   readonly stack: string;
@@ -50,10 +54,9 @@ function changedBy(asked: ClientWrite, change: Change): Changed | undefined {
   const { before, after } = change;
   if (asked.call === "cluster-action")
     return isStopped(after) && !isStopped(before) ? { ...changed, kind: STOP } : undefined;
-  return isOnlyScaledOrRestarted(before.spec, after.spec) ? undefined : changed;
-}
-
-/** An autoscaler outside Skep is a client too, and must not make each slow deploy fail. */
-function isOnlyScaledOrRestarted(before: ServiceSpec, after: ServiceSpec): boolean {
-  return isSameSpec(before, withForceUpdateOf(before, withReplicasOf(before, after)));
+  if (asked.name === "pause-update") return { ...changed, kind: PAUSE };
+  const spec = withForceUpdateOf(before.spec, after.spec);
+  if (isSameSpec(before.spec, spec)) return undefined;
+  const isScaled = isSameSpec(before.spec, withReplicasOf(before.spec, spec));
+  return isScaled ? { ...changed, kind: SCALE } : changed;
 }

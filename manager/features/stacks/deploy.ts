@@ -39,10 +39,11 @@ import { deployNetworks } from "./network-writes.ts";
 import {
   laterCommands,
   noteCommand,
+  refuseHalted,
   refuseOvertaken,
   refuseStaleRead,
-  refuseStopped,
   spares,
+  withLaterScaling,
 } from "./order.ts";
 import { noteOrigin } from "./origin.ts";
 import { allOrNothing, raiseDoubt, type StackWrite, specsOf } from "./outcome.ts";
@@ -116,7 +117,9 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
   const unused = unusedVolumes(tx, write.views, deploy.seen.values());
   const asked = forEachObject(write, deploy, "service", (document, name) =>
     wantedService(write, deploy, document, name, unused),
-  ).flat();
+  )
+    .flat()
+    .map((one) => withLaterScaling(write, later, one));
   const { changes: given, comparisons } = renewVolumes(
     tx,
     withProtections(write, asked, protectSpec),
@@ -137,7 +140,7 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
   const hiddenBefore = hiddenNames(tx, stack);
   writeServices(write, changed, { kind: "deploy", cause: `deploy of the stack ${stack}` });
   refuseOvertaken(write, later, (name) => listed.has(nameKey(name)));
-  refuseStopped(
+  refuseHalted(
     write,
     later,
     wanted.flatMap(({ stored }) => stored ?? []),

@@ -71,7 +71,7 @@ describe("a deploy that began earlier", () => {
     const slow = await shop.begin();
     await shop.up([web(1)]);
     await shop.update("shop_web", (spec) => ({ ...spec, ...replicas(3) }));
-    expect(changesOf(await slow([web(1)]))).toEqual(["update shop_web"]);
+    expect(changesOf(await slow([web(1)]))).toEqual([]);
   });
 
   test("succeeds with other services, and its prune spares those of the later one", async () => {
@@ -138,6 +138,9 @@ describe("a slow deploy and a change of single objects", () => {
   const post = (path, body) => (shop) => shop.ok("POST", path, body);
   const update = (change) => (shop) => shop.update("shop_web", change);
   const fix = update((spec) => ({ ...spec, Labels: { ...spec.Labels, fix: "1" } }));
+  const pause = post("/skep/v1/services/shop_web/pause-update", {});
+  const scale = (count: number) => update((spec) => ({ ...spec, ...replicas(count) }));
+  const countIn = (shop) => shop.service("shop_web").spec.Mode?.Replicated?.Replicas ?? 1;
   const stop = post("/skep/v1/stop", { Services: ["shop_web"] });
   const setKey = async (shop) => {
     const { Version } = await shop.ok("GET", "/secrets/shop_key");
@@ -160,6 +163,7 @@ describe("a slow deploy and a change of single objects", () => {
     ["docker stack deploy", (shop) => shop.stockDeploy(web(9))],
     ["a service's removal", (shop) => shop.ok("DELETE", "/services/shop_web")],
     ["a stop", stop],
+    ["a pause", pause],
   ])("does not undo %s, but the next deploy does", async (_, change) => {
     const { shop, slow } = await during(change);
     const before = shop.index();
@@ -169,7 +173,13 @@ describe("a slow deploy and a change of single objects", () => {
   });
 
   test.each([
-    ["a scaling", update((spec) => ({ ...spec, ...replicas(3) }))],
+    [
+      "a pause that has ended",
+      async (shop) => {
+        await pause(shop);
+        await shop.ok("POST", "/skep/v1/services/shop_web/resume-update", {});
+      },
+    ],
     ["a restart", post("/skep/v1/services/shop_web/restart", {})],
     [
       "--force",
@@ -187,6 +197,24 @@ describe("a slow deploy and a change of single objects", () => {
     const { shop, slow } = await during(change);
     await slow(...stack(3));
     expect(shop.envOf("shop_web")).toEqual(["V=3"]);
+  });
+
+  test.each([2, 3])("keeps a scaling with V=%d, but the next deploy does not", async (version) => {
+    const { shop, slow } = await during(scale(3));
+    const { Warnings } = await slow(...stack(version));
+    expect([shop.envOf("shop_web"), countIn(shop)]).toEqual([[`V=${version}`], 3]);
+    expect(Warnings).toMatchObject([{ Message: expect.stringContaining("it keeps 3 replicas") }]);
+    await shop.up(...stack(version));
+    expect(countIn(shop)).toBe(1);
+  });
+
+  test("an autoscaler's many changes leave one record, and refuse nothing", async () => {
+    const { shop, slow } = await during(async (one) => {
+      for (const count of [2, 5, 3, 1]) await scale(count)(one);
+    });
+    const kinds = shop.store.view((tx) => [...tx.all("stackCommand")].map(({ kind }) => kind));
+    expect(kinds.sort()).toEqual(["change", "deploy"]);
+    expect((await slow(...stack(3))).Warnings).toEqual([]);
   });
 
   test("does not undo a secret's new data", async () => {

@@ -10,6 +10,8 @@ import type {
   StackResult,
 } from "../../../shared/domain/api/stack.ts";
 import type { Service, StackCommand } from "../../../shared/domain/objects.ts";
+import { writtenReplicas } from "../../../shared/domain/specs/replica-range.ts";
+import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
@@ -22,6 +24,7 @@ import { PRUNE } from "./docker-deploys.ts";
 import { nameOf } from "./members.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { type Deploy, STACK_NAME } from "./parse-deploy.ts";
+import type { WantedService } from "./service-writes.ts";
 import { isSourceEntry, sourceEntry } from "./sources.ts";
 import { runsAsIn } from "./versions.ts";
 
@@ -30,8 +33,20 @@ const MAX_COMMANDS = 1_000;
 
 /** The kind of a command on single objects (changes.ts). */
 export const CHANGE = "change";
-/** Stands in a change's objects, in place of `service`, for a service that it has stopped. */
+/** These stand in a change's objects, in place of `service`, for a service whose settings stay. */
 export const STOP = "stop";
+export const PAUSE = "pause";
+export const SCALE = "scale";
+
+/** What a deploy would end, although it changes nothing else about the service. */
+const HALTS = [
+  { kind: STOP, lasts: isStopped, deed: "stopped it" },
+  { kind: PAUSE, lasts: isPaused, deed: "paused its update" },
+] as const;
+
+function isPaused({ updateStatus }: Service): boolean {
+  return updateStatus?.state.endsWith("paused") === true;
+}
 
 interface Asked {
   readonly kind: "deploy" | "rollback" | "removal" | typeof CHANGE;
@@ -163,17 +178,37 @@ export function refuseOvertaken(
   }
 }
 
-/** Refuses to start a service that a later command has stopped. */
-export function refuseStopped(
+/** Refuses to start a service that a later command has stopped, or to end its pause of an update. */
+export function refuseHalted(
   { outcome }: StackWrite,
   later: readonly StackCommand[],
   services: readonly Service[],
 ): void {
-  for (const Name of services.filter(isStopped).map(nameOf)) {
-    const stopper = askerOf(later, STOP, Name);
-    if (stopper === undefined || outcome.isRefused("service", Name)) continue;
-    outcome.refusals.push({ Kind: "service", Name, ...overtakenBy(stopper, "stopped it") });
+  for (const { kind, lasts, deed } of HALTS) {
+    for (const Name of services.filter(lasts).map(nameOf)) {
+      const asker = askerOf(later, kind, Name);
+      if (asker === undefined || outcome.isRefused("service", Name)) continue;
+      outcome.refusals.push({ Kind: "service", Name, ...overtakenBy(asker, deed) });
+    }
   }
+}
+
+/** Keeps the replicas that a later command has set. A refusal would let an autoscaler block each deploy. */
+export function withLaterScaling(
+  { outcome }: StackWrite,
+  later: readonly StackCommand[],
+  wanted: WantedService,
+): WantedService {
+  const name = nameOf(wanted);
+  const scaler = askerOf(later, SCALE, name);
+  if (scaler === undefined || wanted.stored === undefined) return wanted;
+  const spec = withReplicasOf(wanted.stored.spec, wanted.spec);
+  const [kept, asked] = [spec, wanted.spec].map(writtenReplicas);
+  if (kept === asked) return wanted;
+  outcome.warn("service", name, [
+    `${describe(scaler)} has scaled it, so it keeps ${kept} ${kept === 1 ? "replica" : "replicas"}. To scale it to ${asked}, deploy again`,
+  ]);
+  return { ...wanted, spec };
 }
 
 function overtakenBy(command: StackCommand, deed: string): Pick<StackRemark, "Message" | "Reason"> {
