@@ -1,5 +1,7 @@
+import { writeFileSync } from "node:fs";
 import { Command } from "commander";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { tempFolder } from "../../test/lib/temp-folder.ts";
 import { CliError } from "../base/exit.ts";
 import { registerFiles } from "./file.ts";
 
@@ -22,7 +24,12 @@ async function set(kind: string, name: string, files, specs = []) {
     return path === `/${kind}s` ? files : { ID: "new" };
   };
   const program = new Command();
-  registerFiles(program, { api: () => ({ find: async (path) => named(path), call }), write() {} });
+  registerFiles(program, {
+    api: () => ({ find: async (path) => named(path), call }),
+    write() {},
+    note() {},
+    signal: new AbortController().signal,
+  });
   await program
     .parseAsync([kind, "set", name, import.meta.filename], { from: "user" })
     .catch((error) => writes.push(error.message));
@@ -46,6 +53,32 @@ test.each([
   ["a namesake that another stack's label means", "users", [site("blog")], /^update users$/],
 ])("secret set with %s", async (_, name, specs, outcome) => {
   expect(await set("secret", name, [OF_STACK, STRAY], specs)).toMatch(outcome);
+});
+
+test("a first secret set creates the secret that another stack's label names", async () => {
+  expect(await set("secret", "users", [OF_STACK], [site("blog")])).toBe("create users");
+});
+
+const LABELLED = { services: { web: { labels: { "skep.http.auth": "secret:users" } } } };
+
+test.each([
+  ["declares it as external", { secrets: { users: { external: true } } }, /^create users$/],
+  ["names it in a label", { name: "blog", ...LABELLED }, /^create users$/],
+  ["has a label that means its own", LABELLED, /^there is no secret/],
+  [
+    "has its own",
+    { secrets: { users: { name: "shop_users", file: "/u" } } },
+    /^there is no secret/,
+  ],
+])("a first secret set in a project that %s", async (_, project, outcome) => {
+  const folder = await tempFolder();
+  const printed = JSON.stringify({ name: "shop", services: {}, ...project });
+  writeFileSync(`${folder}/docker`, `#!/bin/sh\necho '${printed}'`, { mode: 0o755 });
+  writeFileSync(`${folder}/compose.yaml`, printed);
+  vi.stubEnv("PATH", `${folder}:${process.env["PATH"]}`);
+  vi.stubEnv("COMPOSE_FILE", `${folder}/compose.yaml`);
+  onTestFinished(() => void vi.unstubAllEnvs());
+  expect(await set("secret", "users", [OF_STACK])).toMatch(outcome);
 });
 
 function secretCommand(find) {

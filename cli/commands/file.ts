@@ -18,6 +18,9 @@ import { type OutputOptions, renderRows } from "../base/output.ts";
 import { reasonOf } from "../base/system-errors.ts";
 import { formatAgo, parsePairs } from "../base/units.ts";
 import { type CliContext, gather, withOutput } from "../context/context.ts";
+import { folderProject } from "../project/names/read-project-driver.ts";
+import { labelSecretsIn } from "../project/read/label-secrets.ts";
+import type { Project } from "../project/read/model.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 
 const KINDS = {
@@ -123,7 +126,8 @@ function registerFile(program: Command, context: CliContext, kind: keyof typeof 
 
 /**
  * A Compose file's name for it lacks the stack's prefix. The command would succeed on another file,
- * and the stack's services would keep the old data.
+ * and the stack's services would keep the old data. So the name must be one that a service or this
+ * folder's project asks for.
  * @param found the file with exactly this name
  */
 async function refuseShortName(
@@ -138,10 +142,10 @@ async function refuseShortName(
     Name === `${Labels?.[STACK_LABEL]}_${name}` ? Name : [],
   );
   if (meant.length === 0) return;
-  if (found !== undefined) {
-    const services = await context.api().call("/services");
-    if (services.some(({ Spec }) => usesFile(Spec, kind, name, meant))) return;
-  }
+  const services = await context.api().call("/services");
+  if (services.some(({ Spec }) => usesFile(Spec, kind, name, meant))) return;
+  const project = await folderProject(context);
+  if (project !== undefined && needsFile(project, kind, name, meant)) return;
   const [fact, other] =
     found === undefined
       ? [
@@ -168,6 +172,23 @@ function usesFile(
   if (kind !== "secret" || meant.includes(`${spec.Labels?.[STACK_LABEL]}_${name}`)) return false;
   return Object.entries(spec.Labels ?? {}).some(
     ([label, value]) => label.startsWith("skep.") && value.replace(/^secret:/, "") === name,
+  );
+}
+
+/** True if the project's next deploy needs a file with exactly this name, and does not bring it. */
+function needsFile(
+  project: Project,
+  kind: keyof typeof KINDS,
+  name: string,
+  meant: readonly string[],
+): boolean {
+  const declared = project[`${kind}s`] ?? {};
+  if (Object.entries(declared).some(([key, one]) => one.external && (one.name ?? key) === name))
+    return true;
+  return (
+    kind === "secret" &&
+    !meant.includes(`${project.name}_${name}`) &&
+    labelSecretsIn(project).includes(name)
   );
 }
 
