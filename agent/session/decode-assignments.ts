@@ -16,13 +16,14 @@ export function decodeAssignments(wire: skep.v1.Assignments.$Properties): Assign
     ...(wire.keepsUnknownTasks === true && { keepsUnknownTasks: true }),
     specs: (wire.specs ?? []).map(decodeSpec),
     tasks: (wire.tasks ?? []).map(
-      ({ task, specRevision, volumeOwnersJson: owners, checksEarly }) => ({
+      ({ task, specRevision, volumeOwnersJson: owners, checksEarly, followsOtherNode }) => ({
         task: decodeTask(task ?? {}),
         specRevision: specRevision ?? "",
         ...(owners?.length && {
           volumeOwners: parseJsonBytes<MountOwners>(owners, "volume owners"),
         }),
         ...(checksEarly === true && { checksEarly }),
+        ...(followsOtherNode === true && { followsOtherNode }),
       }),
     ),
     removedTasks: (wire.removedTasks ?? []) as TaskId[],

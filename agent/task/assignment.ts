@@ -16,7 +16,6 @@ import { invariant } from "../../shared/util/errors.ts";
 import type { ConfigId, NodeId, SecretId, TaskId } from "../../shared/util/ids.ts";
 import type { NodeLocalNetwork, RunnableFile, RunnableTask } from "../runtime/runtime.ts";
 import { TaskRejected } from "../runtime/runtime.ts";
-import { keepsImageOf, type TaskWithSpec } from "./kept-image.ts";
 
 export interface AssignedSpec {
   readonly id: string;
@@ -35,6 +34,8 @@ export interface AssignedTask {
   readonly volumeOwners?: MountOwners;
   /** See `RunnableTask`. */
   readonly checksEarly?: true;
+  /** The task's replica last ran on another node, so it keeps no image of this node. */
+  readonly followsOtherNode?: true;
 }
 
 export interface AssignmentChange {
@@ -120,17 +121,6 @@ export class Assignment {
       if (error instanceof Error) throw new TaskRejected(error.message, { cause: error });
       throw error;
     }
-  }
-
-  /** @param earlier returns the tasks that have had a container on this node */
-  keptImage(id: TaskId, earlier: () => readonly TaskId[]): Pick<RunnableTask, "keepsImageOf"> {
-    const withSpec = (one: TaskId): readonly TaskWithSpec[] => {
-      const [task, spec] = [this.tasks.get(one)?.task, this.specOf(one)];
-      return task && spec ? [{ task, spec }] : [];
-    };
-    const [own] = withSpec(id);
-    const last = own && keepsImageOf(own, () => earlier().flatMap(withSpec));
-    return last === undefined ? {} : { keepsImageOf: last };
   }
 
   /** Unlike `runnable`, this needs no secrets. It leaves a faulty template to `runnable`, which rejects the task. */

@@ -26,6 +26,19 @@ test.each([
   expect(keepsImageOf(next, () => earlier)).toBe(kept);
 });
 
+const key = (SecretID: string) => ({ Secrets: [{ SecretID, SecretName: "key" }] });
+
+test.each([
+  ["a rotated secret", db(2, key("new")).spec.TaskTemplate, "t1"],
+  ["a new constraint", { Placement: { Constraints: ["node.role==manager"] } }, "t1"],
+  ["a new restart policy", { RestartPolicy: { MaxAttempts: 3 } }, "t1"],
+  ["a forced update", { ForceUpdate: 1 }, undefined],
+])("decides a writer's image after %s", (_, change, kept) => {
+  const { task, spec } = db(2, key("old"));
+  const next = { task, spec: { ...spec, TaskTemplate: { ...spec.TaskTemplate, ...change } } };
+  expect(keepsImageOf(next, () => [db(1, key("old"))])).toBe(kept);
+});
+
 test("the runtime learns of the earlier task, also from an agent that has restarted", async () => {
   const { clock, runtime, worker: start } = bench();
   const folder = await tempFolder();
@@ -42,4 +55,23 @@ test("the runtime learns of the earlier task, also from an agent that has restar
     ["t2", "t1"],
   ]);
   await second.kill();
+});
+
+test.each([
+  ["keeps its image after a scaling to 0", {}, "t1"],
+  ["pulls if it has run on another node since", { followsOtherNode: true }, undefined],
+])("a writer %s", async (_, assigned, kept) => {
+  const { clock, runtime, worker: start } = bench();
+  const whole = { complete: true, specs: [specOf(DB)] };
+  const { worker, kill } = await start(await tempFolder());
+  for (const tasks of [[task("t1")], []]) {
+    worker.apply(change(tasks, whole));
+    await clock.advance(30_000);
+  }
+  const prepare = vi.spyOn(runtime, "prepare");
+  const next = change([task("t2")], whole);
+  worker.apply({ ...next, tasks: next.tasks.map((one) => ({ ...one, ...assigned })) });
+  await clock.advance(30_000);
+  expect(prepare.mock.calls.map(([one]) => one.keepsImageOf)).toEqual([kept]);
+  await kill();
 });

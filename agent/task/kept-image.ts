@@ -3,21 +3,60 @@
  * version, which must not get a service's data only because a task has crashed or its node has booted.
  */
 
+import { isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
-import { imageOf } from "../../shared/domain/specs/spec-parts.ts";
-import { writtenBy } from "../../shared/domain/volumes/storage.ts";
+import { withFileIds } from "../../shared/domain/specs/spec-parts.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
+import type { RunnableTask } from "../runtime/runtime.ts";
+import type { Assignment } from "./assignment.ts";
 
-export interface TaskWithSpec {
+interface TaskWithSpec {
   readonly task: Task;
   readonly spec: ServiceSpec;
 }
 
+export class KeptImages {
+  readonly #assignment: Assignment;
+  /** The newest removed task of each service, because a scaling to 0 removes them all. */
+  readonly #removed = new Map<string, TaskWithSpec>();
+
+  constructor(assignment: Assignment) {
+    this.#assignment = assignment;
+  }
+
+  /** Call it before tasks that have had a container leave the assignment. */
+  remember(ids: readonly TaskId[]): void {
+    for (const { task, spec } of this.#withSpecs(ids)) {
+      const knownMs = this.#removed.get(task.serviceId)?.task.meta.createdMs ?? 0;
+      if (task.meta.createdMs >= knownMs && isUnpinnedWriter(task, spec))
+        this.#removed.set(task.serviceId, { task, spec });
+    }
+  }
+
+  /** @param earlier returns the assigned tasks that have had a container */
+  of(id: TaskId, earlier: () => readonly TaskId[]): Pick<RunnableTask, "keepsImageOf"> {
+    const [own] = this.#withSpecs([id]);
+    if (own === undefined || this.#assignment.tasks.get(id)?.followsOtherNode) return {};
+    const last = keepsImageOf(own, () => [
+      ...this.#withSpecs(earlier()),
+      ...this.#removed.values(),
+    ]);
+    return last === undefined ? {} : { keepsImageOf: last };
+  }
+
+  #withSpecs(ids: readonly TaskId[]): readonly TaskWithSpec[] {
+    return ids.flatMap((id) => {
+      const [task, spec] = [this.#assignment.tasks.get(id)?.task, this.#assignment.specOf(id)];
+      return task && spec ? [{ task, spec }] : [];
+    });
+  }
+}
+
 /**
  * Returns the service's last task on this node, if the new task writes data and has the same
- * template. A job has no other moment than its next run to get a newer image.
+ * template.
  * @param earlier returns the node's tasks that have had a container
  */
 export function keepsImageOf(
@@ -25,11 +64,19 @@ export function keepsImageOf(
   earlier: () => readonly TaskWithSpec[],
 ): TaskId | undefined {
   const { serviceId } = task;
-  if (task.jobIteration !== undefined || imageOf(spec).includes("@")) return undefined;
-  if (serviceId === "" || writtenBy({ id: serviceId, spec }).length === 0) return undefined;
+  if (!isUnpinnedWriter(task, spec)) return undefined;
   const [last] = earlier()
     .filter((one) => one.task.serviceId === serviceId && one.task.id !== task.id)
     .sort((a, b) => b.task.meta.createdMs - a.task.meta.createdMs);
-  const templateOf = ({ TaskTemplate = {} }: ServiceSpec): ServiceSpec => ({ TaskTemplate });
   return last && isSameSpec(templateOf(last.spec), templateOf(spec)) ? last.task.id : undefined;
+}
+
+/**
+ * Leaves out the changes that ask for no new image. A new placement or restart policy may leave the
+ * task running until it crashes, and new data of a secret or a config arrive without a deploy.
+ */
+function templateOf(spec: ServiceSpec): ServiceSpec {
+  const { Placement, RestartPolicy, ...TaskTemplate } =
+    withFileIds(spec, () => "").TaskTemplate ?? {};
+  return { TaskTemplate };
 }

@@ -22,6 +22,7 @@ import type { Rng } from "../../shared/util/rng.ts";
 import type { NodeNetwork } from "../network/network.ts";
 import type { LogDefaults, Observed, Runtime, RuntimeEvent } from "../runtime/runtime.ts";
 import { Assignment, type AssignmentChange, type NodeName } from "./assignment.ts";
+import { KeptImages } from "./kept-image.ts";
 import type { TaskHost } from "./steps-driver.ts";
 import { MAX_STOP_MS } from "./stop-order.ts";
 import type { SavedTasks, TaskDb } from "./task-db.ts";
@@ -89,6 +90,7 @@ export class TaskWorker {
   readonly unknownTasks: UnknownTasks = new UnknownTasks(this.#assignment, (removedTasks) =>
     this.#take({ ...NOTHING, complete: false, removedTasks }),
   );
+  readonly #keptImages = new KeptImages(this.#assignment);
   readonly #loops = new Map<TaskId, TaskLoop>();
   readonly #statusListeners = new Set<(id: TaskId, status: TaskStatus) => void>();
   readonly #healthListeners = new Set<(event: HealthEvent) => void>();
@@ -134,7 +136,7 @@ export class TaskWorker {
       },
       runnable: (id) => ({
         ...this.#assignment.runnable(id, this.#options.nodeId, this.#options.node),
-        ...this.#assignment.keptImage(id, () => this.withContainers()),
+        ...this.#keptImages.of(id, () => this.withContainers()),
         ...this.#logDefaults,
       }),
       containerOf: (id) =>
@@ -281,6 +283,7 @@ export class TaskWorker {
     const leaving = change.complete ? [...this.#assignment.tasks.keys()] : change.removedTasks;
     for (const id of leaving) this.#stopping.set(id, this.#host.stopOf(id));
     const known = new Map(leaving.map((id) => [id, this.withSpec(id)]));
+    this.#keptImages.remember(leaving.filter((id) => this.#loops.get(id)?.status.container));
     const { changed, gone } = this.#assignment.apply(change);
     for (const spec of change.specs) {
       const { registryAuth: _, ...kept } = spec;

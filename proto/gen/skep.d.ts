@@ -8596,6 +8596,8 @@ export namespace skep {
 
             checksEarly: boolean;
 
+            followsOtherNode: boolean;
+
             static encode(message: skep.v1.AssignedTask.$Properties, writer?: $protobuf.Writer): $protobuf.Writer;
 
             static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): skep.v1.AssignedTask & skep.v1.AssignedTask.$Shape;
@@ -8612,6 +8614,8 @@ export namespace skep {
                 volumeOwnersJson?: (Uint8Array|null);
 
                 checksEarly?: (boolean|null);
+
+                followsOtherNode?: (boolean|null);
 
                 $unknowns?: Uint8Array[];
             }

@@ -25725,6 +25725,8 @@ export const skep = $root.skep = (() => {
 
             AssignedTask.prototype.checksEarly = false;
 
+            AssignedTask.prototype.followsOtherNode = false;
+
             AssignedTask.encode = function (message, writer, _depth) {
                 if (!writer)
                     writer = $Writer.create();
@@ -25740,6 +25742,8 @@ export const skep = $root.skep = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.volumeOwnersJson);
                 if (message.checksEarly != null && $Object.hasOwnProperty.call(message, "checksEarly") && message.checksEarly !== false)
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.checksEarly);
+                if (message.followsOtherNode != null && $Object.hasOwnProperty.call(message, "followsOtherNode") && message.followsOtherNode !== false)
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.followsOtherNode);
                 if (message.$unknowns != null && $Object.hasOwnProperty.call(message, "$unknowns"))
                     for (let i = 0; i < message.$unknowns.length; ++i)
                         writer.raw(message.$unknowns[i]);
@@ -25804,6 +25808,15 @@ export const skep = $root.skep = (() => {
                                 message.checksEarly = value;
                             else
                                 delete message.checksEarly;
+                            continue;
+                        }
+                    case 5: {
+                            if (wireType !== 0)
+                                break;
+                            if (value = reader.bool())
+                                message.followsOtherNode = value;
+                            else
+                                delete message.followsOtherNode;
                             continue;
                         }
                     }
