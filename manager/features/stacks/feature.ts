@@ -8,12 +8,14 @@ import { announceRemoval, beginCommand } from "./order.ts";
 import { checkStackRollback, rollBackStack } from "./rollback.ts";
 import { STACK_ROUTES } from "./routes.ts";
 import { changeVariables, forgetVariables } from "./variables/change.ts";
+import { refuseOtherValues } from "./variables/docker-deploys.ts";
 import { VARIABLE_ROUTES } from "./variables/routes.ts";
 import { listStackVolumes } from "./volumes.ts";
 
 export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
   routes: [...STACK_ROUTES, ...VARIABLE_ROUTES],
+  admit: refuseOtherValues,
   beforeRemove: notePrune,
   aroundWrite: noteChanges,
   clusterActions: {

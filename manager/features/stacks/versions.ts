@@ -239,3 +239,13 @@ function describeChanges(
     ...renewed.map(({ kind, name }) => `new data in ${kind} ${name}`),
   ];
 }
+
+/** A service that has gone back by itself runs an earlier version's file. */
+export function versionRunBy(
+  { versions }: StackHistory,
+  { spec }: Service,
+): StackVersion | undefined {
+  const runs = (version: StackVersion): boolean =>
+    isDeployed(version) && isScaledFrom(version, spec);
+  return versions.findLast(runs) ?? versions.at(-1);
+}

@@ -3,10 +3,8 @@
 import type { VariablesResult } from "../../../../shared/domain/api/stack-variables.ts";
 import type {
   DeployedVariables,
-  Service,
   StackFile,
   StackVariables,
-  StackVersion,
 } from "../../../../shared/domain/objects.ts";
 import { expand, namesIn, type Values } from "../../../../shared/domain/specs/interpolation.ts";
 import { withFileIds } from "../../../../shared/domain/specs/spec-parts.ts";
@@ -24,7 +22,7 @@ import { allOrNothing, type StackWrite, specsOf } from "../outcome.ts";
 import { checkStackName } from "../parse-deploy.ts";
 import { attemptsOf, awaitSteps, isUnchanged, writeServices } from "../service-writes.ts";
 import { finishWrite } from "../version-writes.ts";
-import { historyOfStack, isDeployed, isScaledFrom, type StackHistory } from "../versions.ts";
+import { historyOfStack, type StackHistory, versionRunBy } from "../versions.ts";
 import { admitImport } from "./import.ts";
 import { type Change, parseChange } from "./parse.ts";
 import {
@@ -104,13 +102,6 @@ function store(
   }
   const given = newVariables(tx, change.set);
   return storeVariables(tx, stack, { [key]: withVariablesOf(before, given, names) });
-}
-
-/** A service that has gone back by itself runs an earlier version's file. */
-function versionRunBy({ versions }: StackHistory, { spec }: Service): StackVersion | undefined {
-  const runs = (version: StackVersion): boolean =>
-    isDeployed(version) && isScaledFrom(version, spec);
-  return versions.findLast(runs) ?? versions.at(-1);
 }
 
 /** Leaves out the names whose values all services were deployed with already. */

@@ -17,12 +17,12 @@ import { filesOf } from "../../../../shared/domain/specs/spec-parts.ts";
 import { sh } from "../../../../shared/util/command-line.ts";
 import { refuse } from "../../../../shared/util/document.ts";
 
-function namesOfEntry({ Name, Template }: EntryUses): readonly string[] {
+export function namesOfEntry({ Name, Template }: EntryUses): readonly string[] {
   return Template === undefined ? [Name] : namesIn(Template);
 }
 
 /** True if the service gets this variable by `env_file: .env`. */
-function takes({ AllBut, Environment }: ServiceUses, name: string): boolean {
+export function takes({ AllBut, Environment }: ServiceUses, name: string): boolean {
   return AllBut?.includes(name) === false && !Environment.some(({ Name }) => Name === name);
 }
 

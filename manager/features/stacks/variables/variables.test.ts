@@ -251,3 +251,50 @@ test.each([
   expect(json.message).not.toContain("hunter2");
   expect(await shop.values()).toEqual(VALUES);
 });
+
+/** Sends the file as `docker stack deploy` does from a shell with these values. */
+async function deployByDocker(shop, values, resolve = resolved) {
+  for (const spec of resolve(values).Spec.Services) {
+    const { Secrets } = shop.service(spec.Name).spec.TaskTemplate.ContainerSpec;
+    const ContainerSpec = { ...spec.TaskTemplate.ContainerSpec, Secrets };
+    await shop.stockDeploy({ ...spec, TaskTemplate: { ContainerSpec } });
+  }
+}
+
+test.each([
+  ["in an entry", { MODE: "a" }, "shop_web would lose the stack's value of MODE"],
+  ["that is unset", { PW: "" }, "shop_web would lose the stack's value of PW"],
+  ["outside the environment", { TAG: "v2" }, "shop_worker would lose the stack's value of TAG"],
+])("docker stack deploy does not replace a value %s", async (_, stale, message) => {
+  const shop = await shopWithVariables();
+  await shop.up({ TAG: "v3" });
+  await shop.set({ MODE: "fast" });
+  const shell = { ...(await shop.values()), ...stale };
+  await expect(deployByDocker(shop, shell)).rejects.toThrow(message);
+  expect(shop.envOf("shop_web")).toContain("DSN=db:old/fast");
+  await shop.ok("DELETE", PATH);
+  await deployByDocker(shop, { ...shell, PW: "other" });
+});
+
+test("docker stack deploy does not drop a variable that the machine's .env lacks", async () => {
+  const shop = await shopWithVariables(withEnvFile);
+  await shop.set({ ADDED: "1" });
+  await expect(deployByDocker(shop, VALUES, withEnvFile)).rejects.toThrow("value of ADDED");
+});
+
+test("docker stack deploy may edit a file that has the stack's values", async () => {
+  const shop = await shopWithVariables();
+  await shop.stockDeploy(app("web", { Env: ["DSN=other:old/a", "OWN=2"] }));
+  await shop.set({ PW: "new" });
+  await deployByDocker(shop, { ...VALUES, PW: "new" });
+  expect(shop.envOf("shop_web")).toContain("DSN=db:new/a");
+});
+
+test("docker service update may name another value", async () => {
+  const shop = await shopWithVariables();
+  await shop.update("shop_worker", (spec) => {
+    spec.TaskTemplate.ContainerSpec.Env = ["MODE=debug"];
+    return spec;
+  });
+  expect(shop.envOf("shop_worker")).toEqual(["MODE=debug"]);
+});
