@@ -17,6 +17,7 @@ test.each([
   ["a short password", { Env: ["DB_PASSWORD=abc"] }, "abc in abcd", "[hidden] in abcd"],
   ["a password in a URL", { Env: ["DB=pg://app:s3c@db"] }, "for app/s3c", "for app/[hidden]"],
   ["a value as Go quotes it", { Env: ['A=long"value'] }, '"long\\"value"', '"[hidden]"'],
+  ["one line of a value", { Env: ["PEM=BEGIN\r\n  bXkga2V5\r\nEND"] }, "bXkga2V5", "[hidden]"],
   ["an option's value", { Args: ["redis", "--requirepass", "s3c"] }, "got s3c", "got [hidden]"],
   [
     "a whole command in one word",

@@ -54,12 +54,18 @@ export function replaceValues(text: string, replacements: ReadonlyMap<string, st
 
 function valuesIn(field: string, words: readonly string[]): readonly string[] {
   const isCommand = COMMAND_FIELD.test(field);
-  if (!isCommand && !field.endsWith(".o")) return words.flatMap((one) => tellingParts(field, one));
+  if (!isCommand && !field.endsWith(".o"))
+    return words.flatMap(withLines).flatMap((one) => tellingParts(field, one));
   return words.flatMap((word, at) => {
     if ((isCommand && at === 0 && PROGRAM.test(word)) || FLAG.test(word)) return [];
     const [, name = words[at - 1] ?? "", value = word] = ASSIGNMENT.exec(word) ?? [];
     return name === "addr" ? [] : tellingParts(name, value);
   });
+}
+
+/** A log comes line by line, and may have only the end of a key in PEM. */
+function withLines(value: string): readonly string[] {
+  return value.includes("\n") ? [value, ...value.split("\n").map((line) => line.trim())] : [value];
 }
 
 /** Go quotes a text much as JSON does. */
