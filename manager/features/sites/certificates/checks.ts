@@ -42,10 +42,19 @@ export const checkService: ServiceCheck = (tx, spec, stored, now) => {
   const warnings = hosts.flatMap((host) => {
     const bundle = bundleFor(secret.data, host);
     if ("problem" in bundle) return refuse(FIELD, `the secret ${name} ${bundle.problem}`);
-    return timeProblem(bundle, now) ?? [];
+    const problem = timeProblem(bundle, now);
+    // A new site has no visitors to lose, and the deploy of its whole stack need not wait for it.
+    if (problem === undefined || !hasOtherCertificate(tx, host, name)) return problem ?? [];
+    const harm = `so browsers would refuse ${host}. Name a secret with a valid certificate`;
+    return refuse(FIELD, `the secret ${name} ${problem}, ${harm}`);
   });
   return [...new Set(warnings)].map((problem) => `the secret ${name} ${problem}`);
 };
+
+function hasOtherCertificate(tx: ReadTx, host: HostName, secret: string): boolean {
+  const want = wantedOf(tx).get(host);
+  return want !== undefined && !(want.source === "secret" && want.secret === secret);
+}
 
 /** TLS ends before the path is known, so all services of a host have one certificate. */
 function checkOneSecret(

@@ -119,6 +119,23 @@ test("refuses an expired version, and says when the one in force has expired", a
   expect(world.status(HOST)?.Problem).toContain("skep secret set site");
 });
 
+test("refuses to give a running site another secret with an expired certificate", async () => {
+  const world = await worldWith(good.text);
+  await world.createSite("shop", `${HOST}:80`, TLS);
+  const old = await bundleFor(["*.example.com"], { fromMs: START_MS - 100 * DAY_MS });
+  await world.ok("POST", "/secrets/create", { Name: "old", Data: base64(old.text) });
+  const toOld = { "skep.http.tls": "secret:old" };
+  await expect(
+    world.update("shop", (spec) => ({ ...spec, Labels: { ...spec.Labels, ...toOld } })),
+  ).rejects.toThrow(`browsers would refuse ${HOST}`);
+  await world.createSite("blog", "blog.example.com:80", toOld);
+  await world.createSite("feed", "blog.example.com:80/feed", toOld);
+  await world.createSite("docs", "docs.example.com:80");
+  await expect(world.createSite("api", "docs.example.com:80/api", toOld)).rejects.toThrow(
+    "expired",
+  );
+});
+
 test("a secret can be removed only when no service uses it", async () => {
   const world = await worldWith(good.text);
   await world.createSite("shop", `${HOST}:80`, TLS);
