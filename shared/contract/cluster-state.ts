@@ -18,7 +18,7 @@ import type {
 import type { BackupProgress, BackupStart } from "../features/volume-backups/backup-report.ts";
 import type { How } from "../features/volume-backups/backups-topic.ts";
 import type { MoveReport } from "../features/volume-moves/move-report.ts";
-import type { Done } from "./common.ts";
+import type { Done, GuardQuery } from "./common.ts";
 import type { Bytes } from "./media.ts";
 import type { BackupOptions } from "./volumes.ts";
 
@@ -101,9 +101,13 @@ export interface ClusterStateRoutes {
 
   "GET /skep/v1/backup": { answer: Bytes<"application/vnd.skep.backup"> };
   "POST /skep/v1/backup/place/test": { body: PlaceTestRequest; answer: PlaceTest };
-  "POST /skep/v1/backup/place": { body: PlaceRequest; answer: ScheduleChange };
+  "POST /skep/v1/backup/place": { query: GuardQuery; body: PlaceRequest; answer: ScheduleChange };
   "GET /skep/v1/backup/schedule": { answer: ScheduleReport };
-  "POST /skep/v1/backup/schedule": { body: BackupScheduleRequest; answer: ScheduleChange };
+  "POST /skep/v1/backup/schedule": {
+    query: GuardQuery;
+    body: BackupScheduleRequest;
+    answer: ScheduleChange;
+  };
   "DELETE /skep/v1/backup/schedule": { answer: Done };
   "POST /skep/v1/backup/run": {
     body: BackupOptions & {

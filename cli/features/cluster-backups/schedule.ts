@@ -13,7 +13,7 @@ import { CLUSTER_REPOSITORY } from "../../../shared/features/volume-backups/repo
 import { formatMinute } from "../../../shared/util/clock.ts";
 import { escapedLine } from "../../../shared/util/plain-text.ts";
 import { formatBytes } from "../../../shared/util/size.ts";
-import { mayAsk } from "../../api/guard-driver.ts";
+import { guarded, mayAsk } from "../../api/guard-driver.ts";
 import { requirePeers } from "../../api/node-versions.ts";
 import { CliError, EXIT } from "../../base/exit.ts";
 import { escapedTexts, factLines, renderObject } from "../../base/output.ts";
@@ -71,7 +71,10 @@ export function registerSchedule(backup: Command, context: CliContext): void {
     .option("--no-teams", "End the teams' backups to the place; the snapshots stay")
     .option("--stacks", "The same for all services outside teams: they then need only skep.backup")
     .option("--no-stacks", "End their backups to the place; the snapshots stay")
-    .option("-y, --yes", "Don't ask before --stacks gives nodes the storage's keys")
+    .option(
+      "-y, --yes",
+      "Don't ask about --stacks, or about a password that the stacks' backups may lack",
+    )
     .option("-d, --detach", "Don't wait for the first backup")
     .addOption(
       new Option("--remove", "End the backups; the snapshots stay").conflicts([...SETTINGS]),
@@ -137,7 +140,9 @@ async function schedule(
   if (stacks) await confirmStacks(context, options);
   const users = { Teams: teams, Stacks: stacks };
   const body = { Schedule: cron, Timezone: timezone, Keep: keep, Secrets, ...users };
-  const set = await context.api().call(SCHEDULE, { method: "POST", body });
+  const set = await guarded(context, options, (query) =>
+    context.api().call(SCHEDULE, { method: "POST", query, body }),
+  );
   for (const name of set.ShutOut)
     warn(context, `${name} has no place for its backups now, so they will fail`);
   if (SECRET_ROLES.every((role) => options[role] === undefined)) return showSchedule();

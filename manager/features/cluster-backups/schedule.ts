@@ -1,6 +1,7 @@
 /** Sets, shows and removes the schedule of the cluster's backups. */
 
 import type { Done } from "../../../shared/contract/common.ts";
+import { doubtFor, passGuard, type WayAhead } from "../../../shared/domain/api/guard.ts";
 import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import type { Label } from "../../../shared/domain/labels/service-labels.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
@@ -58,6 +59,10 @@ const ON_CLUSTER =
   "the place is a folder, or an address of this cluster. Unless it leads to another machine's disk, the backups are lost with the cluster";
 const SAME_PASSWORD =
   "has the same password for its backups, so a worker that holds its volume could read the cluster's keys. If you don't trust every worker, give --password a secret of its own";
+const KEYS_ADDED: WayAhead = {
+  skep: "If each has it, go on with --yes",
+  docker: "If each has it, send guard=accept",
+};
 
 /** Accepts the spellings that the label of a volume's backups accepts, and returns the clean one. */
 function cleanOption(field: string, label: Label, typed: string | undefined): string | undefined {
@@ -90,7 +95,7 @@ export const setSchedule: AnsweringAction<ScheduleChange> = (document) => {
   const given = conform(document, SET, "");
   const { expression, timezone } = cleanTimes(SCHEDULE_LABEL, given.Schedule, given.Timezone);
   const keep = cleanOption("Keep", KEEP_LABEL, given.Keep);
-  return (tx, now) => {
+  return (tx, now, { guard }) => {
     const stored = backupOf(tx);
     const before = stored && partsOf(stored.schedule);
     const times = {
@@ -123,11 +128,16 @@ export const setSchedule: AnsweringAction<ScheduleChange> = (document) => {
       ...((given.Teams ?? servesTeams) && { servesTeams: true }),
       ...((given.Stacks ?? servesStacks) && { servesStacks: true }),
     };
+    const isNewKey = stored && passwordOf(tx, stored.secrets) !== passwordOf(tx, secrets);
+    const risks = isNewKey ? stacksAtStake(tx, secrets) : [];
+    const accepted = passGuard(
+      risks.map((risk) => doubtFor(guard, risk, KEYS_ADDED)),
+      guard,
+    );
     const users = usersOfPlace(tx);
     if (stored === undefined) tx.create("clusterBackup", record);
     else tx.update("clusterBackup", record);
-    const isNewKey = stored && passwordOf(tx, stored.secrets) !== passwordOf(tx, secrets);
-    const Warnings = [...warningsOf(tx, secrets), ...(isNewKey ? stacksAtStake(tx, secrets) : [])];
+    const Warnings = [...warningsOf(tx, secrets), ...accepted];
     const remaining = new Set(usersOfPlace(tx));
     const ShutOut = users.filter((name) => !remaining.has(name));
     return { answer: { ...reportOf(tx, record, now), Warnings, ShutOut } };
@@ -166,7 +176,7 @@ function stacksAtStake(tx: ReadTx, secrets: BackupSecrets): readonly string[] {
   if (stacks.length === 0) return [];
   return [
     `a new password changes those of the stacks' backups too (${[...new Set(stacks)].sort().join(", ")}). ` +
-      "Only the old one opens them until each repository has its new one, by `restic key add`",
+      "A repository stops opening unless it has its new one, by `restic key add`",
   ];
 }
 

@@ -13,7 +13,7 @@ import {
 } from "../../../../shared/features/volume-backups/repository.ts";
 import { newSshKey } from "../../../../shared/node/ssh-keys.ts";
 import { escapedLine } from "../../../../shared/util/plain-text.ts";
-import { mayAsk } from "../../../api/guard-driver.ts";
+import { guarded, mayAsk } from "../../../api/guard-driver.ts";
 import { requireLevel } from "../../../api/node-versions.ts";
 import { CliError, EXIT } from "../../../base/exit.ts";
 import { confirm } from "../../../context/confirm-driver.ts";
@@ -77,7 +77,9 @@ async function backUpTo(context: CliContext, place: string, options: Options): P
   context.write(words.passedText(test));
   const scanned = test.KnownHosts !== undefined && { knownHosts: test.KnownHosts };
   const body = { Texts: { ...Texts, ...scanned }, Schedule };
-  const set = await context.api().call("/skep/v1/backup/place", { method: "POST", body });
+  const set = await guarded(context, options, (query) =>
+    context.api().call("/skep/v1/backup/place", { method: "POST", query, body }),
+  );
   for (const warning of words.warningsOf(test, set)) warn(context, warning);
 
   // The sheet comes first, so that no snapshot exists without it.

@@ -171,7 +171,7 @@ test("a later stack of the same name gets none of the earlier one's backups", as
   await denied(later.create(backedUp("shop")));
 });
 
-test("the password of the teams' backups is neither erased, nor changed without a word", async () => {
+test("the password of the teams' backups is neither erased, nor changed without confirmation", async () => {
   const { admin, jane, store, named, repositoryOf } = await start();
   await ok(jane.create(backedUp("shop")));
   const set = (name, text) => () =>
@@ -187,10 +187,11 @@ test("the password of the teams' backups is neither erased, nor changed without 
   expect(set("password", "second")).toThrow(/\(shop\).*skep backup schedule --password/);
   expect(set("password", "first")).not.toThrow();
   expect(set("url", "rest:https://c.example.com/")).not.toThrow();
-  const warnings = async (password, text) => {
-    await ok(admin.post("/secrets/create", { Name: password, Data: btoa(text) }));
-    return (await ok(admin.post(SCHEDULE, { Secrets: { password } }))).Warnings;
-  };
-  expect(await warnings("same", "first")).toEqual([]);
-  expect(await warnings("next", "second")).toEqual([expect.stringContaining("restic key add")]);
+  await ok(admin.post("/secrets/create", { Name: "same", Data: btoa("first") }));
+  await ok(admin.post("/secrets/create", { Name: "next", Data: btoa("second") }));
+  const name = (password, query = "") => admin.post(SCHEDULE + query, { Secrets: { password } });
+  expect((await ok(name("same"))).Warnings).toEqual([]);
+  expect((await name("next")).json.message).toMatch(/\(shop\).*restic key add/);
+  expect((await ok(admin.send("GET", SCHEDULE))).Secrets.password).toBe("same");
+  expect((await ok(name("next", "?guard=accept"))).Secrets.password).toBe("next");
 });
