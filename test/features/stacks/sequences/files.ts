@@ -4,6 +4,7 @@ import { mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { SKEP } from "../../../lib/cluster.ts";
 import { BUSYBOX_IMAGE } from "../../../lib/engine.ts";
+import { eventually } from "../../../lib/wait.ts";
 import { ok, refused, type Sequences, type Stage } from "../../volumes/sequences/stage.ts";
 
 const deploy = { update_config: { monitor: "1s" } };
@@ -101,7 +102,53 @@ async function editedFiles(stage: Stage): Promise<void> {
   assert.equal(await read(), "twor0tated");
 }
 
+async function rotatedSecret(stage: Stage): Promise<void> {
+  const web = { ...IDLE, secrets: ["key"] };
+  const folder = stage.project("rotated", {
+    services: { web },
+    secrets: { key: { file: "./key" } },
+  });
+  const skep = (...args: readonly string[]) => stage.skepIn(folder, ...args);
+  const docker = (...args: readonly string[]) => stage.manager.docker(...args);
+  const read = () => stage.exec("rotated_web", "cat /run/secrets/key");
+  const rotate = async () => {
+    await ok(skep("secret", "set", "rotated_key", "fresh"));
+    await eventually("the rotation has finished", 60_000, async () => {
+      const [{ UpdateStatus }] = JSON.parse(await ok(docker("service", "inspect", "rotated_web")));
+      return UpdateStatus?.State === "completed" && (await read()) === "fresh";
+    });
+  };
+  writeFileSync(join(folder, "key"), "leaked");
+  writeFileSync(join(folder, "fresh"), "fresh");
+  await ok(skep("up"));
+  assert.match(await refused(skep("secret", "set", "key", "fresh")), /full name .* rotated_key/);
+  await rotate();
+  for (const revive of [
+    () => skep("up"),
+    () => skep("stack", "rollback", "rotated"),
+    () => skep("service", "rollback", "rotated_web"),
+    () => docker("service", "rollback", "rotated_web"),
+    () => docker("stack", "deploy", "-c", join(folder, "compose.yaml"), "rotated"),
+  ])
+    assert.match(await refused(revive()), /earlier data of the secret rotated_key/);
+  await ok(skep("service", "rollback", "--yes", "rotated_web"));
+  assert.equal(await read(), "leaked");
+  await eventually("the status has a notice", 30_000, async () =>
+    (await skep("status")).stdout.includes("rotated_web still has earlier data"),
+  );
+  await rotate();
+  const outside = stage.project("outside", {
+    services: { web },
+    secrets: { key: { external: true } },
+  });
+  await ok(stage.skepIn(outside, "secret", "set", "key", join(folder, "fresh")));
+}
+
 export const FILES: Sequences = {
+  "rotated-secret": {
+    title: "no rollback or deploy brings back a rotated secret unasked",
+    play: rotatedSecret,
+  },
   "beside-project": {
     title: "a read-only path beside the project is copied from a laptop",
     play: besideProject,

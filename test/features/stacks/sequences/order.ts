@@ -62,6 +62,18 @@ export const ORDER: Sequences = {
     },
   },
 
+  "later-scale": {
+    title: "a slow deploy keeps a later scaling",
+    async play(stage) {
+      await ok(stage.skepIn(builtProject(stage, "scaled", "v1"), "up", "-d"));
+      const slow = await slowUp(stage, builtProject(stage, "scaled", "v2"));
+      await ok(stage.manager.docker("service", "scale", "-d", "scaled_web=2"));
+      const { stdout, stderr } = await slow();
+      assert.match(stdout + stderr, /has scaled it, so it keeps 2 replicas/);
+      assert.match(await ok(stage.skep("service", "ls")), /scaled_web +replicated +\d\/2/);
+    },
+  },
+
   "later-down": {
     title: "a slow deploy does not undo a later rollback or a later down",
     async play(stage) {
