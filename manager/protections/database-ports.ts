@@ -81,7 +81,11 @@ export function databasePortDoubts(
 }
 
 /** Writes the whole label, because a new value replaces the entries that the service has. */
-function labelBinding(spec: ServiceSpec, address: string, mappings: readonly string[]): string {
+export function labelBinding(
+  spec: ServiceSpec,
+  address: string,
+  mappings: readonly string[],
+): string {
   const present = formatBindings(labelOf(spec, BIND_LABEL) ?? new Map());
   const entries = [present, ...mappings.map((mapping) => entryOf(address, mapping))];
   return `${BIND_LABEL.name}=${entries.filter(Boolean).join(",")}`;

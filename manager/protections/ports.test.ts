@@ -89,6 +89,31 @@ test("a client that can name an address is refused without one, also after a rem
   await expect(docker(alone({}))).rejects.toThrow(`${BIND}=off`);
 });
 
+test("docker stack deploy opens a limited target by a second port only on purpose", async () => {
+  const { up, docker, update, labelOf } = await clientsForTest();
+  await up([db("127.0.0.1:81:80", "81:80")]);
+  const label = "127.0.0.1:81:80/tcp,127.0.0.1:82:80/tcp";
+  await expect(docker(db("", "81:80", "82:80"))).rejects.toThrow(`${BIND}=${label}`);
+  await docker(db(label, "81:80", "82:80"));
+  await docker(db("", "81:80", "82:80", "443:443"));
+  expect(labelOf("shop_db", BIND)).toBe(label);
+  const { EndpointSpec } = db("", "81:80", "82:80", "83:80");
+  await update("shop_db", (spec) => ({ ...spec, EndpointSpec }));
+  await up([db(label, "81:80", "82:80", "84:80")]);
+});
+
+test("a service's address does not seem to limit a new host-mode port", async () => {
+  const { up, docker } = await clientsForTest();
+  const web = (Labels: object, ...ports: string[]) =>
+    publishing("web", { [ADDRESS]: "127.0.0.1", ...Labels }, ...ports);
+  await expect(up([web({}, "81:80:host")])).rejects.toThrow("publish it as 127.0.0.1:81:80/tcp");
+  await expect(docker(web({}, "81:80:host"))).rejects.toThrow(`${BIND}=127.0.0.1:81:80/tcp`);
+  await up([web({}, "81:80:host")], "accept");
+  await up([web({ edited: "1" }, "81:80:host")]);
+  await expect(up([web({}, "81:80:host", "82:82:host")])).rejects.toThrow("82:82/tcp");
+  await up([web({ [BIND]: "0.0.0.0:82:82" }, "81:80:host", "82:82:host")]);
+});
+
 test("an unchanged label follows an update of the ports", async () => {
   const { up, docker, labelOf } = await clientsForTest();
   await up([LOCAL]);

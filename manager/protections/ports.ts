@@ -15,7 +15,7 @@ import { turnsOff } from "../../shared/domain/specs/protections.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
 import type { Protected } from "./protect.ts";
 
-const MAX_NAMED_PORTS = 3;
+export const MAX_NAMED_PORTS = 3;
 
 export function protectPorts(
   earlier: Earlier,

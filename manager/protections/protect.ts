@@ -13,6 +13,7 @@ import {
 import { databasePortDoubts } from "./database-ports.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
 import { protectNewSocket } from "./new-socket.ts";
+import { openPortDoubts } from "./open-ports.ts";
 import { protectPorts } from "./ports.ts";
 import { protectSecrets } from "./rotated-secrets.ts";
 import { lostRuleDoubts } from "./rules.ts";
@@ -45,6 +46,7 @@ export function protectSpec(
     ...lostRuleDoubts(earlier, given, stored, guard),
     ...ports.doubts,
     ...(isImport ? [] : databasePortDoubts(earlier, ports.spec, before, guard)),
+    ...(isImport || ports.doubts.length > 0 ? [] : openPortDoubts(ports.spec, before, guard)),
     ...socket.doubts,
   ];
   return { spec: withoutEnded(socket.spec), doubts, notes: ports.notes };

@@ -4,15 +4,11 @@ import { labelOf } from "../../../shared/domain/labels/label-values.ts";
 import { type BindAddress, isWildcard } from "../../../shared/domain/network/bind-address.ts";
 import { ADDRESS_LABEL } from "../../../shared/domain/network/labels.ts";
 import {
-  limitedPortsOf,
-  statedAddresses,
-  targetOf,
+  type OpenPorts,
+  openedPorts,
+  unlimitedHostPorts,
 } from "../../../shared/domain/network/limited-ports.ts";
-import {
-  BIND_LABEL,
-  boundAddresses,
-  mappingOf,
-} from "../../../shared/domain/network/port-bindings.ts";
+import { BIND_LABEL, boundAddresses } from "../../../shared/domain/network/port-bindings.ts";
 import { isWithin } from "../../../shared/domain/network/segments.ts";
 import { hostnameOf } from "../../../shared/domain/nodes/hostname.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
@@ -29,8 +25,11 @@ export function boundPortWarnings(
   stored: ServiceSpec = {},
 ): readonly string[] {
   return [
-    ...openedPorts(spec, stored),
-    ...unlimitedHostPorts(spec),
+    ...openWarnings(openedPorts(spec, stored), `without an entry in ${BIND_LABEL.name}`),
+    ...openWarnings(
+      unlimitedHostPorts(spec),
+      `${ADDRESS_LABEL.name} does not limit host-mode ports. Without an entry in ${BIND_LABEL.name}`,
+    ),
     ...closedOnNodes(tx, spec),
     ...unknownAddresses(tx, spec),
   ];
@@ -43,29 +42,9 @@ function listed(names: readonly string[]): string {
   return `${names.slice(0, MAX_LISTED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`;
 }
 
-/** Finds the ports that this request opens to all, although another port binds their target. */
-function openedPorts(spec: ServiceSpec, stored: ServiceSpec): readonly string[] {
-  const targets = new Set([...limitedPortsOf(spec).keys()].map(targetOf));
-  if (targets.size === 0) return [];
-  const known = new Set(portsOf(stored).map(mappingOf));
-  const opened = portsOf(spec)
-    .filter((port) => statedAddresses(spec, port) === undefined)
-    .map(mappingOf)
-    .filter((mapping) => known.size > 0 && !known.has(mapping) && targets.has(targetOf(mapping)));
-  if (opened.length === 0) return [];
-  return [`without an entry in ${BIND_LABEL.name}, ${listed(opened)} will answer on all addresses`];
-}
-
-function unlimitedHostPorts(spec: ServiceSpec): readonly string[] {
-  if (labelOf(spec, ADDRESS_LABEL) === undefined) return [];
-  const open = portsOf(spec).filter(
-    (port) => port.PublishMode === "host" && boundAddresses(spec, port) === undefined,
-  );
-  if (open.length === 0) return [];
-  return [
-    `${ADDRESS_LABEL.name} does not limit host-mode ports, so ${listed(open.map(mappingOf))} ` +
-      `will answer on all addresses. Use ${BIND_LABEL.name}`,
-  ];
+function openWarnings(ports: OpenPorts, why: string): readonly string[] {
+  if (ports.length === 0) return [];
+  return [`${why}, ${listed(ports.map(([mapping]) => mapping))} will answer on all addresses`];
 }
 
 function closedOnNodes(tx: ReadTx, spec: ServiceSpec): readonly string[] {

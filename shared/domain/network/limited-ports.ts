@@ -162,3 +162,29 @@ export function withFollowingEntries(spec: ServiceSpec, stored: ServiceSpec): Se
   if (entries === undefined || !isSame || replacedPorts(spec, stored).size > 0) return spec;
   return withEntries(spec, stored, inheritedPorts(spec, stored, entries));
 }
+
+/** Ports that answer everywhere, each with the addresses that its user may expect. */
+export type OpenPorts = readonly (readonly [mapping: string, addresses: readonly BindAddress[]])[];
+
+/** Finds the ports that an update adds without an address, although another port limits their target. */
+export function openedPorts(spec: ServiceSpec, before: ServiceSpec): OpenPorts {
+  const targets = new Map([...limitedPortsOf(spec)].map(([one, at]) => [targetOf(one), at]));
+  const known = new Set(portsOf(before).map(mappingOf));
+  if (known.size === 0) return [];
+  return portsOf(spec).flatMap((port) => {
+    const mapping = mappingOf(port);
+    const addresses = targets.get(targetOf(mapping));
+    const isOpened = !known.has(mapping) && statedAddresses(spec, port) === undefined;
+    return addresses && isOpened ? [[mapping, addresses]] : [];
+  });
+}
+
+/** Finds the ports that `skep.publish.address` seems to limit, and does not. */
+export function unlimitedHostPorts(spec: ServiceSpec): OpenPorts {
+  const ofService = labelOf(spec, ADDRESS_LABEL);
+  const address = ofService && parseBindAddress(formatIp(ofService));
+  if (address === undefined || isWildcard(address)) return [];
+  return portsOf(spec)
+    .filter((port) => statedAddresses(spec, port) === undefined)
+    .map((port) => [mappingOf(port), [address]]);
+}
