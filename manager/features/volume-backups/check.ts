@@ -1,7 +1,8 @@
 /** Refuses the changes after which no backup could succeed, and warns of what a backup leaves out. */
 
+import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
-import type { Service } from "../../../shared/domain/objects.ts";
+import type { Secret, Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
@@ -10,6 +11,9 @@ import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import {
   BACKUP_LABEL_NAME,
   needsNoBackup,
+  SECRET_LABELS,
+  SECRET_ROLES,
+  type SecretRole,
 } from "../../../shared/features/volume-backups/backup-secrets.ts";
 import { stopWarning } from "../../../shared/features/volume-backups/backup-words.ts";
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
@@ -34,6 +38,7 @@ import { isNotLocal, isOrphaned, whyNotBackedUp, writtenBy } from "./lapse.ts";
 import { leftOutMounts } from "./left-out.ts";
 import { hasUncheckedPipe } from "./pipefail.ts";
 import { whyNoPlace } from "./place.ts";
+import { dataChangedMs } from "./retest.ts";
 
 const FIELD = `Labels[${show(BACKUP_LABEL_NAME)}]`;
 const WITH_HOME =
@@ -183,13 +188,35 @@ function sharedWarnings(
   });
 }
 
-/** New data are not refused, because a change of the storage changes several secrets, one by one. */
-export function checkSecret(tx: ReadTx, { kind, stored }: SecretWrite): void {
-  if (kind !== "remove") return;
+/** Other secrets take any data, because a change of the storage changes several, one by one. */
+export function checkSecret(tx: ReadTx, write: SecretWrite): void {
+  const { stored } = write;
   const { Name = "" } = stored.spec;
-  const isNamedBy = ({ spec }: Service): boolean =>
-    settingsOf(spec) !== undefined &&
-    Object.values(secretsOfLabels(tx, spec)).some((name) => nameKey(name) === nameKey(Name));
-  const users = [...tx.all("service")].filter(isNamedBy).map(({ spec }) => spec.Name ?? "");
-  if (users.length > 0) refuseInUse(tx, "secret", Name, users.sort());
+  const usersAs = (roles: readonly SecretRole[]): readonly Service[] =>
+    [...tx.all("service")].filter(({ spec }) => {
+      const secrets = settingsOf(spec) && secretsOfLabels(tx, spec);
+      return secrets && roles.some((role) => nameKey(secrets[role]) === nameKey(Name));
+    });
+  if (write.kind === "remove") {
+    const users = usersAs(SECRET_ROLES).map(({ spec }) => spec.Name ?? "");
+    if (users.length > 0) refuseInUse(tx, "secret", Name, users.sort());
+  } else if (utf8Text(write.data).trim() !== utf8Text(stored.data).trim()) {
+    keepPassword(tx, stored, usersAs(["password"]));
+  }
+}
+
+/** Nobody can read a secret's earlier data. A password that has made no backup may be a typo. */
+function keepPassword(tx: ReadTx, secret: Secret, users: readonly Service[]): void {
+  if (users.length === 0) return;
+  const sinceMs = dataChangedMs(tx, secret);
+  const hasBackup = [...tx.all("volumeBackup")].some(
+    ({ serviceId, last }) =>
+      last !== undefined && last.endedMs >= sinceMs && users.some(({ id }) => id === serviceId),
+  );
+  if (!hasBackup) return;
+  const harm = `secret '${secret.spec.Name}' may be the only key to a volume's backups`;
+  const remedy =
+    "Keep its data. To change the password, add the new one to each repository with `restic key add`, " +
+    `and name another secret in ${SECRET_LABELS.password.name}`;
+  refuse("", `${harm}. ${remedy}`, "FAILED_PRECONDITION");
 }

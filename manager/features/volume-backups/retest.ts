@@ -49,7 +49,7 @@ function secretsChangedMs(tx: ReadTx, secrets: BackupSecrets): Instant {
 }
 
 /** A rollback makes an old version the newest again, which only the replaced one's time shows. */
-function dataChangedMs(tx: ReadTx, { id, meta, version = 1 }: Secret): Instant {
+export function dataChangedMs(tx: ReadTx, { id, meta, version = 1 }: Secret): Instant {
   const versions = version > 1 ? [...tx.all("secret")] : [];
   const replaced = versions.filter(({ replacedBy }) => replacedBy === id);
   return Math.max(meta.createdMs, ...replaced.map((one) => one.meta.updatedMs));

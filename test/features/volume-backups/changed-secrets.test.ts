@@ -1,5 +1,6 @@
 /** A change of the place or of a secret is tried soon, and a backup that can't run is a problem at once. */
 import { beforeEach, expect, test } from "vitest";
+import { checkSecret } from "../../../manager/features/volume-backups/check.ts";
 import {
   act,
   backUp,
@@ -88,4 +89,22 @@ test("a backup that lacks a secret is a problem before its next run", async () =
   expect(problems()).toEqual([expect.stringMatching(/data can't run.*skep.backup.ssh-key/)]);
   await setSecret("url", "/mnt/b");
   expect(problems()).toEqual([]);
+});
+
+test("a password that has made a backup takes no other data", async () => {
+  const set = (name: string, text: string) => () =>
+    cluster.store.view((tx) => {
+      const [stored] = tx.by("secret", "name", name);
+      checkSecret(tx, { kind: "set", stored, data: Buffer.from(text), now: 0 });
+    });
+  await deploy();
+  expect(set("password", "second")).not.toThrow();
+  await backUp();
+  expect(set("password", "second")).toThrow("name another secret in skep.backup.password");
+  expect(set("password", "first\n")).not.toThrow();
+  expect(set("url", "/mnt/c")).not.toThrow();
+  // An earlier release has accepted a wrong password.
+  await cluster.clock.advance(1_000);
+  await setSecret("password", "wrong");
+  expect(set("password", "first")).not.toThrow();
 });

@@ -221,9 +221,12 @@ export class BackupFaults {
           }
         };
         writeFileSync(this.#hook("wrong"), "wrong");
-        await this.#manager.skepOk("secret", "set", "password", this.#hook("wrong"));
+        const set = ["secret", "set", "password", this.#hook("wrong")];
+        assert.match(await refusalOf(this.#manager, ...set), /the only key/);
+        await this.#manager.skepOk("secret", "create", "wrong", this.#hook("wrong"));
+        await this.#label("skep.backup.password=wrong");
         await refusals(/wrong password/);
-        await this.#manager.skepOk("secret", "set", "password", this.#hook("password"));
+        await this.#label("skep.backup.password=password");
         const programs = ["/usr/bin/restic", "/usr/local/bin/restic"];
         for (const path of programs) await this.#home.runOk("mv", path, `${path}.away`);
         await refusals(/restic is not installed/);
