@@ -149,7 +149,11 @@ export function removeFile(
   for (const version of versions) tx.remove(kind, version.id as FileId);
 }
 
-function checkSecret(tx: WriteTx, features: readonly ManagerFeature[], write: SecretWrite): void {
+export function checkSecret(
+  tx: WriteTx,
+  features: readonly ManagerFeature[],
+  write: SecretWrite,
+): void {
   for (const feature of features) feature.checkSecret?.(tx, write);
 }
 

@@ -6,7 +6,7 @@ import { differences } from "../../../shared/domain/specs/same-spec.ts";
 import { filesOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import { type FileId, ROLLOUT_DELAY_MS } from "../../control/file-versions.ts";
-import { createFile, type FileSpec, updateFile } from "../../control/file-writes.ts";
+import { checkSecret, createFile, type FileSpec, updateFile } from "../../control/file-writes.ts";
 import { withoutRotationMark } from "../../protections/rotated-secrets.ts";
 import { dataVersionOf, versionsOf } from "../../store/data-versions.ts";
 import { membersOf, nameOf, stackOf } from "./members.ts";
@@ -26,7 +26,14 @@ export function ensureFile(write: StackWrite, kind: FileKind, file: FileSpec): S
   // New labels alone must not lead to an older version, whose id would replace tasks.
   const versions = stored && (hasData(stored) ? [stored] : versionsOf(tx, kind, nameOf(stored)));
   const known = versions?.find(isSame);
-  if (known !== undefined) return reviveFile(write, { kind, id: known.id, name });
+  if (known !== undefined) {
+    // A stale file is checked like new data: its certificate may have expired.
+    if (kind === "secret" && known !== stored) {
+      const change = { stored: stored as Secret, data: known.data, now };
+      checkSecret(tx, write.features, { kind: "deploy", ...change });
+    }
+    return reviveFile(write, { kind, id: known.id, name });
+  }
   const fresh = write.newId();
   if (stored === undefined) createFile(tx, kind, file, { id: fresh, now }, write.features);
   else {

@@ -44,6 +44,7 @@ import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { withPresentVolumes } from "../../volumes/lasting-mounts.ts";
 import { sharingIn } from "../../volumes/sharing.ts";
+import { isOutdatedCertificate } from "../sites/certificates/checks.ts";
 import { sitesWithUsersIn, usersSecretOf } from "../sites/rules/in-force.ts";
 import { differenceOf } from "./difference.ts";
 import { failingIn } from "./failing.ts";
@@ -188,6 +189,7 @@ function neededFiles({ tx }: StackWrite, version: StackVersion): readonly StackF
 /**
  * A site's users stay as they are, so that no rollback gives back a password that was taken away.
  * The site of any version counts, because this rollback or a later one may bring it back.
+ * An expired certificate does not come back either.
  */
 function fileAfter(write: StackWrite, { versions }: StackHistory, file: StackFile): StackFile {
   const { tx } = write;
@@ -197,13 +199,14 @@ function fileAfter(write: StackWrite, { versions }: StackHistory, file: StackFil
   const isUsers =
     sitesWithUsersIn(tx, name).length > 0 ||
     versions.some(({ services }) => services.some(({ spec }) => usersSecretOf(tx, spec) === name));
-  if (!isUsers) {
+  const then = tx.get("secret", file.id as FileId);
+  const hasExpired = then !== undefined && isOutdatedCertificate(tx, then, write.now);
+  if (!isUsers && !hasExpired) {
     guardRevivedSecret(write, file);
     return reviveFile(write, file);
   }
-  write.outcome.warn(kind, name, [
-    `the secret ${name} has a site's users, so it keeps its newest data`,
-  ]);
+  const why = isUsers ? "has a site's users" : "had a certificate that has expired since";
+  write.outcome.warn(kind, name, [`the secret ${name} ${why}, so it keeps its newest data`]);
   return reviveFile(write, { ...file, id: newest.id });
 }
 

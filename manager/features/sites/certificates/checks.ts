@@ -1,6 +1,6 @@
 /** Refuses the requests that would leave a host without the certificate of its secret. */
 
-import type { Service } from "../../../../shared/domain/objects.ts";
+import type { Secret, Service } from "../../../../shared/domain/objects.ts";
 import {
   type HostName,
   isLocalName,
@@ -105,6 +105,16 @@ export function checkSecret(tx: ReadTx, write: SecretWrite): void {
     const use = `The secret ${name} is the certificate of the ${listOfServices(tx, names)}`;
     refuse("Data", `the new version ${problem}. ${use}`);
   }
+}
+
+/** True if this version of a secret is a site's certificate that browsers would refuse. */
+export function isOutdatedCertificate(tx: ReadTx, { spec, data }: Secret, now: Instant): boolean {
+  const isUsed = sitesIn(tx)
+    .flatMap(specsOf)
+    .some((site) => secretNameOf(tx, site) === spec.Name);
+  if (!isUsed) return false;
+  const bundle = bundleOf(data);
+  return !("problem" in bundle) && timeProblem(bundle, now) !== undefined;
 }
 
 function timeProblem(certificate: ServedCertificate, now: Instant): string | undefined {

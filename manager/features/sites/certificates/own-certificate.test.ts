@@ -176,6 +176,22 @@ describe("in a stack", () => {
     expect(world.status(HOST)).not.toHaveProperty("Problem");
   });
 
+  test("neither a stale file nor a rollback brings an expired certificate back", async () => {
+    const world = await worldWith(good.text);
+    const old = await bundleFor([HOST], { fromMs: START_MS - 100 * DAY_MS });
+    await world.deploy(stack(HOST, (await bundleFor([HOST])).text));
+    const [first] = world.store.view((tx) => tx.by("secret", "name", "shop_site"));
+    await world.deploy(stack(HOST, good.text));
+    // The API's clock stands still, so the test lets the first version expire.
+    await world.store.update((tx) =>
+      tx.update("secret", { ...tx.get("secret", first.id), data: Buffer.from(old.text) }),
+    );
+    await expect(world.deploy(stack(HOST, old.text))).rejects.toThrow("expired");
+    expect((await world.rollBack(1)).Warnings[0].Message).toContain("keeps its newest data");
+    await world.pass(10_000, 1_000);
+    expect(world.served()).toBe(good.chain);
+  });
+
   test("a secret of the stack can't take the place of a certificate unless it is one", async () => {
     const world = await worldWith(good.text);
     await world.deploy({ ...stack(HOST, ""), Secrets: [] });
