@@ -18,6 +18,7 @@ test.each([
   ["a password in a URL", { Env: ["DB=pg://app:s3c@db"] }, "for app/s3c", "for app/[hidden]"],
   ["a value as Go quotes it", { Env: ['A=long"value'] }, '"long\\"value"', '"[hidden]"'],
   ["one line of a value", { Env: ["PEM=BEGIN\r\n  bXkga2V5\r\nEND"] }, "bXkga2V5", "[hidden]"],
+  ["one line of an argument", { Args: ["app", "--key", "A\nbXkga2V5\nZ"] }, "bXkga2V5", "[hidden]"],
   ["an option's value", { Args: ["redis", "--requirepass", "s3c"] }, "got s3c", "got [hidden]"],
   [
     "a whole command in one word",

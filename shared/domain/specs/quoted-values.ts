@@ -59,7 +59,7 @@ function valuesIn(field: string, words: readonly string[]): readonly string[] {
   return words.flatMap((word, at) => {
     if ((isCommand && at === 0 && PROGRAM.test(word)) || FLAG.test(word)) return [];
     const [, name = words[at - 1] ?? "", value = word] = ASSIGNMENT.exec(word) ?? [];
-    return name === "addr" ? [] : tellingParts(name, value);
+    return name === "addr" ? [] : withLines(value).flatMap((one) => tellingParts(name, one));
   });
 }
 
