@@ -264,11 +264,16 @@ describe("a task waits for its home", () => {
     expect(cluster.nodeOf("db")).not.toBe(home);
   });
 
-  test("a constraint that excludes the home gets a warning", async () => {
+  test("a constraint that excludes the home gets a warning, and stops no task", async () => {
     const { cluster, home } = await withDb();
     expect(await cluster.update("db", on("x"))).toEqual([
       `db: its constraints exclude host-${home}, which has volume data, so its task will wait`,
     ]);
+    await cluster.run(60);
+    expect(cluster.tasks("db")[0]).toMatchObject({ nodeId: home, status: { state: "running" } });
+    cluster.machine(home).endAll(1);
+    await cluster.run(30);
+    expect(cluster.nodeOf("db")).toBe(home);
   });
 
   test("when its volumes have different homes", async () => {

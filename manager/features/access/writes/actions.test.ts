@@ -18,3 +18,14 @@ test("a login reads no backup of a folder that its volume no longer binds", asyn
   const restored = jane.post("/skep/v1/volumes/restore", { Volumes });
   expect(await denied(restored)).toContain("no longer binds");
 });
+
+test("a login does not turn a volume that has bound a folder into an ordinary one", async () => {
+  const { admin, jane } = await teamsForTest();
+  const Options = { type: "none", o: "bind", device: "/srv/data" };
+  const bound = volume("shop_data", { VolumeOptions: { DriverConfig: { Options } } });
+  await ok(jane.create(app("web")));
+  await ok(admin.create(app("db", { Mounts: [bound] })));
+  await ok(admin.send("DELETE", "/services/shop_db"));
+  const ordinary = app("db", { Mounts: [volume("shop_data")] });
+  expect(await denied(jane.create(ordinary))).toContain("--allow volume-options");
+});

@@ -298,3 +298,9 @@ test("docker service update may name another value", async () => {
   });
   expect(shop.envOf("shop_worker")).toEqual(["MODE=debug"]);
 });
+
+test("docker stack deploy keeps the stack's values also after it has changed a service", async () => {
+  const shop = await shopWithVariables();
+  await shop.stockDeploy(app("web", { Env: ["DSN=other:old/a", "OWN=2"] }));
+  await expect(shop.stockDeploy(app("web", { Env: ["DSN=other:/a"] }))).rejects.toThrow("of PW");
+});
