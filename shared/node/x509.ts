@@ -76,8 +76,8 @@ function derOf(value: object): Buffer {
 }
 
 /**
- * Stands for a value that is encoded already, so that the library only copies its bytes. The library
- * takes an object with `toASN` and `fromASN` in the place of any value.
+ * Stands for a value that is encoded already, so that the library only copies its bytes. The
+ * library takes an object with `toASN` and `fromASN` in the place of any value.
  */
 function verbatim<Value>(data: Buffer): Value {
   const block = { toBER: (_: boolean, out: { write(bytes: Buffer): void }) => out.write(data) };
