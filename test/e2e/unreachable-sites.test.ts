@@ -162,7 +162,10 @@ describe.skipIf(unavailable(...HOSTS_NEED))("failing sites", { ...LONG, timeout:
       (await manager.api("/skep/v1/problems")).services.find(({ name }) => name === "shop").state;
     await shows();
     await edge.crash();
-    await shows(/^skepd on host-2 does not answer/);
+    const first = await eventually("a problem begins", 2 * WAIT_MS, async () =>
+      (await manager.api("/skep/v1/problems")).problems.at(0),
+    );
+    expect(first).toMatchObject({ title: "skepd on host-2 does not answer", severity: "warning" });
     expect([(await get()).status, await stateOfShop()]).toEqual([200, "well"]);
     await edge.powerOff();
     await shows(/^The node host-2 is down.*No edge is left/);

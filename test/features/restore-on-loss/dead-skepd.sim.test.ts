@@ -204,6 +204,7 @@ describe("a site without data, whose only edge is host-b", () => {
     await cluster.run(60);
     expect(lostNode()).toMatchObject({
       title: "skepd on host-b does not answer",
+      cause: expect.not.stringContaining("writer"),
       severity: "warning",
     });
     expect([lostNode().impact.summary, verdict()]).toEqual([undefined, state]);

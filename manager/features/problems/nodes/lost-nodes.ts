@@ -8,6 +8,7 @@ import {
   absenceOf,
   isAnswering,
   withWitness,
+  witnessOf,
 } from "../../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeHome } from "../../../../shared/domain/objects.ts";
 import type { Consequence, NextStep } from "../../../../shared/domain/verdict/problem.ts";
@@ -25,6 +26,7 @@ import {
   serviceSubject,
 } from "../../../checks/finding.ts";
 import { namesOf, sentence } from "../../../checks/wording.ts";
+import { hasWriter } from "../../../orchestrator/failover.ts";
 import type { RaftMember } from "../../../raft/consensus.ts";
 import { lostEdgesIn, sitesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
@@ -166,7 +168,7 @@ function findingOf(
     kind: "lost-node",
     severity: harmed.some(({ isOut }) => isOut) ? "critical" : "warning",
     title: titleFor(nodes, lacksSkepd),
-    cause: causeOf(first, nodes.length === 1 ? "it" : "them"),
+    cause: causeOf(scene.tx, first, nodes.length === 1 ? "it" : "them"),
     startedMs: downMs(first),
     consequences: worstFirst.flatMap((verdict) => consequenceOf(verdict, ids, !lacksSkepd)),
     ...(missed.length > 0 && { lostManagers: missed.map(({ nodeId }) => nodeId) }),
@@ -289,11 +291,14 @@ function expiryOf(
   };
 }
 
-function causeOf(node: Node, them: string): string {
+function causeOf(tx: ReadTx, node: Node, them: string): string {
   const { message, reason } = withWitness(node.status, undefined);
   if (message !== "" && reason?.kind !== "no-heartbeat") return sentence(message);
+  const answers = hasWriter(tx, node)
+    ? `${answeringText(node)}, and Skep starts no second writer`
+    : `its machine still answers ${witnessOf(node)}`;
   const why = isAnswering(node)
-    ? `But ${answeringText(node)}, and Skep starts no second writer. Its skepd or its way to the managers has failed`
+    ? `But ${answers}. Its skepd or its way to the managers has failed`
     : "The machine, its network or its skepd has failed";
   return `The managers hear nothing from ${them}. ${why}.`;
 }
