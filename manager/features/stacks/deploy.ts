@@ -117,9 +117,7 @@ function apply(write: StackWrite, deploy: Deploy, encryption: EncryptionSwitch):
   const unused = unusedVolumes(tx, write.views, deploy.seen.values());
   const asked = forEachObject(write, deploy, "service", (document, name) =>
     wantedService(write, deploy, document, name, unused),
-  )
-    .flat()
-    .map((one) => withLaterScaling(write, later, one));
+  ).flat();
   const { changes: given, comparisons } = renewVolumes(
     tx,
     withProtections(write, asked, protectSpec),
@@ -240,10 +238,12 @@ export function wantedService(
   const overruled = overruleSpec(features, given, stored);
   // A file that repeats what its first deploy said needs no warning each time.
   if (overruled.spec !== given) outcome.warn("service", name, overruled.warnings);
+  // Which volumes the service keeps depends on its number of replicas.
+  const scaled = withLaterScaling(write, deploy, stored, overruled.spec);
   const renews = deploy.anonymousVolumes === "renew";
   // The features would carry the volumes over that a renewal leaves.
   const before = stored && (renews ? withMounts(stored.spec, []) : stored.spec);
-  const complete = resolveNetworks(tx, completeSpec(features, overruled.spec, before));
+  const complete = resolveNetworks(tx, completeSpec(features, scaled, before));
   if (stored !== undefined) checkUpdate(stored.spec, complete);
   const spec = stored === undefined ? complete : asUpdateOf(stored.spec, complete);
   const login = deploy.logins.get(name) ?? stored?.registryAuth;

@@ -208,6 +208,33 @@ describe("a slow deploy and a change of single objects", () => {
     expect(countIn(shop)).toBe(1);
   });
 
+  test("does not give a new volume more writers than its file asks for", async () => {
+    const { shop, slow } = await during(scale(3));
+    const withData = [app("web", { Mounts: [{ Type: "volume", Source: "data", Target: "/db" }] })];
+    await expect(slow(withData)).rejects.toThrow("a change by ada that began later has scaled it");
+    await shop.up(withData);
+    expect(countIn(shop)).toBe(1);
+  });
+
+  test("keeps a scaling of replicas that write the same volume already", async () => {
+    const shop = await orderedShop();
+    const Mounts = [{ Type: "volume", Source: "data", Target: "/files" }];
+    const shared = { Labels: { "skep.volume": "shared" } };
+    await shop.up([app("web", { Mounts }, shared)]);
+    const slow = await shop.begin();
+    await scale(3)(shop);
+    await slow([app("web", { Mounts, Env: ["V=2"] }, shared)]);
+    expect(countIn(shop)).toBe(3);
+  });
+
+  test("treats an image's VOLUME as one of several replicas after a scaling", async () => {
+    const { shop, slow } = await during(scale(3));
+    const SeenVolumes = { shop_web: { Paths: ["/cache"] } };
+    await slow([web(3)], { AnonymousVolumes: "keep", SeenVolumes });
+    const { Mounts = [] } = shop.service("shop_web").spec.TaskTemplate.ContainerSpec;
+    expect([countIn(shop), Mounts]).toEqual([3, []]);
+  });
+
   test("an autoscaler's many changes leave one record, and refuse nothing", async () => {
     const { shop, slow } = await during(async (one) => {
       for (const count of [2, 5, 3, 1]) await scale(count)(one);

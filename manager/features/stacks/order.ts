@@ -10,9 +10,11 @@ import type {
   StackResult,
 } from "../../../shared/domain/api/stack.ts";
 import type { Service, StackCommand } from "../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { writtenReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
+import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { AnsweringAction } from "../../api/action.ts";
@@ -24,7 +26,6 @@ import { PRUNE } from "./docker-deploys.ts";
 import { nameOf } from "./members.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
 import { type Deploy, STACK_NAME } from "./parse-deploy.ts";
-import type { WantedService } from "./service-writes.ts";
 import { isSourceEntry, sourceEntry } from "./sources.ts";
 import { runsAsIn } from "./versions.ts";
 
@@ -193,22 +194,37 @@ export function refuseHalted(
   }
 }
 
-/** Keeps the replicas that a later command has set. A refusal would let an autoscaler block each deploy. */
+/**
+ * Keeps the replicas that a later command has set. A refusal would let an autoscaler block each
+ * deploy. But neither command has asked for several writers of a single replica's new mount.
+ */
 export function withLaterScaling(
-  { outcome }: StackWrite,
-  later: readonly StackCommand[],
-  wanted: WantedService,
-): WantedService {
-  const name = nameOf(wanted);
-  const scaler = askerOf(later, SCALE, name);
-  if (scaler === undefined || wanted.stored === undefined) return wanted;
-  const spec = withReplicasOf(wanted.stored.spec, wanted.spec);
-  const [kept, asked] = [spec, wanted.spec].map(writtenReplicas);
-  if (kept === asked) return wanted;
-  outcome.warn("service", name, [
+  write: StackWrite,
+  { began }: Deploy,
+  stored: Service | undefined,
+  spec: ServiceSpec,
+): ServiceSpec {
+  if (stored === undefined) return spec;
+  const scaled = withReplicasOf(stored.spec, spec);
+  const [Name, kept, asked] = [nameOf(stored), writtenReplicas(scaled), writtenReplicas(spec)];
+  const scaler = kept === asked ? undefined : askerOf(laterCommands(write, began), SCALE, Name);
+  if (scaler === undefined) return spec;
+  if (asked <= 1 && kept > 1 && writesNewPath(stored, spec)) {
+    const deed = `scaled it to ${kept} replicas, which would all write its new mount`;
+    write.outcome.refusals.push({ Kind: "service", Name, ...overtakenBy(scaler, deed) });
+    return spec;
+  }
+  write.outcome.warn("service", Name, [
     `${describe(scaler)} has scaled it, so it keeps ${kept} ${kept === 1 ? "replica" : "replicas"}. To scale it to ${asked}, deploy again`,
   ]);
-  return { ...wanted, spec };
+  return scaled;
+}
+
+function writesNewPath(stored: Service, spec: ServiceSpec): boolean {
+  const paths = writtenBy(stored).map(({ target }) => target);
+  return writtenBy({ id: stored.id, spec }).some(
+    ({ target, local }) => !local?.perSlot && !paths.includes(target),
+  );
 }
 
 function overtakenBy(command: StackCommand, deed: string): Pick<StackRemark, "Message" | "Reason"> {
