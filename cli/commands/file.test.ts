@@ -66,6 +66,11 @@ test.each([
   ["names it in a label", { name: "blog", ...LABELLED }, /^create users$/],
   ["has a label that means its own", LABELLED, /^there is no secret/],
   [
+    "is deployed under another name, and has its own for a label",
+    { name: "app", ...LABELLED, secrets: { users: { name: "app_users", file: "/u" } } },
+    /^there is no secret/,
+  ],
+  [
     "has its own",
     { secrets: { users: { name: "shop_users", file: "/u" } } },
     /^there is no secret/,
@@ -73,7 +78,10 @@ test.each([
 ])("a first secret set in a project that %s", async (_, project, outcome) => {
   const folder = await tempFolder();
   const printed = JSON.stringify({ name: "shop", services: {}, ...project });
-  writeFileSync(`${folder}/docker`, `#!/bin/sh\necho '${printed}'`, { mode: 0o755 });
+  // Without --no-interpolate, Compose leaves out a secret that only a label names.
+  const used = JSON.stringify({ ...JSON.parse(printed), ...(project.services && { secrets: {} }) });
+  const script = `case "$*" in *--no-interpolate*) echo '${printed}';; *) echo '${used}';; esac`;
+  writeFileSync(`${folder}/docker`, `#!/bin/sh\n${script}`, { mode: 0o755 });
   writeFileSync(`${folder}/compose.yaml`, printed);
   vi.stubEnv("PATH", `${folder}:${process.env["PATH"]}`);
   vi.stubEnv("COMPOSE_FILE", `${folder}/compose.yaml`);

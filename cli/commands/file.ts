@@ -20,7 +20,7 @@ import { formatAgo, parsePairs } from "../base/units.ts";
 import { type CliContext, gather, withOutput } from "../context/context.ts";
 import { folderProject } from "../project/names/read-project-driver.ts";
 import { labelSecretsIn } from "../project/read/label-secrets.ts";
-import type { Project } from "../project/read/model.ts";
+import { readTemplates } from "../project/read/reader-driver.ts";
 import { addInspect, addList, addRemove } from "./object-commands.ts";
 
 const KINDS = {
@@ -144,8 +144,7 @@ async function refuseShortName(
   if (meant.length === 0) return;
   const services = await context.api().call("/services");
   if (services.some(({ Spec }) => usesFile(Spec, kind, name, meant))) return;
-  const project = await folderProject(context);
-  if (project !== undefined && needsFile(project, kind, name, meant)) return;
+  if (await projectNeeds(context, kind, name, meant)) return;
   const [fact, other] =
     found === undefined
       ? [
@@ -175,21 +174,24 @@ function usesFile(
   );
 }
 
-/** True if the project's next deploy needs a file with exactly this name, and does not bring it. */
-function needsFile(
-  project: Project,
+/** True if the folder's next deploy needs a file with exactly this name, and does not bring it. */
+async function projectNeeds(
+  context: CliContext,
   kind: keyof typeof KINDS,
   name: string,
   meant: readonly string[],
-): boolean {
+): Promise<boolean> {
+  const project = await folderProject(context);
+  if (project === undefined) return false;
   const declared = project[`${kind}s`] ?? {};
   if (Object.entries(declared).some(([key, one]) => one.external && (one.name ?? key) === name))
     return true;
-  return (
-    kind === "secret" &&
-    !meant.includes(`${project.name}_${name}`) &&
-    labelSecretsIn(project).includes(name)
-  );
+  if (kind !== "secret" || !labelSecretsIn(project).includes(name)) return false;
+  if (meant.includes(`${project.name}_${name}`)) return false;
+  // The stack may have another name than the project. Only the templates have the unmounted secrets.
+  const templates = await readTemplates(context, []);
+  const own = templates?.secrets?.[name];
+  return templates !== undefined && (own === undefined || Boolean(own.external));
 }
 
 function readSource(kind: keyof typeof MAX_FILE_BYTES, source: string): Buffer {
