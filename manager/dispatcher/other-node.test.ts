@@ -24,3 +24,19 @@ test.each([
   const tx = { by: () => [...earlier, next] };
   expect(followsOtherNodeIn(tx)(next, db(image))).toBe(expected);
 });
+
+const NFS = { DriverConfig: { Options: { type: "nfs", o: "addr=nas", device: ":/data" } } };
+const SIBLING = on("a", 1, "running", 2);
+
+test.each([
+  ["a volume on each node", { Source: "data" }, [], false],
+  ["a share", { Source: "data", VolumeOptions: NFS }, [], true],
+  ["a share that a sibling here writes", { Source: "data", VolumeOptions: NFS }, [SIBLING], false],
+  ["its own volume, beside a sibling", { Source: "data-{{.Task.Slot}}" }, [SIBLING], true],
+])("decides whether one of two replicas with %s follows", (_, mount, others, expected) => {
+  const ContainerSpec = { Image: "db:1", Mounts: [{ ...Mounts[0], ...mount }] };
+  const spec = { Mode: { Replicated: { Replicas: 2 } }, TaskTemplate: { ContainerSpec } };
+  const next = on("a", 3, "assigned");
+  const tx = { by: () => [on("b", 2), ...others, next] };
+  expect(followsOtherNodeIn(tx)(next, spec)).toBe(expected);
+});

@@ -6,26 +6,53 @@
 import { isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { compareTaskStates } from "../../shared/domain/task-state.ts";
+import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import { hasRun } from "../../shared/domain/tasks/milestones.ts";
+import { type Storage, writtenBy } from "../../shared/domain/volumes/storage.ts";
 import { cached } from "../../shared/util/cached.ts";
 import type { ReadTx } from "../store/types.ts";
+import { needsHome } from "../volumes/policy.ts";
+
+interface Runs {
+  readonly bySlot: ReadonlyMap<number, readonly Task[]>;
+  /** The nodes on which a replica runs now. */
+  readonly busyNodes: ReadonlySet<string>;
+}
 
 /** The result reads each service's tasks once, so it is valid only as long as `tx`. */
 export function followsOtherNodeIn(tx: ReadTx): (task: Task, spec: ServiceSpec) => boolean {
-  const slots = new Map<string, ReadonlyMap<number, readonly Task[]>>();
+  const services = new Map<string, Runs>();
   return (task, spec) => {
     const { serviceId, slot, nodeId, status } = task;
     // A global service has no slots, and its tasks never change their node.
     if (slot === 0 || compareTaskStates(status.state, "running") >= 0) return false;
     if (!isUnpinnedWriter(task, spec)) return false;
-    const runs = cached(slots, serviceId, () =>
-      Map.groupBy(tx.by("task", "service", serviceId).filter(hasRun), (run) => run.slot),
-    );
+    const { bySlot, busyNodes } = cached(services, serviceId, () => runsOf(tx, serviceId));
+    const storages = writtenBy({ id: serviceId, spec });
+    if (!storages.some((one) => mayBeConverted(spec, one, busyNodes.has(nodeId)))) return false;
     // The newer image may be why it has failed elsewhere, and then this node's image rescues it.
-    const [last] = (runs.get(slot) ?? [])
+    const [last] = (bySlot.get(slot) ?? [])
       .filter((run) => run.nodeId === nodeId || run.status.state !== "failed")
       .sort((a, b) => b.meta.createdMs - a.meta.createdMs);
     return last !== undefined && last.nodeId !== nodeId;
   };
+}
+
+function runsOf(tx: ReadTx, serviceId: string): Runs {
+  const runs = tx.by("task", "service", serviceId).filter(hasRun);
+  const running = runs.filter((run) => isWanted(run) && run.status.state === "running");
+  return {
+    bySlot: Map.groupBy(runs, ({ slot }) => slot),
+    busyNodes: new Set(running.map(({ nodeId }) => nodeId)),
+  };
+}
+
+/**
+ * False if this node's image is known to fit the data: the volume is this node's own, or a sibling
+ * here writes the same data.
+ */
+function mayBeConverted(spec: ServiceSpec, { name, local }: Storage, hasSibling: boolean): boolean {
+  if (local?.perSlot || name.includes("{{")) return true;
+  const isOfNode = local !== undefined && local.folder === undefined && !needsHome(spec, local);
+  return !isOfNode && !hasSibling;
 }
