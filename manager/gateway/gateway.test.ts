@@ -389,6 +389,10 @@ describe("streams", () => {
       "2023-11-14T22:13:20.020000045Z FOO=bar,com.docker.swarm.node.id=n," +
         "com.docker.swarm.service.id=s,com.docker.swarm.task.id=t hello\n",
     );
+    const onlyIds = await client.ask("GET", "/services/web/logs?stderr=1&details=ids");
+    expect(onlyIds.bytes.subarray(8).toString()).toMatch(
+      /^com\.docker\.swarm\.node\.id=n,\S+ hello/,
+    );
     expect((await client.ask("GET", "/services/web/logs")).status).toBe(400);
     const endless = "/services/web/logs?stdout=1&follow=1&until=5";
     expect((await client.ask("GET", endless)).status).toBe(400);

@@ -1,5 +1,5 @@
 /** Streams logs and events. */
-import { isBefore } from "../../shared/domain/api/docker-api.ts";
+import { isBefore, ONLY_ID_DETAILS } from "../../shared/domain/api/docker-api.ts";
 import { eventFormatOf } from "../../shared/domain/api/event-stream.ts";
 import { encodeLine, encodeWarning, type LineFormat } from "../../shared/node/docker-frames.ts";
 import {
@@ -47,7 +47,7 @@ function streamLogs(
     multiplexed: !source.tty,
     timestamps: booleanOf(request.query, "timestamps"),
   };
-  const details = booleanOf(request.query, "details");
+  const details = detailsFor(request);
   const told = format.multiplexed && !isBefore(request.version, "1.42");
   return {
     kind: "stream",
@@ -60,14 +60,13 @@ async function* logChunks(
   ports: GatewayPorts,
   selector: LogSelector,
   options: LogOptions,
-  format: LineFormat & { readonly details: boolean },
+  format: LineFormat & { readonly details: (line: LogLine) => string },
   signal: AbortSignal,
 ): AsyncGenerator<Uint8Array> {
   const warnings: string[] = [];
   for await (const batch of ports.logs.read(selector, options, signal)) {
     if (batch.lines.length > 0) {
-      const encode = (line: LogLine): Uint8Array =>
-        encodeLine(line, format, format.details ? detailsOf(line) : "");
+      const encode = (line: LogLine): Uint8Array => encodeLine(line, format, format.details(line));
       yield Buffer.concat(batch.lines.map(encode));
     }
     if (batch.warning !== undefined && batch.warning !== "") warnings.push(batch.warning);
@@ -75,8 +74,13 @@ async function* logChunks(
   if (warnings.length > 0) yield encodeWarning(warnings.join("; "), format);
 }
 
+function detailsFor({ query }: ApiRequest<string>): (line: LogLine) => string {
+  if (query.get("details") === ONLY_ID_DETAILS) return (line) => detailsOf(line, undefined);
+  return booleanOf(query, "details") ? (line) => detailsOf(line, line.attributes) : () => "";
+}
+
 /** The CLI needs these for service logs. */
-function detailsOf({ attributes, nodeId, serviceId, taskId }: LogLine): string {
+function detailsOf({ nodeId, serviceId, taskId }: LogLine, attributes: string | undefined): string {
   return [
     ...(attributes === undefined ? [] : [attributes]),
     `com.docker.swarm.node.id=${encodeURIComponent(nodeId)}`,

@@ -1,5 +1,9 @@
 /** Lists the requests that `skep.api=monitor` may make. All others are refused. */
-import { formatApiVersion, splitTarget } from "../../../shared/domain/api/docker-api.ts";
+import {
+  formatApiVersion,
+  ONLY_ID_DETAILS,
+  splitTarget,
+} from "../../../shared/domain/api/docker-api.ts";
 import { API_LABEL } from "../../../shared/domain/labels/api-access.ts";
 import {
   type Fields,
@@ -9,6 +13,7 @@ import {
   SERVICE_FIELDS,
   TASK_FIELDS,
 } from "../../../shared/features/api-sockets/allowed-fields.ts";
+import { booleanOf } from "../../../shared/node/docker-query.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import {
   CONFIG_FIELDS,
@@ -74,8 +79,10 @@ export function parseMonitorRequest(method: string, url: string): MonitorRequest
   }
   const prefix = version === undefined ? "" : `/v${formatApiVersion(version)}`;
   const parameters = new URLSearchParams(query);
-  // With the log option `env`, a log's details have variables.
-  parameters.delete("details");
+  // With the log option `env`, a log's details have variables. `docker service logs` needs the ids.
+  const needsIds = /^\/(?:services|tasks)\//.test(path) && booleanOf(parameters, "details");
+  if (needsIds) parameters.set("details", ONLY_ID_DETAILS);
+  else parameters.delete("details");
   const kept = parameters.size === 0 ? "" : `?${parameters}`;
   return { target: prefix + path + kept, shown: route.shown };
 }

@@ -105,6 +105,11 @@ test("a log comes without its details, which the log option env fills with varia
   expect(asked).toMatchObject([{ url: "/containers/c/logs?stdout=1" }]);
 });
 
+test("a service's log keeps the ids, without which the docker CLI can't read it", async () => {
+  await ask("GET /services/s/logs?details=1&details=true&stdout=1");
+  expect(asked).toMatchObject([{ url: "/services/s/logs?details=ids&stdout=1" }]);
+});
+
 test("a ping, a refusal and a long log come as they are", async () => {
   expect((await open("HEAD /_ping")).headers["api-version"]).toBe("1.50");
   expect(await ask("GET /nodes/n")).toMatchObject({

@@ -137,3 +137,6 @@ export function isSwarmNetwork(document: unknown): boolean {
   const { Driver: driver, Scope: scope, Ingress: ingress } = document as Record<string, unknown>;
   return driver === "overlay" || scope === "swarm" || scope === "global" || ingress === true;
 }
+
+/** With this value of `details`, a service's or a task's log has only the ids as its details. */
+export const ONLY_ID_DETAILS = "ids";
