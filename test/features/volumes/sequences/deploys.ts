@@ -71,15 +71,16 @@ export const DEPLOYS: Sequences = {
   D14: {
     title: "a bind mount whose path changes in the file gets that path",
     async play(stage) {
-      const up = async (name: string, mount: string): Promise<string> => {
+      const up = async (name: string, mount: string, ...flags: string[]): Promise<string> => {
         const compose = { name: "paths", services: { app: { ...IDLE, volumes: [mount] } } };
         const folder = stage.project(name, compose);
-        await ok(stage.skepIn(folder, "up"));
+        await ok(stage.skepIn(folder, "up", ...flags));
         return folder;
       };
       const folder = await up("paths", "./mysql/data:/var/lib/mysql");
       await stage.exec("paths_app", "touch /var/lib/mysql/table");
-      await up("paths", "./data:/www/uploads");
+      await assert.rejects(up("paths", "./data:/www/uploads"), /no longer has its earlier data/);
+      await up("paths", "./data:/www/uploads", "--yes");
       assert.equal(
         await stage.exec("paths_app", "touch /www/uploads/photo; ls /www/uploads"),
         "photo",
@@ -90,7 +91,7 @@ export const DEPLOYS: Sequences = {
       assert.equal(await stage.exec("paths_app", "ls /www/uploads"), "photo");
 
       for (const path of ["old/files", "files"]) {
-        await up("paths", `${join(stage.hosts.folder, path)}:/files`);
+        await up("paths", `${join(stage.hosts.folder, path)}:/files`, "--yes");
         assert.equal(await stage.exec("paths_app", "ls /files; touch /files/one"), "");
       }
     },
