@@ -140,7 +140,7 @@ async function password(stage: Stage): Promise<void> {
     await ok(stage.skepIn(file("v2", { "skep.http.auth": "secret:locked-users" }), "up"));
     await ok(stage.skep("stack", "rollback", "--to", "1", "locked"));
     assert.equal(await stage.exec("locked_web", "cat /tmp/index.html"), "v1");
-    await ok(stage.skepIn(file("v2"), "down"));
+    await ok(stage.skepIn(file("v2"), "down", "--yes"));
     assert.match(await refused(stage.skepIn(file("v2"), "up")), /without its password/);
   });
   await ok(stage.skepIn(file("v2", { "skep.http.auth": "off" }), "up"));
@@ -158,7 +158,7 @@ async function protectedPath(stage: Stage): Promise<void> {
     await ok(stage.skep("stop", "path_admin"));
     await ok(stage.manager.docker("service", "rm", "path_admin"));
     assert.match(await ok(stage.skep("http", "claim", "ls")), /path\.test\/admin +path_admin/);
-    await ok(stage.skepIn(file(whole), "down"));
+    await ok(stage.skepIn(file(whole), "down", "--yes"));
     await ok(stackDeploy(stage, file({ web }), "path"));
     await answers(stage, "path.test/", "200");
     await stage.upgrade(stage.manager);
