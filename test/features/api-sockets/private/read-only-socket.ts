@@ -57,7 +57,11 @@ async function checkClient(stage: Stage, service: string, host: Host): Promise<v
   assert.match(await run("docker ps"), /tools_web/);
   assert.match(await run(`docker logs ${id}`), /started/);
   assert.match(await run(`timeout 3 docker logs --follow ${id}`), /started/);
-  assert.match(await run(`docker stats --no-stream ${id}`), /tools_web/);
+  // Podman's stats have no slash before the name, so the docker CLI cuts its first letter off.
+  assert.match(
+    await run(`docker stats --no-stream ${id}`),
+    new RegExp(`^${id} .*_web\\..*iB`, "m"),
+  );
   await host.engine("exec", id, "echo", SECRET);
   const reads = [
     ...["info", "version", "ps --no-trunc", `inspect ${id}`, "images", "network ls", "volume ls"],
