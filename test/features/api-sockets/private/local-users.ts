@@ -1,5 +1,7 @@
 /** A node's ordinary users reach no private port of a task, and all that is meant to connect does. */
 import assert from "node:assert/strict";
+import { join } from "node:path";
+import { runCommand, SKEP } from "../../../lib/cluster.ts";
 import { WEB_IMAGE } from "../../../lib/engine.ts";
 import type { Host } from "../../../lib/hosts.ts";
 import { eventually } from "../../../lib/wait.ts";
@@ -84,7 +86,10 @@ const onEngine = (engine) => ({
   title: `nobody stays out of an internal network, on ${engine}`,
   hosts: { engine },
   async play(stage: Stage) {
-    await ok(stage.skepIn(stage.project("shop", PROJECT), "up"));
+    // The hosts of Debian 12 have no Compose 2, so `skep` runs outside them.
+    const file = join(stage.project("shop", PROJECT), "compose.yaml");
+    const up = [SKEP, "-H", stage.manager.host, "up", "-f", file];
+    await ok(runCommand(process.execPath, up, { timeoutMs: 120_000 }));
     await check(stage);
   },
 });
