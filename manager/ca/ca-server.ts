@@ -10,7 +10,11 @@ import { SWARM_TEXTS } from "../../shared/domain/api/swarm-errors.ts";
 import { decodeNodeDescription } from "../../shared/domain/gen/objects.ts";
 import { parseVersion } from "../../shared/domain/live-peers.ts";
 import { dataPathIn } from "../../shared/domain/network/beside-swarm.ts";
-import { type OverlayAbility, whyJoinIsRefused } from "../../shared/domain/network/public-links.ts";
+import {
+  mayJoinAnyWith,
+  type OverlayAbility,
+  whyJoinIsRefused,
+} from "../../shared/domain/network/public-links.ts";
 import { certifiedRole } from "../../shared/domain/nodes/certified-role.ts";
 import { dataAddressOf } from "../../shared/domain/nodes/data-address.ts";
 import type { Cluster, NodeDescription } from "../../shared/domain/objects.ts";
@@ -163,6 +167,7 @@ function checkLinks(
   const overlays: OverlayAbility = request.lacksOverlays ? { kind: "none" } : ability;
   const isBesideSwarm = request.isBesideSwarm === true;
   const newcomer = { address: dataAddressOf({ status }), overlays, isBesideSwarm };
+  if (mayJoinAnyWith(newcomer, clusterLinksIn(tx, tx.by("node", "role", "manager")))) return;
   const refusal = whyJoinIsRefused(newcomer, clusterLinksIn(tx));
   if (refusal === undefined) return;
   throw new ClusterError("FAILED_PRECONDITION", `this node may not join: ${refusal}`);

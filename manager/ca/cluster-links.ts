@@ -6,8 +6,8 @@ import type { Node } from "../../shared/domain/objects.ts";
 import { theCluster } from "../store/the-cluster.ts";
 import type { ReadTx } from "../store/types.ts";
 
-export function clusterLinksIn(tx: ReadTx): ClusterLinks {
-  const nodes = [...tx.all("node")].filter((node) => mayHaveOverlays(node) && !lacksAddress(node));
+export function clusterLinksIn(tx: ReadTx, among: Iterable<Node> = tx.all("node")): ClusterLinks {
+  const nodes = [...among].filter((node) => mayHaveOverlays(node) && !lacksAddress(node));
   const isGone = (node: Node): boolean => absenceOf(node) === "gone";
   return {
     spec: theCluster(tx)?.spec ?? {},

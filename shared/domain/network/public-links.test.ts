@@ -1,5 +1,11 @@
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
-import { plainNetworksAmong, whyJoinIsRefused, withEncryptionFor } from "./public-links.ts";
+import {
+  mayJoinAnyWith,
+  plainNetworksAmong,
+  whyJoinIsRefused,
+  withEncryptionFor,
+} from "./public-links.ts";
 import { checkTrustedLinks } from "./trusted-links.ts";
 
 const [A, B, C] = ["203.0.113.1", "203.0.113.2", "2001:db8::3"];
@@ -99,4 +105,25 @@ test.for(["", "yes", "203.0.113.0/33", `${A},`])("%j is refused as trusted links
     /^Labels.skep.trusted-links: .*expected/,
   );
   expect(() => checkTrustedLinks(trusting(value), trusting(value))).not.toThrow();
+});
+
+test("a machine that may join by a look at some nodes is not refused by a look at all", () => {
+  const address = fc.constantFrom("10.0.0.1", "10.0.0.2", "203.0.113.1", "203.0.113.2");
+  const addresses = fc.array(address, { maxLength: 3 });
+  const overlays = fc.constantFrom({ kind: "none" }, { kind: "encrypted" }, { kind: "plain" });
+  const newcomer = fc.record({ address, overlays, isBesideSwarm: fc.boolean() });
+  const spec = fc.record({
+    NetworkDefaults: fc.record({ Encrypted: fc.boolean() }),
+    Labels: fc.record({ "skep.trusted-links": fc.constantFrom("none", "203.0.113.1") }),
+  });
+  const plainNetworks = fc.subarray(["ingress"]);
+  const some = fc.record({ spec, plainNetworks, addresses, formerAddresses: addresses });
+  fc.assert(
+    fc.property(newcomer, some, addresses, (machine, links, others) => {
+      fc.pre(mayJoinAnyWith(machine, links));
+      const all = { ...links, addresses: [...links.addresses, ...others] };
+      expect(whyJoinIsRefused(machine, all)).toBeUndefined();
+    }),
+    { numRuns: 1_000 },
+  );
 });

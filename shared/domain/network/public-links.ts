@@ -73,10 +73,10 @@ export function withEncryptionFor(founder: Newcomer, spec: SwarmSpec): SwarmSpec
  */
 export function whyJoinIsRefused(newcomer: Newcomer, cluster: ClusterLinks): string | undefined {
   const { address, overlays } = newcomer;
-  const { spec, plainNetworks, addresses, formerAddresses } = cluster;
+  const { spec, addresses, formerAddresses } = cluster;
   const exposed = exposedAmong([...addresses, address], spec);
   if (overlays.kind === "none" || exposed.length === 0) return undefined;
-  if (spec.NetworkDefaults?.Encrypted === true && plainNetworks.length === 0) {
+  if (encryptsAll(cluster)) {
     if (overlays.kind === "encrypted") return undefined;
     return `the cluster encrypts its networks between public addresses, and this machine cannot: ${overlays.why}. ${INSTALL_WIREGUARD}, and join again`;
   }
@@ -86,6 +86,21 @@ export function whyJoinIsRefused(newcomer: Newcomer, cluster: ClusterLinks): str
   const isFirstLink = exposedAmong(addresses, spec).length === 0;
   const isSecondAddress = isPublic && exposed.length === 2;
   return isFirstLink || isSecondAddress ? plainRefusal(cluster, exposed) : undefined;
+}
+
+/**
+ * True if no cluster that has these nodes refuses the machine, whichever others it has. So the usual
+ * join need not look at thousands of nodes.
+ */
+export function mayJoinAnyWith({ address, overlays }: Newcomer, some: ClusterLinks): boolean {
+  if (overlays.kind === "none") return true;
+  if (encryptsAll(some)) return overlays.kind === "encrypted";
+  const isSafe = (one: string): boolean => untrustedAmong([one], some.spec).length === 0;
+  return isSafe(address) && some.addresses.some(isSafe);
+}
+
+function encryptsAll({ spec, plainNetworks }: ClusterLinks): boolean {
+  return spec.NetworkDefaults?.Encrypted === true && plainNetworks.length === 0;
 }
 
 const INSTALL_WIREGUARD =
