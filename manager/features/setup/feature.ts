@@ -18,7 +18,11 @@ function dueOf({ spec }: Node): Instant | undefined {
 
 function endLateReboots(ports: ActingPorts, signal: AbortSignal): void {
   const { store, clock, logger, topics } = ports;
-  const topic = topics.open(LATE_REBOOT_TOPIC, () => wake());
+  let awaitsReports = false;
+  // Every new session brings reports, and a pass reads all nodes.
+  const topic = topics.open(LATE_REBOOT_TOPIC, () => {
+    if (awaitsReports) wake();
+  });
   // The key is the step's time, so no report counts for a step that a command has renewed.
   const isQuiet = (node: Node): boolean =>
     node.status.state === "ready" && topic.reportsOf(node.id)?.has(`${dueOf(node)}`) === true;
@@ -29,6 +33,7 @@ function endLateReboots(ports: ActingPorts, signal: AbortSignal): void {
     execute: async (nodes) => {
       const now = clock.now();
       const late = nodes.filter((node) => (dueOf(node) ?? 0) <= now);
+      awaitsReports = late.length > 0;
       topic.order(new Map(late.map((node) => [node.id, new Map([[`${dueOf(node)}`, {}]])])));
       for (const { id } of late.filter(isQuiet)) {
         await store.update((tx) => {
