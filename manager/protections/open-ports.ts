@@ -4,6 +4,7 @@ import { doubtFor, type Guard } from "../../shared/domain/api/guard.ts";
 import { isInStack } from "../../shared/domain/labels/service-labels.ts";
 import { ADDRESS_LABEL } from "../../shared/domain/network/labels.ts";
 import {
+  inheritedPorts,
   type OpenPorts,
   openedPorts,
   unlimitedHostPorts,
@@ -18,7 +19,8 @@ export function openPortDoubts(
   before: ServiceSpec,
   guard: Guard | undefined,
 ): readonly string[] {
-  const known = new Map(unlimitedHostPorts(before));
+  // protectPorts speaks for a port that had an address.
+  const known = new Map([...unlimitedHostPorts(before), ...inheritedPorts(spec, before)]);
   const inHostMode = unlimitedHostPorts(spec).filter(([mapping]) => !known.has(mapping));
   const unlimited = `because ${ADDRESS_LABEL.name} does not limit host-mode ports`;
   if (inHostMode.length > 0) return doubtsOf(spec, inHostMode, unlimited, guard);

@@ -114,6 +114,20 @@ test("a service's address does not seem to limit a new host-mode port", async ()
   await up([web({ [BIND]: "0.0.0.0:82:82" }, "81:80:host", "82:82:host")]);
 });
 
+test("a new host-mode port is named beside other ports' doubts, because one yes accepts all", async () => {
+  const { up, docker } = await clientsForTest();
+  const web = (Labels: object, ...ports: string[]) =>
+    publishing("web", { [ADDRESS]: "10.0.0.1", ...Labels }, ...ports);
+  const bound = { [BIND]: "127.0.0.1:81:80" };
+  await up([web(bound, "81:80:host")]);
+  const refusal = await up([web({}, "81:80:host", "82:82:host")]).catch(String);
+  expect(refusal.match(/port \S+ of shop_web would \w+/g)).toEqual([
+    "port 81:80/tcp of shop_web would no",
+    "port 82:82/tcp of shop_web would answer",
+  ]);
+  await expect(docker(web({}, "81:80:host", "82:82:host"))).rejects.toThrow("82:82/tcp");
+});
+
 test("an unchanged label follows an update of the ports", async () => {
   const { up, docker, labelOf } = await clientsForTest();
   await up([LOCAL]);

@@ -46,7 +46,7 @@ export function protectSpec(
     ...lostRuleDoubts(earlier, given, stored, guard),
     ...ports.doubts,
     ...(isImport ? [] : databasePortDoubts(earlier, ports.spec, before, guard)),
-    ...(isImport || ports.doubts.length > 0 ? [] : openPortDoubts(ports.spec, before, guard)),
+    ...(isImport ? [] : openPortDoubts(ports.spec, before, guard)),
     ...socket.doubts,
   ];
   return { spec: withoutEnded(socket.spec), doubts, notes: ports.notes };
