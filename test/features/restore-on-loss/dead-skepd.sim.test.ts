@@ -229,6 +229,17 @@ describe("a site without data, whose only edge is host-b", () => {
     expect([lostNode(), verdict()]).toEqual([undefined, "well"]);
   });
 
+  test("is not called down after it was stopped", async () => {
+    await startSite("host-c");
+    await cluster.store.update((tx) => {
+      const [app] = tx.by("service", "name", "app");
+      tx.update("service", { ...app, stoppedMs: cluster.clock.now() });
+    });
+    await b.powerOff();
+    await cluster.run(25);
+    expect([lostNode().severity, lostNode().impact.summary]).toEqual(["warning", undefined]);
+  });
+
   test("does not keep skep node rm from removing the edge", async () => {
     await startSite("host-b");
     await killSkepd();

@@ -11,6 +11,7 @@ import {
   witnessOf,
 } from "../../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeHome } from "../../../../shared/domain/objects.ts";
+import { isStopped } from "../../../../shared/domain/specs/stopped.ts";
 import type { Consequence, NextStep } from "../../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import { lifeOf } from "../../../../shared/node/pki.ts";
@@ -102,7 +103,10 @@ export function lostNodeFindings(
 
 /** Without an edge all sites are down, wherever their tasks run. */
 function withLostSites(tx: ReadTx, finding: Finding): Finding {
-  const sites = sitesIn(tx).map((site) => ({ ...serviceSubject(site), isDown: true }));
+  const sites = sitesIn(tx)
+    .filter((site) => !isStopped(site))
+    .map((site) => ({ ...serviceSubject(site), isDown: true }));
+  if (sites.length === 0) return finding;
   const others = finding.services.filter(({ id }) => !sites.some((site) => site.id === id));
   const text = `No edge is left to serve the sites. The label ${EDGE_LABEL}=on makes another node an edge`;
   return {
