@@ -89,8 +89,8 @@ export function whyJoinIsRefused(newcomer: Newcomer, cluster: ClusterLinks): str
 }
 
 /**
- * True if no cluster that has these nodes refuses the machine, whichever others it has. So the usual
- * join need not look at thousands of nodes.
+ * True if no cluster that has these nodes refuses the machine, whichever others it has. So the
+ * usual join need not look at thousands of nodes.
  */
 export function mayJoinAnyWith({ address, overlays }: Newcomer, some: ClusterLinks): boolean {
   if (overlays.kind === "none") return true;
