@@ -107,7 +107,7 @@ test.for(["", "yes", "203.0.113.0/33", `${A},`])("%j is refused as trusted links
   expect(() => checkTrustedLinks(trusting(value), trusting(value))).not.toThrow();
 });
 
-test("a machine that may join by a look at some nodes is not refused by a look at all", () => {
+test("a machine that may join by a look at some nodes is not refused by a look at all", async () => {
   const address = fc.constantFrom("10.0.0.1", "10.0.0.2", "203.0.113.1", "203.0.113.2");
   const addresses = fc.array(address, { maxLength: 3 });
   const overlays = fc.constantFrom({ kind: "none" }, { kind: "encrypted" }, { kind: "plain" });
@@ -118,7 +118,7 @@ test("a machine that may join by a look at some nodes is not refused by a look a
   });
   const plainNetworks = fc.subarray(["ingress"]);
   const some = fc.record({ spec, plainNetworks, addresses, formerAddresses: addresses });
-  fc.assert(
+  await fc.assert(
     fc.property(newcomer, some, addresses, (machine, links, others) => {
       fc.pre(mayJoinAnyWith(machine, links));
       const all = { ...links, addresses: [...links.addresses, ...others] };
