@@ -68,11 +68,12 @@ async function setUp({ Mounts = [], volumes = [] } = {}) {
     async assign(desiredState, state = "assigned") {
       const task = { id: "t", nodeId: "n", serviceId: "s", slot: 1, desiredState, volumes };
       const lists = { networks: [], endpointPorts: [], assignedGeneric: [] };
+      const meta = { createdMs: 0, updatedMs: 0, versionIndex: 1 };
       const spec = { TaskTemplate: { ContainerSpec: { Mounts } } };
       worker.apply({
         complete: true,
         specs: [{ id: "s@1", spec }],
-        tasks: [{ task: { ...task, ...lists, status: { state } }, specRevision: "s@1" }],
+        tasks: [{ task: { ...task, ...lists, meta, status: { state } }, specRevision: "s@1" }],
         ...{ secrets: [], configs: [], removedTasks: [], removedSpecs: [] },
         ...{ removedSecrets: [], removedConfigs: [] },
       });
