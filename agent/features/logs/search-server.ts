@@ -64,11 +64,7 @@ export interface SearchedNode {
 interface Sources extends SearchPlan {
   readonly store: LogStore;
   /** Yields the text of one of `containers`, and adds what it lacks to `remarks`. */
-  textOf(
-    task: LogTask,
-    remarks: LogRemark[],
-    signal: AbortSignal,
-  ): AsyncIterable<Buffer> | Iterable<Buffer>;
+  textOf(task: LogTask, remarks: LogRemark[], signal: AbortSignal): AsyncGenerator<Buffer>;
 }
 
 const PATHS: readonly (string | undefined)[] = [LOG_SEARCH_PATH, REQUEST_LOGS_PATH];
@@ -172,7 +168,9 @@ function requestSources({ requests, clock }: SearchedNode, search: LogSearch): S
     ...plan,
     remarks: [...plan.remarks, ...gaps],
     store,
-    textOf: (task) => [Buffer.from(held.get(task)?.join("") ?? "")],
+    async *textOf(task) {
+      yield Buffer.from(held.get(task)?.join("") ?? "");
+    },
   };
 }
 
@@ -217,9 +215,12 @@ async function runSearch(
   const remarks: LogRemark[] = [];
   for (const [at, task] of plan.containers.entries()) {
     const pipe = child.stdio[3 + at] as Writable;
-    pipeline(plan.textOf(task, remarks, signal), pipe).catch(() => {
+    const text = plan.textOf(task, remarks, signal);
+    pipeline(text, pipe).catch(() => {
       // The text never fails, so the child has gone.
     });
+    // If the pipe ends between two writes, `pipeline` waits for ever, and the log would stay open.
+    pipe.once("close", () => void text.return(undefined));
   }
   // The signs of life must not land inside an entry.
   await pipeline(wholeLines(child.stdout), response, { end: false, signal });
