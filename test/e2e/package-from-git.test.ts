@@ -58,8 +58,8 @@ function install(prefix: string, ...args: readonly string[]): Promise<CommandRes
  */
 function publishSmallPackage(source: string | undefined): Promise<string> {
   const tree = mkdtempSync(join(folder, "small-"));
-  for (const file of ["deploy/package/prepare.mjs", "cli/bin/skep.js", "cli/bin/package.json"]) {
-    cpSync(join(ROOT, file), join(tree, file));
+  for (const file of ["deploy/package/prepare.mjs", "cli/bin"]) {
+    cpSync(join(ROOT, file), join(tree, file), { recursive: true });
   }
   const scripts = {
     prepare: "node deploy/package/prepare.mjs",
