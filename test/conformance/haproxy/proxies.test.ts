@@ -153,11 +153,11 @@ function proxies(release): void {
     ];
     for (const [visitor, status] of expected)
       expect((await ask(visitor)).status, visitor).toBe(status);
-    await edge.until("all are logged", () => logged().at(-1).client === "192.0.2.1");
+    // HAProxy logs a request after its answer, so the next request's line may come first.
+    const linesOf = (visitor: string) => logged().filter(({ client }) => client === visitor);
+    await edge.until("all are logged", () => expected.every(([one]) => linesOf(one).length > 0));
     expect(
-      logged()
-        .slice(-6)
-        .map(({ client, status }) => [client, status]),
+      expected.flatMap(([one]) => linesOf(one)).map(({ client, status }) => [client, status]),
     ).toEqual(expected);
   });
 
