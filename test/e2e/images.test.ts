@@ -180,7 +180,10 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))("images", () => {
       const skep = [process.execPath, join(process.cwd(), "cli/bin/skep.js")];
       const plan = await builder.skepOk("plan", "--", ...skep, ...update);
       await builder.skepOk(...update);
-      expect(plan).toContain(`${pinned} → ${await imageOf("by-skep")}`);
+      // Only packing gives a new build its digest, and a plan packs nothing.
+      expect(plan).toContain(`${pinned} → same:1\n`);
+      expect(await imageOf("by-skep")).toMatch(/^same:1@sha256:/);
+      expect(await imageOf("by-skep")).not.toBe(pinned);
       await builder.dockerOk("service", "rm", "by-docker", "by-skep", "by-api", "bare");
     },
   );
