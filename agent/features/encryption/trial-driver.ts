@@ -13,7 +13,7 @@ import {
 import { sleep } from "../../../shared/node/sleep.ts";
 import { ClusterError } from "../../../shared/util/errors.ts";
 import type { NodeId } from "../../../shared/util/ids.ts";
-import { type IpAddress, parseIpAddress } from "../../../shared/util/ip.ts";
+import { parseIpAddress } from "../../../shared/util/ip.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
 import type { KernelAccess } from "../../network/choose-network-driver.ts";
 import { fullBytes, type Probe, SMALL_BYTES } from "../../network/doctor/probe.ts";
@@ -72,7 +72,10 @@ async function lostInTunnels(
   const mtu = Math.max(NO_MTU, ...mtus.map((one) => one || packetSizes(link, false).mtu));
   const ends = peers.map(parseEnd);
   const tunnels = await kernel.tryTunnels({ ends, mtu }, TUNNEL_LIFE_MS, signal);
-  let open = ends.flatMap(({ nodeId, address }): readonly PeerProbe[] => {
+  const targets = ends.flatMap(({ nodeId, keys }) =>
+    keys.map(({ key }) => ({ nodeId, address: tunnelAddress(key) })),
+  );
+  let open: readonly PeerProbe[] = targets.flatMap(({ nodeId, address }): PeerProbe[] => {
     const small = { nodeId, address, mayRefuse: true, size: "small", bytes: SMALL_BYTES } as const;
     const bytes = fullBytes(tunnelMtu(link, mtu), address);
     return mtu === NO_MTU ? [small] : [small, { ...small, size: "full", bytes }];
@@ -81,9 +84,19 @@ async function lostInTunnels(
   while (clock.now() < endMs && (await tunnels.run("true", [], signal)).code !== 0) {
     await sleep(clock, RETRY_MS, signal);
   }
-  do open = (await probe(open, tunnels, signal)).filter(({ ms }) => ms === undefined);
+  do open = unanswered(await probe(open, tunnels, signal));
   while (open.length > 0 && clock.now() < endMs);
   return open;
+}
+
+/** A peer answers only at the address of the key that it uses, so one of its addresses is enough. */
+function unanswered(
+  sent: readonly (PeerProbe & { readonly ms: number | undefined })[],
+): readonly PeerProbe[] {
+  const answered = sent.filter(({ ms }) => ms !== undefined);
+  return sent.filter(
+    ({ nodeId, size }) => !answered.some((one) => one.nodeId === nodeId && one.size === size),
+  );
 }
 
 /** Probes the peers' bridges. A live peer that shares no network yet is probed at its own address. */
@@ -112,12 +125,14 @@ async function answeredToday(
   return (await probe(probes, host, signal)).filter(({ ms }) => ms !== undefined);
 }
 
-function parseEnd(peer: TrialPeer): TunnelEnd & { nodeId: NodeId; address: IpAddress } {
+function parseEnd(peer: TrialPeer): TunnelEnd & { nodeId: NodeId } {
   const { nodeId, networkHost } = peer;
-  const key = parseWireguardKey(Buffer.from(peer.key, "base64"));
-  const [addr, port] = [parseIpAddress(peer.addr), parsePort(peer.port)];
-  if (key === undefined || addr === undefined || port === undefined) {
+  const refuse = (): never => {
     throw new ClusterError("INVALID_ARGUMENT", `node ${nodeId} has no valid key, address or port`);
-  }
-  return { nodeId, networkHost, addr, keys: [{ key, port }], address: tunnelAddress(key) };
+  };
+  const keys = peer.keys.map(({ key, port }) => ({
+    key: parseWireguardKey(Buffer.from(key, "base64")) ?? refuse(),
+    port: parsePort(port) ?? refuse(),
+  }));
+  return { nodeId, networkHost, addr: parseIpAddress(peer.addr) ?? refuse(), keys };
 }

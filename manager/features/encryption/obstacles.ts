@@ -73,10 +73,19 @@ export function nodeObstacles(tx: ReadTx, networks: readonly Network[]): readonl
 }
 
 function peerOf(node: Node): TrialPeer | never[] {
-  const { networkHost, wireguardPublicKey, wireguardPort: port } = node.description ?? {};
-  const key = wireguardPublicKey && parseWireguardKey(wireguardPublicKey);
-  if (!networkHost || !key || !port || isUnreachable(node) || lacksAddress(node)) return [];
-  return { nodeId: node.id, networkHost, addr: dataAddressOf(node), key, port };
+  const { description } = node;
+  const keys = [
+    ...keyAt(description?.wireguardPublicKey, description?.wireguardPort),
+    ...keyAt(description?.wireguardNextPublicKey, description?.wireguardNextPort),
+  ];
+  const networkHost = description?.networkHost;
+  if (!networkHost || keys.length === 0 || isUnreachable(node) || lacksAddress(node)) return [];
+  return { nodeId: node.id, networkHost, addr: dataAddressOf(node), keys };
+}
+
+function keyAt(bytes: Uint8Array | undefined, port: number | undefined): TrialPeer["keys"] {
+  const key = bytes && parseWireguardKey(bytes);
+  return key && port ? [{ key, port }] : [];
 }
 
 /** Every pair is tried, because the networks' next tasks may run on any node. */

@@ -69,7 +69,7 @@ test("the setting encrypts every overlay in one write, except one that says fals
   const kept = cluster.networks().filter(({ keepsPlainMtu }) => keepsPlainMtu);
   expect(kept.map(({ spec }) => spec.Name)).toEqual(["ingress"]);
   expect(cluster.trials[0].get("a")).toMatchObject({
-    peers: [{ nodeId: "b", addr: "192.0.2.3", port: 7946 }],
+    peers: [{ nodeId: "b", addr: "192.0.2.3", keys: [{ port: 7946 }] }],
     mtus: [0],
   });
   expect(await cluster.encrypt()).toEqual({ Networks: [] });

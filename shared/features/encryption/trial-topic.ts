@@ -7,9 +7,11 @@ export interface TrialPeer {
   readonly nodeId: NodeId;
   readonly networkHost: string;
   readonly addr: string;
-  /** The WireGuard key in base64, and its port. */
-  readonly key: string;
-  readonly port: number;
+  /**
+   * The WireGuard keys in base64, and their ports. During a rotation there are two, because the
+   * managers learn only later that the node has switched to its next key.
+   */
+  readonly keys: readonly { readonly key: string; readonly port: number }[];
 }
 
 export interface TrialOrder {
