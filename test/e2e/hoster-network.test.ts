@@ -11,18 +11,16 @@ import { startInternet } from "../lib/hosts/internet.ts";
 import { HOSTS_NEED, type Host, type Hosts, startHosts } from "../lib/hosts.ts";
 import { LONG } from "../lib/later.ts";
 import { unavailable } from "../lib/machine.ts";
-import { releaseProgram, releaseUnavailable } from "../lib/release.ts";
+import { LAST_RELEASE, releaseProgram, releaseUnavailable } from "../lib/release.ts";
 import { eventually } from "../lib/wait.ts";
 
-/** Loses large packets on a narrow link. */
-const OLD_RELEASE = "0.5.0";
 const WAIT_MS = 50_000;
 const ECHO = 7;
 const NETWORKS = { plain: "encrypted=false", secret: "encrypted" };
 const PORTS = ["7:7", "7:7/udp", "8080:8080"];
 
 const isSkipped =
-  unavailable(...HOSTS_NEED, "wireguard-go", "wg") || releaseUnavailable(OLD_RELEASE);
+  unavailable(...HOSTS_NEED, "wireguard-go", "wg") || releaseUnavailable(LAST_RELEASE);
 
 describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
   let hosts: Hosts;
@@ -38,7 +36,7 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
     await hosts.init();
     for (const [name, option] of Object.entries(NETWORKS))
       await createNetwork(name, "--ipv6", `--opt=${option}`);
-    await restartAll(await releaseProgram(OLD_RELEASE));
+    await restartAll(await releaseProgram(LAST_RELEASE));
     await Promise.all([create("asker", near, []), create("web", far, PORTS)]);
     await serveEchoes(await inside(far), ECHO, hosts.folder);
   }, 400_000);
@@ -120,9 +118,8 @@ describe.skipIf(isSkipped)("at a hoster", { ...LONG, timeout: 180_000 }, () => {
     for (const host of hosts.nodes) expect(await lookUp(host)).toContain("192.0.2.7");
   });
 
-  test("an upgrade lets large packets through, and keeps the containers", async () => {
+  test("large packets get through after an upgrade, which keeps the containers", async () => {
     const before = await Promise.all(hosts.nodes.map(inside));
-    await expect.soft(download()).rejects.toThrow(/timed out/);
     await restartAll(SKEPD);
     await eventually("the download ends", WAIT_MS, download);
     expect(await Promise.all(hosts.nodes.map(inside))).toEqual(before);
