@@ -63,7 +63,7 @@ async function serve(
     destination === "plan" || (destination === "new-network" && isSwarmNetwork(parsed(body)));
   if (!isPlanned && destination !== "cluster") {
     refused.push(`${method} ${path}`);
-    response.setHeader("Connection", "close");
+    // The connection stays open, or a client that still writes its body would miss the answer.
     const only = "services, networks, secrets, configs and nodes of the swarm";
     refuse(response, 501, `${method} ${path}: a plan takes only changes of ${only}`);
     return;
