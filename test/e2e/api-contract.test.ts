@@ -67,8 +67,8 @@ function service(name, { Labels, Mode, ...container } = {}) {
   };
 }
 
-function shop(release) {
-  const file = { Name: "shop_file", Labels: OF_SHOP, Data: btoa("first") };
+function shop(release, data = "first") {
+  const file = { Name: "shop_file", Labels: OF_SHOP, Data: btoa(data) };
   const Services = [
     service("web", {
       Env: [`RELEASE=${release}`],
@@ -197,7 +197,7 @@ describe.skipIf(cannotRun)("real answers match the OpenAPI document", () => {
   test("plans", async () => {
     const { ID } = await post("/plans");
     const planned = `/skep/v1/plans/${ID}/docker/skep/v1${DEPLOY}`;
-    await cluster.first.api(planned, { method: "POST", body: shop(3) });
+    await cluster.first.api(planned, { method: "POST", body: shop(3, "2") });
     await get(`/plans/${ID}`);
     await remove(`/plans/${ID}`);
     await get("/nodes/worker-1/loss");
