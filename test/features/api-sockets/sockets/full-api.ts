@@ -20,7 +20,8 @@ export function fullApi(site: Site): void {
     const mounts = sources.flatMap((source, at) => bind(source, `/api/${at},readonly`));
     const owner = await manager.runOk("stat", "-c", "%u:%g %a", engine);
     const user = ["--user", `1000:${/:(\d+)/.exec(owner)?.[1]}`, "--read-only"];
-    await site.create("paths", ...on(manager), ...user, ...mounts, CLIENT_IMAGE);
+    const flags = ["--label=skep.api=full", ...user, ...mounts];
+    await site.create("paths", ...on(manager), ...flags, CLIENT_IMAGE);
     await site.running("paths", 1);
     const client = await clientIn(site, manager, "paths");
     const each = `for path in /api/*; do export DOCKER_HOST=unix://$path; ${NODES}; done`;
