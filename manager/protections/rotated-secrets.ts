@@ -15,7 +15,7 @@ import { versionsOf } from "../store/data-versions.ts";
 import type { ReadTx } from "../store/types.ts";
 
 /** Marks the version that `skep secret set` has replaced. A new field would end the way back to 0.6.0. */
-const ROTATED_LABEL = "skep.rotated";
+export const ROTATED_LABEL = "skep.rotated";
 
 export function markedAsRotated(spec: SecretSpec): SecretSpec {
   return { ...spec, Labels: { ...spec.Labels, [ROTATED_LABEL]: "true" } };

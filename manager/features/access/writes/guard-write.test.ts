@@ -479,3 +479,12 @@ test("the role read changes nothing, and deploy nothing of the cluster", async (
   };
   await expect(control.actOnCluster(limit, signal)).rejects.toThrow("expected admin");
 });
+
+test("a team rotates its own secret", async () => {
+  const { jane } = await teamsForTest();
+  await ok(jane.post("/secrets/create", file("key", "first")));
+  const { Version } = await ok(jane.send("GET", "/secrets/shop_key"));
+  const path = `/skep/v1/secrets/shop_key/update?version=${Version.Index}`;
+  await ok(jane.post(path, file("key", "second")));
+  expect(await ok(jane.send("GET", "/skep/v1/secrets/shop_key/history"))).toHaveLength(2);
+});
