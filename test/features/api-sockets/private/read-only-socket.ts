@@ -68,7 +68,8 @@ async function checkClient(stage: Stage, service: string, host: Host): Promise<v
     ...[`image inspect ${WEB_IMAGE}`, "events --since 0 --until $(($(date +%s) + 1))"],
   ];
   const shown = await run(reads.map((words) => `docker ${words} || echo FAILED`).join("; "));
-  assert.match(shown, /exec_start/);
+  // Docker names the event `exec_start`, and Podman `exec`.
+  assert.match(shown, /container exec(_start)?\b/);
   assert.doesNotMatch(shown, new RegExp(`FAILED|${SECRET}`));
   for (const words of [
     ...[`exec ${id} true`, `cp ${id}:/etc/passwd /tmp/`, `export -o /tmp/all ${id}`, `stop ${id}`],
