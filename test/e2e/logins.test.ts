@@ -226,7 +226,9 @@ describe.skipIf(unavailable("docker"))("logins", LONG, () => {
     const labels = ["--label", `${STACK}=shop`];
     writeFileSync(inFolder("key.pem"), MARKER);
     await first.dockerOk("config", "create", ...labels, "shop_key", inFolder("key.pem"));
-    const flags = ["--name", "shop_api", ...labels, "--env", `COLOR=${MARKER}`];
+    // The route of autoscaling answers only for a service that scales.
+    const scaling = ["--label=skep.scale=1..2", "--label=skep.scale.cpu=80%", "--reserve-cpu=0.5"];
+    const flags = ["--name", "shop_api", ...labels, ...scaling, "--env", `COLOR=${MARKER}`];
     const command = ["host", "sh", "-c", `while :; do echo tick; sleep 0.2; done # ${MARKER}`];
     await first.dockerOk("service", "create", "--detach", ...flags, ...command);
     await logIn("vera", "--role", "read", "--stack", "shop");
