@@ -16,6 +16,7 @@ const PLAN = ["plan", "--", process.execPath, SKEP];
 async function quiet(stage: Stage, folder: string, ...args: readonly string[]): Promise<string> {
   const { stdout, stderr } = await stage.skepIn(folder, ...args);
   assert.doesNotMatch(stdout + stderr, new RegExp(MARKER), `skep ${args.join(" ")}`);
+  assert.doesNotMatch(stderr, /unknown option/);
   return stdout + stderr;
 }
 
@@ -29,9 +30,7 @@ async function assertQuietReports(stage: Stage, folder: string, stack: string): 
     `service history --json ${stack}_web`,
     `why --json ${stack}_web`,
   ];
-  for (const line of reports) {
-    assert.doesNotMatch(await quiet(stage, folder, ...line.split(" ")), /unknown option/);
-  }
+  for (const line of reports) await quiet(stage, folder, ...line.split(" "));
   for (const host of stage.hosts.nodes) assert.doesNotMatch(host.log(), new RegExp(MARKER));
 }
 
@@ -46,7 +45,7 @@ async function deploysQuietly(stage: Stage): Promise<void> {
   assert.match(await quiet(stage, folder, ...PLAN, "up"), /MemoryBytes +64.* → 128/);
   assert.match(await ok(stage.skepIn(folder, "diff", "--show-values")), /m4rker-1 → m4rker-2/);
   assert.match(await ok(stage.skepIn(folder, "up", "--dry-run")), /m4rker-2/);
-  await quiet(stage, folder, "stack", "deploy", "--detach=false", "marked");
+  await quiet(stage, folder, "stack", "deploy", "--wait", "marked");
   assert.match(await stage.exec("marked_web", "echo $PLAIN"), /m4rker-2/);
   await quiet(stage, folder, "run", "--rm", "-e", `KEY=${MARKER}`, "web", "true", MARKER);
   await quiet(stage, folder, "exec", "web", "true", MARKER);
