@@ -99,7 +99,12 @@ test("refuses a signing request that is not strict DER", async () => {
   const trailing = Buffer.concat([der, Buffer.of(0)]);
   const indefinite = Buffer.concat([Buffer.of(0x30, 0x80), content, Buffer.of(0, 0)]);
   const padded = Buffer.concat([Buffer.of(0x30, 0x82, 0, content.length), content]);
-  for (const bytes of [trailing, indefinite, padded])
+  const extended = Buffer.concat([
+    Buffer.of(0x30, 0x81, content.length + 2),
+    content,
+    Buffer.of(5, 0),
+  ]);
+  for (const bytes of [trailing, indefinite, padded, extended])
     expect(() => readSigningRequest(pemOf(bytes))).toThrow();
 });
 

@@ -36,8 +36,7 @@ const EXTENSION_REQUEST = "1.2.840.113549.1.9.14";
 const RSA_WITH_SHA256 = { algorithm: "1.2.840.113549.1.1.11", parameters: null };
 const REQUEST_LABEL = "CERTIFICATE REQUEST";
 /** Anyone may send a request. A node's has 200 bytes, in fewer than 30 elements. */
-const REQUEST_LIMITS = { maxContentLength: 8_192, maxNodes: 500 };
-const ONLY_DER = { encodingRules: "DER", requireFullInput: true } as const;
+const REQUEST_LIMITS = { berOptions: { maxContentLength: 8_192, maxNodes: 500 } };
 
 /** By a key's curve or type. Operators' roots may use any of them. */
 const SIGNATURES: ReadonlyMap<string, Signature> = new Map([
@@ -260,8 +259,9 @@ export async function writeSigningRequest(
  */
 export function readSigningRequest(pem: string): Buffer {
   const der = fromPem(REQUEST_LABEL, pem);
-  const berOptions = { ...REQUEST_LIMITS, ...ONLY_DER };
-  const request = AsnConvert.parse(der, CertificationRequest, { berOptions });
+  const request = AsnConvert.parse(der, CertificationRequest, REQUEST_LIMITS);
+  // The parser also takes BER, wrong lengths and bytes after the end.
+  if (!derOf(request).equals(der)) throw new RangeError("expected a request in DER");
   const { subjectPKInfo } = request.certificationRequestInfo;
   const key = nodeKeyOf(subjectPKInfo);
   const kind = [...SIGNATURES.values()].find(({ id }) => id.isEqual(request.signatureAlgorithm));
