@@ -146,7 +146,7 @@ async function rotatedSecret(stage: Stage): Promise<void> {
 
 export const FILES: Sequences = {
   "rotated-secret": {
-    title: "no rollback or deploy brings back a rotated secret unasked",
+    title: "no rollback or deploy brings back a rotated secret unless you ask",
     play: rotatedSecret,
   },
   "beside-project": {
