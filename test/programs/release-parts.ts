@@ -54,7 +54,7 @@ export function releaseParts(seed: number, soakMinutes: number): Readonly<Record
     "team-sequences": { args: [], minutes: 6 },
     autoscale: { args: [], minutes: 5 },
     problems: { args: [], minutes: 35 },
-    evidence: { args: seeded, minutes: 40 },
+    evidence: { args: [...seeded, "--keep-going"], minutes: 40 },
     logs: { args: [], minutes: 5 },
     entrusted: { args: seeded, minutes: 7 },
     sequences: { args: [], minutes: 50 },
