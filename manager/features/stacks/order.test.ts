@@ -216,6 +216,19 @@ describe("a slow deploy and a change of single objects", () => {
     expect(countIn(shop)).toBe(1);
   });
 
+  test("does not let replicas with their own volumes write a single replica's", async () => {
+    const shop = await orderedShop();
+    const db = (Source: string) => [
+      app("web", { Mounts: [{ Type: "volume", Source, Target: "/db" }] }),
+    ];
+    await shop.up(db("data-{{.Task.Slot}}"));
+    const slow = await shop.begin();
+    await scale(3)(shop);
+    await expect(slow(db("data-1"))).rejects.toThrow("would all write its new mount");
+    await shop.up(db("data-1"));
+    expect(countIn(shop)).toBe(1);
+  });
+
   test("keeps a scaling of replicas that write the same volume already", async () => {
     const shop = await orderedShop();
     const Mounts = [{ Type: "volume", Source: "data", Target: "/files" }];

@@ -209,7 +209,7 @@ export function withLaterScaling(
   const [Name, kept, asked] = [nameOf(stored), writtenReplicas(scaled), writtenReplicas(spec)];
   const scaler = kept === asked ? undefined : askerOf(laterCommands(write, began), SCALE, Name);
   if (scaler === undefined) return spec;
-  if (asked <= 1 && kept > 1 && writesNewPath(stored, spec)) {
+  if (asked <= 1 && kept > 1 && sharesNewPath(stored, spec)) {
     const deed = `scaled it to ${kept} replicas, which would all write its new mount`;
     write.outcome.refusals.push({ Kind: "service", Name, ...overtakenBy(scaler, deed) });
     return spec;
@@ -220,11 +220,12 @@ export function withLaterScaling(
   return scaled;
 }
 
-function writesNewPath(stored: Service, spec: ServiceSpec): boolean {
-  const paths = writtenBy(stored).map(({ target }) => target);
-  return writtenBy({ id: stored.id, spec }).some(
-    ({ target, local }) => !local?.perSlot && !paths.includes(target),
-  );
+/** True if all replicas would write one storage at a path where they don't today. */
+function sharesNewPath({ id, spec: before }: Service, spec: ServiceSpec): boolean {
+  const sharedPaths = (one: ServiceSpec): readonly string[] =>
+    writtenBy({ id, spec: one }).flatMap(({ target, local }) => (local?.perSlot ? [] : target));
+  const known = sharedPaths(before);
+  return sharedPaths(spec).some((path) => !known.includes(path));
 }
 
 function overtakenBy(command: StackCommand, deed: string): Pick<StackRemark, "Message" | "Reason"> {
