@@ -12,7 +12,7 @@ import {
 import { entryOf } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { labelBinding } from "./database-ports.ts";
-import { MAX_NAMED_PORTS } from "./ports.ts";
+import { furtherPortDoubts, MAX_NAMED_PORTS } from "./ports.ts";
 
 export function openPortDoubts(
   spec: ServiceSpec,
@@ -38,11 +38,12 @@ function doubtsOf(
   guard: Guard | undefined,
 ): readonly string[] {
   const mappings = ports.map(([mapping]) => mapping);
-  return ports.slice(0, MAX_NAMED_PORTS).map(([mapping, [address = ""]]) => {
+  const doubts = ports.slice(0, MAX_NAMED_PORTS).map(([mapping, [address = ""]]) => {
     const harm = `the port ${mapping} of ${spec.Name} would answer on all addresses, ${why}`;
     return doubtFor(guard, harm, {
       skep: `To limit it, publish it as ${entryOf(address, mapping)}. For everybody, as ${entryOf("0.0.0.0", mapping)}`,
       docker: `To limit it, give the service the label ${labelBinding(spec, address, mappings)}. For everybody, ${labelBinding(spec, "0.0.0.0", mappings)}`,
     });
   });
+  return [...doubts, ...furtherPortDoubts(spec, ports)];
 }

@@ -128,6 +128,18 @@ test("a new host-mode port is named beside other ports' doubts, because one yes 
   await expect(docker(web({}, "81:80:host", "82:82:host"))).rejects.toThrow("82:82/tcp");
 });
 
+test.each([
+  ["lose their address", { [BIND]: "127.0.0.1:81-85:81-85,127.0.0.1:90:90" }, {}],
+  ["only seem limited", undefined, { [ADDRESS]: "127.0.0.1" }],
+])("the question names all of many ports that %s", async (_, earlier, labels) => {
+  const { up } = await clientsForTest();
+  const ports = [81, 82, 83, 84, 85, 90].map((port) => `${port}:${port}:host`);
+  if (earlier) await up([publishing("web", earlier, ...ports)]);
+  await expect(up([publishing("web", labels, ...ports)])).rejects.toThrow(
+    /81:81.*82:82.*83:83.*127.0.0.1:84-85:84-85\/tcp,127.0.0.1:90:90\/tcp/s,
+  );
+});
+
 test("an unchanged label follows an update of the ports", async () => {
   const { up, docker, labelOf } = await clientsForTest();
   await up([LOCAL]);

@@ -5,11 +5,12 @@ import { isInStack, OFF } from "../../shared/domain/labels/service-labels.ts";
 import {
   inheritedPorts,
   type LimitedPorts,
+  type OpenPorts,
   replacedPorts,
   unstatedPorts,
   withLimitedPorts,
 } from "../../shared/domain/network/limited-ports.ts";
-import { BIND_LABEL, entryOf } from "../../shared/domain/network/port-bindings.ts";
+import { BIND_LABEL, entryOf, formatBindings } from "../../shared/domain/network/port-bindings.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { turnsOff } from "../../shared/domain/specs/protections.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
@@ -56,16 +57,24 @@ function openingText(mapping: string): string {
 }
 
 function openedDoubts(
-  { Name }: ServiceSpec,
+  spec: ServiceSpec,
   ports: LimitedPorts,
   guard: Guard | undefined,
 ): readonly string[] {
-  return named(ports).map(([mapping, addresses]) => {
+  const doubts = named(ports).map(([mapping, addresses]) => {
     const kept = addresses.map((address) => entryOf(address, mapping)).join(",");
-    const harm = `the port ${mapping} of ${Name} would no longer answer only on ${addresses.join(" and ")}`;
+    const harm = `the port ${mapping} of ${spec.Name} would no longer answer only on ${addresses.join(" and ")}`;
     return doubtFor(guard, harm, {
       skep: `To keep that, publish it as ${kept}. To open it on purpose, publish it as ${entryOf("0.0.0.0", mapping)}`,
       docker: `To keep that, give the service the label ${BIND_LABEL.name}=${kept}. ${openingText(mapping)}`,
     });
   });
+  return [...doubts, ...furtherPortDoubts(spec, [...ports])];
+}
+
+/** Names the ports that get no doubt of their own, because one yes opens them too. */
+export function furtherPortDoubts({ Name }: ServiceSpec, ports: OpenPorts): readonly string[] {
+  const entries = formatBindings(new Map(ports.slice(MAX_NAMED_PORTS)));
+  if (entries === "") return [];
+  return [`further ports of ${Name} would open too, because they lack these addresses: ${entries}`];
 }
