@@ -39,6 +39,8 @@ const MAX_DOUBTS = 5;
 
 /** Throws unless the request accepts the doubts. Returns them, for the client to show. */
 export function passGuard(doubts: readonly string[], guard: Guard | undefined): readonly string[] {
-  if (guard !== "accept" && doubts.length > 0) throw guardRefusal(doubts.slice(0, MAX_DOUBTS));
-  return doubts;
+  if (guard === "accept" || doubts.length === 0) return doubts;
+  if (doubts.length <= MAX_DOUBTS) throw guardRefusal(doubts);
+  const more = `this list has only ${MAX_DOUBTS} of ${doubts.length} consequences, and going ahead accepts all`;
+  throw guardRefusal([...doubts.slice(0, MAX_DOUBTS), more]);
 }
