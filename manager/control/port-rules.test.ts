@@ -47,6 +47,15 @@ test("the largest service is accepted, and its update fits one entry", async () 
   expect(store.view((tx) => tx.get("service", id)?.endpoint?.ports.length)).toBe(MAX_PORTS);
 });
 
+test("a long range may leave out the protocol and the mode", () => {
+  const Ports = Array.from({ length: MAX_PORTS }, (_, at) => ({
+    TargetPort: 16_384 + at,
+    PublishedPort: 16_384 + at,
+  }));
+  const spec = parse({ ...withPorts(0), EndpointSpec: { Ports } }) as ServiceSpec;
+  expect(spec.EndpointSpec?.Ports?.[0]).toStrictEqual(Ports[0]);
+});
+
 test.each<[string, object, string]>([
   ["too many ports", withPorts(MAX_PORTS + 1), "36001 ports: expected at most 36000"],
   ["host mode", withPorts(16_385, "host"), "16385 ports in host mode: expected at most 256"],

@@ -41,7 +41,8 @@ function problemOf(ports: readonly PortConfig[], image: string): string | undefi
   return `${ports.length} ports: too many for the image host. ${instead}`;
 }
 
-function withoutDefaults({ Protocol, PublishMode, ...numbers }: PortConfig): object {
+function withoutDefaults(port: PortConfig): object {
+  const { Protocol, PublishMode, ...numbers } = { ...DEFAULTS.port, ...port };
   return {
     ...numbers,
     ...(Protocol !== DEFAULTS.port.Protocol && { Protocol }),
