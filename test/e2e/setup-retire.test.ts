@@ -104,7 +104,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
     });
 
     test("refuses, names all that would be lost, and changes nothing", async () => {
-      await old.runOk("mkdir", "-p", "/srv/plain", "/srv/backups");
+      await old.runOk("mkdir", "-p", "/srv/plain", "/srv/empty", "/srv/backups");
       await old.engine("tag", WEB_IMAGE, "only-here:1");
       for (const [name, text] of [
         ["place", "/srv/backups"],
@@ -133,6 +133,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
         once: ["--restart-condition", "none", WEB_IMAGE],
         built: ["only-here:1"],
         plain: ["--mount", "type=bind,source=/srv/plain,target=/data", ...IDLE],
+        untied: ["--mount", "type=bind,source=/srv/empty,target=/data", WEB_IMAGE],
         anonymous: ["--mount", "type=volume,target=/data", ...IDLE],
         saved: [
           ...backup.flatMap((label) => ["--label", label]),
@@ -162,7 +163,8 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
         `pinned can run only on ${old.name}`,
         "once would stop",
         "built runs the image only-here:1",
-        "plain writes to the path /srv/plain",
+        "The folder /srv/plain has the data of plain",
+        "untied writes to the path /srv/empty",
         "The backups of saved are in the folder that the secret place names",
       ]) {
         expect(text).toContain(words);
@@ -182,6 +184,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
         "once",
         "built",
         "plain",
+        "untied",
         "anonymous",
         "saved",
         "folder",
@@ -191,7 +194,7 @@ describe.skipIf(unavailable(...HOSTS_NEED))(
         WAIT_MS,
         async () => (await old.engine("ps", "-q")) === "",
       );
-      await desk.skepOk("volume", "forget", "/srv/made");
+      await desk.skepOk("volume", "forget", "/srv/made", "/srv/plain");
     });
 
     test("moves a database away, notices new data, and finishes after Ctrl-C", async () => {
