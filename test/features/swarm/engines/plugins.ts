@@ -115,40 +115,38 @@ export function plugins(site: Site): void {
     await worker.dockerOk("plugin", "rm", "--force", "usual");
   });
 
-  test(
-    "a plugin's volume follows its task, and a tag must match",
-    LONG,
-    async () => {
-      const { manager, worker, guarded } = site;
-      const name = "team/store:v1";
-      for (const host of [worker, guarded]) {
-        await createPlugin(host, name);
-        await host.engine("plugin", "enable", name);
-      }
-      await site.create("untagged", ...volume("other", "team/store"), ...TALKER);
-      await site.create("db", ...on(worker), ...volume("shared", name), ...TALKER);
-      await site.running("db", 1);
-      const [, from = ""] = on(worker);
-      const [, to = ""] = on(guarded);
-      const move = ["--detach", "--constraint-rm", from, "--constraint-add", to];
-      await manager.dockerOk("service", "update", "--no-resolve-image", ...move, "db");
-      const container = await site.container(guarded, "db");
-      await waitsForPlugin("untagged");
+  test("a plugin's volume follows its task, and a tag must match", {
+    ...LONG,
+    timeout: 240_000,
+  }, async () => {
+    const { manager, worker, guarded } = site;
+    const name = "team/store:v1";
+    for (const host of [worker, guarded]) {
+      await createPlugin(host, name);
+      await host.engine("plugin", "enable", name);
+    }
+    await site.create("untagged", ...volume("other", "team/store"), ...TALKER);
+    await site.create("db", ...on(worker), ...volume("shared", name), ...TALKER);
+    await site.running("db", 1);
+    const [, from = ""] = on(worker);
+    const [, to = ""] = on(guarded);
+    const move = ["--detach", "--constraint-rm", from, "--constraint-add", to];
+    await manager.dockerOk("service", "update", "--no-resolve-image", ...move, "db");
+    const container = await site.container(guarded, "db");
+    await waitsForPlugin("untagged");
 
-      // A node that loses a plugin keeps the tasks that run.
-      await guarded.engine("plugin", "disable", "--force", name);
-      await eventually("the node has no plugin", WAIT_MS, async () => {
-        return (await listed(guarded)).length === 0;
-      });
-      expect(await site.container(guarded, "db")).toBe(container);
+    // A node that loses a plugin keeps the tasks that run.
+    await guarded.engine("plugin", "disable", "--force", name);
+    await eventually("the node has no plugin", WAIT_MS, async () => {
+      return (await listed(guarded)).length === 0;
+    });
+    expect(await site.container(guarded, "db")).toBe(container);
 
-      await guarded.engine("plugin", "enable", name);
-      await site.removeServices();
-      for (const host of [worker, guarded]) {
-        await host.engine("volume", "rm", "shared");
-        await host.dockerOk("plugin", "rm", "--force", name);
-      }
-    },
-    240_000,
-  );
+    await guarded.engine("plugin", "enable", name);
+    await site.removeServices();
+    for (const host of [worker, guarded]) {
+      await host.engine("volume", "rm", "shared");
+      await host.dockerOk("plugin", "rm", "--force", name);
+    }
+  });
 }
