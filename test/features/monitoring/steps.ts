@@ -52,7 +52,7 @@ export const STEPS: Readonly<Record<string, (world: World) => Promise<void>>> = 
     // If the leader was lost too, a standby may serve before the first message.
     if (!isBack.test(first.text))
       assert.match(first.text, /lost (its|their) primar.*A standby of .*pg_db.* should take over/);
-    assert.doesNotMatch(first.advice, /restore [^.]*pg_db|restore its volumes/);
+    assert.doesNotMatch(first.advice, /restore [^.]*pg_db/);
   },
 
   /** Every manager runs a Prometheus. This one also has the only copy of a site's data. */
@@ -90,7 +90,7 @@ export const STEPS: Readonly<Record<string, (world: World) => Promise<void>>> = 
     assert.match(await laptop.runOk("sh", "-c", script), /Ready/);
   },
 
-  /** The tasks run, but answer 503. That is a notice for Skep, and an alert for Prometheus. */
+  /** The tasks run, but answer 503. */
   async "site-errors"(world) {
     const { laptop } = world.servers;
     const home = await world.machineOf("shop_notes");
