@@ -6,6 +6,7 @@
 
 export interface InspectedImage {
   readonly Os?: string;
+  readonly Architecture?: string;
   /** Only with the query `manifests`, from API 1.48 on. */
   readonly Manifests?: readonly { readonly Kind?: string; readonly Available?: boolean }[] | null;
 }

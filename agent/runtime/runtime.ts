@@ -31,6 +31,10 @@ export interface RunnableTask extends LogDefaults {
   readonly imageId?: string | undefined;
   /** The task gets the image of this earlier task, wherever its tag has moved (../task/kept-image.ts). */
   readonly keepsImageOf?: TaskId;
+  /** That task's image, in case its container is gone. */
+  readonly keptImageId?: string | undefined;
+  /** The task's own id, if its replica last ran on another node. The leader knows that run's image. */
+  readonly movedTaskId?: TaskId;
   readonly secrets: readonly RunnableFile[];
   readonly configs: readonly RunnableFile[];
   /** The owners of teams' volumes, by the indexes of their mounts. */

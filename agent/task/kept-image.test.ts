@@ -58,12 +58,18 @@ test("the runtime learns of the earlier task, also from an agent that has restar
 });
 
 test.each([
-  ["keeps its image after a scaling to 0", {}, "t1"],
-  ["pulls if it has run on another node since", { followsOtherNode: true }, undefined],
+  ["keeps its image after a scaling to 0", {}, { keepsImageOf: "t1", keptImageId: "old" }],
+  [
+    "asks the leader after a run on another node",
+    { followsOtherNode: true },
+    { movedTaskId: "t2" },
+  ],
 ])("a writer %s", async (_, assigned, kept) => {
   const { clock, runtime, worker: start } = bench();
   const whole = { complete: true, specs: [specOf(DB)] };
   const { worker, kill } = await start(await tempFolder());
+  const lastSeenOf = worker.lastSeenOf.bind(worker);
+  worker.lastSeenOf = (id) => ({ ...lastSeenOf(id), imageId: "old" });
   for (const tasks of [[task("t1")], []]) {
     worker.apply(change(tasks, whole));
     await clock.advance(30_000);
@@ -72,6 +78,7 @@ test.each([
   const next = change([task("t2")], whole);
   worker.apply({ ...next, tasks: next.tasks.map((one) => ({ ...one, ...assigned })) });
   await clock.advance(30_000);
-  expect(prepare.mock.calls.map(([one]) => one.keepsImageOf)).toEqual([kept]);
+  const [[{ keepsImageOf, keptImageId, movedTaskId }]] = prepare.mock.calls;
+  expect({ keepsImageOf, keptImageId, movedTaskId }).toEqual(kept);
   await kill();
 });

@@ -3,11 +3,9 @@
  * version, which must not get a service's data only because a task has crashed or its node has booted.
  */
 
-import { isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
+import { isSameTemplate, isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
-import { isSameSpec } from "../../shared/domain/specs/same-spec.ts";
-import { withFileIds } from "../../shared/domain/specs/spec-parts.ts";
 import type { TaskId } from "../../shared/util/ids.ts";
 import type { RunnableTask } from "../runtime/runtime.ts";
 import type { Assignment } from "./assignment.ts";
@@ -17,33 +15,41 @@ interface TaskWithSpec {
   readonly spec: ServiceSpec;
 }
 
+type KeptImage = Pick<RunnableTask, "keepsImageOf" | "keptImageId" | "movedTaskId">;
+
 export class KeptImages {
   readonly #assignment: Assignment;
   /** The newest removed task of each service, because a scaling to 0 removes them all. */
-  readonly #removed = new Map<string, TaskWithSpec>();
+  readonly #removed = new Map<string, TaskWithSpec & { imageId: string | undefined }>();
 
   constructor(assignment: Assignment) {
     this.#assignment = assignment;
   }
 
   /** Call it before tasks that have had a container leave the assignment. */
-  remember(ids: readonly TaskId[]): void {
+  remember(ids: readonly TaskId[], imageIdOf: (id: TaskId) => string | undefined): void {
     for (const { task, spec } of this.#withSpecs(ids)) {
       const knownMs = this.#removed.get(task.serviceId)?.task.meta.createdMs ?? 0;
       if (task.meta.createdMs >= knownMs && isUnpinnedWriter(task, spec))
-        this.#removed.set(task.serviceId, { task, spec });
+        this.#removed.set(task.serviceId, { task, spec, imageId: imageIdOf(task.id) });
     }
   }
 
   /** @param earlier returns the assigned tasks that have had a container */
-  of(id: TaskId, earlier: () => readonly TaskId[]): Pick<RunnableTask, "keepsImageOf"> {
+  of(id: TaskId, earlier: () => readonly TaskId[]): KeptImage {
     const [own] = this.#withSpecs([id]);
-    if (own === undefined || this.#assignment.tasks.get(id)?.followsOtherNode) return {};
+    if (own === undefined) return {};
+    if (this.#assignment.tasks.get(id)?.followsOtherNode) return { movedTaskId: id };
     const last = keepsImageOf(own, () => [
       ...this.#withSpecs(earlier()),
       ...this.#removed.values(),
     ]);
-    return last === undefined ? {} : { keepsImageOf: last };
+    if (last === undefined) return {};
+    const removed = this.#removed.get(own.task.serviceId);
+    return {
+      keepsImageOf: last,
+      ...(removed?.task.id === last && { keptImageId: removed.imageId }),
+    };
   }
 
   #withSpecs(ids: readonly TaskId[]): readonly TaskWithSpec[] {
@@ -68,15 +74,5 @@ export function keepsImageOf(
   const [last] = earlier()
     .filter((one) => one.task.serviceId === serviceId && one.task.id !== task.id)
     .sort((a, b) => b.task.meta.createdMs - a.task.meta.createdMs);
-  return last && isSameSpec(templateOf(last.spec), templateOf(spec)) ? last.task.id : undefined;
-}
-
-/**
- * Leaves out the changes that ask for no new image. A new placement or restart policy may leave the
- * task running until it crashes, and new data of a secret or a config arrive without a deploy.
- */
-function templateOf(spec: ServiceSpec): ServiceSpec {
-  const { Placement, RestartPolicy, ...TaskTemplate } =
-    withFileIds(spec, () => "").TaskTemplate ?? {};
-  return { TaskTemplate };
+  return last && isSameTemplate(last.spec, spec) ? last.task.id : undefined;
 }

@@ -283,7 +283,8 @@ export class TaskWorker {
     const leaving = change.complete ? [...this.#assignment.tasks.keys()] : change.removedTasks;
     for (const id of leaving) this.#stopping.set(id, this.#host.stopOf(id));
     const known = new Map(leaving.map((id) => [id, this.withSpec(id)]));
-    this.#keptImages.remember(leaving.filter((id) => this.#loops.get(id)?.status.container));
+    const used = leaving.filter((id) => this.#loops.get(id)?.status.container);
+    this.#keptImages.remember(used, (id) => this.lastSeenOf(id)?.imageId);
     const { changed, gone } = this.#assignment.apply(change);
     for (const spec of change.specs) {
       const { registryAuth: _, ...kept } = spec;

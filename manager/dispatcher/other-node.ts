@@ -1,15 +1,16 @@
 /**
  * Finds the tasks that must not keep the image that their node ran last. Their replica has run on
- * another node since, where a newer image of the same tag may have converted its data.
+ * another node since, so its data fit the image of that run.
  */
 
-import { isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
+import { isSameTemplate, isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
 import type { Task } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import { hasRun } from "../../shared/domain/tasks/milestones.ts";
 import { type Storage, writtenBy } from "../../shared/domain/volumes/storage.ts";
 import { cached } from "../../shared/util/cached.ts";
+import { specOfTask } from "../image-volumes/adopt.ts";
 import type { ReadTx } from "../store/types.ts";
 import { needsHome } from "../volumes/policy.ts";
 
@@ -20,21 +21,23 @@ interface Runs {
 }
 
 /** The result reads each service's tasks once, so it is valid only as long as `tx`. */
-export function followsOtherNodeIn(tx: ReadTx): (task: Task, spec: ServiceSpec) => boolean {
+export function lastRunElsewhereIn(
+  tx: ReadTx,
+): (task: Task, spec: ServiceSpec) => Task | undefined {
   const services = new Map<string, Runs>();
   return (task, spec) => {
     const { serviceId, slot, nodeId, status } = task;
     // A global service has no slots, and its tasks never change their node.
-    if (slot === 0 || compareTaskStates(status.state, "running") >= 0) return false;
-    if (!isUnpinnedWriter(task, spec)) return false;
+    if (slot === 0 || compareTaskStates(status.state, "running") >= 0) return undefined;
+    if (!isUnpinnedWriter(task, spec)) return undefined;
     const { bySlot, busyNodes } = cached(services, serviceId, () => runsOf(tx, serviceId));
     const storages = writtenBy({ id: serviceId, spec });
-    if (!storages.some((one) => mayBeConverted(spec, one, busyNodes.has(nodeId)))) return false;
+    if (!storages.some((one) => mayBeConverted(spec, one, busyNodes.has(nodeId)))) return undefined;
+    const runs = (bySlot.get(slot) ?? []).toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
     // The newer image may be why it has failed elsewhere, and then this node's image rescues it.
-    const [last] = (bySlot.get(slot) ?? [])
-      .filter((run) => run.nodeId === nodeId || run.status.state !== "failed")
-      .sort((a, b) => b.meta.createdMs - a.meta.createdMs);
-    return last !== undefined && last.nodeId !== nodeId;
+    const good = runs.find((run) => run.nodeId === nodeId || run.status.state !== "failed");
+    const isRescued = good?.nodeId === nodeId && isSameTemplate(specOfTask(tx, good) ?? spec, spec);
+    return isRescued || runs[0]?.nodeId === nodeId ? undefined : runs[0];
   };
 }
 

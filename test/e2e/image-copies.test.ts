@@ -120,6 +120,28 @@ describe.skipIf(unavailable(...HOSTS_NEED, "htpasswd"))(
       await runs("bare", 1, newer);
     });
 
+    test("a service with data keeps its image after a crash and a move, until it is updated", async () => {
+      const older = await push("ledger");
+      await create(
+        "ledger",
+        "--no-resolve-image",
+        "--mount=src=rows,dst=/rows",
+        "--constraint",
+        on(1),
+      );
+      await runs("ledger", 1, older);
+      const newer = await push("ledger");
+      const first = hosts.node(1);
+      await first.engine("kill", await first.engine("ps", "-q", "--filter", "name=ledger"));
+      await runs("ledger", 1, older);
+      await update("ledger", "--constraint-rm", on(1));
+      await manager.skepOk("volume", "move", "rows", manager.name);
+      await runs("ledger", 0, older);
+      await update("ledger", "--force");
+      await runs("ledger", 0, newer);
+      await manager.dockerOk("service", "rm", "ledger");
+    });
+
     test("a rollback fetches the earlier image, also after its holder's skepd has restarted", async () => {
       const label = (index: number, value: string): Promise<string> =>
         manager.dockerOk("node", "update", "--label-add", `undo=${value}`, hosts.node(index).name);

@@ -1,11 +1,13 @@
 /** Gets an image that this node can't pull from a node that has it. The leader names that node. */
 import { randomUUID } from "node:crypto";
+import { parseDigest } from "../../../shared/domain/images/image-manifest.ts";
 import { MAX_KEY_LENGTH, type Rows } from "../../../shared/domain/topic.ts";
 import {
   type HeldImage,
   IMAGE_QUESTIONS,
   type ImageAnswer,
   type ImageQuestion,
+  imageKey,
   isSameImage,
   MAX_LIST_ITEMS,
   TRANSFER_TIMEOUT_MS,
@@ -16,9 +18,11 @@ import { bounded } from "../../../shared/node/with-timeout.ts";
 import { cached } from "../../../shared/util/cached.ts";
 import { ClusterError, messageOf } from "../../../shared/util/errors.ts";
 import type { CapabilityNode } from "../../capability/capability.ts";
+import { parseImageReference } from "../../engine/image-reference.ts";
 import { referencesOf } from "../../images/brought.ts";
 import { copyName, isCopyName } from "../../images/image-names.ts";
-import type { Fallback } from "../../runtime/docker/pull-driver.ts";
+import type { Fallback, ImageRequest } from "../../runtime/docker/pull-driver.ts";
+import { TaskRejected } from "../../runtime/runtime.ts";
 import type { NodeTopic } from "../../session/node-topic.ts";
 import { BrokenStream } from "../volume-moves/rsync/record-stream-driver.ts";
 import type { HeldImages } from "./held-loop.ts";
@@ -63,6 +67,37 @@ export class ImageFetcher {
       return own?.isLocal ? { kind: "none" } : this.fetch(image, own);
     };
     return cached(this.#underway, image, () => fetch().finally(() => this.#underway.delete(image)));
+  }
+
+  /** Asks the registry by digest first, because only it has the image for every architecture. */
+  async ofLastRun(request: ImageRequest, pulled: string, signal: AbortSignal): Promise<Fallback> {
+    const { movedTaskId, registryAuth } = request;
+    const { runtime, logger } = this.#node;
+    const image = imageKey(request.image);
+    const { held, isIncomplete } = await this.#slots.run(signal, () =>
+      this.#ask({ image, tried: [], movedTaskId }, ANSWER_TIMEOUT_MS, async (answer) => answer),
+    );
+    if (isIncomplete) return { kind: "unanswered", why: INCOMPLETE };
+    const own = held && (await this.#held.identify(pulled, image));
+    if (held === undefined || (own && isSameImage(own, held))) return { kind: "none" };
+    const architecture = (await this.#held.inspect(pulled))?.Architecture;
+    for (const digest of held.digests.filter(parseDigest)) {
+      const name = `${parseImageReference(request.image).name}@${digest}`;
+      await runtime.pull?.(name, registryAuth, signal).catch((error: unknown) => {
+        if (!(error instanceof TaskRejected)) throw error;
+        logger.info({ image: name, error: error.message }, "cannot pull a moved task's image");
+      });
+      // An engine also pulls a digest that names another architecture's image.
+      const found = await this.#held.inspect(name);
+      if (found && found.Architecture === architecture) return { kind: "found", name };
+    }
+    const copy = await this.afterFailedPull(image, false);
+    if (copy.kind === "none" || copy.kind === "failed")
+      logger.warn(
+        { image, task: movedTaskId },
+        "a moved task's image is gone, so it gets the tag's",
+      );
+    return copy;
   }
 
   /** @param own the image that has the tag here. It will do, unless a newer one has run */

@@ -1,5 +1,6 @@
 /** Records the images that this node's tasks have run and its copies, and reports them to the leader. */
 import { join } from "node:path";
+import { isUnpinnedWriter } from "../../../shared/domain/images/unpinned-writer.ts";
 import { imageOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { MAX_KEY_LENGTH } from "../../../shared/domain/topic.ts";
 import {
@@ -7,6 +8,7 @@ import {
   type HeldImage,
   imageKey,
   MAX_LIST_ITEMS,
+  TASK_KEY,
 } from "../../../shared/features/image-copies/topics.ts";
 import { readFileIfAny, writeFileAtomic } from "../../../shared/node/atomic-file.ts";
 import { Reconciler } from "../../../shared/node/reconciler.ts";
@@ -22,7 +24,7 @@ import { keyOf } from "../../images/brought.ts";
 import { removeNames } from "../../images/brought-driver.ts";
 import { isCopyName } from "../../images/image-names.ts";
 import type { Images } from "../../images/images-driver.ts";
-import type { EngineImage } from "../../images/record-origins.ts";
+import { digestsOf, type EngineImage } from "../../images/record-origins.ts";
 import type { NodeTopic } from "../../session/node-topic.ts";
 
 /** A user may remove an image that has no container. */
@@ -42,6 +44,8 @@ export class HeldImages {
   readonly #records = new Map<string, { readonly held: HeldImage; readonly setMs: Instant }>();
   /** The images of the tasks that have started since the last pass, with their ids. */
   readonly #started = new Map<string, Set<string | undefined>>();
+  /** The started tasks whose image has to follow their data, and has no record yet. */
+  readonly #writers = new Map<TaskId, { readonly image: string; readonly imageId: string }>();
   #saved = "{}";
   #checkedMs: Instant = 0;
 
@@ -90,9 +94,14 @@ export class HeldImages {
 
   noteTask(id: TaskId): void {
     const { worker } = this.#node;
-    const name = imageOf(worker.withSpec(id)?.spec ?? {});
+    const { task, spec = {} } = worker.withSpec(id) ?? {};
+    const name = imageOf(spec);
     if (name === "" || isImageId(name)) return;
     const [image, imageId] = [imageKey(name), worker.lastSeenOf(id)?.imageId];
+    if (task && imageId && isUnpinnedWriter(task, spec) && !this.get(TASK_KEY + id)) {
+      this.#writers.set(id, { image, imageId });
+      this.#loop.wake();
+    }
     const known = this.get(image);
     if (known?.isLocal && known.id === imageId) return;
     this.#started.set(image, (this.#started.get(image) ?? new Set()).add(imageId));
@@ -129,10 +138,21 @@ export class HeldImages {
     return { ...pulled, digests, namedMs, isLocal: origin !== "pulled" && origin !== "pushed" };
   }
 
+  /** Describes an image that the tag `image` has named, also if the tag has moved since. */
+  async identify(name: string, image: string): Promise<HeldImage | undefined> {
+    const found = await this.inspect(name);
+    if (found === undefined) return undefined;
+    for (const { held } of this.#records.values())
+      if (held.id === found.Id && (held.isLocal || held.digests.length > 0)) return held;
+    const digests = digestsOf(found, image).slice(0, MAX_LIST_ITEMS);
+    return { id: found.Id, bytes: 0, via: [], services: [], digests, namedMs: 0, isLocal: false };
+  }
+
   /** Forgets the images that no service needs, and returns the ids of the needed ones. */
   keepOnly(needed: ReadonlySet<string>): readonly string[] {
     const ids: string[] = [];
     for (const [image, { held, setMs }] of this.#records) {
+      if (image.startsWith(TASK_KEY)) continue;
       if (needed.has(keyOf(image))) ids.push(held.id);
       else if (this.#node.clock.now() - setMs > RECENT_MS) this.set(image, undefined);
     }
@@ -163,6 +183,10 @@ export class HeldImages {
       const hasRun = own !== undefined && (image.includes("@") || ids.has(own.id));
       if (hasRun && own.namedMs >= (this.get(image)?.namedMs ?? 0)) this.set(image, own);
     }
+    for (const [id, { image, imageId }] of this.#writers) {
+      this.set(TASK_KEY + id, await this.identify(imageId, image));
+      this.#writers.delete(id);
+    }
     if (Math.abs(clock.now() - this.#checkedMs) >= CHECK_MS) await this.#forgetRemoved();
     const rows = [...this.#records].map(([image, { held }]) => [image, held]);
     const text = JSON.stringify(Object.fromEntries(rows));
@@ -173,7 +197,11 @@ export class HeldImages {
   }
 
   async #forgetRemoved(): Promise<void> {
-    const { worker, clock } = this.#node;
+    const { worker, clock, session } = this.#node;
+    const ofTasks = [...this.#records.keys()].filter((key) => key.startsWith(TASK_KEY));
+    // Before its first session, the worker may not have read its tasks from the disk.
+    for (const key of session.connected ? ofTasks : [])
+      if (!worker.known(key.slice(TASK_KEY.length) as TaskId)) this.set(key, undefined);
     const running = new Set(worker.running().map((id) => worker.lastSeenOf(id)?.imageId));
     const idle = [...this.#records].filter(([, { held }]) => !running.has(held.id));
     const present = new Set(idle.length > 0 ? (await this.#list()).map(({ Id }) => Id) : []);

@@ -195,7 +195,7 @@ export class DockerRuntime implements Runtime {
       this.#client.call("GET", "/info", {}, signal),
     );
     const last = runnable.keepsImageOf && (await this.#containerOf(runnable.keepsImageOf, signal));
-    const request = { image, ...runnable, keptImageId: last?.Image };
+    const request = { image, ...runnable, keptImageId: last?.Image ?? runnable.keptImageId };
     const { name: known, ...ofImage } =
       image === "" ? { name: "" } : await this.#puller.ensureFor(request, signal);
     await this.#networks.ensure(id, runnable.nodeLocalNetworks ?? [], signal);

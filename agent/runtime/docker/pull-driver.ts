@@ -73,6 +73,8 @@ export interface ClusterImageSource {
 export interface ImageHolders {
   /** @param isPresent true if the engine has some image under this name */
   fallback(image: string, isPresent: boolean): Promise<Fallback>;
+  /** Gets the image that a moved replica ran last. Finds none if the image `pulled` will do. */
+  ofLastRun(request: ImageRequest, pulled: string, signal: AbortSignal): Promise<Fallback>;
   /** Removes the unneeded copies from other nodes, and returns the ids of the images to spare. */
   sweep(needed: readonly string[]): Promise<readonly string[]>;
 }
@@ -109,13 +111,14 @@ export interface PullRecords {
 export interface ImageRequest {
   readonly image: string;
   readonly registryAuth?: Uint8Array | undefined;
+  readonly movedTaskId?: TaskId;
   readonly onProgress?: ((reason: PullReason) => void) | undefined;
 }
 
 interface ContainerImageRequest extends ImageRequest {
   readonly imageId?: string | undefined;
   readonly keepsImageOf?: TaskId;
-  /** That task's image. If its container is gone, the engine's image of the tag stands in. */
+  /** That task's image. If it is unknown, the engine's image of the tag stands in. */
   readonly keptImageId?: string | undefined;
 }
 
@@ -147,8 +150,9 @@ class Unanswered extends ClusterError {
   /** The next round does not wait for these. */
   readonly downManagers: readonly NodeId[];
 
-  constructor(image: string, why: string, cause: unknown, downManagers: readonly NodeId[] = []) {
-    super("UNAVAILABLE", `cannot get ${image}: ${why}; its pull has failed: ${messageOf(cause)}`);
+  constructor(image: string, why: string, cause?: unknown, downManagers: readonly NodeId[] = []) {
+    const pull = cause === undefined ? "" : `; its pull has failed: ${messageOf(cause)}`;
+    super("UNAVAILABLE", `cannot get ${image}: ${why}${pull}`);
     this.downManagers = downManagers;
   }
 }
@@ -211,7 +215,12 @@ export class ImagePuller {
     let before: Unanswered | undefined;
     for (let round = 1; ; round++) {
       try {
-        return await this.#fromAnywhere(request, before, signal);
+        const pulled = await this.#fromAnywhere(request, before, signal);
+        if (request.movedTaskId === undefined) return pulled;
+        const asked = this.#cluster?.holders?.ofLastRun(request, pulled, signal);
+        const kept = asked && (await untilAborted(asked, signal));
+        if (kept?.kind === "unanswered") throw new Unanswered(request.image, kept.why);
+        return kept?.kind === "found" ? kept.name : pulled;
       } catch (error) {
         if (!(error instanceof Unanswered) || this.#now() >= deadline) throw error;
         before = error;

@@ -1,12 +1,16 @@
 /** Decides from which holder a node gets an image that it has failed to pull. */
 
+import { isSameTemplate } from "../../../shared/domain/images/unpinned-writer.ts";
 import type { Node } from "../../../shared/domain/objects.ts";
 import { isTerminal, isWanted } from "../../../shared/domain/task-state.ts";
 import {
   type ImageAnswer,
   type ImageQuestion,
   MAX_LIST_ITEMS,
+  TASK_KEY,
 } from "../../../shared/features/image-copies/topics.ts";
+import type { TaskId } from "../../../shared/util/ids.ts";
+import { lastRunElsewhereIn } from "../../dispatcher/other-node.ts";
 import type { ReadTx } from "../../store/types.ts";
 import { isReachable } from "../../volumes/home.ts";
 import { specOfTask } from "../problems/services/service-tasks.ts";
@@ -54,8 +58,24 @@ function absenceIn(tx: ReadTx, view: CopiesView): ImageAnswer {
   return down.length > 0 ? { downManagers: down.map(({ id }) => id) } : {};
 }
 
+/** Names the image that last ran with a moved task's data, unless an update asks for the tag's. */
+function imageOfLastRun(tx: ReadTx, view: CopiesView, node: Node, id: TaskId): ImageAnswer {
+  const task = tx.get("task", id);
+  if (task?.nodeId !== node.id) return {};
+  const spec = specOfTask(tx, task);
+  const last = lastRunElsewhereIn(tx)(task, spec);
+  if (last === undefined || !isSameTemplate(specOfTask(tx, last), spec)) return {};
+  const held = view.holdings.get(TASK_KEY + last.id)?.get(last.nodeId);
+  if (held !== undefined) return held.isLocal ? {} : { held };
+  if (absenceIn(tx, view).isIncomplete) return { isIncomplete: true };
+  // A node that was lost before this leader's election has reported nothing, but it has left a copy.
+  const [newest] = holdersOf(tx, view, { id: task.serviceId, spec });
+  return newest === undefined ? {} : { held: newest.held };
+}
+
 export function answerQuestion(tx: ReadTx, view: CopiesView, asked: Asked): ImageAnswer {
-  const { node, tried, before } = asked;
+  const { node, tried, before, movedTaskId } = asked;
+  if (movedTaskId !== undefined) return imageOfLastRun(tx, view, node, movedTaskId);
   const users = usersOf(tx, asked);
   const holders = users[0] === undefined ? [] : holdersOf(tx, view, users[0]);
   const [newest] = holders;

@@ -14,7 +14,7 @@ import {
   string,
   uint64,
 } from "../../util/document.ts";
-import type { NodeId } from "../../util/ids.ts";
+import type { NodeId, TaskId } from "../../util/ids.ts";
 import { plainLine } from "../../util/plain-text.ts";
 
 /** An image in a node's engine that a task has run, or a copy of such an image. */
@@ -36,11 +36,13 @@ export interface HeldImage {
   readonly isPartial?: true;
 }
 
-/** A node's pull has failed. */
+/** A node's pull has failed, or it has a task whose replica comes from another node. */
 export interface ImageQuestion {
   readonly image: string;
   /** The holders that have failed to send it. */
   readonly tried: readonly string[];
+  /** Asks only which image this task's replica ran last. The answer has no source. */
+  readonly movedTaskId?: TaskId | undefined;
 }
 
 export interface ImageAnswer {
@@ -77,6 +79,9 @@ export function imageKey(image: string): string {
   return taggedImage(image).replace(/:[^:/@]+@/, "@");
 }
 
+/** Begins the key of the image that a task with data and an unpinned tag has run. Its id follows. */
+export const TASK_KEY = "task ";
+
 export function isSameImage(a: HeldImage, b: HeldImage): boolean {
   return a.id === b.id || a.digests.some((digest) => b.digests.includes(digest));
 }
@@ -99,7 +104,7 @@ function shortList(field: string, items: readonly string[] = []): readonly strin
   return refuse(field, `${show(items)}: expected at most ${MAX_LIST_ITEMS} ids`);
 }
 
-/** The rows' keys come from `imageKey`. The topic has no orders. */
+/** The rows' keys come from `imageKey`, or begin with `TASK_KEY`. The topic has no orders. */
 export const HELD_IMAGES: Topic<object, HeldImage> = {
   name: "held-images",
   maxReports: 5_000,
@@ -118,15 +123,19 @@ export const HELD_IMAGES: Topic<object, HeldImage> = {
   },
 };
 
-const QUESTION = object({ image: string, tried: list(string) });
+const QUESTION = object({ image: string, tried: list(string), movedTaskId: string });
 
 /** An answer has the key of its question. A change of the answer ends the transfer. */
 export const IMAGE_QUESTIONS: Topic<ImageAnswer, ImageQuestion> = {
   name: "image-questions",
   maxReports: 32,
   parseReport(document) {
-    const { image = "", tried } = conform(document, QUESTION, "");
-    return { image, tried: shortList("tried", tried) };
+    const { image = "", tried, movedTaskId } = conform(document, QUESTION, "");
+    return {
+      image,
+      tried: shortList("tried", tried),
+      movedTaskId: movedTaskId as TaskId | undefined,
+    };
   },
 };
 
