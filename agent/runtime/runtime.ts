@@ -63,6 +63,8 @@ export interface ContainerNetwork {
   readonly ipv6?: string;
   /** Empty: the engine chooses. */
   readonly macAddress: string;
+  /** The engine's name server must forward the queries for these names, even if it knows them. */
+  readonly hiddenNames?: readonly string[];
 }
 
 export interface ContainerNetworking {

@@ -119,11 +119,25 @@ const FEATURES: Readonly<Record<string, (world: World) => Promise<unknown>>> = {
       await answers(client, `http://[${address6}]:8000/cgi-bin/client`, client.address6);
     }
   },
-  "names and virtual addresses across nodes": (world) =>
-    eventually("web is found by its name", WAIT_MS, async () => {
+  "names and virtual addresses across nodes": async (world) => {
+    await eventually("web is found by its name", WAIT_MS, async () => {
       const page = await world.inside("probe", "wget -T 2 -q -O - http://web:8080/");
       return page === "skep";
-    }),
+    });
+    // The engine knows a neighbour's host name, and gets a container's first query.
+    const beside = ["--network", "net", "--constraint", `node.hostname==${world.second.name}`];
+    await world.sleeper("named", "--hostname", "api", ...beside);
+    const early = ["--name", "early", "--stop-signal", "SIGKILL", ...beside, BUSYBOX_IMAGE];
+    const ask = "nslookup -type=a api > /first; sleep 1000000";
+    await world.docker(...CREATE, ...early, "sh", "-c", ask);
+    const format = "{{(index .Endpoint.VirtualIPs 0).Addr}}";
+    const [address] = (await world.docker("service", "inspect", "-f", format, "named")).split("/");
+    await eventually("the first answer is the virtual address", WAIT_MS, async () => {
+      expect((await world.inside("early", "cat /first")).split(/\s/)).toContain(address);
+      return true;
+    });
+    await world.docker("service", "rm", "named", "early");
+  },
   "docker run and network connect on a cluster's network": async (world) => {
     const ask = ["sh", "-c", "wget -T 5 -q -O - http://web:8080/"];
     const run = ["run", "--rm", "--network", "net", BUSYBOX_IMAGE, ...ask];

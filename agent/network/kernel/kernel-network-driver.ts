@@ -26,6 +26,7 @@ import { Withdrawals } from "../withdrawals-loop.ts";
 import { NetCommands } from "./commands/commands-driver.ts";
 import { watchContainers } from "./container/container-checks-loop.ts";
 import { ContainerPlane } from "./container/container-plane-driver.ts";
+import { hiddenNames } from "./container/hidden-names.ts";
 import { type Endpoint, planNetworking } from "./container/plan-networking.ts";
 import { parseTaskAddresses, type TaskAddresses } from "./container/task-addresses.ts";
 import type { Hints } from "./hints.ts";
@@ -242,7 +243,8 @@ export class KernelNetwork implements NodeNetwork {
       const overlay = this.#pass.inForce.overlays.find(({ id }) => id === overlayId);
       // A container would keep the engine from replacing an outdated bridge.
       if (!overlay || isOutdated(overlay.subnets, model.network(networkId))) return [];
-      return { overlay, addresses, isKept: this.#overlays.isKept(overlay.id) };
+      const isKept = this.#overlays.isKept(overlay.id);
+      return { overlay, addresses, isKept, hiddenNames: hiddenNames(model, networkId) };
     });
   }
 

@@ -295,6 +295,13 @@ describe("containerPlan", () => {
     expect(plan.connect).toEqual([]);
   });
 
+  test("links each hidden name to a container that can't exist", () => {
+    const networks = [{ engineNetwork: "skep-front", macAddress, hiddenNames: ["api", "db"] }];
+    expect(planOf({}, { networking: { ...networking, networks } }).body).toMatchObject({
+      NetworkingConfig: { EndpointsConfig: { "skep-front": { Links: ["_:api", "_:db"] } } },
+    });
+  });
+
   test("before API 1.44, connects further networks after creating the container", () => {
     const plan = planOf({}, { networking, context: { apiVersion: "1.43" } });
     expect(plan.body["MacAddress"]).toBe(macAddress);

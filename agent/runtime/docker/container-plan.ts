@@ -191,11 +191,13 @@ function joinedNetworks(runnable: RunnableTask): readonly JoinedNetwork[] {
     endpoint: { DriverOpts: wanted.find(({ Target }) => Target === network.id)?.DriverOpts },
   }));
   if (networking !== undefined && networking.networks.length > 0) {
-    const placed = networking.networks.map(({ engineNetwork, ipv4, ipv6, macAddress }) => ({
-      network: engineNetwork,
+    const placed = networking.networks.map((one) => ({
+      network: one.engineNetwork,
       endpoint: {
-        IPAMConfig: { IPv4Address: ipv4, IPv6Address: ipv6 },
-        MacAddress: macAddress || undefined,
+        IPAMConfig: { IPv4Address: one.ipv4, IPv6Address: one.ipv6 },
+        MacAddress: one.macAddress || undefined,
+        // Docker forwards a query for a link whose container is missing, and none can be called _.
+        Links: one.hiddenNames?.map((name) => `_:${name}`),
       },
     }));
     return [...placed, ...made];

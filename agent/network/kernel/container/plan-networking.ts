@@ -12,6 +12,8 @@ export interface Endpoint {
   readonly addresses: readonly IpAddress[];
   /** True if the engine's network differs from the plan, so that it may lack the IPv6 subnet. */
   readonly isKept: boolean;
+  /** See hidden-names.ts. */
+  readonly hiddenNames?: readonly string[];
 }
 
 export function planNetworking(endpoints: readonly Endpoint[]): ContainerNetworking {
@@ -19,11 +21,13 @@ export function planNetworking(endpoints: readonly Endpoint[]): ContainerNetwork
     const own = addressesOf(endpoint);
     const ipv4 = own.find((address) => !isIpv6(address));
     const ipv6 = own.find(isIpv6);
+    const { hiddenNames = [] } = endpoint;
     return {
       engineNetwork: endpoint.overlay.engineName,
       ...(ipv4 !== undefined && { ipv4 }),
       ...(ipv6 !== undefined && { ipv6 }),
       macAddress: macOf(own),
+      ...(hiddenNames.length > 0 && { hiddenNames }),
     };
   });
   // The ingress network has no name server.
