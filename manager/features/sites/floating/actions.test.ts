@@ -100,6 +100,18 @@ test.each([
   expect(findings().map(({ severity, title }) => `${severity}: ${title}`)).toEqual(problems);
 });
 
+test.each([
+  ["a script's address on a silent only edge", true, 1, undefined, "warning"],
+  ["keepalived's address, which ends with skepd,", false, 1, undefined, "critical"],
+  ["a script's address on one of several silent edges", true, 2, undefined, "critical"],
+  ["a script's address that the only edge can't take", true, 1, LACKS, "critical"],
+])("%s has the right severity", async (_, Script, edges, report, severity) => {
+  const { add, reports, findings } = await world(EDGES.slice(0, edges));
+  await add("192.0.2.50/24", { Script });
+  if (report) reports.set("a", report);
+  expect(findings()).toMatchObject([{ severity }]);
+});
+
 test("only an address with a script can ask the leader", async () => {
   const { add, list, orders } = await world(EDGES);
   await expect(add("192.0.2.50", { AskLeader: true })).rejects.toThrow("add --script");

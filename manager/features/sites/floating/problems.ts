@@ -37,6 +37,7 @@ export function floatingAddressFindings(scene: Scene): readonly Finding[] {
 function tell(status: AddressStatus): Told | undefined {
   const [address] = status.Address.split("/");
   const holders = edgesWith(status, "holding");
+  const silent = edgesWith(status, "unknown");
   const causes = edgeProblems(status.Edges).map(sentence).join(" ");
   if (holders.length > 1) {
     return {
@@ -44,6 +45,15 @@ function tell(status: AddressStatus): Told | undefined {
       title: `${namesOf(holders)} hold the floating address ${address} at once`,
       cause: "These edges don't hear each other, so visitors' connections may break.",
       step: "Let VRRP (IP protocol 112) pass between the edges, in every firewall. Azure's networks don't carry it, Hetzner's firewall lets it pass only on a private network, and DigitalOcean's never.",
+    };
+  }
+  // An only edge's address stays on its device without skepd, and no other edge's script takes it.
+  if (status.Script && status.Edges.length === 1 && silent.length === 1) {
+    return {
+      severity: "warning",
+      title: `The only edge does not report on the floating address ${address}`,
+      cause: `The managers hear nothing about it from ${namesOf(silent)}. The address stays where its script has put it.`,
+      step: "Check that skepd runs there, and that it reaches the managers.",
     };
   }
   if (holders.length === 0) {

@@ -26,6 +26,9 @@ export interface HolderStatus {
   readonly Problem: string;
 }
 
-export function edgesWith({ Edges }: Pick<AddressStatus, "Edges">, state: HolderState): string[] {
+export function edgesWith(
+  { Edges }: Pick<AddressStatus, "Edges">,
+  state: HolderStatus["State"],
+): string[] {
   return Edges.filter(({ State }) => State === state).map(({ Node }) => Node);
 }
