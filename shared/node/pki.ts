@@ -191,6 +191,11 @@ export function lifeOf(certPem: string | undefined): CertificateLife | undefined
   return knownLife(certPem, () => readValidity(certPem));
 }
 
+/** True if `lifeOf` need not read the certificate. */
+export function isLifeCached(certPem: string): boolean {
+  return lives.has(certPem);
+}
+
 function knownLife(certPem: string, read: () => Validity): CertificateLife {
   if (lives.size >= MAX_LIVES) lives.clear();
   return cached(lives, certPem, () => {

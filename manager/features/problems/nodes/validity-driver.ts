@@ -1,23 +1,18 @@
-/** Reads when certificates are valid, each one once. */
+/** Reads when certificates are valid, a few new ones in each pass. */
 
-import { lifeOf } from "../../../../shared/node/pki.ts";
+import { isLifeCached, lifeOf } from "../../../../shared/node/pki.ts";
 import type { Finding, Scene } from "../../../checks/finding.ts";
 import type { Validity } from "./certificates.ts";
 import { clusterCertificateFindings } from "./certificates.ts";
 
 /** A new leader of thousands of nodes must not read them all in one turn. */
 const READS_A_PASS = 50;
-const MAX_KEPT = 20_000;
-
-const known: Map<string, Validity | undefined> = new Map();
 
 export function certificateCheck(scene: Scene): readonly Finding[] {
   let reads = 0;
-  if (known.size > MAX_KEPT) known.clear();
-  return clusterCertificateFindings(scene, (pem) => {
-    if (!known.has(pem) && reads++ < READS_A_PASS) known.set(pem, validityOf(pem));
-    return known.get(pem);
-  });
+  return clusterCertificateFindings(scene, (pem) =>
+    isLifeCached(pem) || reads++ < READS_A_PASS ? validityOf(pem) : undefined,
+  );
 }
 
 /** A node's certificate is valid since ever, so the time of its issue stands for the start. */
