@@ -197,8 +197,12 @@ describe.skipIf(unavailable(...NEED))("encrypted networks", () => {
         const { space, device } = await tunnelOf(host);
         await host.runOk("nsenter", `--net=${space}`, "ip", "link", "del", device);
       },
-      "ip netns del": async () =>
-        host.runOk("ip", "netns", "del", (await tunnelOf(host)).space.replace(/.*\//, "")),
+      "ip netns del": async () => {
+        await host.runOk("ip", "netns", "del", (await tunnelOf(host)).space.replace(/.*\//, ""));
+        // The nameless namespace carries the traffic until the agent replaces it and its VXLAN devices.
+        const isReplaced = async () => (await tunnelOf(host)).device !== "";
+        await eventually("a new namespace has the tunnel", 2 * BOUND_MS, isReplaced);
+      },
       "ip link del of VXLAN devices": async () => {
         const links = await host.runOk("ip", "-br", "link");
         for (const [name] of links.matchAll(/^skx\w+/gm)) {
