@@ -2,7 +2,7 @@
 
 import { utf8Text } from "../../../shared/domain/api/json-bytes.ts";
 import { STACK_LABEL } from "../../../shared/domain/labels/service-labels.ts";
-import type { Secret, Service } from "../../../shared/domain/objects.ts";
+import type { GoodBackup, Secret, Service } from "../../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { mostReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { isPerNode } from "../../../shared/domain/specs/service-mode.ts";
@@ -19,7 +19,7 @@ import { stopWarning } from "../../../shared/features/volume-backups/backup-word
 import { storageWarnings } from "../../../shared/features/volume-backups/repository.ts";
 import type { Instant } from "../../../shared/util/clock.ts";
 import { refuse, show } from "../../../shared/util/document.ts";
-import type { ServiceId } from "../../../shared/util/ids.ts";
+import { type ServiceId, specRevisionId } from "../../../shared/util/ids.ts";
 import { isSame } from "../../../shared/util/is-same.ts";
 import type { SecretWrite } from "../../api/feature.ts";
 import { refuseInUse } from "../../control/in-use.ts";
@@ -193,10 +193,7 @@ export function checkSecret(tx: ReadTx, write: SecretWrite): void {
   const { stored } = write;
   const { Name = "" } = stored.spec;
   const usersAs = (roles: readonly SecretRole[]): readonly Service[] =>
-    [...tx.all("service")].filter(({ spec }) => {
-      const secrets = settingsOf(spec) && secretsOfLabels(tx, spec);
-      return secrets && roles.some((role) => nameKey(secrets[role]) === nameKey(Name));
-    });
+    [...tx.all("service")].filter(({ spec }) => namesSecret(tx, spec, roles, stored));
   if (write.kind === "remove") {
     const users = usersAs(SECRET_ROLES).map(({ spec }) => spec.Name ?? "");
     if (users.length > 0) refuseInUse(tx, "secret", Name, users.sort());
@@ -205,14 +202,35 @@ export function checkSecret(tx: ReadTx, write: SecretWrite): void {
   }
 }
 
+function namesSecret(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  roles: readonly SecretRole[],
+  { spec: { Name } }: Secret,
+): boolean {
+  const secrets = settingsOf(spec) && secretsOfLabels(tx, spec);
+  return secrets !== undefined && roles.some((role) => nameKey(secrets[role]) === nameKey(Name));
+}
+
+/** Returns the spec that the service had during the backup, if the kept revisions prove it. */
+function specDuring(tx: ReadTx, service: Service, backup: GoodBackup): ServiceSpec | undefined {
+  for (let version = service.specVersion; ; version--) {
+    const revision = tx.get("specRevision", specRevisionId(service.id, version));
+    if (revision === undefined) return undefined;
+    const { createdMs } = revision.meta;
+    if (createdMs <= backup.endedMs) return createdMs <= backup.takenMs ? revision.spec : undefined;
+  }
+}
+
 /** Nobody can read a secret's earlier data. A password that has made no backup may be a typo. */
 function keepPassword(tx: ReadTx, secret: Secret, users: readonly Service[]): void {
   if (users.length === 0) return;
   const sinceMs = dataChangedMs(tx, secret);
-  const hasBackup = [...tx.all("volumeBackup")].some(
-    ({ serviceId, last }) =>
-      last !== undefined && last.endedMs >= sinceMs && users.some(({ id }) => id === serviceId),
-  );
+  const hasBackup = [...tx.all("volumeBackup")].some(({ serviceId, last }) => {
+    const user = users.find(({ id }) => id === serviceId);
+    if (user === undefined || last === undefined || last.endedMs < sinceMs) return false;
+    return namesSecret(tx, specDuring(tx, user, last) ?? user.spec, ["password"], secret);
+  });
   if (!hasBackup) return;
   const harm = `secret '${secret.spec.Name}' may be the only key to a volume's backups`;
   const remedy =

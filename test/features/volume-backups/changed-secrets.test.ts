@@ -91,12 +91,13 @@ test("a backup that lacks a secret is a problem before its next run", async () =
   expect(problems()).toEqual([]);
 });
 
+const set = (name: string, text: string) => () =>
+  cluster.store.view((tx) => {
+    const [stored] = tx.by("secret", "name", name);
+    checkSecret(tx, { kind: "set", stored, data: Buffer.from(text), now: 0 });
+  });
+
 test("a password that has made a backup takes no other data", async () => {
-  const set = (name: string, text: string) => () =>
-    cluster.store.view((tx) => {
-      const [stored] = tx.by("secret", "name", name);
-      checkSecret(tx, { kind: "set", stored, data: Buffer.from(text), now: 0 });
-    });
   await deploy();
   expect(set("password", "second")).not.toThrow();
   await backUp();
@@ -107,4 +108,23 @@ test("a password that has made a backup takes no other data", async () => {
   await cluster.clock.advance(1_000);
   await setSecret("password", "wrong");
   expect(set("password", "first")).not.toThrow();
+});
+
+test("an older secret can be corrected until it has made a backup", async () => {
+  const name = async (secret: string) => {
+    await cluster.clock.advance(1_000);
+    await cluster.update("db", { Labels: { ...LABELS, "skep.backup.password": secret } });
+    await cluster.run();
+  };
+  await createSecret("next", "mistyped");
+  await deploy();
+  await backUp();
+  await name("next");
+  expect(set("next", "second")).not.toThrow();
+  await name("password");
+  expect(set("password", "second")).toThrow("the only key");
+  await name("next");
+  expect(set("next", "second")).not.toThrow();
+  await backUp();
+  expect(set("next", "second")).toThrow("the only key");
 });
