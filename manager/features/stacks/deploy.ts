@@ -239,7 +239,8 @@ export function wantedService(
   // A file that repeats what its first deploy said needs no warning each time.
   if (overruled.spec !== given) outcome.warn("service", name, overruled.warnings);
   // Which volumes the service keeps depends on its number of replicas.
-  const scaled = withLaterScaling(write, deploy, stored, overruled.spec);
+  const sharing = sharingOf(write, deploy, []);
+  const scaled = withLaterScaling(write, deploy, stored, overruled.spec, sharing);
   const renews = deploy.anonymousVolumes === "renew";
   // The features would carry the volumes over that a renewal leaves.
   const before = stored && (renews ? withMounts(stored.spec, []) : stored.spec);

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { type ApiCaller, SKEPD } from "../../../shared/domain/api/api-caller.ts";
 import { START_PATH } from "../../../shared/domain/api/stack.ts";
 import { isSameSpec } from "../../../shared/domain/specs/same-spec.ts";
+import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
 import { app, changesOf, file, replicas, secret, shopForTest } from "./testing.ts";
 
 const web = (version: number) => app("web", { Env: [`V=${version}`] });
@@ -227,6 +228,31 @@ describe("a slow deploy and a change of single objects", () => {
     await expect(slow(db("data-1"))).rejects.toThrow("would all write its new mount");
     await shop.up(db("data-1"));
     expect(countIn(shop)).toBe(1);
+  });
+
+  describe("with skep.volume=shared", () => {
+    const sharing = (Options?: object) => {
+      const VolumeOptions = Options && { DriverConfig: { Name: "local", Options } };
+      const Mounts = [{ Type: "volume", Source: "data", Target: "/files", VolumeOptions }];
+      return [app("web", { Mounts }, { Labels: { "skep.volume": "shared" } })];
+    };
+
+    test("keeps a scaling if all replicas get one new volume", async () => {
+      const { shop, slow } = await during(scale(3));
+      await shop.store.update((tx) => {
+        for (const one of [...tx.all("cluster")])
+          tx.update("cluster", { ...one, waitsForVolumes: true });
+      });
+      await expect(slow(sharing())).rejects.toThrow("has scaled it");
+      await slow(sharing(), { SharesVolumes: true });
+      expect([countIn(shop), sharesHome(shop.service("shop_web").spec)]).toEqual([3, true]);
+    });
+
+    test("keeps a scaling with a new share", async () => {
+      const { shop, slow } = await during(scale(3));
+      await slow(sharing({ type: "nfs", o: "addr=192.0.2.9", device: ":/files" }));
+      expect(countIn(shop)).toBe(3);
+    });
   });
 
   test("keeps a scaling of replicas that write the same volume already", async () => {

@@ -14,7 +14,8 @@ import type { ServiceSpec } from "../../../shared/domain/spec.ts";
 import { writtenReplicas } from "../../../shared/domain/specs/replica-range.ts";
 import { withReplicasOf } from "../../../shared/domain/specs/spec-parts.ts";
 import { isStopped } from "../../../shared/domain/specs/stopped.ts";
-import { writtenBy } from "../../../shared/domain/volumes/storage.ts";
+import { sharesHome } from "../../../shared/domain/volumes/shared-home.ts";
+import { type Storage, writtenBy } from "../../../shared/domain/volumes/storage.ts";
 import { refuse } from "../../../shared/util/document.ts";
 import type { ServiceId } from "../../../shared/util/ids.ts";
 import type { AnsweringAction } from "../../api/action.ts";
@@ -22,6 +23,8 @@ import { clientName } from "../../control/service-writes.ts";
 import { newMeta } from "../../store/new-meta.ts";
 import { nameKey } from "../../store/schema.ts";
 import type { ReadTx } from "../../store/types.ts";
+import { allowsSeveralWriters } from "../../volumes/policy.ts";
+import type { Sharing } from "../../volumes/sharing.ts";
 import { PRUNE } from "./docker-deploys.ts";
 import { nameOf } from "./members.ts";
 import { allOrNothing, type StackWrite } from "./outcome.ts";
@@ -197,19 +200,24 @@ export function refuseHalted(
 /**
  * Keeps the replicas that a later command has set. A refusal would let an autoscaler block each
  * deploy. But neither command has asked for several writers of a single replica's new mount.
+ * @param sharing decides whether the replicas would share their volumes on one node
  */
 export function withLaterScaling(
   write: StackWrite,
   { began }: Deploy,
   stored: Service | undefined,
   spec: ServiceSpec,
+  sharing: Sharing,
 ): ServiceSpec {
   if (stored === undefined) return spec;
   const scaled = withReplicasOf(stored.spec, spec);
   const [Name, kept, asked] = [nameOf(stored), writtenReplicas(scaled), writtenReplicas(spec)];
   const scaler = kept === asked ? undefined : askerOf(laterCommands(write, began), SCALE, Name);
   if (scaler === undefined) return spec;
-  if (asked <= 1 && kept > 1 && sharesNewPath(stored, spec)) {
+  // Replicas that may all write must also get the same data, and not each its node's own.
+  const isShared = (storage: Storage): boolean =>
+    allowsSeveralWriters(spec) && (isRemote(storage) || sharesHome(sharing(scaled, stored)));
+  if (asked <= 1 && kept > 1 && !newlyCommon(stored, spec).every(isShared)) {
     const deed = `scaled it to ${kept} replicas, which would all write its new mount`;
     write.outcome.refusals.push({ Kind: "service", Name, ...overtakenBy(scaler, deed) });
     return spec;
@@ -220,12 +228,16 @@ export function withLaterScaling(
   return scaled;
 }
 
-/** True if all replicas would write one storage at a path where they don't today. */
-function sharesNewPath({ id, spec: before }: Service, spec: ServiceSpec): boolean {
-  const sharedPaths = (one: ServiceSpec): readonly string[] =>
-    writtenBy({ id, spec: one }).flatMap(({ target, local }) => (local?.perSlot ? [] : target));
-  const known = sharedPaths(before);
-  return sharedPaths(spec).some((path) => !known.includes(path));
+function isRemote({ local, device }: Storage): boolean {
+  return local === undefined && device?.startsWith("/") === false;
+}
+
+/** Lists the storages that all replicas would write, at a path where they don't today. */
+function newlyCommon({ id, spec: before }: Service, spec: ServiceSpec): readonly Storage[] {
+  const commonIn = (one: ServiceSpec): readonly Storage[] =>
+    writtenBy({ id, spec: one }).filter(({ local }) => !local?.perSlot);
+  const known = commonIn(before).map(({ target }) => target);
+  return commonIn(spec).filter(({ target }) => !known.includes(target));
 }
 
 function overtakenBy(command: StackCommand, deed: string): Pick<StackRemark, "Message" | "Reason"> {
