@@ -27,8 +27,25 @@ export function withoutRotationMark(spec: SecretSpec): SecretSpec {
 }
 
 /** No deploy can replace a secret outside a stack, so such a secret needs no mark. */
-function isRotated({ replacedBy, spec: { Labels = {} } }: Secret): boolean {
-  return replacedBy !== undefined && (ROTATED_LABEL in Labels || !(STACK_LABEL in Labels));
+function isRotated(tx: ReadTx, secret: Secret): boolean {
+  const { Labels = {} } = secret.spec;
+  if (secret.replacedBy === undefined) return false;
+  return ROTATED_LABEL in Labels || !(STACK_LABEL in Labels) || hasEndedInRollout(tx, secret);
+}
+
+/**
+ * For 0.6.0: its `skep secret set` left no mark. But only then did the leader give the stack's own
+ * services the new data as `new-files`, in the write that last changed the replaced version.
+ */
+function hasEndedInRollout(tx: ReadTx, { replacedBy = "", meta, spec }: Secret): boolean {
+  const users = versionsOf(tx, "secret", spec.Name ?? "").flatMap(({ id }) =>
+    tx.by("service", "secret", id),
+  );
+  return users
+    .filter((service) => service.spec.Labels?.[STACK_LABEL] === spec.Labels?.[STACK_LABEL])
+    .flatMap(({ id }) => tx.by("specRevision", "service", id))
+    .filter((one) => one.origin === "new-files" && one.meta.versionIndex === meta.versionIndex)
+    .some((revision) => secretIds(revision.spec).includes(replacedBy));
 }
 
 /** Returns the id of the version that the last rotation has made, if the secret had these data before it. */
@@ -43,7 +60,8 @@ export function rotationAfter(
     data === undefined || Buffer.compare(version.data, data) === 0;
   if (tx.by("secret", "name", Name).every(hasData)) return undefined;
   const versions = versionsOf(tx, "secret", Name);
-  return versions.slice(0, versions.findIndex(hasData) + 1).find(isRotated)?.replacedBy;
+  const since = versions.slice(0, versions.findIndex(hasData) + 1);
+  return since.find((version) => isRotated(tx, version))?.replacedBy;
 }
 
 /** Lists the rotated versions that the spec names. A job keeps its data, since new data would run it again. */
@@ -68,7 +86,7 @@ export function revivedSecrets(
  * A service has not left its earlier data while its update is unfinished. The new data may be why
  * its tasks fail, so it can go back, as it does automatically.
  */
-function specsInUse(tx: ReadTx, service: Service): readonly (ServiceSpec | undefined)[] {
+export function specsInUse(tx: ReadTx, service: Service): readonly (ServiceSpec | undefined)[] {
   const { id, spec, previousSpec } = service;
   if (isFinished(service)) return [spec];
   const finished = tx.get("specRevision", specRevisionId(id, historyOf(service).at(-1) ?? 0));

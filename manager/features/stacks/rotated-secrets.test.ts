@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 import { START_PATH } from "../../../shared/domain/api/stack.ts";
 import { finished } from "../../orchestrator/update-status.ts";
+import { withoutRotationMark } from "../../protections/rotated-secrets.ts";
 import { rotatedSecretNotices } from "../secret-rollouts/notices.ts";
 import { rollOut } from "../secret-rollouts/roll-out.ts";
 import { app, config, file, LABELS, secret, shopForTest } from "./testing.ts";
@@ -129,6 +130,22 @@ describe("a deploy whose file has the rotated data", () => {
     await shop.up(4, "other");
     await shop.up(5, "old");
     expect(shop.key()).toBe("old");
+  });
+
+  test("asks after a rotation by 0.6.0 too, which has left no mark", async () => {
+    const shop = await shopWithKey();
+    await shop.set("secret", "key");
+    await shop.store.update((tx) => {
+      for (const one of [...tx.all("secret")])
+        tx.update("secret", { ...one, spec: withoutRotationMark(one.spec) });
+    });
+    await shop.follow();
+    await shop.finish();
+    await expect(shop.up(3, "old")).rejects.toThrow(`this deploy has ${DOUBT}`);
+    await expect(shop.rollBack(2)).rejects.toThrow(DOUBT);
+    await shop.up(3, "old", "accept");
+    await shop.up(4, "new");
+    await shop.up(5, "old");
   });
 
   test("shows the doubts about its services too", async () => {
