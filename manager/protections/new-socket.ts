@@ -13,6 +13,7 @@ import {
 import { ownerOfStep } from "../../shared/domain/labels/step-label.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { isInFolder, plainPath } from "../../shared/util/plain-path.ts";
+import type { ReadTx } from "../store/types.ts";
 import { imageNameOf } from "../volumes/mounts/twins.ts";
 import type { Protected } from "./protect.ts";
 
@@ -31,11 +32,12 @@ const READERS: readonly string[] = [
 const MACHINE_MONITORS: readonly string[] = ["cadvisor", "node-exporter"];
 
 export function protectNewSocket(
+  tx: ReadTx,
   spec: ServiceSpec,
   before: ServiceSpec,
   guard: Guard | undefined,
 ): Omit<Protected, "notes"> {
-  const doubts = folderDoubts(spec, before, guard);
+  const doubts = folderDoubts(tx, spec, before, guard);
   // A service that has such a mount keeps its API, whichever that is.
   const isNew = asksOnlyToRead(spec) && !asksOnlyToRead(before) && !isSocketLimited(before);
   if (!isNew) return { spec, doubts };
@@ -56,6 +58,7 @@ function limitDoubt({ Name }: ServiceSpec, guard: Guard | undefined): string {
 }
 
 function folderDoubts(
+  tx: ReadTx,
   spec: ServiceSpec,
   before: ServiceSpec,
   guard: Guard | undefined,
@@ -63,7 +66,9 @@ function folderDoubts(
   if (MACHINE_MONITORS.includes(imageNameOf(spec))) return [];
   // With `read`, checkApiAccess refuses such a folder for good.
   if (["full", "engine", "read"].includes(spec.Labels?.[API_LABEL.name] ?? "")) return [];
-  const known = socketFoldersOf(before).map(plainPath);
+  // A step of `pre_start` inherits the mounts that its service has already.
+  const owners = tx.by("service", "name", ownerOfStep(spec) ?? "").map((owner) => owner.spec);
+  const known = [before, ...owners].flatMap(socketFoldersOf).map(plainPath);
   const added = socketFoldersOf(spec).filter((folder) => !known.includes(plainPath(folder)));
   const ahead =
     "Mount only the files that the program needs, such as the Docker socket itself. " +

@@ -41,7 +41,7 @@ export function protectSpec(
 ): Protected {
   const before = stored?.spec ?? {};
   const ports = protectPorts(earlier, given, before, guard);
-  const socket = protectNewSocket(ports.spec, isImport ? given : before, guard);
+  const socket = protectNewSocket(earlier.tx, ports.spec, isImport ? given : before, guard);
   const doubts = [
     ...lostRuleDoubts(earlier, given, stored, guard),
     ...ports.doubts,

@@ -123,6 +123,20 @@ test("a yes limits the socket of an unknown program, and a step needs none", asy
   expect([asked.access(), step.access()]).toEqual(["monitor", "monitor"]);
 });
 
+test("a new step may have the read-only folder of sockets that its service has", async () => {
+  const { migrate, up } = await proxyForTest();
+  const service = mounting("shepherd:1", ["/var/run"]);
+  const stepWith = (folders: readonly string[]) => {
+    const step = { ...mounting("shepherd:1", folders), Name: "shop_proxy-pre-start-1" };
+    step.TaskTemplate.ContainerSpec.Labels = { "skep.step-of": "shop_proxy" };
+    return step;
+  };
+  await migrate(service);
+  const refusal = /pre-start-1 would be root on its node, because the sockets in \/run\/podman/;
+  await expect(up([service, stepWith(["/var/run", "/run/podman"])])).rejects.toThrow(refusal);
+  await up([service, stepWith(["/var/run"])]);
+});
+
 test.each(ROLLBACKS.filter((way) => way !== "a failed update"))(
   "%s keeps the limit, and so does the next update",
   async (way) => {
