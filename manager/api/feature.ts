@@ -4,6 +4,7 @@
  */
 
 import type { ApiCaller } from "../../shared/domain/api/api-caller.ts";
+import type { Guard } from "../../shared/domain/api/guard.ts";
 import type { WhyReport } from "../../shared/domain/api/plan-report.ts";
 import type { Label } from "../../shared/domain/labels/service-labels.ts";
 import type { Secret, Service } from "../../shared/domain/objects.ts";
@@ -43,6 +44,8 @@ export interface ManagerFeature {
   readonly check?: ServiceCheck;
   /** Returns warnings for a service whose spec a stack's deploy leaves as it is, but not its secrets. */
   readonly checkUnchanged?: (tx: ReadTx, service: Service) => readonly string[];
+  /** Runs when a client takes a single service back to an earlier spec. */
+  readonly checkRollback?: RollbackCheck;
   /**
    * Gets the service that a client's create or update is about to store, and returns the service
    * to store. It throws a ClusterError to refuse the request.
@@ -132,6 +135,14 @@ export type ServiceCheck = (
   now: Instant,
   views: ViewReader,
 ) => readonly string[];
+
+/** The doubts are for `passGuard`, and the notes are warnings. */
+export type RollbackCheck = (
+  tx: ReadTx,
+  spec: ServiceSpec,
+  stored: Service,
+  guard: Guard | undefined,
+) => { readonly doubts: readonly string[]; readonly notes: readonly string[] };
 
 /** The client waits for the warnings, so the check must take a few seconds at most. */
 export type WrittenCheck = (

@@ -33,7 +33,7 @@ import {
 } from "../orchestrator/next-spec.ts";
 import { modeOf } from "../orchestrator/policy.ts";
 import { earlierIn } from "../protections/earlier.ts";
-import { passProtections, protectRollback, protectSpec } from "../protections/protect.ts";
+import { passProtections, protectServiceRollback, protectSpec } from "../protections/protect.ts";
 import type { ReadTx, WriteTx } from "../store/types.ts";
 import { withPresentVolumes } from "../volumes/lasting-mounts.ts";
 import { withSharing } from "../volumes/sharing.ts";
@@ -124,7 +124,7 @@ export function updateService(
   const overruled = overruleSpec(features, given, rollback ? undefined : service);
   const guard = context.isImport ? undefined : context.guard;
   const protection = rollback
-    ? protectRollback(earlierIn(tx), service.previousSpec ?? spec, service, guard)
+    ? protectServiceRollback(earlierIn(tx), service.previousSpec ?? spec, service, guard, features)
     : protectSpec(earlierIn(tx), overruled.spec, service, guard, context.isImport);
   const asked = rollback
     ? withPresentVolumes(protection.spec, service.spec)

@@ -14,7 +14,7 @@ import { historyOf, isFinished } from "../orchestrator/history.ts";
 import { returnedService, rolledBackService } from "../orchestrator/next-spec.ts";
 import { resumed, withStatus } from "../orchestrator/update-status.ts";
 import { earlierIn } from "../protections/earlier.ts";
-import { passProtections, protectRollback } from "../protections/protect.ts";
+import { passProtections, protectServiceRollback } from "../protections/protect.ts";
 import { shown } from "../store/shown.ts";
 import type { WriteTx } from "../store/types.ts";
 import { withSharing } from "../volumes/sharing.ts";
@@ -119,7 +119,7 @@ function checkReturn(
   { now, features, views, guard }: ActionContext,
   earlier: ServiceSpec,
 ): { readonly spec: ServiceSpec; readonly warnings: readonly string[] } {
-  const protection = protectRollback(earlierIn(tx), earlier, service, guard);
+  const protection = protectServiceRollback(earlierIn(tx), earlier, service, guard, features);
   const spec = withSharing(tx, protection.spec, service);
   const warnings = checkService(tx, spec, service, features, now, views);
   return { spec, warnings: [...warnings, ...passProtections(protection, guard)] };

@@ -10,6 +10,7 @@ import {
   withoutEnded,
   withPresentProtections,
 } from "../../shared/domain/specs/protections.ts";
+import type { ManagerFeature } from "../api/feature.ts";
 import { databasePortDoubts } from "./database-ports.ts";
 import { claimedPorts, type Earlier } from "./earlier.ts";
 import { protectNewSocket } from "./new-socket.ts";
@@ -78,6 +79,26 @@ export function protectRollback(
     spec,
     doubts: [...lostRuleDoubts(earlier, spec, stored, guard), ...secrets.doubts],
     notes: [...notes, ...socket.notes, ...secrets.notes],
+  };
+}
+
+/** For the rollback of a service without its stack. */
+export function protectServiceRollback(
+  earlier: Earlier,
+  version: ServiceSpec,
+  stored: Service,
+  guard: Guard | undefined,
+  features: readonly ManagerFeature[],
+): Protected {
+  const own = protectRollback(earlier, version, stored, guard);
+  const all = [
+    own,
+    ...features.flatMap((one) => one.checkRollback?.(earlier.tx, own.spec, stored, guard) ?? []),
+  ];
+  return {
+    spec: own.spec,
+    doubts: all.flatMap(({ doubts }) => doubts),
+    notes: all.flatMap(({ notes }) => notes),
   };
 }
 

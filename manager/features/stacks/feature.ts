@@ -9,6 +9,7 @@ import { checkStackRollback, rollBackStack } from "./rollback.ts";
 import { STACK_ROUTES } from "./routes.ts";
 import { changeVariables, forgetVariables } from "./variables/change.ts";
 import { refuseOtherValues } from "./variables/docker-deploys.ts";
+import { checkEarlierValues } from "./variables/earlier-values.ts";
 import { VARIABLE_ROUTES } from "./variables/routes.ts";
 import { listStackVolumes } from "./volumes.ts";
 
@@ -16,6 +17,7 @@ export const STACKS: ManagerFeature = {
   duty: forgetRemovedStacks,
   routes: [...STACK_ROUTES, ...VARIABLE_ROUTES],
   admit: refuseOtherValues,
+  checkRollback: checkEarlierValues,
   beforeRemove: notePrune,
   aroundWrite: noteChanges,
   clusterActions: {

@@ -11,7 +11,7 @@ import type { ReadTx } from "../../../store/types.ts";
 import { nameOf, stackOf } from "../members.ts";
 import { historyOfStack, versionRunBy } from "../versions.ts";
 import { someNames, valuesOf } from "./record.ts";
-import { namesOfEntry, takes } from "./uses.ts";
+import { entryValue, namesOfEntry, takes } from "./uses.ts";
 
 /** A text of the spec that a variable has filled in. `after` is undefined if the text is gone. */
 interface Use {
@@ -72,11 +72,6 @@ function loses({ before, after }: Use, { name, value }: Variable, present: Value
   const has = (text: string | undefined, one: string): boolean =>
     isWhole ? text === withLiteralBraces(one) : text?.includes(withLiteralBraces(one)) === true;
   return has(before, value) && !has(after, value) && !has(after, wanted);
-}
-
-function entryValue(spec: ServiceSpec, key: string): string | undefined {
-  const { Env = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
-  return Env.find((entry) => entry.split("=", 1)[0] === key)?.slice(key.length + 1);
 }
 
 /** Joins the texts outside the environment, because a deploy does not say which field has a variable. */

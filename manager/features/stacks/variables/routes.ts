@@ -11,6 +11,7 @@ import type { ReadTx } from "../../../store/types.ts";
 import { nameOf } from "../members.ts";
 import { actingOnStack } from "../routes.ts";
 import { historyOfStack } from "../versions.ts";
+import { earlierValuesIn } from "./earlier-values.ts";
 import { differingNames } from "./record.ts";
 import { reaching } from "./uses.ts";
 
@@ -22,11 +23,15 @@ function reportOf(tx: ReadTx, stack: string, hasValues: boolean): VariablesRepor
     ...(hasValues && { Value: value }),
     ...(login !== undefined && { Login: login }),
   });
-  const { variables, services = [] } = historyOfStack(tx, stack).versions.at(-1) ?? {};
+  const history = historyOfStack(tx, stack);
+  const { variables, services = [] } = history.versions.at(-1) ?? {};
   const users = services.flatMap((one) =>
     variables ? { name: nameOf(one), reaches: reaching(variables.uses, one.spec) } : [],
   );
-  const differing = differingNames(variables?.values ?? [], record.values);
+  const differing = [
+    ...differingNames(variables?.values ?? [], record.values),
+    ...services.flatMap(({ spec }) => earlierValuesIn(tx, history, spec)),
+  ];
   const withUses = (variable: Variable): VariableReport => {
     const UsedBy = users.flatMap(({ name, reaches }) => (reaches(variable.name) ? name : []));
     const Waits =

@@ -21,6 +21,11 @@ export function namesOfEntry({ Name, Template }: EntryUses): readonly string[] {
   return Template === undefined ? [Name] : namesIn(Template);
 }
 
+export function entryValue(spec: ServiceSpec, key: string): string | undefined {
+  const { Env = [] } = spec.TaskTemplate?.ContainerSpec ?? {};
+  return Env.find((entry) => entry.split("=", 1)[0] === key)?.slice(key.length + 1);
+}
+
 /** True if the service gets this variable by `env_file: .env`. */
 export function takes({ AllBut, Environment }: ServiceUses, name: string): boolean {
   return AllBut?.includes(name) === false && !Environment.some(({ Name }) => Name === name);

@@ -1,5 +1,6 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: these are Compose's templates
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
+import { finished } from "../../../orchestrator/update-status.ts";
 import { app, changesOf, file, replicas, secret, shopForTest } from "../testing.ts";
 
 const PATH = "/skep/v1/stacks/shop/variables";
@@ -147,6 +148,60 @@ test("a rollback past a set needs a yes, and takes the value back", async () => 
   expect(await shop.goBack("accept")).toMatchObject({ Variables: ["KEY"] });
   expect(shop.dataOf("shop_web")).toEqual(["k1"]);
   expect(await shop.values()).toEqual({ ...VALUES, UNUSED: "1", PW: "waits" });
+});
+
+describe("a service's rollback", () => {
+  async function shopAfterSet(given) {
+    const shop = await shopWithVariables();
+    const finish = () =>
+      shop.store.update((tx) => {
+        for (const service of [...tx.all("service")]) tx.update("service", finished(service));
+      });
+    await shop.set(given);
+    await finish();
+    const waiting = async () =>
+      (await shop.report()).Variables.flatMap(({ Name, Waits }) => (Waits ? Name : []));
+    const toFirst = (guard) =>
+      shop.ok("POST", `/skep/v1/services/shop_web/rollback?guard=${guard}`, { To: 1 });
+    return { ...shop, finish, waiting, toFirst };
+  }
+
+  test.each(["MODE", "KEY"])("that undoes the set of %s shows that it waits", async (name) => {
+    const shop = await shopAfterSet({ [name]: "new" });
+    expect(await shop.waiting()).toEqual([]);
+    const { ID, Version, Spec } = await shop.ok("GET", "/services/shop_web");
+    const path = `/services/${ID}/update?version=${Version.Index}&rollback=previous`;
+    const { Warnings } = await shop.ok("POST", path, Spec);
+    expect(await shop.waiting()).toEqual([name]);
+    expect(Warnings).toEqual([expect.stringContaining(`an earlier value of ${name}, but shop`)]);
+    await shop.set({ UNUSED: "1" });
+    expect(await shop.waiting()).toEqual([name]);
+    await shop.set({ [name]: "new" });
+    expect(await shop.waiting()).toEqual([]);
+  });
+
+  test.each(["MODE", "KEY"])(
+    "asks before it goes further back past the set of %s",
+    async (name) => {
+      const shop = await shopAfterSet({ [name]: "new" });
+      await shop.update("shop_web", (spec) => ({ ...spec, ...replicas(2) }));
+      await shop.finish();
+      await expect(shop.toFirst("refuse")).rejects.toThrow(`a change of the stack's ${name},`);
+      await shop.toFirst("accept");
+      expect(await shop.waiting()).toEqual([name]);
+    },
+  );
+
+  test("does not ask about a deploy's own values", async () => {
+    const shop = await shopAfterSet({ UNUSED: "1" });
+    for (const MODE of ["b", "c"]) {
+      await shop.up({ MODE });
+      await shop.finish();
+    }
+    await shop.update("shop_web", (spec) => ({ ...spec, ...replicas(2) }));
+    await shop.toFirst("refuse");
+    expect(await shop.waiting()).toEqual(["MODE"]);
+  });
 });
 
 test("any text survives a set and a rollback", async () => {

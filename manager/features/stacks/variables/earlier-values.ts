@@ -1,0 +1,96 @@
+/** Finds the services that have gone back to an earlier value of one of their stack's variables. */
+
+import { doubtFor } from "../../../../shared/domain/api/guard.ts";
+import { utf8Text } from "../../../../shared/domain/api/json-bytes.ts";
+import type { EntryUses } from "../../../../shared/domain/api/stack-variables.ts";
+import type { DeployedVariables } from "../../../../shared/domain/objects.ts";
+import type { ServiceSpec } from "../../../../shared/domain/spec.ts";
+import {
+  type Expansion,
+  expand,
+  expandEntry,
+  namesIn,
+  withLiteralBraces,
+} from "../../../../shared/domain/specs/interpolation.ts";
+import { filesOf } from "../../../../shared/domain/specs/spec-parts.ts";
+import { sh } from "../../../../shared/util/command-line.ts";
+import type { RollbackCheck } from "../../../api/feature.ts";
+import type { FileId } from "../../../control/file-versions.ts";
+import { specsInUse } from "../../../protections/rotated-secrets.ts";
+import type { ReadTx } from "../../../store/types.ts";
+import { nameOf, stackOf } from "../members.ts";
+import { historyOfStack, type StackHistory } from "../versions.ts";
+import { differingNames, someNames, valuesOf } from "./record.ts";
+import { entryValue, namesOfEntry, takes } from "./uses.ts";
+
+/** A rollback may undo the service's last change. It asks before it goes further past `skep env`. */
+export const checkEarlierValues: RollbackCheck = (tx, spec, stored, guard) => {
+  const stack = stackOf(stored);
+  if (stack === undefined || !tx.get("stackVariables", stack)) return { doubts: [], notes: [] };
+  const history = historyOfStack(tx, stack);
+  const names = earlierValuesIn(tx, history, spec);
+  const recent = [stored.previousSpec, ...specsInUse(tx, stored)].flatMap((one) =>
+    one === undefined ? [] : earlierValuesIn(tx, history, one),
+  );
+  const { values = [] } = history.versions.at(-1)?.variables ?? {};
+  const revived = names.filter(
+    (name) => !recent.includes(name) && !values.find((one) => one.name === name)?.isOfDeploy,
+  );
+  const kept = names.filter((name) => !revived.includes(name));
+  const harm = `${nameOf(stored)} would undo a change of the stack's ${someNames(revived)}, whose earlier value may be a key that has leaked`;
+  const note =
+    `${nameOf(stored)} goes back to an earlier value of ${someNames(kept)}, but ${stack} keeps the new one for its next deploy. ` +
+    `To change that, run \`${sh`skep env set -p ${stack} ${kept[0] ?? ""}`}\``;
+  return {
+    doubts: revived.length > 0 ? [doubtFor(guard, harm, "To go back anyway, add --yes")] : [],
+    notes: kept.length > 0 ? [note] : [],
+  };
+};
+
+/** Lists the variables of which the spec has an earlier version's value, and not the last one's. */
+export function earlierValuesIn(
+  tx: ReadTx,
+  { versions }: StackHistory,
+  spec: ServiceSpec,
+): readonly string[] {
+  const present = versions.at(-1)?.variables;
+  if (present === undefined) return [];
+  const names = versions
+    .flatMap(({ variables }) => variables ?? [])
+    .flatMap((then) =>
+      differingNames(then.values, present.values).filter((name) => hasValue(tx, spec, then, name)),
+    );
+  return [...new Set(names)].filter((name) => hasValue(tx, spec, present, name) === false).sort();
+}
+
+/** Returns undefined unless the variable is in the spec's environment, secrets or configs. */
+function hasValue(
+  tx: ReadTx,
+  spec: ServiceSpec,
+  { uses, values: variables }: DeployedVariables,
+  name: string,
+): boolean | undefined {
+  const values = valuesOf(variables);
+  const own = uses.Services.find(({ Name }) => Name === spec.Name);
+  const entries: readonly EntryUses[] = [
+    ...(own?.Environment ?? []).filter((entry) => namesOfEntry(entry).includes(name)),
+    ...(own && takes(own, name) ? [{ Name: name }] : []),
+  ];
+  const inEntries = entries.map(({ Name, Template }) => {
+    const text = entryValue(spec, Name) ?? "";
+    if (Template !== undefined) return isText(expandEntry(Template, values), text);
+    return text === withLiteralBraces(values.get(Name) ?? "");
+  });
+  const inFiles = filesOf(spec).flatMap((file) => {
+    const use = uses.Files.find(({ Kind, Name }) => Kind === file.kind && Name === file.name);
+    const data = tx.get(file.kind, file.id as FileId)?.data;
+    if (use === undefined || data === undefined || !namesIn(use.Template).includes(name)) return [];
+    return isText(expand(use.Template, values), utf8Text(data));
+  });
+  const places = [...inEntries, ...inFiles];
+  return places.length === 0 ? undefined : !places.includes(false);
+}
+
+function isText(expansion: Expansion, text: string): boolean {
+  return "text" in expansion && expansion.text === text;
+}
