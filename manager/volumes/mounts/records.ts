@@ -343,9 +343,13 @@ export function noteRemoval(tx: WriteTx, service: Service): void {
   else writeRecords(tx, own, []);
 }
 
-/** For a volume or a folder that is deleted or forgotten. */
+/**
+ * For a volume or a folder that is deleted or forgotten. A renamed service still awaits its twin,
+ * because both would write the new storage too.
+ */
 export function endRecords(tx: WriteTx, name: string): void {
-  writeRecords(tx, tx.by("mountRecord", "storage", name), []);
+  const ended = tx.by("mountRecord", "storage", name).filter(({ state }) => state !== "awaiting");
+  writeRecords(tx, ended, []);
 }
 
 /** For a home that has got data of its own, from a single writer, a move or a restore. */

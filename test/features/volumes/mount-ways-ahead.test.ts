@@ -178,6 +178,16 @@ describe("a service that the docker CLI renames", () => {
     expect(running()).toEqual(["pg"]);
   });
 
+  test("waits on when the volume's node is lost, and the volume is forgotten", async () => {
+    const { cluster } = await renamedShop();
+    await cluster.setState(cluster.nodeOf("shop_db"), "down");
+    await cluster.run();
+    await cluster.forget("data");
+    await cluster.run();
+    expect(cluster.nodesOf("shop_pg")).toEqual([]);
+    expect(cluster.reasonOf("shop_pg")).toContain("end of the service shop_db");
+  });
+
   test("starts once the old one has no replica, which then may not get one again", async () => {
     const { cluster } = await renamedShop();
     await cluster.scale("shop_db", 0);
