@@ -10,7 +10,7 @@ import { compareNames } from "../../../shared/util/compare-names.ts";
 import { paragraphOf } from "../../../shared/util/plain-text.ts";
 import { disputeAdvice, recoveryAdvice } from "../../volumes/advice.ts";
 import { choiceOf, emptyStart } from "../../volumes/alternatives.ts";
-import { awaitsSetAside, copiesOf, isDisputed } from "../../volumes/copies.ts";
+import { awaitsSetAside, copiesOf, hasOtherData, isDisputed } from "../../volumes/copies.ts";
 import { currentHome } from "../../volumes/current-home.ts";
 import { binds, isOnEveryNode, isTiedVolume } from "../../volumes/home.ts";
 import { summaryOf } from "../../volumes/last-backup.ts";
@@ -50,6 +50,7 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
     if (home === undefined && users.length === 0 && !isKnown) return [];
     const place = binds(home) || isTiedVolume(home) ? home : undefined;
     const node = home && view.nodeOf(home.nodeId);
+    const advice = adviceOf(view, name, home);
     return [
       {
         Name: shownName(name),
@@ -61,9 +62,9 @@ function rowsOf(view: VolumeView, names: Iterable<string>): readonly VolumeRepor
         Services: users.sort(compareNames),
         ...(home?.warning !== undefined && { Warning: home.warning }),
         ...(home?.staysBecause !== undefined && { StaysBecause: home.staysBecause }),
-        ...moveOf(view, name),
+        ...moveOf(view, name, advice.Advice !== undefined),
         ...copyFieldsOf(view, name),
-        ...adviceOf(view, name, home),
+        ...advice,
         ...reportSource(view, home),
         ...(backup !== undefined && { Backup: summaryOf(view, home, backup) }),
       },
@@ -139,10 +140,16 @@ function adviceOf(
   };
 }
 
-function moveOf(view: VolumeView, name: string): Pick<VolumeReport, "Move"> {
+/**
+ * While a person must choose the data, a failed move of the home's data can't be repeated. Its error
+ * may even advise deleting the target's volume, which is then one of the choices.
+ */
+function moveOf(view: VolumeView, name: string, hasAdvice: boolean): Pick<VolumeReport, "Move"> {
   const moves = view.movesOf(name).filter(({ isDryRun }) => !isDryRun);
   const last = moves.at(-1);
-  const isShown = last !== undefined && (isUnderWay(last) || (last.error && !last.isCancelled));
+  const isOutdated = hasAdvice && !last?.volumes.some(hasOtherData);
+  const hasFailed = last?.error && !last.isCancelled && !isOutdated;
+  const isShown = last !== undefined && (isUnderWay(last) || hasFailed);
   const error = last?.error !== undefined && { Error: last.error };
   return isShown ? { Move: { To: last.targetHostname, Step: last.step, ...error } } : {};
 }

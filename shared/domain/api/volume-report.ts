@@ -35,7 +35,10 @@ export interface VolumeReport {
   readonly Services: readonly string[];
   /** About the last start on a new volume. */
   readonly Warning?: string;
-  /** The volume's last move, while that is under way or if it has failed. */
+  /**
+   * The volume's last move, while that is under way or if it has failed.
+   * While there is advice, it leaves out a failed move of the current data.
+   */
   readonly Move?: { readonly To: string; readonly Step: string; readonly Error?: string };
   /** Why the volume does not follow its service to another node. */
   readonly StaysBecause?: string;

@@ -292,6 +292,18 @@ describe("a move is given up", () => {
     expect(cluster.machine("c").volumes.get("data")).toBe("created:1");
   });
 
+  test("and the list leaves its error out while the home is lost", async () => {
+    await start();
+    cluster.machine("c").volumes.set("data", "created:1");
+    await cluster.move("data", "c");
+    await cluster.expectUndone("host-c: it has another volume data");
+    await cluster.setState("a", "down");
+    expect(cluster.list()[0]?.Advice).toContain("out of reach");
+    expect(cluster.list()[0]?.Move).toBeUndefined();
+    await cluster.setState("a", "ready");
+    expect(cluster.list()[0]?.Move?.Error).toContain("another volume");
+  });
+
   test.each(BEFORE_HOME)("by a cancel while %s, also on a paused home", async (step) => {
     await start({ TaskTemplate: { RestartPolicy: { Condition: "none" } } });
     await cluster.setAvailability("a", "pause");
