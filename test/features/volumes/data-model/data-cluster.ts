@@ -1,5 +1,6 @@
 /** A VolumeCluster with the real dispatcher, acting duties and API, whose nodes are Hosts. */
 
+import { createHook } from "node:async_hooks";
 import type { ManagerConnection } from "../../../../agent/session/manager-connection.ts";
 import { type DutyPorts, startActing } from "../../../../manager/api/feature.ts";
 import { PROBLEM_SOURCE } from "../../../../manager/api/problem-source.ts";
@@ -37,6 +38,15 @@ import { containersOf } from "./project/skepd.ts";
 const LATENCY_MS = 100;
 const INDEX_GAP = 1_000_000;
 const MAX_COMMAND_SECONDS = 900;
+
+/** The file requests that are under way. `process.getActiveResourcesInfo` leaves out `readFile`. */
+const fileRequests = new Set<number>();
+createHook({
+  trackPromises: false,
+  init: (id, type) => void (/^(FSREQ|FILEHANDLECLOSEREQ)/.test(type) && fileRequests.add(id)),
+  after: (id) => void fileRequests.delete(id),
+  destroy: (id) => void fileRequests.delete(id),
+}).enable();
 
 export interface ClusterBackup {
   readonly chunks: readonly Uint8Array[];
@@ -268,8 +278,7 @@ export class DataCluster extends VolumeCluster {
 
   /** The clock also stands while a command reads real files, so that a seed always plays the same. */
   async #awaitRealWork(): Promise<void> {
-    const isFileRequest = (name: string): boolean => /^(FSReq|CloseReq)/.test(name);
-    while (this.#holds > 0 || process.getActiveResourcesInfo().some(isFileRequest)) await settle();
+    while (this.#holds > 0 || fileRequests.size > 0) await settle();
   }
 
   async leave(host: Host): Promise<void> {
