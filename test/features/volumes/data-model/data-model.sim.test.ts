@@ -1,5 +1,9 @@
 /** Plays a few seeds of the model, and the sequences that once broke an invariant. */
+import { pbkdf2 } from "node:crypto";
+import { readFile } from "node:fs/promises";
+import { promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
+import { DataCluster } from "./data-cluster.ts";
 import type { Editor } from "./edits/editor.ts";
 import type { Operator } from "./operator.ts";
 import { formatFailure, parseSequence, play, playSeed, shrink } from "./play.ts";
@@ -53,6 +57,7 @@ test.each([
   "restore-on-loss: rejoin home 4 60, destroy b 8 25",
   "restore-on-loss: rejoin home 0 8, node-rm a 0 8, destroy b 8 25",
   "restore-on-loss: move away, stack-rm, move away, cut-off b, deploy",
+  "follow: cut-off c 1 8, backup-cluster home 11 8, restore-cluster home 10 8, docker-run away 7 8, move away 1 8, backup-cluster b 1 8, cut-off home 1 8, restore-cluster away 7 8",
 ])("no data are lost in %s", async (text) => {
   const [sequence, acted] = [parseSequence(text), []];
   const failure = await play(sequence, { onActed: (step) => acted.push(step) });
@@ -141,6 +146,10 @@ test("a run does not start on another node's folder while the home of a plain on
   await playProject("docker-path: down, off home 0 30, up, run");
 });
 
+test("a renamed service does not start beside its old self on a forgotten volume", async () => {
+  await playProject("docker-volume: destroy home 9, rename-service home 6, forget a 2");
+});
+
 test("the status tells of Compose's volume on a host that was off during the first deploy", async () => {
   const { problems } = await playProject("up-after-compose: off home, up, on c");
   expect(problems).toEqual(["left-data"]);
@@ -185,6 +194,32 @@ test.each([
     "edit-laptop: write a 0 1, drop-mount a 2 1, second-replica a 8 1, answer a 2 1, drop-everywhere a 6 1",
     "harmless harmful harmful",
   ],
+  // After `down`, the first service drops a volume before the leader has heard of the second.
+  [
+    "edit-docker: drop-mount b 7, drop-mount away 2, with-down home 6, write away 4, drop-mount c 4",
+    "harmless harmless harmless",
+  ],
+  [
+    "edit-page: with-last-write home 11, add-mount c 2, with-down home 11, drop-mount a 0",
+    "harmless harmless",
+  ],
+  // A service returns to a volume after it has written its image's `VOLUME` on another node.
+  [
+    "edit-page: drop-everywhere home 2, drop-mount home 9, write away 11, roll-back a 0",
+    "harmless harmless harmless",
+  ],
+  // A removed replica writes its own node's plain folder as it ends.
+  [
+    "edit-service: drop-everywhere a 10, with-last-write away 2, second-replica a 9",
+    "harmless harmless harmful",
+  ],
+  // `skep up` reads real files, which must take none of the cluster's time.
+  [
+    "edit-checkout: yes-flag a 6 1, drop-everywhere a 5 1, roll-back away 11 1",
+    "harmless harmless",
+  ],
+  ["edit-checkout: kill-skepd b 10 1, other-source home 11 1", "harmless"],
+  ["edit-laptop: second-replica home 1 1", "harmless harmless"],
 ])("guards and problems match the disks in %s", async (text, expected) => {
   let results: string | undefined;
   const onEnd = (editor: Editor): void => {
@@ -193,6 +228,16 @@ test.each([
   const failure = await play(parseSequence(text), { onEnd });
   expect(failure && formatFailure(failure)).toBeUndefined();
   expect(results).toBe(expected);
+});
+
+test("the clock stands while a command reads a real file", async () => {
+  const cluster = await DataCluster.start();
+  const before = cluster.clock.now();
+  // These keep all threads busy, so that the read has to wait.
+  const busy = Array.from({ length: 4 }, () => promisify(pbkdf2)("", "", 100_000, 32, "sha256"));
+  await cluster.during(readFile(import.meta.filename));
+  await Promise.all(busy);
+  expect(cluster.clock.now()).toBe(before);
 });
 
 test("the problem of left data ends when a person deletes them, also under a new leader", async () => {

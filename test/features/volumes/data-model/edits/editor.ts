@@ -31,6 +31,7 @@ interface EditOptions {
 const GUARDED = guardRefusal([]).message;
 /** A node's second look, and the next list of problems, come within this time. */
 const WATCH_SECONDS = 8;
+const DIFFERENT_HOMES = /different homes: (.+?)\. .*`(skep volume move [^`]+)`/;
 
 export class Editor extends Operator {
   readonly whereabouts: Whereabouts;
@@ -82,8 +83,7 @@ export class Editor extends Operator {
   }
 
   containersOf(service: string): readonly Container[] {
-    const name = plainName(`${STACK}_${service}`);
-    return this.whereabouts.containers.filter(({ program }) => program === name);
+    return this.whereabouts.containers.filter(({ program }) => program === programOf(service));
   }
 
   /** Without a target, the containers write to all of their mounts. */
@@ -140,6 +140,7 @@ export class Editor extends Operator {
     if (isDown) await this.type(`skep down --yes --timeout 20s -p ${STACK}`);
     const filled = [...ledger.copies].filter(({ writes }) => writes.size > 0);
     const old = whereabouts.containers;
+    const volumes = cluster.hosts.flatMap(({ machine }) => [...machine.engineVolumes.keys()]);
 
     const first = await this.#deploy(next, options);
     const isGuarded = first.exitCode !== 0 && first.text.includes(GUARDED);
@@ -151,21 +152,27 @@ export class Editor extends Operator {
       this.write(running.filter(({ taskId }) => old.some((one) => one.taskId === taskId)));
     }
     if (circumstances.delete("new-leader")) cluster.failOver();
+    await this.#joinHomes(volumes, isDown);
     await this.#rest();
 
+    // The first service then arrives alone, and the leader can't know that the other will follow.
+    const seemsToLeave =
+      isDown &&
+      !sendsWholeStack(this.client) &&
+      whereabouts.lacking.some(({ program }) => program === programOf(next[0].service));
     whereabouts.handOver();
     const { lacking } = whereabouts;
     const foreseeable = lacking.filter(({ folder }) => filled.includes(folder as Folder));
     const needsYes = (data: Possession): boolean => isWritten(data) && !this.#left.has(data.source);
     this.results.push(lacking.length === 0 ? "harmless" : "harmful");
-    if (isGuarded && foreseeable.length === 0)
+    if (isGuarded && foreseeable.length === 0 && !seemsToLeave)
       ledger.violate("refusals", "a harmless edit is refused", first.text);
     if (lacking.length === 0 && this.#alarm !== undefined)
       ledger.violate("alarms", "a harmless edit causes a problem", this.#alarm);
     if (!isGuarded && foreseeable.some(needsYes))
       ledger.violate("consent", "an edit leaves data without a yes", describe(foreseeable));
     const needsAlarm =
-      !isGuarded && lacking.some((data) => needsYes(data) && !this.#isMovedPlainFolder(data));
+      !isGuarded && lacking.some((data) => needsYes(data) && !this.#isUnwatched(data, old));
     if (needsAlarm && !(await eventually(this, () => alarmOf(cluster) !== undefined)))
       ledger.violate("status", "an edit leaves data without a problem", describe(lacking));
     // A yes answers for the data that the guard could know.
@@ -175,11 +182,39 @@ export class Editor extends Operator {
     await checkAlarm(this, whereabouts);
   }
 
-  /** Nobody watches a plain folder that was empty when it got another target, and is still mounted. */
-  #isMovedPlainFolder({ program, source, folder }: Possession): boolean {
-    const own = this.whereabouts.containers.filter((one) => one.program === program);
-    const isMounted = own.some(({ mounts }) => mounts.some((mount) => mount.folder === folder));
-    return !sendsWholeStack(this.client) && !isNamed({ source }) && isMounted;
+  /**
+   * Nobody watches a plain folder that was empty when it got another target and is still mounted,
+   * nor that of a removed replica, if the other one keeps its own.
+   */
+  #isUnwatched({ program, source, folder }: Possession, old: readonly Container[]): boolean {
+    if (sendsWholeStack(this.client) || isNamed({ source })) return false;
+    const foldersIn = (containers: readonly Container[]) =>
+      containers
+        .flatMap((one) => (one.program === program ? one.mounts : []))
+        .flatMap((mount) => (mount.source === source ? (mount.folder ?? []) : []));
+    const [had, has] = [foldersIn(old), foldersIn(this.whereabouts.containers)];
+    return has.includes(folder) || (had.includes(folder) && has.some((one) => had.includes(one)));
+  }
+
+  /**
+   * A task can't start with volumes that were on different nodes already. The operator runs the move
+   * that the problem names, and resumes the update if that has paused meanwhile.
+   */
+  async #joinHomes(earlierVolumes: readonly string[], isDown: boolean): Promise<void> {
+    const { cluster } = this;
+    const findProblem = () =>
+      cluster.problems.list().problems.find(({ cause }) => DIFFERENT_HOMES.test(cause));
+    await this.#awaitStart(() => isAtRest(cluster) || findProblem() !== undefined);
+    const problem = findProblem();
+    if (problem === undefined) return;
+    const [, places, move] = DIFFERENT_HOMES.exec(problem.cause);
+    if (!places.split(", ").every((place) => earlierVolumes.includes(place.split(" ")[0]))) return;
+    const [{ id, name }] = problem.services;
+    if (!isDown && !cluster.hosts.some(({ machine }) => machine.running.includes(name)))
+      cluster.ledger.violate("consent", "an update that can't start stops a task", problem.cause);
+    await this.type(move);
+    const { updateStatus } = cluster.store.view((tx) => tx.get("service", id));
+    if (updateStatus?.state === "paused") await this.type(`skep update resume ${name}`);
   }
 
   /** A client that sends its services one by one may be refused once for each. */
@@ -254,13 +289,16 @@ export class Editor extends Operator {
   /** Waits until all tasks run and the leader knows its problems, and then watches for a while. */
   async #rest(seconds = WATCH_SECONDS): Promise<void> {
     const { cluster } = this;
-    const isSettled = (): boolean => isAtRest(cluster) && !cluster.problems.list().settling;
-    if (!(await eventually(this, isSettled))) {
-      const causes = cluster.problems.list().problems.map(({ cause }) => cause);
-      cluster.ledger.violate("alarms", "the tasks do not start", causes.join(" "));
-    }
+    await this.#awaitStart(() => isAtRest(cluster) && !cluster.problems.list().settling);
     this.whereabouts.note();
     await this.sleep(seconds);
+  }
+
+  async #awaitStart(isOver: () => boolean): Promise<void> {
+    if (await eventually(this, isOver)) return;
+    const { problems, ledger } = this.cluster;
+    const causes = problems.list().problems.map(({ cause }) => cause);
+    ledger.violate("alarms", "the tasks do not start", causes.join(" "));
   }
 
   override async afterStep(): Promise<void> {
@@ -277,6 +315,10 @@ export class Editor extends Operator {
   override close(): void {
     this.#checkouts.remove();
   }
+}
+
+function programOf(service: string): string {
+  return plainName(`${STACK}_${service}`);
 }
 
 /** Skep may guard the data that a service has only read, but need not. */
