@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
+import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import { specRevisionId } from "../../shared/util/ids.ts";
+import { homeAt } from "../volumes/home.ts";
 import { lastRunElsewhereIn } from "./other-node.ts";
 
 const Mounts = [{ Type: "volume", Source: "data", Target: "/data" }];
@@ -44,5 +46,38 @@ test.each([
   const spec = { Mode: { Replicated: { Replicas: 2 } }, TaskTemplate: { ContainerSpec } };
   const next = on("a", 3, "assigned");
   const tx = { by: () => [on("b", 2), ...others, next], get };
+  expect(lastRunElsewhereIn(tx)(next, spec) !== undefined).toBe(expected);
+});
+
+const USED_ON_B = { ...homeAt("data", "b", () => undefined, undefined), used: true };
+const failedOver = (before) => homeAt("data", "a", () => undefined, before);
+const [LEFT, MOVED] = [failedOver(USED_ON_B), { ...failedOver(undefined), used: true }];
+const [DATA, PER_SLOT] = [{ Source: "data" }, { Source: "data-{{.Task.Slot}}" }];
+const SHARE = { Source: "nas", Target: "/nas", VolumeOptions: NFS };
+const EARLIER = on("a", 1, "shutdown", 2);
+
+test.each([
+  ["without its volume", [DATA], { data: LEFT }, [EARLIER], false],
+  ["without its slot's volume", [PER_SLOT], { "data-1": MOVED, "data-2": LEFT }, [EARLIER], false],
+  ["with its volume", [DATA], { data: MOVED }, [EARLIER], true],
+  ["with one of two volumes", [DATA, PER_SLOT], { data: LEFT, "data-2": MOVED }, [EARLIER], true],
+  ["with a share", [DATA, SHARE], { data: LEFT }, [EARLIER], true],
+  [
+    "with a volume that has turned out to be a share",
+    [DATA],
+    { data: failedOver({ ...USED_ON_B, identity: EXTERNAL }) },
+    [EARLIER],
+    true,
+  ],
+  ["after an update", [DATA], { data: LEFT }, [{ ...EARLIER, specVersion: 1 }], true],
+  ["after its task here has left the history", [DATA], { data: LEFT }, [], true],
+])("decides whether a replica that comes back %s follows", (_, mounts, homes, here, expected) => {
+  const ContainerSpec = { Image: "db:1", Mounts: mounts.map((one) => ({ ...Mounts[0], ...one })) };
+  const spec = { Labels: { "skep.volume": "anywhere" }, TaskTemplate: { ContainerSpec } };
+  const next = on("a", 3, "assigned", 2);
+  const tx = {
+    by: () => [...here, on("b", 2, "shutdown", 2), next],
+    get: (table, id) => (table === "volumeHome" ? homes[id] : get(table, id)),
+  };
   expect(lastRunElsewhereIn(tx)(next, spec) !== undefined).toBe(expected);
 });

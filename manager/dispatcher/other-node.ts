@@ -4,11 +4,13 @@
  */
 
 import { isSameTemplate, isUnpinnedWriter } from "../../shared/domain/images/unpinned-writer.ts";
-import type { Task } from "../../shared/domain/objects.ts";
+import type { Task, VolumeHome } from "../../shared/domain/objects.ts";
 import type { ServiceSpec } from "../../shared/domain/spec.ts";
 import { compareTaskStates, isWanted } from "../../shared/domain/task-state.ts";
 import { hasRun } from "../../shared/domain/tasks/milestones.ts";
+import { localVolumesOf } from "../../shared/domain/volumes/local-volumes.ts";
 import { type Storage, writtenBy } from "../../shared/domain/volumes/storage.ts";
+import { EXTERNAL } from "../../shared/domain/volumes/volume-identity.ts";
 import { cached } from "../../shared/util/cached.ts";
 import { specOfTask } from "../image-volumes/adopt.ts";
 import type { ReadTx } from "../store/types.ts";
@@ -34,11 +36,31 @@ export function lastRunElsewhereIn(
     const storages = writtenBy({ id: serviceId, spec });
     if (!storages.some((one) => mayBeConverted(spec, one, busyNodes.has(nodeId)))) return undefined;
     const runs = (bySlot.get(slot) ?? []).toSorted((a, b) => b.meta.createdMs - a.meta.createdMs);
+    const [last] = runs;
+    if (last?.nodeId === nodeId) return undefined;
+    const own = runs.find((run) => run.nodeId === nodeId);
+    if (own === undefined || !isSameTemplate(specOfTask(tx, own) ?? spec, spec)) return last;
     // The newer image may be why it has failed elsewhere, and then this node's image rescues it.
-    const good = runs.find((run) => run.nodeId === nodeId || run.status.state !== "failed");
-    const isRescued = good?.nodeId === nodeId && isSameTemplate(specOfTask(tx, good) ?? spec, spec);
-    return isRescued || runs[0]?.nodeId === nodeId ? undefined : runs[0];
+    const isRescued = runs
+      .slice(0, runs.indexOf(own))
+      .every((run) => run.status.state === "failed");
+    return isRescued || hasLeftItsData(tx, task, spec) ? undefined : last;
   };
+}
+
+/** True if the replica has failed over without its volumes, so that it finds this node's old ones. */
+function hasLeftItsData(tx: ReadTx, { serviceId, slot }: Task, spec: ServiceSpec): boolean {
+  const storages = writtenBy({ id: serviceId, spec });
+  if (storages.some(({ local }) => local === undefined || local.folder !== undefined)) return false;
+  return localVolumesOf(spec, serviceId, slot)
+    .filter((volume) => volume.writes && needsHome(spec, volume))
+    .map(({ name }) => tx.get("volumeHome", name))
+    .every(isHomeWithoutData);
+}
+
+/** After a move or a restore, the new home counts as used at once. */
+function isHomeWithoutData(home: VolumeHome | undefined): boolean {
+  return home?.used === false && home.former !== undefined && home.former.identity !== EXTERNAL;
 }
 
 function runsOf(tx: ReadTx, serviceId: string): Runs {
