@@ -4,7 +4,7 @@ import { EDGE_LABEL, isEdge } from "../../../shared/domain/nodes/edge-nodes.ts";
 import { sh } from "../../../shared/util/command-line.ts";
 import { type Finding, nodeSubject, type Scene, serviceSubject } from "../../checks/finding.ts";
 import { gistOf, hashOf, namesOf, sentence } from "../../checks/wording.ts";
-import { sitesIn } from "../../store/sites.ts";
+import { wantedSitesIn } from "../../store/sites.ts";
 import { EDGE_REPORTS } from "./edge-reports.ts";
 import { statusOfEdge } from "./edges.ts";
 
@@ -12,7 +12,7 @@ const EDGE_MS = 10_000;
 
 /** An edge that is down belongs to that node's problem. */
 export function edgeFindings(scene: Scene): readonly Finding[] {
-  const sites = sitesIn(scene.tx);
+  const sites = wantedSitesIn(scene.tx);
   const [site] = sites;
   if (site === undefined) return [];
   const edges = [...scene.tx.all("node")].filter(isEdge);

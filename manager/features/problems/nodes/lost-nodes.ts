@@ -11,7 +11,6 @@ import {
   witnessOf,
 } from "../../../../shared/domain/nodes/node-absence.ts";
 import type { Node, VolumeHome } from "../../../../shared/domain/objects.ts";
-import { isStopped } from "../../../../shared/domain/specs/stopped.ts";
 import type { Consequence, NextStep } from "../../../../shared/domain/verdict/problem.ts";
 import { titleOf } from "../../../../shared/domain/volumes/folders.ts";
 import { lifeOf } from "../../../../shared/node/pki.ts";
@@ -29,7 +28,7 @@ import {
 import { namesOf, sentence } from "../../../checks/wording.ts";
 import { hasWriter } from "../../../orchestrator/failover.ts";
 import type { RaftMember } from "../../../raft/consensus.ts";
-import { lostEdgesIn, sitesIn } from "../../../store/sites.ts";
+import { lostEdgesIn, wantedSitesIn } from "../../../store/sites.ts";
 import { theCluster } from "../../../store/the-cluster.ts";
 import type { ReadTx } from "../../../store/types.ts";
 import { recoveryAdvice, type VolumeAdvice } from "../../../volumes/advice.ts";
@@ -103,10 +102,7 @@ export function lostNodeFindings(
 
 /** Without an edge all sites are down, wherever their tasks run. */
 function withLostSites(tx: ReadTx, finding: Finding): Finding {
-  const sites = sitesIn(tx)
-    .filter((site) => !isStopped(site))
-    .map((site) => ({ ...serviceSubject(site), isDown: true }));
-  if (sites.length === 0) return finding;
+  const sites = wantedSitesIn(tx).map((site) => ({ ...serviceSubject(site), isDown: true }));
   const others = finding.services.filter(({ id }) => !sites.some((site) => site.id === id));
   const text = `No edge is left to serve the sites. The label ${EDGE_LABEL}=on makes another node an edge`;
   return {

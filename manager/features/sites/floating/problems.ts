@@ -8,7 +8,7 @@ import { sh } from "../../../../shared/util/command-line.ts";
 import type { Finding, Scene } from "../../../checks/finding.ts";
 import { newFinding } from "../../../checks/finding.ts";
 import { namesOf, sentence } from "../../../checks/wording.ts";
-import { sitesIn } from "../../../store/sites.ts";
+import { wantedSitesIn } from "../../../store/sites.ts";
 import { edgeProblems, reportAddresses } from "./report.ts";
 
 /** A move takes two seconds, and the edges report to a new leader within a few more. */
@@ -18,7 +18,7 @@ type Told = Pick<Finding, "severity" | "title" | "cause"> & { readonly step: str
 
 export function floatingAddressFindings(scene: Scene): readonly Finding[] {
   // Without a site no edge serves, and nobody misses the address.
-  if (sitesIn(scene.tx).length === 0) return [];
+  if (wantedSitesIn(scene.tx).length === 0) return [];
   return reportAddresses(scene.tx, scene.views).flatMap((status) => {
     const key = `address ${status.Address}`;
     const told = tell(status);
